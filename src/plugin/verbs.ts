@@ -75,6 +75,8 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   console.error(`connected to ${pod}`);
   // the server knows its own user by the socket, so no password travels
   const client = ['mysql', '--user=mysql', '--socket=/var/run/mysqld/mysqld.sock'];
+  // the image sets no LANG, so the client would take what is typed for latin1
+  client.push('--default-character-set=utf8mb4');
   const readOnly = read ? ['--init-command=SET SESSION TRANSACTION READ ONLY'] : [];
   const terminal = process.stdin.isTTY ? '-it' : '-i';
   return kubectl.attached(['exec', terminal, pod, '-c', 'mysqld', '--', ...client, ...readOnly, ...rest]);

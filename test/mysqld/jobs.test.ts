@@ -124,6 +124,30 @@ describe('a copy of a live group', { skip }, () => {
   });
 });
 
+describe('names outside Latin-1, in an image without LANG,', { skip }, () => {
+  test('are told as they are, and restored', async () => {
+    await using machine = await Machine.create();
+    const server = await serverWithData(machine);
+    await server.sql(
+      'CREATE DATABASE `商店`',
+      'CREATE TABLE `商店`.`заказы` (v INT NOT NULL)',
+      'INSERT INTO `商店`.`заказы` VALUES (7)',
+      "CREATE USER mover IDENTIFIED BY 'secret'",
+      'GRANT SELECT, BACKUP_ADMIN ON *.* TO mover',
+    );
+    const job = await jobFor(machine);
+    const source = { DONORS: donor(server), CLONE_USER: 'mover', CLONE_PASSWORD: 'secret' };
+    await assert.rejects(job.finish('clone.sh', source), /商店\.заказы has no primary key/);
+    assert.equal(job.log.match(/copying the data/g)?.length, 1, 'another try would not help');
+    await server.sql('ALTER TABLE `商店`.`заказы` ADD PRIMARY KEY (v)');
+    await job.finish('clone.sh', source);
+    await job.finish('adopt.sh');
+    job.start();
+    await answers(job);
+    assert.deepEqual(await job.sql('SELECT v FROM `商店`.`заказы`'), [{ v: 7 }]);
+  });
+});
+
 describe('clone.sh', { skip }, () => {
   let machine: Machine;
   let server: Pod;

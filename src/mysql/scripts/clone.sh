@@ -29,7 +29,7 @@ fixed=$(fixed_variables)
 # --- one donor: `host` and `port`. When one of these functions fails, `trouble` says why
 ask() { # ask QUERY: sets `answer`. A server that hangs still accepts connections: hence the deadline
   answer=$(timeout 10 "$MYSQL" --defaults-file="$RUN/donor.cnf" --host="$host" --port="$port" --protocol=TCP --ssl-mode=REQUIRED \
-    --connect-timeout=5 --batch --skip-column-names --execute="$1" 2>&1) || { trouble=${answer:-it does not answer}; return 1; }
+    --default-character-set=utf8mb4 --connect-timeout=5 --batch --skip-column-names --execute="$1" 2>&1) || { trouble=${answer:-it does not answer}; return 1; }
 }
 fits() { # CLONE compares these variables too late, or not at all
   local name value own query="SHOW GLOBAL VARIABLES WHERE Variable_name IN ('collation_server', 'character_set_server'"
@@ -67,7 +67,7 @@ copy() {
   [ -d "$RECIPIENT" ] || make_data "$RECIPIENT" >"$LOG" 2>&1 || broken
   kill -0 "${mysqld_pid:-none}" 2>/dev/null || start_private "$RECIPIENT"
   sql 2>"$RUN/said" < <(
-    printf '%s\n' 'SET NAMES utf8mb4;' "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = '$host:$port';" "$settings" \
+    printf '%s\n' "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = '$host:$port';" "$settings" \
       "CLONE INSTANCE FROM $(quoted "$user")@'$host':$port IDENTIFIED BY $(quoted "$password") DATA DIRECTORY = '$COPY' REQUIRE SSL;"
   ) & client=$!
   follow & follower=$!

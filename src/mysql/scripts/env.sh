@@ -27,5 +27,6 @@ quoted() { # quoted TEXT: as a literal for SQL, and for an option file of mysql
   printf "'%s'" "${text//$'\n'/\\n}"
 }
 # The server knows the local account by the operating system's user who connects (auth_socket): there is no password that could leak.
-CLIENT_COMMAND=("$MYSQL" --no-defaults --batch --skip-column-names --socket="$SOCKET" --user=mysql)
+# Without LANG, as in the official image, the client would speak latin1 and turn other names into question marks.
+CLIENT_COMMAND=("$MYSQL" --no-defaults --default-character-set=utf8mb4 --batch --skip-column-names --socket="$SOCKET" --user=mysql)
 sql() { "${CLIENT_COMMAND[@]}" "$@"; }
