@@ -9,6 +9,7 @@ BUSY=3600            # seconds to wait while all donors serve other clones: each
 SILENT=${SILENT:-60} # seconds to wait for a donor that does not answer. CLONE itself would wait for five minutes
 MOST_CUT=3           # copies that were cut short
 LOOK=5               # seconds between two lines about the progress
+UNFIT=2              # status of `fits` when the donor answers, but its data cannot be taken
 RECIPIENT=$JOB/recipient # the data of the private server that clones
 started=$(time_of -1)
 
@@ -42,14 +43,14 @@ fits() { # CLONE compares these variables too late, or not at all
         own=${fixed#*"$name="}; own=${own%%$'\n'*}
         [ "$value" = "$own" ] || {
           trouble="$name is $value there and $own here. It is fixed with the data: make this Mysql anew with $name: \"$value\" in spec.config"
-          return 1
+          return "$UNFIT"
         }
         ;;
     esac
   done <<<"$answer"
   [ -n "${CLONE_USER:-}" ] || return 0
   ask "$bad_table" || return # among those that this user may see
-  trouble=$answer; [ -z "$trouble" ]
+  trouble=$answer; [ -z "$trouble" ] || return "$UNFIT"
 }
 # The first table that would be a bad surprise. CLONE leaves the tables of other engines empty. A group takes no writes to a table without a
 # primary key, or another unique one without NULLs; its own tables may be like that all the same
@@ -91,9 +92,10 @@ follow() { # logs how far the copy is. When the donor has vanished, ends the pri
     elif [ $((SECONDS - moved)) -ge "$SILENT" ]; then kill -KILL "$mysqld_pid"; return; fi
   done
 }
-final() { # whether another try would end in the same trouble
+final() { # final STATUS: whether another try would end in the same trouble. Only MySQL's error numbers are read from the text
+  [ "$1" != "$UNFIT" ] || return 0
   case $trouble in
-    *' in spec.config'|*' = InnoDB'|*' give it one'|*' 386'[4-8]' '*|*' 3870 '*|*' 3873 '*) ;;
+    *' 386'[4-8]' '*|*' 3870 '*|*' 3873 '*) ;;
     *' 1045 '*|*' 1227 '*|*' 1524 '*) [ -n "${CLONE_USER:-}" ] ;; # members have all it takes, and learn a new password within seconds
     *) return 1 ;;
   esac
@@ -116,9 +118,9 @@ while :; do
   for donor in "${donors[@]}"; do
     host=${donor%:*} port=${donor##*:} # a name, or an IPv4 address: CLONE takes no IPv6 address
     say "copying the data of $donor"
-    if fits && copy; then break 2; fi
+    if fits && copy; then break 2; else status=$?; fi
     say "no copy from $donor: $trouble"
-    final || hopeless=''
+    final "$status" || hopeless=''
     [[ $trouble != *' 3634 '* ]] || patience=$BUSY
     if [ -e "$COPY" ]; then cut=$((cut + 1)) since=$SECONDS; fi
   done
