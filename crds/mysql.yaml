@@ -293,7 +293,13 @@ spec:
                           x-kubernetes-validations:
                             - rule: self.matches('^https?://[^/]+/?$')
                               message: "endpoint must be an address like https://s3.example.com, without the bucket's name"
-                        region: { type: string, maxLength: 100, description: 'Region that requests are signed for (default: us-east-1).' }
+                        region:
+                          type: string
+                          maxLength: 100
+                          description: 'Region that requests are signed for (default: us-east-1).'
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[A-Za-z0-9_-]*$')
+                              message: "region is a name like eu-central-1, of letters, digits, - and _: an address belongs in endpoint"
                         credentialsSecret:
                           type: string
                           maxLength: 253

@@ -191,6 +191,16 @@ describe('backups and restores', () => {
       /endpoint must be an address like/,
     ],
     [
+      'a region that names a host',
+      { backup: { store: { ...store, region: 'a.example/' } } },
+      /region is a name/,
+    ],
+    [
+      'such a region in a restore',
+      { restore: { store: { ...store, region: 'a.example/' } } },
+      /region is a name/,
+    ],
+    [
       'a target without a zone',
       { restore: { store, targetTime: '2026-12-17T14:03:00' } },
       /targetTime must be a moment that exists, with its zone/,

@@ -4,7 +4,7 @@ import { ENCRYPTS, type Key, keyFrom, wantedKey } from '../backup/encryption.ts'
 import type { Cluster } from '../kubernetes/cluster.ts';
 import type { MysqlSpec } from '../resource/mysql.ts';
 import { STORE_CREDENTIALS, storeEnv } from '../resource/store-env.ts';
-import { storeFrom } from '../store/from-env.ts';
+import { storeFrom, stsAddress } from '../store/from-env.ts';
 import { type Store, StoreError } from '../store/store.ts';
 
 export interface Bucket {
@@ -47,7 +47,7 @@ export async function bucketOf(
         ...storeEnv(store),
         STORE_RETRY_SECONDS: own.STORE_RETRY_SECONDS || RETRY_SECONDS,
       },
-      { ca: bytesIn(ca, 'ca.crt')?.toString(), ...PARTS },
+      { ca: bytesIn(ca, 'ca.crt')?.toString(), isRoleShared: !store.credentialsSecret, ...PARTS },
     ),
     key: encryptionSecret ? wantedKey(keyIn(keys)) : undefined,
   };
@@ -59,12 +59,22 @@ const fromSecret = (secret: Secret | undefined): Environment =>
 /** All that this pod was given about AWS, as EKS injects it into the pods of a service account with a role. */
 function fromOwnRole(own: Environment): Environment {
   if (own.AWS_ROLE_ARN || own.AWS_ACCESS_KEY_ID)
-    return Object.fromEntries(Object.entries(own).filter(([name]) => name.startsWith('AWS_')));
+    return {
+      ...Object.fromEntries(Object.entries(own).filter(([name]) => name.startsWith('AWS_'))),
+      // this pod's token opens the backups of all namespaces: no Mysql has a say in where it goes
+      AWS_STS_ENDPOINT: own.AWS_STS_ENDPOINT || stsAddress(ownRegion(own)),
+    };
   throw new StoreError(
     'refused',
     'the log cannot be archived without credentials: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ' +
       'spec.backup.store.credentialsSecret, or give the service account mysql-operator-archive a role of the store',
   );
+}
+
+/** STS of any region gives keys for the role's whole partition. */
+function ownRegion({ AWS_REGION, AWS_DEFAULT_REGION, AWS_ROLE_ARN = '' }: Environment): string {
+  const inPartition: Environment = { 'aws-cn': 'cn-north-1', 'aws-us-gov': 'us-gov-west-1' };
+  return AWS_REGION || AWS_DEFAULT_REGION || inPartition[AWS_ROLE_ARN.split(':')[1] ?? ''] || 'us-east-1';
 }
 
 function keyIn(secret: Secret | undefined): Key | undefined {

@@ -16,6 +16,8 @@ const PART = 16 * 1024 * 1024;
 export interface StoreDetails {
   /** Certificates in PEM, trusted beside those that Node trusts. Default: those of the mounted Secret. */
   readonly ca?: string | undefined;
+  /** The role is not that of whoever chose `ca`, so `ca` does not vouch for STS. */
+  readonly isRoleShared?: boolean;
   /** Bytes of a part of an upload: 5 MiB at least. Default: 16 MiB. */
   readonly part?: number;
   /** Parts in memory. With two, which is the default, the next one is filled while one is sent. */
@@ -23,19 +25,25 @@ export interface StoreDetails {
 }
 
 /** Throws a StoreError that names the variable and the field that it comes from. */
-export function storeFrom(env: Environment, { ca, part = PART, buffers = 2 }: StoreDetails = {}): Store {
+export function storeFrom(
+  env: Environment,
+  { ca, isRoleShared, part = PART, buffers = 2 }: StoreDetails = {},
+): Store {
   const origin: Origin = { field: env.STORE_FIELD || 'spec.backup.store', secret: env.CREDENTIALS_SECRET };
-  const region = env.AWS_REGION || 'us-east-1';
+  const region = regionOf(env, origin);
   const caFile = env.STORE_CA || CA_FILE;
   const send = sender({
     ca: ca ?? (existsSync(caFile) ? readFileSync(caFile, 'utf8') : undefined),
     origin,
   });
+  const toSts = isRoleShared
+    ? sender({ origin, toTrust: 'Give the archiver its CA in NODE_EXTRA_CA_CERTS' })
+    : send;
   return new S3Store({
     bucket: bucketAddress(env, region, origin),
     prefix: prefixOf(env.STORE_PREFIX ?? '', origin),
     region,
-    credentials: credentialsFrom(env, region, send, origin),
+    credentials: credentialsFrom(env, region, toSts, origin),
     send,
     origin,
     giveUpAfter: 1_000 * Number(env.STORE_RETRY_SECONDS || GIVE_UP_AFTER_SECONDS),
@@ -62,6 +70,17 @@ export function bucketAddress(env: Environment, region: string, { field }: Origi
   return new URL(bucket.includes('.') ? `https://${amazon}/${bucket}/` : `https://${bucket}.${amazon}/`);
 }
 
+/** It becomes a part of host names. */
+function regionOf({ AWS_REGION: region }: Environment, { field }: Origin): string {
+  if (region && /[^\w-]/.test(region))
+    throw wrong(
+      `AWS_REGION is ${JSON.stringify(region)}, but may have only letters, digits, - and _: correct ${field}.region`,
+    );
+  return region || 'us-east-1';
+}
+
+export const stsAddress = (region: string): string => `https://sts.${region}.${domainOf(region)}/`;
+
 const domainOf = (region: string): string =>
   region.startsWith('cn-') ? 'amazonaws.com.cn' : 'amazonaws.com';
 
@@ -82,7 +101,7 @@ function credentialsFrom(env: Environment, region: string, send: Send, origin: O
     AWS_SESSION_TOKEN: sessionToken,
     AWS_ROLE_ARN: arn,
     AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile,
-    AWS_STS_ENDPOINT: sts = `https://sts.${region}.${domainOf(region)}/`,
+    AWS_STS_ENDPOINT: sts = stsAddress(region),
   } = env;
   if (accessKeyId && secretAccessKey) {
     const keys = { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }) };

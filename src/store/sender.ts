@@ -32,6 +32,8 @@ export interface SenderOptions {
   /** Certificates in PEM, trusted beside those that Node trusts. */
   readonly ca?: string | undefined;
   readonly origin: Origin;
+  /** The way out when a certificate is not trusted. Default: the store's caSecret. */
+  readonly toTrust?: string;
 }
 
 const SILENCE_MS = 60_000;
@@ -40,7 +42,8 @@ const IDLE_MS = 5_000;
 /** Bytes that are written at once. Each time, the deadline begins anew. */
 const PIECE = 256 * 1024;
 
-export function sender({ ca, origin }: SenderOptions): Send {
+export function sender(options: SenderOptions): Send {
+  const { ca } = options;
   const secureContext = ca ? createSecureContext({ ca: [...getCACertificates('default'), ca] }) : undefined;
   const agents = {
     'http:': new http.Agent({ keepAlive: true, timeout: IDLE_MS }),
@@ -52,7 +55,7 @@ export function sender({ ca, origin }: SenderOptions): Send {
   };
   return ({ method, url, headers, body, silence = SILENCE_MS }, signal) =>
     new Promise((resolve, reject) => {
-      const failed = (error: unknown): StoreError => toStoreError(`${method} ${url.origin}`, error, origin);
+      const failed = (error: unknown): StoreError => toStoreError(`${method} ${url.origin}`, error, options);
       const secure = url.protocol === 'https:';
       const request = (secure ? https : http).request(url, {
         agent: agents[secure ? 'https:' : 'http:'],
@@ -142,7 +145,11 @@ class Deadline {
 /** OpenSSL's words for a certificate that it does not trust, and Node's for one with another name. */
 const UNTRUSTED = /CERT|UNABLE_TO|SELF_SIGNED/;
 
-function toStoreError(what: string, error: unknown, { field }: Origin): StoreError {
+function toStoreError(
+  what: string,
+  error: unknown,
+  { origin: { field }, toTrust }: SenderOptions,
+): StoreError {
   const { message, code = '' }: NodeJS.ErrnoException =
     error instanceof Error ? error : new Error(String(error));
   // what Node adds behind a semicolon are options of its own
@@ -151,7 +158,7 @@ function toStoreError(what: string, error: unknown, { field }: Origin): StoreErr
   if (UNTRUSTED.test(code))
     return new StoreError(
       'refused',
-      `${said}. Put the certificate of its authority into the key ca.crt of a Secret, and name that in ${field}.caSecret`,
+      `${said}. ${toTrust ?? `Put the certificate of its authority into the key ca.crt of a Secret, and name that in ${field}.caSecret`}`,
       details,
     );
   if (code === 'EPROTO')

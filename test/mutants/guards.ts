@@ -20,6 +20,23 @@ const CHAIN = ['src/backup/chain.test.ts'];
 const GROUP = ['src/facts/group.test.ts', 'src/facts/standing.test.ts', 'src/decide/duties.test.ts'];
 
 export const guards: readonly Guard[] = [
+  // --- the archiver's cloud role
+  {
+    name: 'sts-of-installer',
+    against: 'the region of a Mysql chooses who gets the token of the archiver',
+    file: 'src/archive/bucket.ts',
+    find: 'AWS_STS_ENDPOINT: own.AWS_STS_ENDPOINT || stsAddress(ownRegion(own)),',
+    replace: '',
+    killers: ['src/archive/bucket.test.ts'],
+  },
+  {
+    name: 'ca-of-sts',
+    against: 'the CA of a Mysql vouches for who gets the token of the archiver',
+    file: 'src/archive/bucket.ts',
+    find: 'isRoleShared: !store.credentialsSecret',
+    replace: 'isRoleShared: false',
+    killers: ['src/archive/bucket.test.ts'],
+  },
   // --- writes to the API server
   {
     name: 'uid-of-write',
