@@ -1,6 +1,6 @@
 /**
- * The two ways in which a call to the cluster or to a member can fail. src/server/app.ts turns them into an HTTP answer,
- * src/report/conditions.ts into a condition.
+ * The two ways in which a call to the cluster or to a member can fail. src/runtime/server/app.ts turns them into an HTTP answer,
+ * src/controller/report/conditions.ts into a condition.
  */
 
 interface Details {

@@ -1,13 +1,13 @@
 /** Entry point of the archive function: environment → ports → server, and a clean end on SIGTERM. */
-import { startArchive } from '../../src/archive-function.ts';
-import { archiveVariables, help, readArchiveConfig, readFlags } from '../../src/config.ts';
+import { startArchive } from '../../src/backup/archiver/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { createLog } from '../../src/log.ts';
 import { MysqlMembers } from '../../src/mysql/client.ts';
-import { run } from '../run.ts';
-import { ownNamespace, serve } from '../serve.ts';
+import { archiveVariables, help, readArchiveConfig, readFlags } from '../../src/runtime/config.ts';
+import { createLog } from '../../src/runtime/log.ts';
+import { run } from '../../src/runtime/run.ts';
+import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
 const HELP = `The archive function of mysql-operator: takes CloudEvents on POST /, and brings to the bucket what the members of that Mysql have logged since
 the last time. It answers 204 when all of it is there, 202 while it is at work, and 503 when it has failed.

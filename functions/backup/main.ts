@@ -1,16 +1,16 @@
 /** Entry point of the containers that bring a backup to the store, or back. Each command is one container of a Job's pod. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { check } from '../../src/backup/check.ts';
-import { failureOf, formatOutcome, isExpected } from '../../src/backup/failure.ts';
-import { fetchBackup } from '../../src/backup/fetch.ts';
-import type { Job } from '../../src/backup/job.ts';
-import type { FailureReason, Outcome } from '../../src/backup/outcome.ts';
-import { readSettings, settingsHelp } from '../../src/backup/settings.ts';
-import { upload } from '../../src/backup/upload.ts';
-import { InvalidConfig } from '../../src/config.ts';
+import { check } from '../../src/backup/full/check.ts';
+import { upload } from '../../src/backup/full/upload.ts';
+import { failureOf, formatOutcome, isExpected } from '../../src/backup/job/failure.ts';
+import type { Job } from '../../src/backup/job/job.ts';
+import { readSettings, settingsHelp } from '../../src/backup/job/settings.ts';
+import { fetchBackup } from '../../src/backup/restore/fetch.ts';
+import type { FailureReason, Outcome } from '../../src/backup/status/outcome.ts';
+import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
-import { storeFrom } from '../../src/store/from-env.ts';
-import { run } from '../run.ts';
+import { InvalidConfig } from '../../src/runtime/config.ts';
+import { run } from '../../src/runtime/run.ts';
 
 const HELP = `backup COMMAND
 

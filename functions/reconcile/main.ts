@@ -1,13 +1,14 @@
 /** Entry point of the Knative function: environment → ports → server, and a clean end on SIGTERM. */
-import { functionVariables, help, readConfig, readFlags } from '../../src/config.ts';
-import { startFunction } from '../../src/function.ts';
+
+import { startFunction } from '../../src/controller/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { createLog } from '../../src/log.ts';
 import { MysqlMembers } from '../../src/mysql/client.ts';
-import { run } from '../run.ts';
-import { ownNamespace, serve } from '../serve.ts';
+import { functionVariables, help, readConfig, readFlags } from '../../src/runtime/config.ts';
+import { createLog } from '../../src/runtime/log.ts';
+import { run } from '../../src/runtime/run.ts';
+import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
 const HELP = `The function of mysql-operator: takes CloudEvents on POST /, looks at the Mysql that each concerns, and brings it to its spec.
 

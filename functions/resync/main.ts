@@ -1,14 +1,15 @@
 /** Entry point of the CronJob: one run over all Mysqls, and one log line about it. The exit code says whether every event was delivered. */
-import { help, readFlags, readResyncConfig, resyncVariables } from '../../src/config.ts';
-import { RESYNC } from '../../src/event/concern.ts';
-import { poster } from '../../src/event/post.ts';
+
+import { refKey } from '../../src/api/names.ts';
+import { resync } from '../../src/controller/resync/resync.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { createLog } from '../../src/log.ts';
-import { refKey } from '../../src/resource/names.ts';
-import { resync } from '../../src/resync/resync.ts';
-import { run } from '../run.ts';
+import { help, readFlags, readResyncConfig, resyncVariables } from '../../src/runtime/config.ts';
+import { RESYNC } from '../../src/runtime/event/concern.ts';
+import { poster } from '../../src/runtime/event/post.ts';
+import { createLog } from '../../src/runtime/log.ts';
+import { run } from '../../src/runtime/run.ts';
 
 const HELP = `The resync of mysql-operator: posts an event to the function for each Mysql that is not provably settled, and for every one once an hour.
 The archive function gets an event for each whose binary log is archived late.

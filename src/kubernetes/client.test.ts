@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, describe, test } from 'node:test';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { EmbeddedCluster } from '../dev/fakes/cluster.ts';
+import { type ApiServer, type Interception, Store, serveApi } from '../dev/fakes/kubernetes/index.ts';
 import { Permanent, Retryable } from '../errors.ts';
-import { EmbeddedCluster } from '../fakes/cluster.ts';
-import { type ApiServer, type Interception, Store, serveApi } from '../fakes/kubernetes/index.ts';
-import type { Mysql } from '../resource/mysql.ts';
 import { KubernetesClient } from './client.ts';
 import { identityOf, type Live, type Named } from './cluster.ts';
 import { sender } from './request.ts';

@@ -1,8 +1,8 @@
 /** The adapter of the `Cluster` port: turns each call into a request to the Kubernetes API. */
 import type { Event as CoreEvent } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { API_VERSION, FIELD_MANAGER, KIND } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
-import type { Mysql } from '../resource/mysql.ts';
-import { API_VERSION, FIELD_MANAGER, KIND } from '../resource/names.ts';
 import type {
   Announcement,
   Cluster,

@@ -16,11 +16,11 @@ import type {
   Service,
 } from 'kubernetes-types/core/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
-import type { Live, Named } from '../resource/live.ts';
-import type { Mysql } from '../resource/mysql.ts';
-import type { EventReason } from '../resource/reasons.ts';
+import type { Live, Named } from '../api/live.ts';
+import type { Mysql } from '../api/mysql.ts';
+import type { EventReason } from '../api/reasons.ts';
 
-export type { KubernetesObject, Live, Named } from '../resource/live.ts';
+export type { KubernetesObject, Live, Named } from '../api/live.ts';
 
 /** The kinds the function reads or writes, as plain JSON (no Date objects, unknown fields kept). */
 export interface Kinds {

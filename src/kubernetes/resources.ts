@@ -1,5 +1,5 @@
 /** Where each kind lives in the API (Kubernetes API reference). */
-import { API_VERSION, PLURAL } from '../resource/names.ts';
+import { API_VERSION, PLURAL } from '../api/names.ts';
 import type { Kind } from './cluster.ts';
 
 interface Resource {

@@ -1,8 +1,8 @@
 /** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { CERTIFICATES } from '../testing/pair.ts';
-import { scriptedServer } from '../testing/scripted-server.ts';
+import { CERTIFICATES } from '../../test/support/pair.ts';
+import { scriptedServer } from '../../test/support/scripted-server.ts';
 import { MysqlMembers } from './client.ts';
 import type { Access, Member } from './members.ts';
 

@@ -1,7 +1,7 @@
 /** The adapter of the `Members` port, built on mysql2. A pass opens one short-lived TLS connection to each member. */
 import { isIPv6 } from 'node:net';
+import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
-import { GROUP_PORT_57, SQL_PORT } from '../resource/names.ts';
 import { compact, ownState, readAnswer } from './answer.ts';
 import { lastClone } from './clone.ts';
 import { placeOf, type Target } from './connect.ts';

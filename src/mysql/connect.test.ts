@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { issue } from '../issuer.ts';
-import { CERTIFICATES } from '../testing/pair.ts';
-import { scriptedServer } from '../testing/scripted-server.ts';
+import { CERTIFICATES } from '../../test/support/pair.ts';
+import { scriptedServer } from '../../test/support/scripted-server.ts';
+import { issue } from '../controller/issuer.ts';
 import { connect, type Target } from './connect.ts';
 
 const wish = { name: 'db', hosts: ['db'], authority: undefined };

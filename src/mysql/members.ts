@@ -1,6 +1,6 @@
 /**
  * The `Members` port: everything that the function asks of the MySQL servers of one cluster. Its adapter for real servers is client.ts; the
- * embedded cluster has a model of Group Replication instead (src/fakes/mysql).
+ * embedded cluster has a model of Group Replication instead (src/dev/fakes/mysql).
  *
  * Every order is idempotent and bounded. It returns when the server has carried it out, or when a long one (START GROUP_REPLICATION, CLONE)
  * is under way; then the next report shows the result. Orders throw `Retryable` or `Permanent` (src/errors.ts).
@@ -49,7 +49,7 @@ export interface Refusals {
   readonly secondsAgo: number;
 }
 
-/** The answer of a member about itself. On its own it proves nothing: see src/facts/group.ts. */
+/** The answer of a member about itself. On its own it proves nothing: see src/mysql/group.ts. */
 export interface MemberAnswer {
   readonly answered: true;
   readonly name: string;

@@ -1,5 +1,5 @@
 /** How the members of a group talk to each other: `group_replication_communication_stack`. Before 8.0.27 there is only XCom. */
-import { SQL_PORT } from '../resource/names.ts';
+import { SQL_PORT } from '../api/names.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { rows, type Session } from './session.ts';
 

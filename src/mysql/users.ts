@@ -3,9 +3,9 @@
  * no longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
  */
 import { isDeepStrictEqual } from 'node:util';
+import { OPERATOR_USER } from '../api/accounts.ts';
+import { fieldOf } from '../api/users.ts';
 import { Permanent } from '../errors.ts';
-import { fieldOf } from '../resource/users.ts';
-import { OPERATOR_USER } from './accounts.ts';
 import type { Target } from './connect.ts';
 import { serverError } from './failure.ts';
 import type { Grant, WantedDatabase, WantedUser, WantedUsers } from './members.ts';

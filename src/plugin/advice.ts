@@ -1,7 +1,8 @@
 /** The command that helps next. Where nothing helps but patience, it is the one that watches. */
-import { conditionOf } from '../report/conditions.ts';
-import type { MemberStatus, Mysql } from '../resource/mysql.ts';
-import { ANNOTATION, LABEL, restoreName } from '../resource/names.ts';
+
+import type { MemberStatus, Mysql } from '../api/mysql.ts';
+import { conditionOf } from '../api/mysql.ts';
+import { ANNOTATION, LABEL, restoreName } from '../api/names.ts';
 
 type Advice = (mysql: Mysql, name: string) => string | undefined;
 

@@ -4,7 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
-import { LABEL } from '../resource/names.ts';
+import { LABEL } from '../api/names.ts';
 import { type Kubectl, Trouble } from './kubectl.ts';
 
 const OPERATOR = 'mysql-operator';

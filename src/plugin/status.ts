@@ -1,7 +1,7 @@
 /** `kubectl mysql status`: how it is, and what to type now. */
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
-import { conditionOf } from '../report/conditions.ts';
-import type { Mysql } from '../resource/mysql.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { conditionOf } from '../api/mysql.ts';
 import { Forbidden, type Kubectl, Trouble } from './kubectl.ts';
 import { age, type Paint, table } from './text.ts';
 

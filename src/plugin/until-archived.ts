@@ -1,10 +1,10 @@
 /** A restore reads the bucket, and the binary log comes there about a minute late: what it lacks would be missing without a word. */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
-import { recordOn } from '../archive/record.ts';
-import type { Live } from '../resource/live.ts';
-import { isArchived, type Mysql } from '../resource/mysql.ts';
-import { backupName } from '../resource/names.ts';
-import { millisOf } from '../resource/timestamp.ts';
+import type { Live } from '../api/live.ts';
+import { isArchived, type Mysql } from '../api/mysql.ts';
+import { backupName } from '../api/names.ts';
+import { millisOf } from '../api/timestamp.ts';
+import { recordOn } from '../backup/status/record.ts';
 import type { Kubectl } from './kubectl.ts';
 import { waitFor } from './wait.ts';
 

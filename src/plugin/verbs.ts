@@ -2,9 +2,8 @@
 
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
-import { conditionOf } from '../report/conditions.ts';
-import { isArchived, type Mysql } from '../resource/mysql.ts';
-import { backupName, parsePodName, podName } from '../resource/names.ts';
+import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
+import { backupName, parsePodName, podName } from '../api/names.ts';
 import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
 import { type Kubectl, Missing, Trouble } from './kubectl.ts';

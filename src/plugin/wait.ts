@@ -1,7 +1,7 @@
 /** Waits for something in the cluster, and says meanwhile for what. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { conditionOf } from '../report/conditions.ts';
-import type { Mysql } from '../resource/mysql.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { conditionOf } from '../api/mysql.ts';
 import { Forbidden, Missing, Trouble } from './kubectl.ts';
 
 /** Milliseconds between two looks. */

@@ -3,12 +3,12 @@
  * takes until the new Mysql is Healthy.
  */
 import { setTimeout as pause } from 'node:timers/promises';
-import { eventually } from '../cluster/kubectl.ts';
-import { realMysql } from '../cluster/samples.ts';
-import type { Story } from '../cluster/story.ts';
-import { s3In } from '../mysql/s3.ts';
-import { onNode } from '../mysql/tools.ts';
-import { workloadOn } from '../mysql/workload.ts';
+import { eventually } from '../e2e/support/kubectl.ts';
+import { s3In } from '../e2e/support/s3.ts';
+import { realMysql } from '../e2e/support/samples.ts';
+import type { Story } from '../e2e/support/story.ts';
+import { onNode } from '../e2e/support/tools.ts';
+import { workloadOn } from '../e2e/support/workload.ts';
 
 /** Seconds of writing before the backup. */
 const BEFORE = 30;

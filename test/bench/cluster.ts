@@ -2,17 +2,17 @@
 import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values, wholeNumber } from '../../functions/command.ts';
-import { eventually, kubectl, kubectlWith } from '../cluster/kubectl.ts';
-import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../cluster/names.ts';
-import { asleep, buildImage, functionPods, install, writeOverlay } from '../cluster/operator.ts';
-import { lightMysql } from '../cluster/samples.ts';
-import { freshNamespace } from '../cluster/story.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { wireTo } from '../contract/http.ts';
-import { onNode } from '../mysql/tools.ts';
+import { eventually, kubectl, kubectlWith } from '../e2e/support/kubectl.ts';
+import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
+import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
+import { lightMysql } from '../e2e/support/samples.ts';
+import { freshNamespace } from '../e2e/support/story.ts';
+import { onNode } from '../e2e/support/tools.ts';
+import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfRest } from './rest.ts';
-import { type Spread, spreadOf } from './spread.ts';
 
 const HELP = `npm run bench:cluster -- [options]
 

@@ -4,13 +4,13 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values, wholeNumber } from '../../functions/command.ts';
-import { selfSigned } from '../../functions/self-signed.ts';
+import { selfSigned } from '../../src/tools/build/self-signed.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { type Spread, spreadOf } from '../support/spread.ts';
 import { aStub, FORMS, type Form, firstAnswer, type Server, type Stub, start } from './processes.ts';
 import { noReplay, type Replayed, replays } from './replay.ts';
 import { countRequests } from './requests.ts';
 import { resyncOf } from './resync.ts';
-import { type Spread, spreadOf } from './spread.ts';
 import { monotonic, subjectOf } from './stub.ts';
 
 const HELP = `npm run bench -- [options]
@@ -62,7 +62,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   }
 
   progress('building');
-  execFileSync(process.execPath, ['functions/build.ts'], {
+  execFileSync(process.execPath, ['src/tools/build/main.ts'], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   });

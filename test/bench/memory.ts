@@ -5,13 +5,14 @@
 import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { command, Misused, type Values, wholeNumber } from '../../functions/command.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { ArchiveFunction } from '../mysqld/archive-function.ts';
 import { Cgroup } from '../mysqld/cgroup.ts';
 import { type Clients, clientsOf } from '../mysqld/clients.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/installation.ts';
-import { eventually, type Pod } from '../mysqld/pod.ts';
+import type { Pod } from '../mysqld/pod.ts';
+import { eventually } from '../support/eventually.ts';
 
 const HELP = `npm run bench:memory -- [options]
 
@@ -58,7 +59,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
 
 async function measureArchive(): Promise<void> {
   const root = fileURLToPath(new URL('../..', import.meta.url));
-  execFileSync(process.execPath, ['functions/build.ts'], {
+  execFileSync(process.execPath, ['src/tools/build/main.ts'], {
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   });

@@ -1,7 +1,7 @@
 /** Counts the requests to the API server for one pass, for a new Mysql and for a failover. */
-import { refKey } from '../../src/resource/names.ts';
-import { nudge } from '../function/server.ts';
-import { aWorld, mysqlYaml } from '../function/world.ts';
+import { refKey } from '../../src/api/names.ts';
+import { nudge } from '../integration/function/server.ts';
+import { aWorld, mysqlYaml } from '../integration/function/world.ts';
 
 export interface Asked {
   readonly passes: number;

@@ -7,9 +7,9 @@ import { readFileSync } from 'node:fs';
 import type { RequestListener } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
-import { EmbeddedCluster } from '../../src/fakes/cluster.ts';
-import { handlerFor, type Store } from '../../src/fakes/kubernetes/index.ts';
-import { addSettled } from '../function/many.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { handlerFor, type Store } from '../../src/dev/fakes/kubernetes/index.ts';
+import { addSettled } from '../integration/function/many.ts';
 
 export type Command =
   /** Creates hibernated Mysqls `n-0/b-0`, `n-1/b-1`, … in 100 namespaces. A pass over one of them needs no member. */

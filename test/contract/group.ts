@@ -1,6 +1,6 @@
 /** Three MySQL servers that may become a group, as the contract of the `Members` port needs them: modelled or real. */
 import assert from 'node:assert/strict';
-import { GroupModel, ModelMembers, type Server } from '../../src/fakes/mysql/index.ts';
+import { GroupModel, ModelMembers, type Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Access, Member, Members } from '../../src/mysql/members.ts';
 
 export interface Group extends AsyncDisposable {

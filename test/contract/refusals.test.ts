@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { anEndpoint, type Endpoint } from '../endpoint.ts';
+import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 import { type RawRequest, type Wire, wireTo } from './http.ts';
 import { APPLY, configMap, freshName, MERGE } from './objects.ts';
 

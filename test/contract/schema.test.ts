@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { anEndpoint, type Endpoint } from '../endpoint.ts';
+import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 import { type Reply, type Wire, wireTo } from './http.ts';
 import { APPLY, freshName, MERGE, refused, STRATEGIC } from './objects.ts';
 

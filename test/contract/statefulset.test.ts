@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { anEndpoint, type Endpoint } from '../endpoint.ts';
+import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 import { type Reply, type Wire, wireTo } from './http.ts';
 import { until } from './until.ts';
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { bundle } from '../../functions/bundle.ts';
+import { bundle } from '../../src/tools/build/bundle.ts';
 import { ArchiveFunction } from './archive-function.ts';
 import { noMysqld, without } from './installation.ts';
 

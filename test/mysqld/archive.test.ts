@@ -8,12 +8,13 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { contains, EMPTY } from '../../src/mysql/gtid.ts';
+import { eventually } from '../support/eventually.ts';
 import { Archived } from './archived.ts';
 import { type Clients, clientsOf } from './clients.ts';
 import { executedOn } from './content.ts';
 import { ACCESS, answers, membersOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
-import { eventually, type Pod } from './pod.ts';
+import type { Pod } from './pod.ts';
 
 const { signal } = new AbortController();
 const MINUTE = 60_000;

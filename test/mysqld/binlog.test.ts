@@ -8,10 +8,10 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import { Dump, Purged, type Read } from '../../src/binlog/dump.ts';
-import { sieve } from '../../src/binlog/sieve.ts';
-import type { Transaction } from '../../src/binlog/transaction.ts';
 import { Retryable } from '../../src/errors.ts';
+import { Dump, Purged, type Read } from '../../src/mysql/binlog/dump.ts';
+import { sieve } from '../../src/mysql/binlog/sieve.ts';
+import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
 import type { Target } from '../../src/mysql/connect.ts';
 import {
   contains,
@@ -24,11 +24,12 @@ import {
   subtract,
   union,
 } from '../../src/mysql/gtid.ts';
+import { eventually } from '../support/eventually.ts';
 import { clientsOf } from './clients.ts';
 import { contentOf, executedOn } from './content.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
 import { atLeast, MYSQLBINLOG, noMysqld } from './installation.ts';
-import { eventually, type Pod } from './pod.ts';
+import type { Pod } from './pod.ts';
 import { replay } from './replay.ts';
 
 const { signal } = new AbortController();

@@ -4,11 +4,12 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { ANNOTATION } from '../../src/resource/names.ts';
+import { ANNOTATION } from '../../src/api/names.ts';
+import { eventually } from '../support/eventually.ts';
 import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
 import { operatorOf } from './operator.ts';
-import { eventually, type Pod } from './pod.ts';
+import type { Pod } from './pod.ts';
 
 describe('a member that was given up and comes back', { skip: noMysqld }, () => {
   test('is kept out until it is cloned, because its rows differ from those of the group', async () => {

@@ -13,11 +13,11 @@ import { promisify } from 'node:util';
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap, Pod, Secret, Service } from 'kubernetes-types/core/v1.d.ts';
 import { parseAllDocuments } from 'yaml';
-import { environmentsOf, filesOf, type JsonObject } from '../../src/fakes/kubernetes/index.ts';
-import { Container, freePorts, HERE } from '../../src/fakes/processes/index.ts';
-import type { Mysql } from '../../src/resource/mysql.ts';
+import type { Mysql } from '../../src/api/mysql.ts';
+import { environmentsOf, filesOf, type JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
+import { Container, freePorts, HERE } from '../../src/dev/fakes/processes/index.ts';
+import { eventually } from '../support/eventually.ts';
 import { noMysqld, without } from './installation.ts';
-import { eventually } from './pod.ts';
 import { type PodMonitor, targetOf } from './pod-monitor.ts';
 import { Start } from './start.ts';
 

@@ -7,10 +7,11 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { MysqlMembers } from '../../src/mysql/client.ts';
 import type { Access, Member } from '../../src/mysql/members.ts';
-import { CERTIFICATES } from '../../src/testing/pair.ts';
 import { GROUP_NAME, type Group } from '../contract/group.ts';
+import { eventually } from '../support/eventually.ts';
+import { CERTIFICATES } from '../support/pair.ts';
 import { INSTALLED, type Installation } from './installation.ts';
-import { eventually, freePorts, Pod, podFolder, removeFolder } from './pod.ts';
+import { freePorts, Pod, podFolder, removeFolder } from './pod.ts';
 
 const ROOT_PASSWORD = 'the root’s "own" $word';
 

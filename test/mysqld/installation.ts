@@ -1,10 +1,10 @@
 /** The MySQL servers of this machine: `MYSQLD_DIR` names the folder of the one to test, `MYSQLD_BEFORE_DIR` that of an older one. */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
-import { installationIn } from '../../src/fakes/processes/index.ts';
+import { installationIn } from '../../src/dev/fakes/processes/index.ts';
 import { compareVersions } from '../../src/mysql/dialect.ts';
 
-export type { Installation } from '../../src/fakes/processes/index.ts';
+export type { Installation } from '../../src/dev/fakes/processes/index.ts';
 
 const { MYSQLD_DIR, MYSQLD_BEFORE_DIR } = process.env;
 export const INSTALLED = installationIn(MYSQLD_DIR);

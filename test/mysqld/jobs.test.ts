@@ -6,13 +6,14 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { count } from '../../src/mysql/gtid.ts';
 import { withoutMarks } from '../../src/mysql/history.ts';
+import { eventually } from '../support/eventually.ts';
 import { Cgroup, noCgroup } from './cgroup.ts';
 import { clientsOf } from './clients.ts';
 import { contentOf, executedOn } from './content.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from './group.ts';
 import { INSTALLED, noMysqld, without } from './installation.ts';
 import { operatorOf } from './operator.ts';
-import { eventually, freePorts, type Pod } from './pod.ts';
+import { freePorts, type Pod } from './pod.ts';
 
 const { signal } = new AbortController();
 const skip = noMysqld || without('clone', '8.0.17');

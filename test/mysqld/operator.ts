@@ -1,20 +1,20 @@
 /** Whole passes of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import { EmbeddedCluster } from '../../src/fakes/cluster.ts';
-import { handlerFor, textAt } from '../../src/fakes/kubernetes/index.ts';
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { API_VERSION, KIND, LABEL, podName } from '../../src/api/names.ts';
+import type { Pass } from '../../src/controller/pass.ts';
+import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { handlerFor, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { MysqlMembers } from '../../src/mysql/client.ts';
 import type { Member, Members } from '../../src/mysql/members.ts';
-import type { Pass } from '../../src/pass.ts';
-import { type Ports, reconcile } from '../../src/reconcile.ts';
-import type { MysqlSpec } from '../../src/resource/mysql.ts';
-import { API_VERSION, KIND, LABEL, podName } from '../../src/resource/names.ts';
-import { applyMysql } from '../../src/testing/hands.ts';
-import { sendTo } from '../../src/testing/in-process.ts';
-import { samePair } from '../../src/testing/pair.ts';
-import { someSettings } from '../../src/testing/settings.ts';
-import { REF } from '../../src/testing/stage.ts';
+import { applyMysql } from '../support/hands.ts';
+import { sendTo } from '../support/in-process.ts';
+import { samePair } from '../support/pair.ts';
+import { someSettings } from '../support/settings.ts';
+import { REF } from '../support/stage.ts';
 import { ACCESS } from './group.ts';
 import type { Pod } from './pod.ts';
 

@@ -6,16 +6,15 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Connection, createConnection } from 'mysql2/promise';
-import type { Pair } from '../../src/desired/pair.ts';
-import { passwordKey } from '../../src/desired/secret.ts';
-import { Container } from '../../src/fakes/processes/index.ts';
+import { passwordKey } from '../../src/api/secrets.ts';
+import type { Pair } from '../../src/controller/desired/pair.ts';
+import { Container } from '../../src/dev/fakes/processes/index.ts';
 import { initCnf, myCnf } from '../../src/mysql/config.ts';
 import type { Access, Member } from '../../src/mysql/members.ts';
 import { readScripts } from '../../src/mysql/scripts.ts';
-import { PAIR } from '../../src/testing/pair.ts';
+import { PAIR } from '../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
 
@@ -263,24 +262,6 @@ async function connectAs(user: string, password: string, port: number): Promise<
 /** Makes a folder for pods, with a short path. */
 export const podFolder = (): Promise<string> => mkdtemp('/tmp/mysqld-');
 
-export { freePorts } from '../../src/fakes/processes/index.ts';
-
-/** Asks again until the answer is not false, and returns it. Throws after `seconds`, naming `what` it waited for. */
-export async function eventually<T>(
-  what: string,
-  seconds: number,
-  ask: () => Promise<T | false>,
-): Promise<T> {
-  const end = performance.now() + seconds * 1_000;
-  for (;;) {
-    const answer = await ask().catch((error: unknown) => {
-      if (performance.now() > end) throw error;
-      return false as const;
-    });
-    if (answer !== false) return answer;
-    if (performance.now() > end) throw new Error(`not within ${seconds} s: ${what}`);
-    await pause(100);
-  }
-}
+export { freePorts } from '../../src/dev/fakes/processes/index.ts';
 
 export const removeFolder = (folder: string): Promise<void> => rm(folder, { recursive: true, force: true });

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { formatGtidSet, type GtidSet } from '../../src/mysql/gtid.ts';
-import { eventually, type Pod } from './pod.ts';
+import { eventually } from '../support/eventually.ts';
+import type { Pod } from './pod.ts';
 
 const FAILED = `SELECT LAST_ERROR_MESSAGE AS message FROM performance_schema.replication_applier_status_by_worker
   WHERE CHANNEL_NAME = 'restore' AND LAST_ERROR_NUMBER > 0`;

@@ -6,17 +6,18 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
-import { parseOutcome } from '../../src/backup/outcome.ts';
-import { backupJob } from '../../src/desired/backup.ts';
-import { restoreJob } from '../../src/desired/restore.ts';
-import type { Mysql } from '../../src/resource/mysql.ts';
-import { microsOf, microTimestamp } from '../../src/resource/timestamp.ts';
-import { REF } from '../../src/testing/stage.ts';
+import type { Mysql } from '../../src/api/mysql.ts';
+import { microsOf, microTimestamp } from '../../src/api/timestamp.ts';
+import { parseOutcome } from '../../src/backup/status/outcome.ts';
+import { backupJob } from '../../src/controller/desired/backup.ts';
+import { restoreJob } from '../../src/controller/desired/restore.ts';
+import { eventually } from '../support/eventually.ts';
+import { REF } from '../support/stage.ts';
 import { Archived } from './archived.ts';
 import { answers } from './group.ts';
 import { noMysqld, without } from './installation.ts';
 import { runJob } from './job.ts';
-import { eventually, type Pod } from './pod.ts';
+import type { Pod } from './pod.ts';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 2);
 /** After so many rounds there is a new backup. */

@@ -9,9 +9,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
 import { atLeast, noMysqld, without } from './installation.ts';
-import { eventually, type Pod, sqlAs } from './pod.ts';
+import { type Pod, sqlAs } from './pod.ts';
 
 const { signal } = new AbortController();
 const PASSWORD_POLICY = atLeast('8.0.4')

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { eventually } from '../support/eventually.ts';
 import { noMysqld, without } from './installation.ts';
-import { eventually } from './pod.ts';
 import { Start } from './start.ts';
 
 describe('npm start with real servers', { skip: noMysqld || without('clone', '8.0.17') }, () => {

@@ -4,10 +4,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { dirname } from 'node:path';
 import { createInterface } from 'node:readline';
+import { eventually } from '../support/eventually.ts';
 import { INSTALLED } from './installation.ts';
-import { eventually, sqlAs } from './pod.ts';
+import { sqlAs } from './pod.ts';
 
-const MAIN = new URL('../../src/local/main.ts', import.meta.url).pathname;
+const MAIN = new URL('../../src/dev/local/main.ts', import.meta.url).pathname;
 
 type Line = Readonly<Record<string, unknown>>;
 

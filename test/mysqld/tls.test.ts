@@ -5,13 +5,14 @@ import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import type { Pair } from '../../src/desired/pair.ts';
-import { issue } from '../../src/issuer.ts';
+import type { Pair } from '../../src/controller/desired/pair.ts';
+import { issue } from '../../src/controller/issuer.ts';
 import type { Access } from '../../src/mysql/members.ts';
-import { PAIR } from '../../src/testing/pair.ts';
+import { eventually } from '../support/eventually.ts';
+import { PAIR } from '../support/pair.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
 import { INSTALLED, noMysqld, without } from './installation.ts';
-import { eventually, type Pod } from './pod.ts';
+import type { Pod } from './pod.ts';
 
 const { signal } = new AbortController();
 const newPair = (now = new Date()): Promise<Pair> =>

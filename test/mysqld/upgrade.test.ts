@@ -6,10 +6,10 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { compareVersions } from '../../src/mysql/dialect.ts';
 import { canOpen } from '../../src/mysql/upgrade.ts';
+import { eventually } from '../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
 import { BEFORE, INSTALLED, noMysqld } from './installation.ts';
 import { operatorOf } from './operator.ts';
-import { eventually } from './pod.ts';
 
 const { signal } = new AbortController();
 

@@ -1,4 +1,4 @@
-import { GROUP_PORT_57 } from '../../resource/names.ts';
+import { GROUP_PORT_57 } from '../../api/names.ts';
 import type { Dialect } from './dialect.ts';
 
 /** 5.7 cannot clone, takes no order about its primary, and names the primary in a status variable instead of a column. */

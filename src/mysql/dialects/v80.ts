@@ -1,4 +1,4 @@
-import { GROUP_PORT_57 } from '../../resource/names.ts';
+import { GROUP_PORT_57 } from '../../api/names.ts';
 import type { Dialect } from './dialect.ts';
 import { v57 } from './v57.ts';
 import { v84 } from './v84.ts';

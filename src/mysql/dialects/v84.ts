@@ -1,4 +1,4 @@
-import { OPERATOR_USER } from '../accounts.ts';
+import { OPERATOR_USER } from '../../api/accounts.ts';
 import type { Dialect } from './dialect.ts';
 
 const LOG = 'performance_schema.error_log';

@@ -93,7 +93,7 @@ recovery_account() { # recovery_account PASSWORD (a literal): the account with w
   fi
 }
 forget_sources() { if at_least 8.0.22; then echo 'RESET REPLICA ALL'; else echo 'RESET SLAVE ALL'; fi; }
-# A log is replayed through a channel of the name `restore`, which is also in the names of its files (src/backup/relay.ts)
+# A log is replayed through a channel of the name `restore`, which is also in the names of its files (src/backup/restore/relay.ts)
 replay_log() {
   if at_least 8.0.23; then
     echo "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';"

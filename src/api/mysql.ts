@@ -1,0 +1,29 @@
+/** The Mysql resource as TypeScript. The spec and status types are generated from crds/mysql.yaml (`npm run generate`). */
+import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
+import type { Live } from './live.ts';
+import type { MysqlSpec, MysqlStatus } from './mysql.generated.ts';
+
+export type { MysqlSpec, MysqlStatus } from './mysql.generated.ts';
+
+/** Users write Mysqls; the operator only reads them, so each one is live. */
+export interface Mysql {
+  readonly apiVersion: 'example.com/v1alpha1';
+  readonly kind: 'Mysql';
+  readonly metadata: ObjectMeta & Live['metadata'] & { readonly generation: number };
+  readonly spec: MysqlSpec;
+  readonly status?: MysqlStatus;
+}
+
+export type Condition = NonNullable<MysqlStatus['conditions']>[number];
+export type BootstrapRecord = NonNullable<MysqlStatus['bootstrap']>;
+export type MemberStatus = NonNullable<MysqlStatus['members']>[number];
+
+/**
+ * Whether the binary log goes to the bucket, too. The CRD has no default for `continuous`: it would stay behind when somebody who uses server-side
+ * apply removes spec.backup, and the rest of that would be invalid.
+ */
+export const isArchived = ({ spec: { backup } }: Pick<Mysql, 'spec'>): boolean =>
+  backup !== undefined && backup.continuous !== false;
+
+export const conditionOf = (status: MysqlStatus | undefined, type: string): Condition | undefined =>
+  status?.conditions?.find((condition) => condition.type === type);

@@ -1,0 +1,133 @@
+/**
+ * The names that tie a Mysql to its objects. All other files take them from here, so that they agree everywhere: for an event
+ * of a pod that is already gone, for an object that is about to be made, and in a label selector.
+ */
+import type { Named } from './live.ts';
+
+/** The API group and version that this operator serves (crds/mysql.yaml). */
+export const GROUP = 'example.com';
+export const VERSION = 'v1alpha1';
+export const API_VERSION = `${GROUP}/${VERSION}`;
+export const KIND = 'Mysql';
+export const PLURAL = 'mysqls';
+
+/** The field manager of every server-side apply, and the reporting controller of every Event. */
+export const FIELD_MANAGER = 'mysql-operator';
+
+/** TCP ports of a member. Group Replication shares the SQL port (communication stack MYSQL); before 8.0.27, as in 5.7, it has its own. */
+export const SQL_PORT = 3306;
+export const GROUP_PORT_57 = 33061;
+/** Where the download of a restore tells how far it is. */
+export const PROGRESS_PORT = 8_081;
+
+export const LABEL = {
+  app: 'app',
+  cluster: 'mysql.example.com/cluster',
+  /** `primary` or `secondary`, from the view of the group's majority; absent while the member is in no such view. */
+  role: 'mysql.example.com/role',
+  /** `true` on the pods behind the read Service: the ONLINE secondaries, or the primary when it is alone. */
+  reads: 'mysql.example.com/reads',
+  /** On the pods of backup Jobs in place of `cluster`, by which the Services select: the Mysql that the Job works for. */
+  jobOf: 'mysql.example.com/job-of',
+  /** On the same pods: `backup`, `verify` or `restore`. */
+  job: 'mysql.example.com/job',
+  name: 'app.kubernetes.io/name',
+  instance: 'app.kubernetes.io/instance',
+  managedBy: 'app.kubernetes.io/managed-by',
+} as const;
+
+export const ANNOTATION = {
+  /** On an owned object: a digest of what was applied last, so that a field that is no longer wanted counts as a difference too. */
+  applied: 'mysql.example.com/applied',
+  /** On an owned object: the generation of the Mysql from which it was applied last. It shows a pass that it has read an older one. */
+  generation: 'mysql.example.com/generation',
+  /** On the pod template: a digest of spec.config, so that a changed variable rolls the members. */
+  config: 'mysql.example.com/config',
+  /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
+  revisions: 'mysql.example.com/revisions',
+  /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
+  members: 'mysql.example.com/members',
+  /**
+   * On a volume claim: when its member was given up. The group that was started without this member gives the GTIDs of its last
+   * transactions to other transactions. So the member's GTIDs prove nothing until it is cloned.
+   */
+  givenUp: 'mysql.example.com/given-up',
+  /** On the claim of member 0 and on the Job that fills it: a digest of the spec.restore that is carried out. */
+  restoring: 'mysql.example.com/restoring',
+  /** On the claim: a digest of the spec.restore whose data the volume holds. */
+  restored: 'mysql.example.com/restored',
+  /** On the pods of backup Jobs: a digest of the store and the key that they were made for. */
+  place: 'mysql.example.com/place',
+  /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/record.ts). */
+  archived: 'mysql.example.com/archived',
+  /** On the Mysql, by the user: the errant member (pod name) that is to be replaced by a clone. */
+  rebuild: 'mysql.example.com/rebuild',
+  /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
+  acceptDataLoss: 'mysql.example.com/accept-data-loss',
+} as const;
+
+/** Identifies one Mysql. All work is keyed by it. */
+export interface MysqlRef {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+/** The reference to a Mysql, from the object itself. */
+export const refOf = ({ metadata: { namespace, name } }: Named): MysqlRef => ({ namespace, name });
+
+export const refKey = (ref: MysqlRef): string => `${ref.namespace}/${ref.name}`;
+
+export const statefulSetName = (cluster: string): string => cluster;
+export const primaryServiceName = (cluster: string): string => cluster;
+export const readServiceName = (cluster: string): string => `${cluster}-read`;
+export const nodesServiceName = (cluster: string): string => `${cluster}-nodes`;
+export const secretName = (cluster: string): string => `${cluster}-credentials`;
+/** The Secret with which an application connects. */
+export const bindingName = (cluster: string, user: string): string =>
+  `${cluster}-${user.replaceAll('_', '-')}`;
+export const certificateName = (cluster: string): string => `${cluster}-certificate`;
+export const configMapName = (cluster: string): string => `${cluster}-config`;
+export const disruptionBudgetName = (cluster: string): string => cluster;
+export const podName = (cluster: string, ordinal: number): string => `${cluster}-${ordinal}`;
+export const backupName = (cluster: string): string => `${cluster}-backup`;
+export const verifyName = (cluster: string): string => `${cluster}-verify`;
+export const restoreName = (cluster: string): string => `${cluster}-restore`;
+/** The claim that the StatefulSet controller makes from the template `data`. */
+export const claimName = (cluster: string, ordinal: number): string => `data-${cluster}-${ordinal}`;
+
+/** The cluster and the ordinal in a pod's name; undefined for a name that no StatefulSet gives. Works for a pod that is gone, too. */
+export function parsePodName(pod: string): { cluster: string; ordinal: number } | undefined {
+  const match = /^(.+)-(0|[1-9]\d{0,3})$/.exec(pod);
+  return match?.[1] && match[2] ? { cluster: match[1], ordinal: Number(match[2]) } : undefined;
+}
+
+/**
+ * The cluster in the name of a backup Job's pod, as Kubernetes makes it from the names above. A Job that somebody made under another name is found
+ * by its labels in the next resync.
+ */
+export const clusterOfJobPod = (pod: string): string | undefined =>
+  /^(.+)-(backup|verify|restore)(-[a-z0-9-]+)?-[a-z0-9]{5}$/.exec(pod)?.[1];
+
+/** The stable DNS name of a member, by which the other members know it (`report_host`). */
+export const podHost = (ref: MysqlRef, pod: string): string =>
+  `${pod}.${nodesServiceName(ref.name)}.${ref.namespace}.svc`;
+
+/** The labels by which a Mysql's objects are found. */
+export const selectorLabels = (cluster: string): Record<string, string> => ({
+  [LABEL.app]: 'mysql',
+  [LABEL.cluster]: cluster,
+});
+
+/** The labels by which the pods of a Mysql's backup Jobs are found. */
+export const jobSelector = (cluster: string): Record<string, string> => ({
+  [LABEL.app]: 'mysql',
+  [LABEL.jobOf]: cluster,
+});
+
+/** The labels on everything a Mysql owns. */
+export const ownedLabels = (cluster: string): Record<string, string> => ({
+  ...selectorLabels(cluster),
+  [LABEL.name]: 'mysql',
+  [LABEL.instance]: cluster,
+  [LABEL.managedBy]: FIELD_MANAGER,
+});

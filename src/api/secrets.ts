@@ -1,0 +1,45 @@
+/** The keys of the Secrets `<name>-credentials` and `<name>-certificate`, and how they are read. */
+import { X509Certificate } from 'node:crypto';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+
+export const SECRET_KEY = {
+  operator: 'operator-password',
+  replication: 'replication-password',
+  root: 'root-password',
+  groupName: 'group-name',
+} as const;
+export type SecretKey = (typeof SECRET_KEY)[keyof typeof SECRET_KEY] | `password.${string}`;
+
+/** Where the password of a user in spec.users stands. */
+export const passwordKey = (user: string): SecretKey => `password.${user}`;
+
+/** The decoded value of a key; undefined when it is absent or empty. */
+export function valueIn(secret: Secret | undefined, key: SecretKey): string | undefined {
+  const value = secret?.data?.[key];
+  // kubectl keeps the line break at the end of a file; the pod's scripts drop it too
+  return value ? Buffer.from(value, 'base64').toString('utf8').replace(/\n+$/, '') : undefined;
+}
+
+export const PAIR_KEY = { certificate: 'tls.crt', key: 'tls.key', authority: 'ca.crt' } as const;
+
+export const textIn = (secret: Secret | undefined, key: string): string =>
+  Buffer.from(secret?.data?.[key] ?? '', 'base64').toString('utf8');
+
+/** The first certificate of a PEM; undefined when there is none that can be read. */
+export function certificateIn(pem: string): X509Certificate | undefined {
+  try {
+    return new X509Certificate(pem);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Digests of the certificates before this one, newest first: a member shows the last one that it could load. */
+export const EARLIER = 'earlier';
+
+/** SHA-256 of the certificates that a member may show, as X509Certificate gives it. */
+export function knownCertificates(live: Secret | undefined): readonly string[] {
+  const newest = certificateIn(textIn(live, PAIR_KEY.certificate));
+  const earlier = textIn(live, EARLIER).split('\n').filter(Boolean);
+  return newest ? [newest.fingerprint256, ...earlier] : earlier;
+}

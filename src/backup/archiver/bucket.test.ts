@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { temporaryFolder } from '../../../test/support/folder.ts';
+import { serveStore } from '../../dev/fakes/store/index.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import { selfSigned } from '../../tools/build/self-signed.ts';
+import { storeFrom } from '../store/from-env.ts';
+import { bucketOf } from './bucket.ts';
+
+const { signal } = new AbortController();
+const ROLE = { AWS_ROLE_ARN: 'arn:aws:iam::1:role/archive', AWS_WEB_IDENTITY_TOKEN_FILE: '/token' };
+const withCa = (ca = '') => ({ get: async () => ({ data: { 'ca.crt': btoa(ca) } }) }) as unknown as Cluster;
+
+test('a region that would choose a host is refused before any request', async () => {
+  for (const region of ['a.example/', 'a@127.0.0.1:1/', 'a#', 'a?', 'a\\', 'a.b', 'a\n'])
+    await assert.rejects(
+      bucketOf('tenant', { store: { bucket: 'backups', region } }, { cluster: withCa(), env: ROLE }, signal),
+      /correct spec\.backup\.store\.region$/,
+    );
+});
+
+test('only the installer chooses the STS that gets the token of the archiver', async () => {
+  for (const [own, sts] of [
+    [{}, 'https://sts.us-east-1.amazonaws.com/'],
+    [{ AWS_REGION: 'eu-west-1' }, 'https://sts.eu-west-1.amazonaws.com/'],
+    [{ AWS_ROLE_ARN: 'arn:aws-cn:iam::1:role/archive' }, 'https://sts.cn-north-1.amazonaws.com.cn/'],
+    [{ AWS_STS_ENDPOINT: 'https://127.0.0.1:1/' }, 'https://127.0.0.1:1/'],
+  ] as const) {
+    let chosen: string | undefined;
+    const open: typeof storeFrom = (env) => {
+      chosen = env.AWS_STS_ENDPOINT;
+      return storeFrom(env);
+    };
+    // a valid label, and yet sts.s3.amazonaws.com is somebody's bucket
+    const store = { bucket: 'backups', region: 's3' };
+    await bucketOf('tenant', { store }, { cluster: withCa(), env: { ...ROLE, ...own }, open }, signal);
+    assert.equal(chosen, sts);
+  }
+});
+
+test('the CA of a Mysql does not vouch for that STS', async () => {
+  const tls = await selfSigned();
+  await using fake = await serveStore({ tls });
+  using folder = temporaryFolder();
+  const token = join(folder.path, 'token');
+  writeFileSync(token, 'token');
+  const env = { ...ROLE, AWS_WEB_IDENTITY_TOKEN_FILE: token, AWS_STS_ENDPOINT: fake.url };
+  const backup = { store: { bucket: 'backups', endpoint: fake.url, caSecret: 'ca' } };
+  const { store } = await bucketOf('tenant', backup, { cluster: withCa(tls.cert), env }, signal);
+  await assert.rejects(store.put('a', Buffer.from('a'), signal), /certificate.*NODE_EXTRA_CA_CERTS/);
+  assert.deepEqual(fake.requests, []);
+});

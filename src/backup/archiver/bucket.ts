@@ -1,0 +1,88 @@
+/** The bucket that a Mysql names, and the key of its backups, with what their Secrets say. */
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { STORE_CREDENTIALS, storeEnv } from '../../api/store-env.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import { ENCRYPTS, type Key, keyFrom, wantedKey } from '../repository/encryption.ts';
+import { storeFrom, stsAddress } from '../store/from-env.ts';
+import { type Store, StoreError } from '../store/store.ts';
+
+export interface Bucket {
+  readonly store: Store;
+  /** Undefined: nothing is encrypted. */
+  readonly key: Key | undefined;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Several uploads at once share the memory of one process, so each has one buffer, of the least bytes that stores take for a part. */
+const PARTS = { part: 5 * 1024 * 1024, buffers: 1 } as const;
+/** A sender waits for the answer, and tries again by itself. */
+const RETRY_SECONDS = '20';
+
+export interface BucketPorts {
+  readonly cluster: Cluster;
+  /** Of this process: for a Mysql that names no credentials. */
+  readonly env: Environment;
+  /** Default: the store that the Mysql names. */
+  readonly open?: typeof storeFrom;
+}
+
+/** Throws StoreError, Permanent and Retryable. */
+export async function bucketOf(
+  namespace: string,
+  { store, encryptionSecret }: NonNullable<MysqlSpec['backup']>,
+  { cluster, env: own, open = storeFrom }: BucketPorts,
+  signal: AbortSignal,
+): Promise<Bucket> {
+  const read = (name: string | undefined): Promise<Secret | undefined> =>
+    name ? cluster.get('Secret', namespace, name, signal) : Promise.resolve(undefined);
+  const [credentials, ca, keys] = await Promise.all(
+    [store.credentialsSecret, store.caSecret, encryptionSecret].map(read),
+  );
+  return {
+    store: open(
+      {
+        ...(store.credentialsSecret ? fromSecret(credentials) : fromOwnRole(own)),
+        ...storeEnv(store),
+        STORE_RETRY_SECONDS: own.STORE_RETRY_SECONDS || RETRY_SECONDS,
+      },
+      { ca: bytesIn(ca, 'ca.crt')?.toString(), isRoleShared: !store.credentialsSecret, ...PARTS },
+    ),
+    key: encryptionSecret ? wantedKey(keyIn(keys)) : undefined,
+  };
+}
+
+const fromSecret = (secret: Secret | undefined): Environment =>
+  Object.fromEntries(STORE_CREDENTIALS.map((name) => [name, bytesIn(secret, name)?.toString()]));
+
+/** All that this pod was given about AWS, as EKS injects it into the pods of a service account with a role. */
+function fromOwnRole(own: Environment): Environment {
+  if (own.AWS_ROLE_ARN || own.AWS_ACCESS_KEY_ID)
+    return {
+      ...Object.fromEntries(Object.entries(own).filter(([name]) => name.startsWith('AWS_'))),
+      // this pod's token opens the backups of all namespaces: no Mysql has a say in where it goes
+      AWS_STS_ENDPOINT: own.AWS_STS_ENDPOINT || stsAddress(ownRegion(own)),
+    };
+  throw new StoreError(
+    'refused',
+    'the log cannot be archived without credentials: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ' +
+      'spec.backup.store.credentialsSecret, or give the service account mysql-operator-archive a role of the store',
+  );
+}
+
+/** STS of any region gives keys for the role's whole partition. */
+function ownRegion({ AWS_REGION, AWS_DEFAULT_REGION, AWS_ROLE_ARN = '' }: Environment): string {
+  const inPartition: Environment = { 'aws-cn': 'cn-north-1', 'aws-us-gov': 'us-gov-west-1' };
+  return AWS_REGION || AWS_DEFAULT_REGION || inPartition[AWS_ROLE_ARN.split(':')[1] ?? ''] || 'us-east-1';
+}
+
+function keyIn(secret: Secret | undefined): Key | undefined {
+  const text = bytesIn(secret, ENCRYPTS);
+  return text && keyFrom(text);
+}
+
+function bytesIn(secret: Secret | undefined, key: string): Buffer | undefined {
+  const value = secret?.data?.[key];
+  return value === undefined ? undefined : Buffer.from(value, 'base64');
+}

@@ -1,0 +1,144 @@
+/** Whatever happens to the members, the bucket and the clock: a restore brings back all that the archive promises, and never data that never were. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from 'fast-check';
+import { ArchiveBench, type Copy } from '../../../test/support/archive-bench.ts';
+
+const MINUTE = 60_000;
+
+/** What a chance may bring, `much` of it. */
+const EVENTS = {
+  writes: async (story, much) => story.write(much + 1),
+  pass: (story) => story.pass(),
+  'two functions': async (story, much) => {
+    let reads = 0;
+    story.bench.onRead = () => {
+      reads += 1;
+      if (reads === much) story.write(1);
+    };
+    await Promise.allSettled([story.pass(), story.pass()]);
+    story.bench.onRead = () => undefined;
+  },
+  'cut off from the bucket': async ({ bench }, much) => {
+    let requests = 0;
+    const when = () => {
+      requests += 1;
+      return requests > much;
+    };
+    bench.fake.fail(much % 2 === 0 ? 'cut' : 'lost', { when, times: 1 + (much % 3) });
+    await bench.pass().catch(() => undefined);
+    bench.fake.heal();
+  },
+  purge: async ({ bench }, much) => {
+    const server = bench.servers[much % 3];
+    if (server) bench.stage.cluster.model.purge(server);
+  },
+  lag: async ({ bench }, much) => {
+    const server = bench.servers[much % 3];
+    if (server?.role === 'SECONDARY') server.lags = !server.lags;
+  },
+  'clock set back': async (story, much) => {
+    story.bench.stage.advance(-much * MINUTE);
+    story.write(1);
+    await story.pass();
+    story.bench.stage.advance(much * MINUTE);
+  },
+  snapshot: async (story) => story.takeSnapshot(),
+  'snapshot put back': async (story) => story.goBack(),
+  backup: (story) => story.backUp(),
+} as const satisfies Record<string, (story: Story, much: number) => Promise<unknown>>;
+
+class Story {
+  readonly bench: ArchiveBench;
+  /** All that the data ever were. */
+  readonly #states = new Set<string>();
+  #backups: readonly Copy[] = [];
+  #snapshot: Copy;
+  /** Nobody knows yet that the volumes went back. */
+  #isUnnoticed = false;
+
+  constructor(bench: ArchiveBench) {
+    this.bench = bench;
+    this.#snapshot = bench.copy();
+    this.write(1);
+  }
+
+  write(times: number): void {
+    for (let time = 0; time < times; time += 1) {
+      this.bench.write();
+      this.#states.add(textOf(this.bench.copy()));
+    }
+  }
+
+  async pass(): Promise<string> {
+    const { state } = await this.bench.pass();
+    if (state === 'Archived') this.#isUnnoticed = false;
+    return state;
+  }
+
+  get #isEven(): boolean {
+    return this.bench.servers.every(({ lags }) => !lags);
+  }
+
+  takeSnapshot(): void {
+    this.#snapshot = this.bench.copy();
+  }
+
+  goBack(): void {
+    if (!this.#isEven) return;
+    const { data } = this.#snapshot;
+    this.bench.goBack(this.#snapshot);
+    this.#states.add(textOf(this.#snapshot));
+    this.#isUnnoticed = true;
+    // the others are of data that are gone
+    this.#backups = this.#backups.filter((copy) =>
+      [...copy.data].every(([gtid, at]) => data.get(gtid) === at),
+    );
+  }
+
+  /** The first pass comes before the first backup, also after the volumes went back. */
+  async backUp(): Promise<void> {
+    if (!this.#isEven || this.#isUnnoticed) return;
+    // a copy takes seconds, and a line begins up to two seconds after the pass that begins it
+    this.bench.stage.advance(2_000);
+    this.#backups = [...this.#backups, await this.bench.backup()];
+  }
+
+  async assertRestorable(): Promise<void> {
+    const { bench } = this;
+    for (const server of bench.servers) server.lags = false;
+    for (let minute = 0; minute < 3; minute += 1) {
+      bench.stage.advance(MINUTE);
+      this.write(1);
+      assert.equal(await this.pass(), 'Archived');
+      await this.backUp();
+    }
+    this.write(1);
+    assert.equal(await this.pass(), 'Archived');
+    const { since } = bench.record ?? assert.fail();
+    for (const backup of this.#backups) {
+      const restored = textOf({ data: await bench.restored(backup) });
+      if (backup.time >= since) assert.equal(restored, textOf(bench.copy()));
+      assert.ok(this.#states.has(restored), `these data never were: ${restored}`);
+    }
+  }
+}
+
+const textOf = ({ data }: Pick<Copy, 'data'>): string => JSON.stringify([...data].sort());
+
+test('a restore brings back all that the archive promises, and never data that never were', async () => {
+  const event = fc.constantFrom(...(Object.keys(EVENTS) as (keyof typeof EVENTS)[]));
+  const events = fc.array(fc.tuple(event, fc.nat(5)), { minLength: 5, maxLength: 30, size: 'max' });
+  await fc.assert(
+    fc.asyncProperty(events, async (all) => {
+      await using bench = await ArchiveBench.create();
+      const story = new Story(bench);
+      for (const [name, much] of all) {
+        bench.stage.advance(MINUTE);
+        await EVENTS[name](story, much);
+      }
+      await story.assertRestorable();
+    }),
+    { numRuns: Number(process.env.STORIES ?? 15) },
+  );
+});

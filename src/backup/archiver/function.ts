@@ -1,0 +1,50 @@
+/** Puts the archive function together from its ports. */
+import type { Logger } from 'pino';
+import { SQL_PORT } from '../../api/names.ts';
+import { Dump } from '../../mysql/binlog/dump.ts';
+import { placeOf } from '../../mysql/connect.ts';
+import type { Member } from '../../mysql/members.ts';
+import type { ArchiveConfig } from '../../runtime/config.ts';
+import { NUDGE } from '../../runtime/event/concern.ts';
+import { poster } from '../../runtime/event/post.ts';
+import { type RunningServer, startServer } from '../../runtime/server/start.ts';
+import { archive, type Ports } from './pass.ts';
+
+export interface ArchiveOptions extends Pick<Ports, 'cluster' | 'members' | 'clock' | 'env' | 'open'> {
+  readonly config: ArchiveConfig;
+  readonly log: Logger;
+  readonly host?: string;
+  /** Default: from the members' own servers. */
+  readonly read?: Ports['read'];
+}
+
+/** Milliseconds. */
+const CONNECT_DEADLINE = 3_000;
+
+/** `portOf`: tests with several servers on one host give each its own. */
+export const readFrom =
+  (portOf: (member: Member) => number = () => SQL_PORT): Ports['read'] =>
+  (member, access, have, limit, signal) => {
+    const place = { ...placeOf(member, access), port: portOf(member) };
+    const target = { ...place, ...access.replication, connectTimeout: CONNECT_DEADLINE };
+    return new Dump(target, have, limit, signal);
+  };
+
+export function startArchive({ read = readFrom(), ...options }: ArchiveOptions): Promise<RunningServer> {
+  const { config, log, host, clock } = options;
+  const nudge = poster({
+    sink: config.nudgeUrl,
+    type: NUDGE,
+    from: 'archive',
+    clock,
+    tries: 1,
+    patience: 4_000,
+  });
+  return startServer({
+    ...config,
+    promise: 'finished',
+    log,
+    ...(host ? { host } : {}),
+    reconcile: (ref, signal) => archive(ref, { ...options, read, nudge }, signal),
+  });
+}

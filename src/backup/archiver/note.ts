@@ -1,0 +1,50 @@
+/** What a pass leaves in the record, and who should hear of it. Pure. */
+
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { millisOf, timestamp } from '../../api/timestamp.ts';
+import type { Failure } from '../../errors.ts';
+import { formatGtidSet } from '../../mysql/gtid.ts';
+import type { ArchiveRecord } from '../status/record.ts';
+import type { Shipped } from './ship.ts';
+
+const NEVER: ArchiveRecord = { history: '', since: '', last: '', gtids: '', at: '' };
+
+/** `now`: when the pass began. */
+export function recordAfter(
+  { point: { history, since, last, have }, isDone }: Shipped,
+  before: ArchiveRecord | undefined,
+  now: Date,
+): ArchiveRecord {
+  const at = isDone ? timestamp(now) : (before?.at ?? '');
+  return { history, since, last, gtids: formatGtidSet(have), at };
+}
+
+export function recordOfFailure(
+  { message }: Failure,
+  isRefused: boolean,
+  before: ArchiveRecord | undefined,
+  now: Date,
+): ArchiveRecord {
+  const reason = isRefused ? 'StoreRefused' : 'ArchiveFailed';
+  const at = before?.failed?.reason === reason ? before.failed.at : timestamp(now);
+  return { ...NEVER, ...before, failed: { reason, message, at } };
+}
+
+/** Whether it is worth a write. That everything was brought once more is nothing new. */
+export const isNews = (after: ArchiveRecord, before: ArchiveRecord | undefined): boolean =>
+  JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
+
+/**
+ * Whether the reconcile function should look at once. That the archive has begun anew is told until the status says so: a new backup is needed, and an
+ * event may be lost. A failure that may pass by itself is no reason: when it lasts, the watch of the primary tells.
+ */
+export const concernsStatus = (
+  after: ArchiveRecord,
+  before: ArchiveRecord | undefined,
+  told: MysqlStatus | undefined,
+  failure: Failure | undefined,
+): boolean =>
+  millisOf(after.since) !== millisOf(told?.backup?.continuousSince) ||
+  (failure
+    ? failure.name === 'Permanent' && before?.failed?.reason !== after.failed?.reason
+    : before?.failed !== undefined);

@@ -1,0 +1,148 @@
+/** One pass over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
+
+import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
+import type { GtidSet } from '../../mysql/gtid.ts';
+import type { Access, Member, Members } from '../../mysql/members.ts';
+import type { Post } from '../../runtime/event/post.ts';
+import type { Pass } from '../../runtime/server/pass.ts';
+import { Catalogue } from '../repository/catalogue.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { type ArchiveRecord, formatRecord, recordOn } from '../status/record.ts';
+import { StoreError } from '../store/store.ts';
+import { type BucketPorts, bucketOf } from './bucket.ts';
+import type { Log } from './log.ts';
+import { concernsStatus, isNews, recordAfter, recordOfFailure } from './note.ts';
+import { type Shipment, type Shipped, ship } from './ship.ts';
+import { sourcesIn } from './sources.ts';
+import { readWanted, type Wanted } from './wanted.ts';
+
+export interface Ports extends BucketPorts {
+  readonly members: Pick<Members, 'report'>;
+  readonly clock: () => Date;
+  /** What a member's log has beyond `have`, up to about `limit` bytes. */
+  readonly read: (member: Member, access: Access, have: GtidSet, limit: number, signal: AbortSignal) => Log;
+  /** To the reconcile function. */
+  readonly nudge: Post;
+}
+
+/** Milliseconds for the record. It is written after the pass was given up, too. */
+const NOTE_DEADLINE = 5_000;
+
+/** Throws Retryable or Permanent when the Mysql cannot be read, or the record not be written. */
+export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Pass> {
+  const began = ports.clock();
+  const wanted = await readWanted(ref, ports.cluster, signal);
+  if (!wanted) return passOf({ state: 'NotWanted', message: 'nobody wants the log of this Mysql' });
+  const { mysql, access, members, record: before } = wanted;
+  const { uid } = mysql.metadata;
+  if (mysql.spec.size === 0 && members.length === 0)
+    return passOf({ uid, state: 'Hibernated', message: 'there are no members' });
+  const ask = async () => access && sourcesIn(members, await ports.members.report(members, access, signal));
+  const sources = await ask();
+  if (!access || !sources) {
+    const failure = new Retryable('no group works that could tell its log');
+    return passOf({ uid, state: 'Waiting', message: failure.message, failure });
+  }
+
+  let after: ArchiveRecord;
+  let pass: Pass;
+  try {
+    const shipped = await bring(wanted, access, { sources, ask }, ports, signal);
+    const { isDone, pieces, point } = shipped;
+    after = recordAfter(shipped, before, began);
+    pass = passOf({
+      uid,
+      state: isDone ? 'Archived' : 'Archiving',
+      message: `the log is in the bucket up to ${point.last}${isDone ? '' : ', and there is more'}`,
+      writes: pieces,
+      again: !isDone,
+    });
+  } catch (error) {
+    const failure = toFailure(error, signal);
+    const isRefused = error instanceof StoreError && error.reason === 'refused';
+    after = recordOfFailure(failure, isRefused, before, began);
+    pass = passOf({ uid, state: 'Failed', message: failure.message, failure });
+  }
+  const limit = AbortSignal.timeout(NOTE_DEADLINE);
+  // while the cluster hibernates, the operator waits for the newest record
+  if (isNews(after, before) || mysql.spec.size === 0) await note(after, wanted, ports.cluster, limit);
+  if (wanted.cronJob && concernsStatus(after, before, mysql.status, pass.failure))
+    await ports.nudge(ref, limit);
+  return pass;
+}
+
+async function bring(
+  { mysql, backup, record }: Wanted,
+  access: Access,
+  { sources, ask }: Pick<Shipment, 'sources' | 'ask'>,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Shipped> {
+  const { clock, read } = ports;
+  const ref = refOf(mysql);
+  const { store, key } = await bucketOf(ref.namespace, backup, ports, signal);
+  return ship(
+    {
+      cluster: ref,
+      store,
+      key,
+      log: new LogCatalogue(store, ref),
+      backups: new Catalogue(store, ref),
+      sources,
+      ask,
+      read: (member, ...rest) => read(member, access, ...rest),
+      clock,
+      around: new Date(record?.last || clock()),
+      mayLeaveGap: sources.members.length >= mysql.spec.size || hasWaited(record, clock()),
+    },
+    signal,
+  );
+}
+
+/** Milliseconds that a member may take to come back. */
+const RETURN = 600_000;
+
+const hasWaited = (record: ArchiveRecord | undefined, now: Date): boolean =>
+  record?.failed?.reason === 'ArchiveFailed' && now.getTime() - Date.parse(record.failed.at) > RETURN;
+
+/** Throws Retryable when another function has written a record since this pass began: the next pass will know what that one did. */
+async function note(
+  record: ArchiveRecord,
+  { mysql, cronJob, record: before }: Wanted,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<void> {
+  const { namespace, name } = refOf(mysql);
+  const annotations = { [ANNOTATION.archived]: formatRecord(record) };
+  const write = async (live: Wanted['cronJob']): Promise<void> => {
+    if (live) await cluster.patchMetadata(identityOf('CronJob', live), { annotations }, signal);
+  };
+  try {
+    await write(cronJob);
+  } catch (error) {
+    if (!(error instanceof Retryable)) throw error;
+    // mostly it was the controller of CronJobs, which notes when it has started a Job
+    const live = await cluster.get('CronJob', namespace, backupName(name), signal);
+    if (JSON.stringify(recordOn(live)) !== JSON.stringify(before)) throw error;
+    await write(live);
+  }
+}
+
+/** Throws every error that nobody expects. */
+function toFailure(error: unknown, signal: AbortSignal): Failure {
+  if (error instanceof Retryable || error instanceof Permanent) return error;
+  if (error instanceof StoreError)
+    return new (error.reason === 'refused' ? Permanent : Retryable)(error.message, { cause: error });
+  if (signal.aborted) return new Retryable('the pass took too long and was given up', { cause: error });
+  throw error;
+}
+
+const passOf = (pass: Pick<Pass, 'state' | 'message'> & Partial<Pass>): Pass => ({
+  uid: undefined,
+  writes: 0,
+  again: false,
+  failure: undefined,
+  ...pass,
+});

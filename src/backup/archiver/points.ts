@@ -1,0 +1,86 @@
+/** From where the archive can go on. A point is of use only while some member still has all logs since. */
+
+import { timestamp } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
+import { historyOf } from '../../mysql/history.ts';
+import type { Catalogue } from '../repository/catalogue.ts';
+import { archivedBy } from '../repository/index-file.ts';
+import type { LogCatalogue } from '../repository/log-catalogue.ts';
+import { begunAt } from '../repository/log-names.ts';
+import { hasForked } from './fork.ts';
+import type { ReadLog } from './log.ts';
+import type { Sources } from './sources.ts';
+
+export interface Point {
+  readonly history: string;
+  /** When the line of pieces began that goes on here. */
+  readonly since: string;
+  /** All that is archived, or older than `since`. */
+  readonly have: GtidSet;
+  /** The last commit that is archived. */
+  readonly last: string;
+  /** Name of the newest piece in the folder. */
+  readonly newest: string | undefined;
+  /** A line begins here: nothing of it is in the bucket yet. */
+  readonly isNew: boolean;
+}
+
+export interface Known {
+  readonly log: LogCatalogue;
+  readonly backups: Catalogue;
+  readonly sources: Sources;
+  /** Asks the members once more. Undefined while no group works. */
+  readonly ask: () => Promise<Sources | undefined>;
+  readonly read: ReadLog;
+  readonly clock: () => Date;
+  /** When the newest piece was written, as far as anybody knows. */
+  readonly around: Date;
+}
+
+/**
+ * Best first: behind the newest piece, behind the newest backup, now. Throws StoreError, what keeps the members from telling their logs, and Permanent
+ * when the index of the newest piece is damaged.
+ */
+export async function* pointsIn(
+  { log, backups, sources, ask, read, clock, around }: Known,
+  signal: AbortSignal,
+): AsyncGenerator<Point> {
+  const { executed, common } = sources;
+  const now = clock();
+  const history = historyOf(executed);
+  const piece = await log.newest(history, around, signal);
+  const isLost = piece !== undefined && (await hasForked(piece, sources, ask, read, signal));
+  const fresh = { history, newest: piece?.name, isNew: true };
+  if (piece && !isLost)
+    yield { ...fresh, since: piece.since, have: archivedBy(piece), last: piece.last, isNew: false };
+  const backup = await newestBackup(backups, history, signal);
+  if (backup && !isLost && contains(executed, backup.have))
+    yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
+  // later than all that is there, also when the clock has gone back: no earlier backup may seem to lead on from here
+  const latest = Math.max(
+    now.getTime(),
+    backup?.time.getTime() ?? 0,
+    ...(piece ? [begunAt(piece.name), Date.parse(piece.since)] : []),
+  );
+  const since = timestamp(new Date(latest + BACKUP_AHEAD));
+  yield { ...fresh, since, have: common, last: since };
+}
+
+/** Milliseconds. The time of a backup is a whole second, and up to one second later than the last transaction in it. */
+const BACKUP_AHEAD = 1_999;
+
+/** Undefined when there is none of this history. */
+async function newestBackup(backups: Catalogue, history: string, signal: AbortSignal) {
+  const run = (await backups.runs(signal)).findLast(({ complete }) => complete);
+  if (!run) return undefined;
+  try {
+    const { gtidExecuted, time } = await backups.manifestOf(run, signal);
+    const have = parseGtidSet(gtidExecuted);
+    return historyOf(have) === history ? { have, time: new Date(time) } : undefined;
+  } catch (error) {
+    // a damaged backup is of no use to anybody
+    if (error instanceof Permanent || error instanceof SyntaxError) return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,142 @@
+/** Brings to the bucket what the group has executed and the bucket lacks, piece by piece. */
+
+import { type MysqlRef, refKey } from '../../api/names.ts';
+import { microsOf, microTimestamp } from '../../api/timestamp.ts';
+import { Permanent, Retryable } from '../../errors.ts';
+import { Purged } from '../../mysql/binlog/dump.ts';
+import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
+import type { Key } from '../repository/encryption.ts';
+import type { Piece } from '../repository/index-file.ts';
+import { newPieceName } from '../repository/log-names.ts';
+import { Meter, toStored } from '../repository/piece.ts';
+import type { Store } from '../store/store.ts';
+import { newestOf } from './fork.ts';
+import type { Log } from './log.ts';
+import { type Known, type Point, pointsIn } from './points.ts';
+import type { Source } from './sources.ts';
+
+export interface Shipment extends Known {
+  readonly cluster: MysqlRef;
+  readonly store: Store;
+  /** Undefined: pieces are not encrypted. */
+  readonly key: Key | undefined;
+  /** False: a member that is not ONLINE may come back soon, with logs that the others have deleted. */
+  readonly mayLeaveGap: boolean;
+}
+
+export interface Shipped {
+  /** Where the archive stands now. */
+  readonly point: Point;
+  /** All that the group had executed is in the bucket. */
+  readonly isDone: boolean;
+  readonly pieces: number;
+}
+
+/** Bytes of log in one piece: as much as a member keeps in one file, which it reads from its start each time. A transaction is never cut. */
+const PIECE = 128 * 1024 * 1024;
+/** Milliseconds after which no new piece is begun: other clusters want their turn. */
+const TURN = 30_000;
+
+/** Throws StoreError, Retryable and Permanent. */
+export async function ship(shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
+  let purged: Purged | undefined;
+  for await (const point of pointsIn(shipment, signal)) {
+    try {
+      return await shipFrom(point, shipment, signal);
+    } catch (error) {
+      if (!(error instanceof Purged)) throw error;
+      if (!shipment.mayLeaveGap) {
+        const why = `${error.message} A member that is not ONLINE may still have them, and has ten minutes to come back`;
+        throw new Retryable(why, { cause: error });
+      }
+      purged = error;
+    }
+  }
+  throw new Retryable(`no member has its log: ${purged?.message}`, { cause: purged });
+}
+
+/** Throws Purged when no member has all logs since that point. */
+async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): Promise<Shipped> {
+  const { sources, clock } = shipment;
+  const end = clock().getTime() + TURN;
+  const failures: Error[] = [];
+  let point = start;
+  let pieces = 0;
+  const isDone = () => !point.isNew && contains(point.have, sources.executed);
+  for (const source of sources.members) {
+    // one that lags has nothing new
+    const hasNews = () => point.isNew || !contains(point.have, source.executed);
+    try {
+      for (let isEnd = false; !isEnd && !isDone() && hasNews(); pieces += 1) {
+        if (clock().getTime() > end) return { point, isDone: false, pieces };
+        ({ point, isEnd } = await shipPiece(point, source, shipment, signal));
+      }
+    } catch (error) {
+      signal.throwIfAborted();
+      if (!(error instanceof Purged || error instanceof Retryable || error instanceof Permanent)) throw error;
+      // another member may do better
+      failures.push(error);
+    }
+    if (isDone()) return { point, isDone: true, pieces };
+  }
+  const worst = failures.find((error) => !(error instanceof Purged));
+  if (worst) throw worst;
+  if (failures.length === sources.members.length) throw failures[0];
+  throw new Retryable('the members that have the newest transactions have deleted logs before them');
+}
+
+async function shipPiece(
+  point: Point,
+  { member, version }: Source,
+  { cluster, log, store, key, sources, read, clock }: Shipment,
+  signal: AbortSignal,
+): Promise<{ readonly point: Point; readonly isEnd: boolean }> {
+  const { history, since, have } = point;
+  const name = newPieceName(clock(), point.newest);
+  const encryption = key && { encryption: { key: key.fingerprint } };
+  const source = read(member, have, PIECE, signal);
+  const content = point.isNew ? source.chunks() : withNews(source, member.name);
+  const meter = new Meter();
+  await store.upload(
+    log.key({ history, name, ...encryption }),
+    meter.through(toStored(content, key)),
+    signal,
+  );
+  const { added, first, last, end: own, bytes, isEnd, server } = source.result();
+  const end = own
+    ? { gtid: own.gtid, committedAt: microTimestamp(own.committedAt) }
+    : await newestOf(have, sources, read, signal);
+  const piece: Piece = {
+    format: 1,
+    name,
+    cluster: refKey(cluster),
+    history,
+    server: server || version,
+    before: formatGtidSet(have),
+    added: formatGtidSet(added),
+    first: first === undefined ? since : microTimestamp(first),
+    last: last === undefined ? since : microTimestamp(last),
+    ...(end && { end }),
+    since,
+    rawBytes: bytes,
+    ...meter.result(),
+    ...encryption,
+  };
+  await log.complete(piece, signal);
+  const next = { have: union(have, added), last: later(point.last, piece.last), newest: name, isNew: false };
+  return { point: { ...point, ...next }, isEnd };
+}
+
+/** A member that lacks in its log what it has executed would be asked for ever. */
+async function* withNews(log: Log, name: string): AsyncGenerator<Uint8Array> {
+  let isEmpty = true;
+  for await (const chunk of log.chunks()) {
+    isEmpty = false;
+    yield chunk;
+  }
+  if (isEmpty) throw new Retryable(`${name} has executed transactions that are not in its log`);
+}
+
+/** A new primary's clock may be behind that of the old one. */
+const later = (one: string, other: string): string =>
+  (microsOf(one) ?? 0) > (microsOf(other) ?? 0) ? one : other;

@@ -1,0 +1,69 @@
+/** Asks all members of a cluster that are found behind some names. */
+import { lookup } from 'node:dns/promises';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { OPERATOR_USER } from '../../api/accounts.ts';
+import { readAnswer } from '../../mysql/answer.ts';
+import { silenceOf } from '../../mysql/failure.ts';
+import { inSession, rows } from '../../mysql/session.ts';
+import type { Address } from '../job/settings.ts';
+import type { Reply } from './donors.ts';
+
+/** Milliseconds for each member. */
+const DEADLINE = 3_000;
+
+/** Measured on 9.7.4: while a member serves a clone, its connections show this command. */
+const SERVING =
+  "SELECT COUNT(*) AS clones FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'clone'";
+
+/** `credentials`: the folder of the cluster's Secret. It is read anew each time, because the password may change. */
+export async function askMembers(
+  names: readonly Address[],
+  credentials: string,
+  signal: AbortSignal,
+): Promise<readonly Reply[]> {
+  const password = (await readFile(join(credentials, 'operator-password'), 'utf8')).replace(/\n+$/, '');
+  const found = await Promise.all(names.map(addressesOf));
+  return Promise.all(
+    found.flat().map((address) => ('is' in address ? address : ask(address, password, signal))),
+  );
+}
+
+/** A headless Service has an address for each pod. */
+async function addressesOf({ host, port }: Address): Promise<readonly (Address | Reply)[]> {
+  try {
+    return (await lookup(host, { all: true })).map(({ address }) => ({ host: address, port }));
+  } catch {
+    return [{ is: 'silent', why: `the name ${host} is not known` }];
+  }
+}
+
+async function ask({ host, port }: Address, password: string, signal: AbortSignal): Promise<Reply> {
+  const user = OPERATOR_USER;
+  const target = {
+    name: host,
+    host,
+    port,
+    user,
+    password,
+    certificates: undefined,
+    connectTimeout: DEADLINE,
+  };
+  try {
+    return await inSession(target, DEADLINE, signal, async (session) => {
+      const answer = await readAnswer(host, session);
+      const [threads] = await rows(session.server, SERVING);
+      const own = answer.peers.find(({ uuid }) => uuid === answer.uuid);
+      return {
+        is: 'member',
+        donor: `${own?.host || host}:${port}`,
+        answer,
+        serving: Number(threads?.clones) > 0,
+      };
+    });
+  } catch (error) {
+    signal.throwIfAborted();
+    if (error instanceof Error && 'code' in error && error.code === 'ECONNREFUSED') return { is: 'starting' };
+    return { is: 'silent', why: `${host} ${silenceOf(host, error).why}` };
+  }
+}

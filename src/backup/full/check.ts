@@ -1,0 +1,57 @@
+/** The first step of a backup: what would stop it later is found out before any data is copied. */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Permanent, Retryable } from '../../errors.ts';
+import { type Job, SHARED } from '../job/job.ts';
+import { encryptingKey } from '../repository/encryption.ts';
+import { folderOf } from '../repository/names.ts';
+import { StoreError } from '../store/store.ts';
+import { askMembers } from './ask.ts';
+import { chooseDonors } from './donors.ts';
+
+/** Milliseconds between two looks at the members. */
+const PAUSE = 1_000;
+
+/** Leaves the members to copy from in job/donors. */
+export async function check(job: Job): Promise<undefined> {
+  const { settings, say } = job;
+  encryptingKey(settings.keys);
+  await tryStore(job);
+  const donors = await findDonors(job);
+  const file = join(settings.volume, SHARED.donors);
+  await mkdir(dirname(file), { recursive: true });
+  await writeFile(file, donors.map((donor) => `${donor}\n`).join(''));
+  say(`the data will be copied from ${donors.join(', or else from ')}`);
+}
+
+async function tryStore({ settings: { cluster, place }, store, say, signal }: Job): Promise<void> {
+  // always the same object: should nobody be allowed to delete it, there is only one
+  const probe = `${folderOf(cluster)}probe`;
+  await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
+  try {
+    await store.delete(probe, signal);
+  } catch (error) {
+    // a store that keeps everything is one way to protect backups
+    if (!(error instanceof StoreError && error.reason === 'refused')) throw error;
+    say(`nothing can be deleted in ${place}, so old backups will stay: ${error.message}`);
+  }
+}
+
+async function findDonors({ settings, say, signal }: Job): Promise<readonly string[]> {
+  const { donors: names, credentials, patience } = settings;
+  if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
+  const end = performance.now() + patience * 1_000;
+  for (let said = ''; ; ) {
+    const { donors, wait, busy } = chooseDonors(await askMembers(names, credentials, signal));
+    if (!wait) return donors;
+    if (performance.now() > end && !busy) {
+      if (donors.length === 0) throw new Retryable(`${wait}, and waiting for ${patience} s did not help`);
+      say(`not waiting any longer: ${wait}`);
+      return donors;
+    }
+    if (wait !== said) say(`waiting: ${wait}`);
+    said = wait;
+    await pause(PAUSE, undefined, { signal });
+  }
+}

@@ -1,0 +1,95 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import { chooseDonors, type Reply } from './donors.ts';
+
+type Member = Extract<Reply, { is: 'member' }>;
+
+/** All members of a group of `size`: the first one is the primary. */
+const group = (size: number): Member[] =>
+  Array.from({ length: size }, (_, ordinal) => ({
+    is: 'member',
+    donor: `db-${ordinal}:3306`,
+    serving: false,
+    answer: {
+      uuid: `${ordinal}`,
+      state: 'ONLINE',
+      role: ordinal === 0 ? 'PRIMARY' : 'SECONDARY',
+      viewId: 'group:1',
+      peers: Array.from({ length: size }, (_, peer) => ({ uuid: `${peer}` })),
+    } as unknown as MemberAnswer,
+  }));
+const changed = (member: Member, change: Partial<MemberAnswer>): Member => ({
+  ...member,
+  answer: { ...member.answer, ...change },
+});
+const serving = (member: Member): Member => ({ ...member, serving: true });
+
+test('the primary is the last choice', () => {
+  assert.deepEqual(chooseDonors(group(3)), {
+    donors: ['db-1:3306', 'db-2:3306', 'db-0:3306'],
+    wait: undefined,
+  });
+  assert.deepEqual(chooseDonors(group(1)), { donors: ['db-0:3306'], wait: undefined });
+});
+
+test('a member that answers at two addresses counts once', () => {
+  const [one, two] = group(2);
+  assert.ok(one && two);
+  assert.deepEqual(chooseDonors([one, one, two, two]).donors, ['db-1:3306', 'db-0:3306']);
+  // nor does it make a majority by itself
+  assert.deepEqual(chooseDonors([one, one]).donors, []);
+});
+
+test('a member that serves somebody else is left out; when all do, the backup waits for as long as it takes', () => {
+  const [one, two] = group(2);
+  assert.ok(one && two);
+  assert.deepEqual(chooseDonors([one, serving(two)]), { donors: ['db-0:3306'], wait: undefined });
+  const { donors, wait, busy } = chooseDonors([serving(one), serving(two)]);
+  assert.deepEqual([donors, busy], [[], true]);
+  assert.match(wait ?? '', /each ONLINE member serves/);
+});
+
+test('a member that wants to join goes first when only one other could serve both', () => {
+  const [one, two, three] = group(3);
+  assert.ok(one && two && three);
+  const alone = changed(one, { peers: one.answer.peers.slice(0, 1) });
+  const outside = { viewId: undefined, peers: [] };
+  for (const joining of [
+    changed(two, { state: 'OFFLINE', ...outside }),
+    changed(two, { state: 'RECOVERING' }),
+    changed(two, { state: 'ERROR', ...outside }),
+    { is: 'starting' } as const,
+  ]) {
+    const { donors, wait } = chooseDonors([alone, joining]);
+    assert.deepEqual(donors, ['db-0:3306']);
+    assert.match(wait ?? '', /wants to join goes first, as db-0:3306 can serve only one/);
+    // there is a donor for each
+    assert.equal(chooseDonors([...group(2), joining]).wait, undefined);
+  }
+  // it has its donor already
+  const pair = group(2).map((member) => changed(member, { peers: member.answer.peers.slice(0, 2) }));
+  const joining = changed(three, { state: 'OFFLINE', ...outside });
+  assert.deepEqual(chooseDonors([pair[0] ?? assert.fail(), serving(pair[1] ?? assert.fail()), joining]), {
+    donors: ['db-0:3306'],
+    wait: undefined,
+  });
+});
+
+test('nobody copies from a member without a majority: it may have writes that the group does not know', () => {
+  const [one, two, three] = group(3);
+  assert.ok(one && two && three);
+  const why = 'db-1 does not answer';
+  const { donors, wait } = chooseDonors([
+    one,
+    { is: 'silent', why },
+    changed(three, { state: 'ERROR', viewId: undefined }),
+  ]);
+  assert.deepEqual(donors, []);
+  assert.equal(
+    wait,
+    'no member is ONLINE in a group that works (db-0:3306 is ONLINE, db-1 does not answer, db-2:3306 is ERROR)',
+  );
+  assert.deepEqual(chooseDonors([one, two]).donors, ['db-1:3306', 'db-0:3306']);
+  assert.match(chooseDonors([]).wait ?? '', /there are no pods/);
+});

@@ -1,0 +1,64 @@
+/** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
+import type { MemberAnswer } from '../../mysql/members.ts';
+
+/** What one address of the cluster says. */
+export type Reply =
+  | {
+      readonly is: 'member';
+      /** `host:port`, as the other members know it. */
+      readonly donor: string;
+      readonly answer: MemberAnswer;
+      /** Somebody copies from it now. It refuses a second one. */
+      readonly serving: boolean;
+    }
+  /** There is a pod, and its server will listen soon. */
+  | { readonly is: 'starting' }
+  | { readonly is: 'silent'; readonly why: string };
+
+export interface Choice {
+  /** Best first. Empty: nobody can serve the backup now. */
+  readonly donors: readonly string[];
+  /** Why the backup should wait, in words. Undefined: it need not. */
+  readonly wait: string | undefined;
+  /** All that could serve it are busy. That ends by itself, however long it takes. */
+  readonly busy?: boolean;
+}
+
+export function chooseDonors(replies: readonly Reply[]): Choice {
+  // with an IPv4 and an IPv6 address, a member answers twice
+  const members = replies
+    .filter((reply) => reply.is === 'member')
+    .filter(
+      ({ answer }, index, all) => index === all.findIndex((other) => other.answer.uuid === answer.uuid),
+    );
+  // a member that was cut off believes for a while that it is well: more than half of the group must hold its view
+  const online = members.filter(({ answer: { state, viewId, peers } }) => {
+    const agreeing = members.filter(({ answer }) => answer.viewId === viewId);
+    return state === 'ONLINE' && agreeing.length * 2 > peers.length;
+  });
+  if (online.length === 0)
+    return { donors: [], wait: `no member is ONLINE in a group that works (${said(replies)})` };
+
+  const free = online.filter(({ serving }) => !serving);
+  const [only] = free;
+  if (!only)
+    return { donors: [], wait: 'each ONLINE member serves somebody else who copies its data', busy: true };
+  const donors = free
+    .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
+    .map(({ donor }) => donor);
+  const joining = members.length - online.length + replies.filter(({ is }) => is === 'starting').length;
+  const unserved = joining - (online.length - free.length);
+  const wait =
+    free.length === 1 && unserved > 0
+      ? `a member that wants to join goes first, as ${only.donor} can serve only one of the two`
+      : undefined;
+  return { donors, wait };
+}
+
+const said = (replies: readonly Reply[]): string =>
+  replies
+    .map((reply) => {
+      if (reply.is === 'member') return `${reply.donor} is ${reply.answer.state}`;
+      return reply.is === 'starting' ? 'a server is starting' : reply.why;
+    })
+    .join(', ') || 'there are no pods';

@@ -1,0 +1,98 @@
+/** The last step of a backup: the copy goes from the volume into the bucket, in one pass, and old backups go. */
+import { join } from 'node:path';
+import { factOf, fixedIn, readFacts } from '../job/facts.ts';
+import { type Job, SHARED } from '../job/job.ts';
+import { duration, Progress, size } from '../job/progress.ts';
+import { Catalogue } from '../repository/catalogue.ts';
+import { lengthOf } from '../repository/data-directory.ts';
+import { encryptingKey } from '../repository/encryption.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import type { Manifest, StoredPiece } from '../repository/manifest.ts';
+import { newName, pieceName } from '../repository/names.ts';
+import { Meter, toStored } from '../repository/piece.ts';
+import { type Pruned, prune } from '../repository/prune.ts';
+import { tarOf } from '../repository/tar.ts';
+import type { Outcome } from '../status/outcome.ts';
+import { StoreError } from '../store/store.ts';
+import { cut } from './cut.ts';
+
+/** Bytes of the tar stream in one object. */
+const PIECE = 1 << 30;
+/** Milliseconds for removing what a run that failed has uploaded. */
+const CLEAN_UP = 30_000;
+
+export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
+  const { settings, store, clock, say, signal } = job;
+  const facts = await readFacts(join(settings.volume, SHARED.facts));
+  const started = new Date(factOf(facts, 'STARTED'));
+  const catalogue = new Catalogue(store, settings.cluster);
+  const name = newName(started);
+  let manifest: Manifest;
+  try {
+    const data = await uploadData(job, catalogue, name, pieceSize);
+    manifest = {
+      format: 1,
+      name,
+      cluster: `${settings.cluster.namespace}/${settings.cluster.name}`,
+      server: factOf(facts, 'VERSION'),
+      time: factOf(facts, 'TIME'),
+      started: factOf(facts, 'STARTED'),
+      seconds: Math.round((clock().getTime() - started.getTime()) / 1_000),
+      gtidExecuted: factOf(facts, 'GTID_EXECUTED'),
+      fixed: fixedIn(facts),
+      ...data,
+    };
+    await catalogue.complete(manifest, signal);
+  } catch (error) {
+    if (!signal.aborted) await cleanUp(job, catalogue, name, error);
+    throw error;
+  }
+  const { time, bytes, seconds } = manifest;
+  say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
+  const { first = time, warnings } = await pruneAll(job, catalogue, signal);
+  for (const warning of warnings) say(warning);
+  return {
+    backup: { name, time, bytes, seconds },
+    first,
+    ...(warnings.length > 0 && { warning: warnings.join('. ') }),
+  };
+}
+
+type Uploaded = Pick<Manifest, 'dataBytes' | 'bytes' | 'encryption' | 'objects'>;
+
+async function uploadData(
+  { settings, store, say, signal }: Job,
+  catalogue: Catalogue,
+  name: string,
+  pieceSize: number,
+): Promise<Uploaded> {
+  const key = encryptingKey(settings.keys);
+  const data = join(settings.volume, SHARED.copy);
+  const { bytes: dataBytes, inTar } = await lengthOf(data);
+  using progress = new Progress(inTar, say);
+  const objects: StoredPiece[] = [];
+  for await (const piece of cut(progress.through(tarOf(data)), pieceSize)) {
+    const object = pieceName(objects.length + 1, key !== undefined);
+    const meter = new Meter();
+    await store.upload(catalogue.key(name, object), meter.through(toStored(piece, key)), signal);
+    objects.push({ key: object, ...meter.result() });
+  }
+  const bytes = objects.reduce((sum, object) => sum + object.bytes, 0);
+  return { dataBytes, bytes, ...(key && { encryption: { key: key.fingerprint } }), objects };
+}
+
+async function cleanUp(job: Job, catalogue: Catalogue, name: string, error: unknown): Promise<void> {
+  const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEAN_UP)]);
+  // what stays now goes when it is a day old
+  await catalogue.remove(name, limit).catch(() => undefined);
+  // Old backups go only after a new one. But a store that is full would keep out the next one, too
+  if (error instanceof StoreError && error.reason === 'refused') {
+    await pruneAll(job, catalogue, limit);
+  }
+}
+
+const pruneAll = (
+  { settings: { cluster, keep }, store, clock }: Job,
+  catalogue: Catalogue,
+  signal: AbortSignal,
+): Promise<Pruned> => prune(catalogue, new LogCatalogue(store, cluster), keep, clock(), signal);

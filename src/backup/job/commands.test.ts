@@ -1,0 +1,322 @@
+/** Whole runs of `upload` and `fetch` over real files and a store that speaks S3. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { describe, test } from 'node:test';
+import { BackupBench, FACTS } from '../../../test/support/backup-job.ts';
+import { aPiece, HISTORY } from '../../../test/support/log-piece.ts';
+import { upload } from '../full/upload.ts';
+import { Catalogue } from '../repository/catalogue.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import { fetchBackup } from '../restore/fetch.ts';
+import type { Outcome } from '../status/outcome.ts';
+
+/** Small pieces, so that a small backup has several. */
+const PIECE = 100_000;
+const TABLE = randomBytes(250_000).toString('hex');
+
+async function benchWithData(): Promise<BackupBench> {
+  const bench = await BackupBench.create();
+  bench.write('copy/shop/orders.ibd', TABLE);
+  bench.write('copy/#innodb_redo/#ib_redo6', 'redo');
+  return bench;
+}
+
+/** All backups that a restore would find. Throws when one of them is not whole. */
+async function backups(bench: BackupBench): Promise<readonly Manifest[]> {
+  const { store, settings, signal } = bench.job();
+  const catalogue = new Catalogue(store, settings.cluster);
+  const runs = (await catalogue.runs(signal)).filter(({ complete }) => complete);
+  return Promise.all(runs.map((run) => catalogue.manifestOf(run, signal)));
+}
+
+/** Makes a backup in the night of that day. */
+async function backupOf(bench: BackupBench, day: string, env: Env = {}): Promise<BackupOutcome> {
+  bench.tell({ STARTED: `${day}T03:00:00Z`, TIME: `${day}T03:00:41Z` });
+  bench.now = new Date(`${day}T03:01:01Z`);
+  const outcome = await upload(bench.job(env), PIECE);
+  assert.ok('backup' in outcome);
+  return outcome;
+}
+type Env = Readonly<Record<string, string>>;
+type BackupOutcome = Extract<Outcome, { backup: unknown }>;
+
+const days = (manifests: readonly Manifest[]) => manifests.map(({ time }) => time.slice(0, 10));
+
+describe('a backup', () => {
+  test('comes back as it was, with what the scripts need to go on', async () => {
+    await using bench = await benchWithData();
+    const outcome = await backupOf(bench, '2026-12-17');
+    const { name, bytes } = outcome.backup;
+    const time = '2026-12-17T03:00:41Z';
+    assert.deepEqual(outcome, { backup: { name, time, bytes, seconds: 61 }, first: time });
+    const [manifest] = await backups(bench);
+    assert.equal(manifest?.dataBytes, TABLE.length);
+    assert.equal(manifest?.objects.length, 6);
+
+    bench.write('copy/left-by-a-killed-run', '');
+    await fetchBackup(bench.job());
+    assert.equal(bench.read('copy/shop/orders.ibd'), TABLE);
+    assert.throws(() => bench.read('copy/left-by-a-killed-run'), /ENOENT/);
+    assert.throws(() => bench.read('copy/#innodb_redo/#ib_redo6'), /ENOENT/);
+    assert.equal(bench.read('job/promised'), `${FACTS.GTID_EXECUTED}\n`);
+    const message = `These are the data of backup ${name}, of ${time}.`;
+    assert.deepEqual(JSON.parse(bench.read('job/outcome')), { restored: { message } });
+  });
+
+  test('is encrypted when there is a key, and an old key still opens it', async () => {
+    await using bench = await benchWithData();
+    bench.write('keys/key', 'old\n');
+    await backupOf(bench, '2026-12-17');
+    bench.write('keys/key', 'new');
+    await assert.rejects(
+      fetchBackup(bench.job()),
+      /is encrypted with the key \w{16}, which spec\.restore\.encryptionSecret does not hold: .* There is key \(\w{16}\)$/,
+    );
+    bench.write('keys/before-december', 'old');
+    await fetchBackup(bench.job());
+    assert.equal(bench.read('copy/shop/orders.ibd'), TABLE);
+  });
+
+  test('whose run ends at any request leaves nothing that passes for a backup, and no good one is lost', async () => {
+    await using bench = await benchWithData();
+    const { shelf } = bench.fake;
+    bench.write('copy/shop/orders.ibd', TABLE.slice(0, 2 * PIECE));
+    for (const day of ['2026-12-12', '2026-12-13']) await backupOf(bench, day);
+    const before = new Map<string, Buffer>();
+    for (const name of await shelf.names()) before.set(name, await buffer(shelf.read(name)));
+
+    // From the nth request on the store hears nothing more, as from a killed process. The nth itself may still be carried out
+    for (const fault of ['cut', 'lost'] as const) {
+      for (let last = 1, ended = false; !ended; last += 1) {
+        for (const name of await shelf.names()) await shelf.remove(name);
+        for (const [name, content] of before) await shelf.write(name, Readable.from([content]));
+        let number = 0;
+        const counts = () => {
+          number += 1;
+          return false;
+        };
+        bench.fake.fail('cut', { when: counts });
+        bench.fake.fail(fault, { when: () => number === last });
+        bench.fake.fail('cut', { when: () => number > last, times: Number.POSITIVE_INFINITY });
+        const done = await backupOf(bench, '2026-12-17', { KEEP: '2d' }).then(
+          () => true,
+          () => false,
+        );
+        bench.fake.heal();
+        ended = number < last;
+        const left = days(await backups(bench));
+        assert.ok(left.includes('2026-12-13'), `request ${last}: ${left}`);
+        assert.ok(!done || left.includes('2026-12-17'), `request ${last}: ${left}`);
+        if (ended) assert.deepEqual(left, ['2026-12-13', '2026-12-17']);
+      }
+    }
+  });
+
+  test('that is ended by a signal ends at once, wherever it is', async () => {
+    await using bench = await benchWithData();
+    for (let last = 1; last <= 7; last += 1) {
+      const ending = new AbortController();
+      let number = 0;
+      const when = () => {
+        number += 1;
+        if (number === last) setImmediate(() => ending.abort(new Error('ended by a signal')));
+        return number >= last;
+      };
+      bench.fake.fail('silent', { when, times: Number.POSITIVE_INFINITY });
+      await assert.rejects(upload(bench.job({}, ending.signal), PIECE), /ended by a signal/);
+      bench.fake.heal();
+      assert.deepEqual(await backups(bench), []);
+    }
+  });
+});
+
+describe('old backups', () => {
+  test('go when the policy gives them up, and the outcome tells how far back one can go', async () => {
+    await using bench = await benchWithData();
+    for (const day of ['10', '11', '12', '13', '14']) {
+      await backupOf(bench, `2026-12-${day}`);
+    }
+    const { first, warning } = await backupOf(bench, '2026-12-15', { KEEP: '2d' });
+    // the state of two days ago is reached from the backup before it
+    assert.deepEqual(days(await backups(bench)), ['2026-12-13', '2026-12-14', '2026-12-15']);
+    assert.equal(first, '2026-12-13T03:00:41Z');
+    assert.equal(warning, undefined);
+    const names = await bench.fake.shelf.names();
+    assert.deepEqual(
+      names.filter((name) => !/202612(13|14|15)T/.test(name)),
+      [],
+    );
+  });
+
+  test('take the log of the time before them along, in which nobody could begin a restore', async () => {
+    await using bench = await benchWithData();
+    const { store, settings, signal } = bench.job();
+    const log = new LogCatalogue(store, settings.cluster);
+    const pieces = ['20261210T025900000Z-ab12', '20261210T030000000Z-ab12', '20261213T000000000Z-ab12'];
+    for (const name of pieces) {
+      await store.put(log.key(aPiece({ name })), Buffer.of(1), signal);
+      await log.complete(aPiece({ name }), signal);
+    }
+    const left = async () =>
+      (await Array.fromAsync(log.pieces(HISTORY, new Date(0), signal))).map(({ name }) => name);
+    for (const day of ['10', '11', '12']) await backupOf(bench, `2026-12-${day}`);
+    assert.deepEqual(await left(), pieces);
+    await backupOf(bench, '2026-12-13', { KEEP: '2d' });
+    assert.deepEqual(await left(), pieces.slice(1));
+  });
+
+  test('stay without a policy, or when the store refuses to delete them, which is a warning', async () => {
+    await using bench = await benchWithData();
+    await backupOf(bench, '2026-12-10');
+    await backupOf(bench, '2026-12-11');
+    assert.equal((await backups(bench)).length, 2);
+    bench.fake.fail('forbidden', { when: ({ method }) => method === 'DELETE' });
+    const { first, warning } = await backupOf(bench, '2026-12-17', { KEEP: '1d' });
+    assert.match(warning ?? '', /^old backups cannot be deleted: .*AccessDenied/);
+    assert.equal(first, '2026-12-10T03:00:41Z');
+  });
+
+  test('make room when the store is full, but the last one stays', async () => {
+    await using bench = await benchWithData();
+    await backupOf(bench, '2026-12-10');
+    await backupOf(bench, '2026-12-11');
+    bench.fake.fail('full', { when: ({ key }) => key.includes('data-00003') });
+    await assert.rejects(
+      backupOf(bench, '2026-12-17', { KEEP: '1d' }),
+      /InsufficientStorage.*Make room in the store/,
+    );
+    assert.deepEqual(days(await backups(bench)), ['2026-12-11']);
+    assert.ok((await bench.fake.shelf.names()).every((name) => name.includes('/20261211T')));
+  });
+
+  test('that are damaged do not count, and nobody deletes them', async () => {
+    await using bench = await benchWithData();
+    await backupOf(bench, '2026-12-10');
+    const { backup } = await backupOf(bench, '2026-12-11');
+    await bench.fake.shelf.remove(`shop/db/backups/${backup.name}/data-00001.tar.zst`);
+    const { warning } = await backupOf(bench, '2026-12-17', { KEEP: '1d' });
+    assert.match(warning ?? '', new RegExp(`^an old backup stays: backup ${backup.name} is damaged`));
+    assert.equal((await bench.fake.shelf.names()).filter((name) => name.endsWith('manifest.json')).length, 3);
+  });
+});
+
+test('what a killed run has left is removed when it is a day old', async () => {
+  await using bench = await benchWithData();
+  const left = 'shop/db/backups/20200101T000000Z-dead/data-00001.tar.zst';
+  const { store, signal } = bench.job();
+  const run = async (hours: number) => {
+    // the store has a clock of its own
+    bench.now = new Date(Date.now() + hours * 3_600_000);
+    await upload(bench.job(), PIECE);
+    return bench.fake.shelf.names();
+  };
+  await store.put(left, Buffer.from('half'), signal);
+  // a killed process removes no parts either
+  bench.fake.fail('forbidden', { when: ({ method, query }) => method === 'DELETE' && query.has('uploadId') });
+  const killed = async function* () {
+    // the first of three parts has arrived before the third is asked for
+    yield Buffer.alloc(40 * 1024 * 1024);
+    throw new Error('killed');
+  };
+  await assert.rejects(store.upload(`${left}.2`, killed(), signal), /killed/);
+  const parts = (names: readonly string[]) => names.some((name) => name.startsWith('.parts/'));
+  const dayLater = await run(23);
+  assert.deepEqual([dayLater.includes(left), parts(dayLater)], [true, true]);
+  const longAfter = await run(25);
+  assert.deepEqual([longAfter.includes(left), parts(longAfter)], [false, false]);
+});
+
+describe('a restore', () => {
+  test('takes the newest backup that holds nothing later than the target', async () => {
+    await using bench = await benchWithData();
+    const outcomes = [await backupOf(bench, '2026-12-10'), await backupOf(bench, '2026-12-11')];
+    const fetched = async (env: Env) => {
+      await fetchBackup(bench.job(env));
+      const { restored } = JSON.parse(bench.read('job/outcome'));
+      return outcomes.findIndex(({ backup }) => restored.message.includes(backup.name));
+    };
+    assert.equal(await fetched({}), 1);
+    assert.equal(await fetched({ TARGET_TIME: '2026-12-11T03:00:40Z' }), 0);
+    assert.equal(await fetched({ TARGET_TIME: '2026-12-11T05:00:41+02:00' }), 1);
+    assert.equal(await fetched({ BACKUP: outcomes[0]?.backup.name ?? '' }), 0);
+  });
+
+  test('that asks for what is not there is told what is', async () => {
+    await using bench = await benchWithData();
+    const refused = (env: Env, message: RegExp) => assert.rejects(fetchBackup(bench.job(env)), message);
+    await refused(
+      {},
+      /no backups in backups\/shop\/db: correct bucket and prefix in spec\.backup\.store, or /,
+    );
+    await refused({ STORE_FIELD: 'spec.restore.store' }, /correct bucket and prefix in spec\.restore\.store/);
+    await refused({ ADOPT: 'verify' }, /no backups in backups\/shop\/db: make one first$/);
+    const { backup } = await backupOf(bench, '2026-12-10');
+    await backupOf(bench, '2026-12-11');
+    await refused(
+      { BACKUP: '20261209T030000Z-aaaa' },
+      new RegExp(`correct spec.restore.backup. .*${backup.name}, `),
+    );
+    await refused(
+      { TARGET_TIME: '2026-12-10T03:00:00Z' },
+      /are of 2026-12-10T03:00:41Z to 2026-12-11T03:00:41Z, .* spec\.restore\.targetTime \(2026-12-10T03:00:00\.000000Z\): choose a later time/,
+    );
+    await refused(
+      { CLUSTER_NAME: 'dbb' },
+      /no backups in backups\/shop\/dbb\. Beside it are those of shop\/db: .* correct spec\.restore/,
+    );
+  });
+
+  test('that cannot work fails before anything is fetched or removed', async () => {
+    await using bench = await benchWithData();
+    const { backup } = await backupOf(bench, '2026-12-10');
+    const asked = bench.fake.requests.length;
+    bench.tell({ VERSION: '8.4.3' });
+    await assert.rejects(fetchBackup(bench.job()), /set spec\.image to MySQL 9\.7\.4 or later/);
+    bench.tell({ VAR_lower_case_table_names: '1' });
+    await assert.rejects(fetchBackup(bench.job()), /anew with lower_case_table_names: "0" in spec\.config/);
+    assert.equal(bench.read('copy/shop/orders.ibd'), TABLE);
+    assert.ok(bench.fake.requests.slice(asked).every(({ key }) => !key.includes('data-')));
+
+    bench.tell({});
+    const { store, settings, signal } = bench.job();
+    const [manifest = assert.fail()] = await backups(bench);
+    await new Catalogue(store, settings.cluster).complete({ ...manifest, dataBytes: 10 ** 15 }, signal);
+    await assert.rejects(
+      fetchBackup(bench.job()),
+      new RegExp(`${backup.name} needs 1000 TB, .* set a larger spec.storage.size`),
+    );
+  });
+
+  test('that an earlier pod has finished is not done again', async () => {
+    await using bench = await benchWithData();
+    await backupOf(bench, '2026-12-10');
+    bench.write('data/restored', '');
+    await fetchBackup(bench.job());
+    assert.throws(() => bench.read('job/promised'), /ENOENT/);
+    assert.deepEqual(bench.said.slice(-1), ['an earlier run has put the data in place']);
+  });
+
+  test('of a damaged backup names the object, and leaves no promise', async () => {
+    await using bench = await benchWithData();
+    const { backup } = await backupOf(bench, '2026-12-10');
+    const { store, signal } = bench.job();
+    const key = `shop/db/backups/${backup.name}/data-00002.tar.zst`;
+    const content = await buffer(store.get(key, signal));
+    content[1_000] = (content[1_000] ?? 0) ^ 1;
+    await store.put(key, content, signal);
+    await assert.rejects(
+      fetchBackup(bench.job()),
+      /is damaged, in data-00002\.tar\.zst: .*spec\.restore\.backup$/,
+    );
+    await assert.rejects(fetchBackup(bench.job({ ADOPT: 'verify' })), /\. Make a new one$/);
+    await bench.fake.shelf.remove(key);
+    await assert.rejects(
+      fetchBackup(bench.job()),
+      /is damaged: its objects have \d+ bytes together, not \d+/,
+    );
+    assert.throws(() => bench.read('job/promised'), /ENOENT/);
+  });
+});

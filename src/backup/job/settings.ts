@@ -1,0 +1,125 @@
+/** What the pod of a Job tells the program by its environment. */
+
+import { type MysqlRef, PROGRESS_PORT, SQL_PORT } from '../../api/names.ts';
+import { microsOf } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { windowStart } from '../repository/retention.ts';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Settings {
+  /** Whose backups. */
+  readonly cluster: MysqlRef;
+  /** Where they are, in words. */
+  readonly place: string;
+  /** The field that says so. */
+  readonly storeField: string;
+  /** The retention policy. Undefined: all backups stay. */
+  readonly keep: string | undefined;
+  /** Each stands for all members that are found behind its name. */
+  readonly donors: readonly Address[];
+  /** What is wanted, one of these at most. None: everything that there is. A backup, as it is: */
+  readonly backup: string | undefined;
+  /** Everything that was committed by then. In microseconds since 1970. */
+  readonly targetTime: number | undefined;
+  /** Everything that was committed before this transaction. */
+  readonly beforeGtid: string | undefined;
+  /** The backup is fetched only to see whether it can be. */
+  readonly verify: boolean;
+  readonly volume: string;
+  readonly credentials: string;
+  readonly keys: string;
+  /** Seconds that a backup waits for members. */
+  readonly patience: number;
+  /** Where `fetch` tells its progress. */
+  readonly progress: { readonly port: number; readonly host: string | undefined };
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** Throws Permanent with the variable or the field to correct. */
+export function readSettings(env: Environment): Settings {
+  const required = (name: string): string => {
+    const value = env[name];
+    if (!value) throw new Permanent(`${name} is not set (backup --help lists the variables)`);
+    return value;
+  };
+  const number = (name: string, value: number): number => {
+    const given = Number(env[name] || value);
+    if (Number.isInteger(given) && given >= 0) return given;
+    throw new Permanent(`${name} must be a whole number, not "${env[name]}"`);
+  };
+  const cluster = { namespace: required('CLUSTER_NAMESPACE'), name: required('CLUSTER_NAME') };
+  const keep = env.KEEP || undefined;
+  // a policy that is not valid must be known before the work, not after it
+  if (keep) windowStart(keep, new Date());
+  return {
+    cluster,
+    place: [env.STORE_BUCKET, env.STORE_PREFIX, cluster.namespace, cluster.name].filter(Boolean).join('/'),
+    storeField: env.STORE_FIELD || 'spec.backup.store',
+    keep,
+    donors: (env.DONORS ?? '').split(',').filter(Boolean).map(addressOf),
+    backup: env.BACKUP || undefined,
+    targetTime: env.TARGET_TIME ? timeOf(env.TARGET_TIME) : undefined,
+    beforeGtid: env.BEFORE_GTID ? gtidOf(env.BEFORE_GTID) : undefined,
+    verify: env.ADOPT === 'verify',
+    volume: env.VOLUME || '/var/lib/mysql',
+    credentials: env.CREDENTIALS || '/etc/mysql-credentials',
+    keys: env.BACKUP_KEYS || '/etc/backup-keys',
+    patience: number('PATIENCE_SECONDS', 600),
+    progress: { host: env.PROGRESS_HOST || undefined, port: number('PROGRESS_PORT', PROGRESS_PORT) },
+  };
+}
+
+function addressOf(text: string): Address {
+  const [, six, host = six, port = SQL_PORT] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text.trim()) ?? [];
+  if (host) return { host, port: Number(port) };
+  throw new Permanent(`DONORS must be a list like db-nodes.shop.svc:3306, not "${text}"`);
+}
+
+function timeOf(text: string): number {
+  const time = microsOf(text);
+  if (time !== undefined) return time;
+  throw new Permanent(`spec.restore.targetTime must be a time like 2026-12-17T04:00:00Z, not "${text}"`);
+}
+
+/** As a server prints it. */
+function gtidOf(text: string): string {
+  const gtid = text.toLowerCase();
+  if (/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}(:[a-z_][a-z0-9_]{0,31})?:[1-9]\d*$/.test(gtid)) return gtid;
+  throw new Permanent(
+    `spec.restore.beforeGtid must be one transaction, like 3e11fa47-71ca-11e1-9e33-c80aa9429562:23, not "${text}"`,
+  );
+}
+
+export const settingsHelp = (): string =>
+  [
+    ['CLUSTER_NAMESPACE', 'of the Mysql whose backups are made or fetched (required)'],
+    ['CLUSTER_NAME', 'its name (required)'],
+    ['STORE_BUCKET', 'the bucket (required)'],
+    ['STORE_PREFIX', 'folder in the bucket'],
+    ['STORE_ENDPOINT', 'address of the store (that of Amazon S3)'],
+    ['AWS_REGION', 'region of the bucket (us-east-1)'],
+    [
+      'AWS_ACCESS_KEY_ID',
+      'with AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN: credentials of the store',
+    ],
+    ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: a role that the pod may take instead'],
+    ['DONORS', 'check: where the members are, as host:port, separated by commas'],
+    ['PATIENCE_SECONDS', 'check: how long it waits for members (600)'],
+    ['KEEP', 'upload: how long backups are kept, as in 30d, 4w or 6m (for ever)'],
+    ['BACKUP', 'fetch: name of the backup, which is taken as it is (everything that there is)'],
+    ['TARGET_TIME', 'fetch: everything that was committed by then, as in 2026-12-17T04:00:00.123456Z'],
+    ['BEFORE_GTID', 'fetch: everything that was committed before this transaction'],
+    ['ADOPT', 'fetch: "verify" when the backup is only to be tried'],
+    ['PROGRESS_PORT', `fetch: where GET / tells the progress (${PROGRESS_PORT})`],
+    ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],
+    ['CREDENTIALS', "folder with the passwords of the members' accounts (/etc/mysql-credentials)"],
+    ['BACKUP_KEYS', 'folder with the keys of encrypted backups (/etc/backup-keys)'],
+    ['TERMINATION_LOG', 'where the outcome is written (/dev/termination-log)'],
+  ]
+    .map(([name = '', meaning]) => `  ${name.padEnd(22)} ${meaning}`)
+    .join('\n');

@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { temporaryFolder } from '../../../test/support/folder.ts';
+import { encryptingKey, keyFrom, readKeys } from './encryption.ts';
+
+test('line breaks at the end of a key do not count, as kubectl and editors add them', () => {
+  const { fingerprint } = keyFrom(Buffer.from('secret'));
+  for (const text of ['secret\n', 'secret\r\n', 'secret\n\n'])
+    assert.equal(keyFrom(Buffer.from(text)).fingerprint, fingerprint);
+  for (const text of ['secret ', 'Secret', '\nsecret'])
+    assert.notEqual(keyFrom(Buffer.from(text)).fingerprint, fingerprint);
+});
+
+test('a fingerprint gives nothing of the key away', () => {
+  const { bytes, fingerprint } = keyFrom(Buffer.from('secret'));
+  assert.match(fingerprint, /^[0-9a-f]{16}$/);
+  assert.ok(!bytes.toString('hex').includes(fingerprint));
+});
+
+test('all files of a mounted Secret are keys, and the one that is called "key" encrypts', () => {
+  using folder = temporaryFolder();
+  // as the kubelet mounts them
+  mkdirSync(join(folder.path, '..2026'));
+  for (const name of ['key', 'old']) {
+    writeFileSync(join(folder.path, '..2026', name), `${name}\n`);
+    symlinkSync(join('..data', name), join(folder.path, name));
+  }
+  symlinkSync('..2026', join(folder.path, '..data'));
+  assert.deepEqual([...readKeys(folder.path).keys()].sort(), ['key', 'old']);
+  assert.equal(encryptingKey(folder.path)?.fingerprint, keyFrom(Buffer.from('key')).fingerprint);
+});
+
+test('without a Secret nothing is encrypted; with one that lacks the key nothing is written', () => {
+  using folder = temporaryFolder();
+  assert.equal(encryptingKey(join(folder.path, 'none')), undefined);
+  assert.throws(
+    () => encryptingKey(folder.path),
+    /spec\.backup\.encryptionSecret names is missing, or has no value for "key"/,
+  );
+  writeFileSync(join(folder.path, 'key'), '\n');
+  assert.throws(
+    () => encryptingKey(folder.path),
+    /spec\.backup\.encryptionSecret names is missing, or has no value for "key"/,
+  );
+});

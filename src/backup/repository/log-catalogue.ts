@@ -1,0 +1,118 @@
+/** The log of one cluster, as its pieces lie in the bucket. */
+import { text } from 'node:stream/consumers';
+import type { MysqlRef } from '../../api/names.ts';
+import type { Store } from '../store/store.ts';
+import { ahead } from './ahead.ts';
+import { formatIndex, type Piece, parseIndex } from './index-file.ts';
+import { INDEX, logFolderOf, nameAt } from './log-names.ts';
+
+/** Requests under way at once where there may be thousands: a piece a minute is 1,440 a day. */
+const AT_ONCE = 16;
+const HOUR = 3_600_000;
+
+/** All methods throw StoreError. */
+export class LogCatalogue {
+  readonly #store: Store;
+  readonly #folder: string;
+
+  constructor(store: Store, cluster: MysqlRef) {
+    this.#store = store;
+    this.#folder = logFolderOf(cluster);
+  }
+
+  key({ history, name, encryption }: Pick<Piece, 'history' | 'name' | 'encryption'>): string {
+    return `${this.#folder}${history}/${name}.binlog.zst${encryption ? '.enc' : ''}`;
+  }
+
+  /**
+   * The piece that was written last. `around`: when that was, as far as anybody knows. A good guess makes it one list request, a bad one a list of the
+   * whole history. Throws Permanent, too, when the index is damaged.
+   */
+  async newest(history: string, around: Date, signal: AbortSignal): Promise<Piece | undefined> {
+    for (const from of [new Date(around.getTime() - HOUR), new Date(0)]) {
+      let last: string | undefined;
+      for await (const name of this.#names(history, from, signal)) last = name;
+      if (last) return this.#read(history, last, signal);
+    }
+    return undefined;
+  }
+
+  /** The pieces that were begun at `from` or later, in the order of their names. Throws Permanent, too, when an index is damaged. */
+  pieces(history: string, from: Date, signal: AbortSignal): AsyncIterable<Piece> {
+    return ahead(this.#names(history, from, signal), AT_ONCE, (name) => this.#read(history, name, signal));
+  }
+
+  /** All histories with a log, in their order. */
+  async histories(signal: AbortSignal): Promise<readonly string[]> {
+    const found: string[] = [];
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const list = this.#store.list(this.#folder, signal, after);
+      after = undefined;
+      for await (const { key } of list) {
+        const [history = ''] = key.slice(this.#folder.length).split('/');
+        found.push(history);
+        after = `${this.#folder}${history}/~`;
+        break;
+      }
+    }
+    return found;
+  }
+
+  /** Makes a piece of what was uploaded under its key. */
+  async complete(piece: Piece, signal: AbortSignal): Promise<void> {
+    await this.#store.put(this.#index(piece.history, piece.name), Buffer.from(formatIndex(piece)), signal);
+  }
+
+  /**
+   * Removes what was begun before then, in all histories, also what killed functions have left. The newest piece stays whatever its age: without it,
+   * nobody would know what is archived.
+   */
+  async prune(before: Date, signal: AbortSignal): Promise<void> {
+    const { old, newest } = await this.#begunBefore(nameAt(before), signal);
+    const doomed = old.filter((key) => stemOf(key) !== newest);
+    // the index goes first, because this may be cut short at any moment
+    for (const keys of [doomed.filter(isIndex), doomed.filter((key) => !isIndex(key))])
+      await Array.fromAsync(ahead(keys, AT_ONCE, (key) => this.#store.delete(key, signal)));
+    // no failure: to see these parts is a right of its own, which many policies leave out
+    await this.#store.sweep(this.#folder, before, signal).catch(() => undefined);
+  }
+
+  /** Their keys, and the newest piece of the newest history. Histories sort by their age, and what is young in one need not be read. */
+  async #begunBefore(limit: string, signal: AbortSignal) {
+    const old: string[] = [];
+    let newest = '';
+    for (let after: string | undefined = ''; after !== undefined; ) {
+      const list = this.#store.list(this.#folder, signal, after);
+      after = undefined;
+      for await (const { key } of list) {
+        const [history = '', name = ''] = key.slice(this.#folder.length).split('/');
+        if (isIndex(key)) newest = stemOf(key);
+        if (name < limit) old.push(key);
+        else if (isIndex(key)) {
+          after = `${this.#folder}${history}/~`;
+          break;
+        }
+      }
+    }
+    return { old, newest };
+  }
+
+  async *#names(history: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
+    const folder = `${this.#folder}${history}/`;
+    for await (const { key } of this.#store.list(folder, signal, folder + nameAt(from))) {
+      if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
+    }
+  }
+
+  #index(history: string, name: string): string {
+    return `${this.#folder}${history}/${name}${INDEX}`;
+  }
+
+  async #read(history: string, name: string, signal: AbortSignal): Promise<Piece> {
+    return parseIndex(name, await text(this.#store.get(this.#index(history, name), signal)));
+  }
+}
+
+const isIndex = (key: string): boolean => key.endsWith(INDEX);
+/** What the keys of a piece and of its index have in common. */
+const stemOf = (key: string): string => key.replace(/\.[^/]*$/, '');

@@ -1,0 +1,129 @@
+/** Brings a backup and the log after it from the bucket to the volume, after whatever could stop a restore was looked at. */
+import { existsSync } from 'node:fs';
+import { readFile, statfs, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { Permanent } from '../../errors.ts';
+import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { readFacts } from '../job/facts.ts';
+import { formatOutcome } from '../job/failure.ts';
+import { type Job, SHARED } from '../job/job.ts';
+import { Progress, size } from '../job/progress.ts';
+import { Catalogue } from '../repository/catalogue.ts';
+import { removeFolder } from '../repository/data-directory.ts';
+import { decryptingKey } from '../repository/encryption.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import { fromStored } from '../repository/piece.ts';
+import { unpack } from '../repository/tar.ts';
+import type { Outcome } from '../status/outcome.ts';
+import { type Choice, choose, inWords } from './choose.ts';
+import { Log } from './log.ts';
+import { obstacleToOpening, obstacleToReplay } from './obstacle.ts';
+import { layLog } from './relay.ts';
+import { serveProgress } from './serve-progress.ts';
+import { orUnusable, Unusable } from './unusable.ts';
+
+/** Leaves the data in copy/, the log that is to be replayed in job/log/, and in job/ what adopt.sh compares and tells at its end. */
+export async function fetchBackup(job: Job): Promise<undefined> {
+  const { settings, say } = job;
+  // the pod was lost before anybody knew, and the Job runs once more: there may be no room for a second copy
+  if (existsSync(join(settings.volume, SHARED.restored))) {
+    say('an earlier run has put the data in place');
+    return;
+  }
+  const asked = await askedAt(job);
+  const unusable = new Map<string, Unusable>();
+  for (let isDone = false; !isDone; ) {
+    try {
+      await bring(await choose(job, asked, unusable), job);
+      isDone = true;
+    } catch (error) {
+      // the second time, there is no other way
+      if (!(error instanceof Unusable) || unusable.has(error.what)) throw error;
+      say(`${error.message}. Looking for another way`);
+      unusable.set(error.what, error);
+    }
+  }
+}
+
+/**
+ * When the target was first asked for. A refused restore is tried again after an hour: by then, a local time that was written as UTC may have passed, and
+ * the restore would bring back the mistake, too.
+ */
+async function askedAt({ settings: { volume, targetTime }, clock }: Job): Promise<Date> {
+  const file = join(volume, SHARED.asked);
+  const [target, time] = existsSync(file) ? (await readFile(file, 'utf8')).split(' ') : [];
+  if (time && target === `${targetTime}`) return new Date(time);
+  const now = clock();
+  await writeFile(file, `${targetTime} ${now.toISOString()}`);
+  return now;
+}
+
+async function bring(found: Choice, job: Job): Promise<void> {
+  const { settings, say } = job;
+  const at = (path: string) => join(settings.volume, path);
+  const log = new Log(job);
+  keyOf(found.backup, job);
+  for (const piece of found.pieces) log.keyOf(piece);
+  const server = await readFacts(at(SHARED.facts));
+  const obstacle = obstacleToOpening(found.backup, server) ?? obstacleToReplay(found.pieces, server);
+  if (obstacle) throw new Permanent(obstacle);
+  const copy = at(SHARED.copy);
+  await removeFolder(copy);
+  await removeFolder(at(SHARED.log));
+  const choice = await withRoom(found, job);
+
+  const { backup, pieces } = choice;
+  const { name, time, gtidExecuted } = backup;
+  const total = pieces.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
+  const more = pieces.length > 0 ? ` and ${pieces.length} pieces of the log after it` : '';
+  say(`fetching backup ${name} of ${time}${more}, ${size(total)}, from ${settings.place}`);
+  using progress = new Progress(total, say);
+  await using _server = await serveProgress(progress, settings.progress, say);
+  // first what is smaller, and may show that another backup is needed
+  const selection = await layLog(choice, log, at(SHARED.log), progress);
+  await bringData(backup, copy, progress, job);
+  const message = inWords(choice, selection);
+  const outcome: Outcome = settings.verify ? { verified: { name, time } } : { restored: { message } };
+  const promised = formatGtidSet(union(parseGtidSet(gtidExecuted), selection.taken));
+  await writeFile(at(SHARED.promised), `${promised}\n`);
+  await writeFile(at(SHARED.outcome), formatOutcome(outcome));
+  say(message);
+}
+
+async function bringData(backup: Manifest, copy: string, progress: Progress, job: Job): Promise<void> {
+  const { name, dataBytes } = backup;
+  const bytes = await unpack(tarOf(backup, progress, job), copy);
+  if (bytes !== dataBytes)
+    throw new Unusable(name, `backup ${name} is damaged: its files have ${bytes} bytes, not ${dataBytes}`);
+}
+
+/** Everything in it is checked, but only when its piece has ended. */
+async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGenerator<Uint8Array> {
+  const { settings, store, signal } = job;
+  const { name, objects } = backup;
+  const catalogue = new Catalogue(store, settings.cluster);
+  const way = settings.verify ? 'Make a new one' : 'Name another one in spec.restore.backup';
+  for (const object of objects) {
+    const stored = progress.through(store.get(catalogue.key(name, object.key), signal));
+    const inWords = (why: string) => `backup ${name} is damaged, in ${object.key}: ${why}. ${way}`;
+    yield* orUnusable(fromStored(stored, object, keyOf(backup, job)), name, inWords, signal);
+  }
+}
+
+const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
+  decryptingKey(`backup ${name}`, encryption, settings);
+
+/** The same, or less of it: a trial goes without the log when the volume is too small for both. */
+async function withRoom(choice: Choice, { settings: { volume, verify }, say }: Job): Promise<Choice> {
+  const { backup, pieces } = choice;
+  const { bavail, bsize } = await statfs(volume);
+  const room = bavail * bsize;
+  const ofLog = pieces.reduce((sum, { rawBytes }) => sum + rawBytes, 0);
+  if (room >= backup.dataBytes + ofLog) return choice;
+  const log = ofLog > 0 ? `, and the log after it ${size(ofLog)}` : '';
+  const needs = `backup ${backup.name} needs ${size(backup.dataBytes)}${log}, and the volume has room for ${size(room)}`;
+  const way = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
+  if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${way}`);
+  say(`${needs}: the log is not tried. To try it, too, ${way}`);
+  return { ...choice, pieces: [] };
+}

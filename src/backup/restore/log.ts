@@ -1,0 +1,95 @@
+/** The archived log of a cluster, as a restore reads it. */
+
+import { timestamp } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import { parseGtidSet } from '../../mysql/gtid.ts';
+import { historyOf, timeOf } from '../../mysql/history.ts';
+import type { Job } from '../job/job.ts';
+import { decryptingKey, type Key } from '../repository/encryption.ts';
+import type { Piece } from '../repository/index-file.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import { fromStored } from '../repository/piece.ts';
+import { OVERLAP } from '../repository/prune.ts';
+import { type Chain, chainFrom } from './chain.ts';
+import { type Cutoff, isBehind } from './cutoff.ts';
+import { orUnusable, type Unusables } from './unusable.ts';
+
+type Chunks = AsyncIterable<Uint8Array>;
+
+/** Milliseconds that a member is rarely behind. */
+const BEHIND = 3_600_000;
+/** Milliseconds after a backup, by which there is only one line of pieces that goes on from it. */
+const SETTLED = 5 * 60_000;
+
+/** All methods throw StoreError. */
+export class Log {
+  readonly #job: Pick<Job, 'settings' | 'store' | 'signal'>;
+  readonly #unusable: Unusables;
+  readonly #catalogue: LogCatalogue;
+
+  /** `unusable`: pieces that are known to be damaged. */
+  constructor(job: Pick<Job, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
+    this.#job = job;
+    this.#unusable = unusable;
+    this.#catalogue = new LogCatalogue(job.store, job.settings.cluster);
+  }
+
+  /** What leads on from a backup, as far as it is wanted and there. Reads indexes only. */
+  async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
+    const history = historyOf(parseGtidSet(backup.gtidExecuted));
+    let chain = await this.#followFrom(BEHIND, backup, history, cutoff);
+    if (chain.end.is === 'gap' && chain.reached === undefined)
+      chain = await this.#followFrom(OVERLAP, backup, history, cutoff);
+    const turn = await this.#turnAfter(history, cutoff);
+    if (turn === undefined || chain.end.is === 'gap') return chain;
+    const why = `the data took another way at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
+    // the old members may have gone on for a while
+    const reached = chain.reached && Math.min(chain.reached, turn * 1_000 - 1);
+    return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
+  }
+
+  /** `overlap`: milliseconds. The member that was copied may have lacked what was archived before. */
+  async #followFrom(overlap: number, backup: Manifest, history: string, cutoff: Cutoff): Promise<Chain> {
+    const from = new Date(Date.parse(backup.started) - overlap);
+    const pieces: Piece[] = [];
+    let broken: string | undefined;
+    try {
+      for await (const piece of this.#catalogue.pieces(history, from, this.#job.signal)) {
+        pieces.push(piece);
+        const isOther = Date.parse(piece.since) > Date.parse(backup.time);
+        if (
+          isOther ||
+          (isBehind(cutoff, piece) && Date.parse(piece.first) > Date.parse(backup.time) + SETTLED)
+        )
+          break;
+      }
+    } catch (error) {
+      if (!(error instanceof Permanent)) throw error;
+      broken = error.message;
+    }
+    return chainFrom(backup, { pieces, broken, unusable: this.#unusable }, cutoff);
+  }
+
+  /** When the next history began, in milliseconds since 1970, if it did before the end that is wanted: a backup of this one does not lead there. */
+  async #turnAfter(own: string, cutoff: Cutoff): Promise<number | undefined> {
+    const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
+    const all = await this.#catalogue.histories(this.#job.signal);
+    const next = all.find((history) => history > own && timeOf(history) <= until);
+    return next === undefined ? undefined : timeOf(next);
+  }
+
+  /** Throws Permanent when the key is not there. */
+  keyOf({ name, encryption }: Piece): Key | undefined {
+    return decryptingKey(`log piece ${name}`, encryption, this.#job.settings);
+  }
+
+  /** The piece as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
+  read(piece: Piece, count: (stored: Chunks) => Chunks): Chunks {
+    const { name, bytes, sha256 } = piece;
+    const { store, signal } = this.#job;
+    const stored = count(store.get(this.#catalogue.key(piece), signal));
+    const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(piece));
+    return orUnusable(content, name, (why) => `log piece ${name} is damaged: ${why}`, signal);
+  }
+}

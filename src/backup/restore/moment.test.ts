@@ -1,0 +1,407 @@
+/** Restores to a moment between two backups, over real files and a store that speaks S3. Their logs are small ones that no server could replay. */
+import assert from 'node:assert/strict';
+import { createReadStream, existsSync, readdirSync } from 'node:fs';
+import { Readable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { describe, test } from 'node:test';
+import { BackupBench } from '../../../test/support/backup-job.ts';
+import { binlogOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
+import { archived } from '../../../test/support/log-piece.ts';
+import { microsOf, microTimestamp } from '../../api/timestamp.ts';
+import { sieve } from '../../mysql/binlog/sieve.ts';
+import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { newHistory, UNMARKED } from '../../mysql/history.ts';
+import { upload } from '../full/upload.ts';
+import { keyFrom } from '../repository/encryption.ts';
+import type { Piece } from '../repository/index-file.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { newPieceName } from '../repository/log-names.ts';
+import { fetchBackup } from './fetch.ts';
+
+type Env = Readonly<Record<string, string>>;
+
+const moment = (time: string): string => `2026-12-17T${time}Z`;
+const to = (time: string): Env => ({ TARGET_TIME: moment(time) });
+const before = (number: number): Env => ({ BEFORE_GTID: `${SOURCE}:${number}` });
+
+/** Transaction `number`, committed at that time. */
+const written = (number: number, time: string): Written => ({
+  number,
+  committedAt: microsOf(moment(time)) ?? assert.fail(time),
+});
+
+/** A backup that holds the transactions up to this one. Resolves with its name. */
+async function backUp(bench: BackupBench, time: string, last: number): Promise<string> {
+  bench.write('copy/shop/orders.ibd', `data of ${time}`);
+  bench.tell({ STARTED: moment(time), TIME: moment(time), GTID_EXECUTED: `${SOURCE}:1-${last}` });
+  bench.now = new Date(moment(time));
+  const outcome = await upload(bench.job());
+  assert.ok('backup' in outcome);
+  return outcome.backup.name;
+}
+
+/** Brings piece after piece to the bucket, as the archive does when it has everything up to `last`. */
+function archiveAfter(bench: BackupBench, last: number, since: string) {
+  let have = parseGtidSet(`${SOURCE}:1-${last}`);
+  let newest: string | undefined;
+  return async (
+    transactions: readonly Written[],
+    fields: Partial<Piece> = {},
+    key?: string,
+  ): Promise<Piece> => {
+    const times = transactions.map(({ committedAt = 0 }) => committedAt);
+    newest = newPieceName(new Date(Math.max(...times) / 1_000), newest);
+    const added = parseGtidSet(`${SOURCE}:${transactions.map(({ number }) => number).join(':')}`);
+    const end = transactions.at(-1) ?? assert.fail();
+    const about = {
+      name: newest,
+      history: UNMARKED,
+      before: formatGtidSet(have),
+      added: formatGtidSet(added),
+      first: microTimestamp(Math.min(...times)),
+      last: microTimestamp(Math.max(...times)),
+      end: { gtid: `${SOURCE}:${end.number}`, committedAt: microTimestamp(end.committedAt ?? 0) },
+      since: moment(since),
+      ...fields,
+    };
+    have = union(have, added);
+    return archived(
+      bench.job(),
+      binlogOf(...transactions),
+      about,
+      key ? keyFrom(Buffer.from(key)) : undefined,
+    );
+  };
+}
+
+/** A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A piece has two of them. */
+async function aDay(bench: BackupBench): Promise<readonly [Piece, Piece, Piece, Piece]> {
+  await backUp(bench, '03:00:41', 9);
+  const archive = archiveAfter(bench, 9, '03:00:41');
+  const minutes = (...all: readonly number[]) =>
+    archive(all.map((minute) => written(10 + minute, `14:0${minute}:00.000500`)));
+  return [await minutes(0, 1), await minutes(2, 3), await minutes(4, 5), await minutes(6, 7)];
+}
+
+const indexOf = ({ name }: Piece): string => `shop/db/log/${UNMARKED}/${name}.json`;
+
+/** What a restore has left for adopt.sh. */
+interface Fetched {
+  readonly table: string;
+  /** The numbers of the transactions in the log, in their order. */
+  readonly log: readonly number[];
+  readonly promised: string;
+  readonly message: string;
+}
+
+async function fetched(bench: BackupBench, env: Env = {}): Promise<Fetched> {
+  bench.now = new Date(moment('23:59:59'));
+  await fetchBackup(bench.job(env));
+  const log: number[] = [];
+  for (const file of readdirSync(bench.path('job/log')).sort()) {
+    const content = sieve(
+      createReadStream(bench.path(`job/log/${file}`)),
+      ({ number }) => log.push(number) > 0,
+    );
+    for await (const _ of content);
+  }
+  const { restored } = JSON.parse(bench.read('job/outcome'));
+  return {
+    table: bench.read('copy/shop/orders.ibd'),
+    log,
+    promised: bench.read('job/promised').trimEnd(),
+    message: restored?.message,
+  };
+}
+
+const refused = (bench: BackupBench, env: Env, message: RegExp | string): Promise<void> =>
+  assert.rejects(fetched(bench, env), typeof message === 'string' ? { message } : message);
+
+/** Whether nothing but lists, manifests and indexes was asked for. */
+const downloaded = ({ fake }: BackupBench, since: number): boolean =>
+  fake.requests.slice(since).some(({ key }) => /data-|binlog/.test(key));
+
+describe('a restore to a moment', () => {
+  test('brings the backup before it and what was committed by then, to the microsecond', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    for (const [target, last] of [
+      ['14:03:00.000499', 12],
+      ['14:03:00.0005', 13],
+      ['14:03:59', 13],
+    ] as const) {
+      const { table, log, promised, message } = await fetched(bench, to(target));
+      assert.equal(table, 'data of 03:00:41');
+      assert.equal(log.at(-1), last);
+      assert.equal(promised, `${SOURCE}:1-${last}`);
+      const end = `of the log up to its last commit, of 2026-12-17T14:0${last - 10}:00.000500Z.`;
+      assert.match(message, /^These are the data of backup \w+-\w+, of 2026-12-17T03:00:41Z, and /);
+      assert.ok(message.endsWith(end), message);
+    }
+  });
+
+  test('goes on from the copy of a member that was hours behind, also when older backups are gone', async () => {
+    await using bench = await BackupBench.create();
+    const night = await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    for (const hour of [4, 8, 12, 16]) await archive([written(6 + hour, `${hour}:00:00`.padStart(8, '0'))]);
+    await backUp(bench, '16:30:00', 10);
+    await bench.job().store.delete(`shop/db/backups/${night}/manifest.json`, bench.job().signal);
+    await backUp(bench, '16:40:00', 10);
+    assert.deepEqual((await fetched(bench)).log, [14, 18, 22]);
+  });
+
+  test('brings all there is when the bucket has nothing later, and says so', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '01:00:00', 5);
+    const { table, message } = await fetched(bench, to('02:00:00'));
+    assert.equal(table, 'data of 01:00:00');
+    assert.match(message, /, of 2026-12-17T01:00:00Z\. The bucket has nothing later\.$/);
+    await aDay(bench);
+    const all = await fetched(bench, to('23:00:00'));
+    assert.deepEqual(all.log, [10, 11, 12, 13, 14, 15, 16, 17]);
+    assert.match(
+      all.message,
+      /last commit, of 2026-12-17T14:07:00\.000500Z\. The bucket has nothing later\.$/,
+    );
+    const newest = await fetched(bench);
+    assert.deepEqual(newest.log, all.log);
+    assert.match(newest.message, /14:07:00\.000500Z\.$/);
+  });
+
+  test('is refused while it is in the future, and also when it has passed since: somebody wrote a local time as UTC', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const asked = bench.fake.requests.length;
+    const restoreAt = (time: string, env: Env) => {
+      bench.now = new Date(moment(time));
+      return fetchBackup(bench.job(env));
+    };
+    const words =
+      /^Permanent: spec\.restore\.targetTime \(2026-12-17T15:02:59\.000000Z\) is later than .* 2026-12-17T14:05:00Z: is the time zone right\?/;
+    await assert.rejects(restoreAt('14:05:00', to('15:02:59')), words);
+    await assert.rejects(restoreAt('15:05:00', to('15:02:59')), words);
+    assert.equal(bench.fake.requests.length, asked);
+    // another clock may be a little ahead
+    await restoreAt('15:05:00', to('15:05:59'));
+    await assert.rejects(restoreAt('15:05:00', to('15:06:01')), /is the time zone right/);
+    await restoreAt('15:05:00', {});
+  });
+
+  test('is refused when a piece of the log is missing, with the moments that can be reached, and nothing is downloaded', async () => {
+    await using bench = await BackupBench.create();
+    const [, lost, next] = await aDay(bench);
+    await bench.fake.shelf.remove(indexOf(lost));
+    const later = await backUp(bench, '16:00:00', 17);
+    const asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      to('14:04:30'),
+      `spec.restore.targetTime (2026-12-17T14:04:30.000000Z) cannot be reached: what comes before log piece ${next.name} is missing. ` +
+        'You can set spec.restore.targetTime to a moment from 2026-12-17T03:00:41Z to 2026-12-17T14:01:00.000500Z, ' +
+        `or choose a moment from 2026-12-17T16:00:00Z on, the time of backup ${later}`,
+    );
+    assert.ok(!downloaded(bench, asked));
+    assert.deepEqual((await fetched(bench, to('14:01:00.0005'))).log, [10, 11]);
+    await refused(bench, to('14:01:00.000501'), /cannot be reached/);
+    assert.equal((await fetched(bench)).table, 'data of 16:00:00');
+  });
+
+  test('is refused in a gap of the archive, and before the archive has begun', async () => {
+    await using bench = await BackupBench.create();
+    const first = await backUp(bench, '01:00:00', 5);
+    await aDay(bench);
+    await archiveAfter(bench, 20, '15:00:00')([written(21, '15:01:00')]);
+    await refused(
+      bench,
+      to('02:00:00'),
+      new RegExp(`begins anew at .*03:00:41Z\\. You can take backup ${first} as it is, by spec`),
+    );
+    await refused(
+      bench,
+      to('15:02:00'),
+      /begins anew at 2026-12-17T15:00:00Z\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+    );
+    await refused(bench, {}, /^Permanent: the newest data cannot be reached/);
+    // the archive itself has told that, so it is no reason to doubt the backup
+    assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log.length, 8);
+  });
+
+  test('is refused after the end of the log when the next backup has more: nobody knows when that was committed', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await backUp(bench, '20:00:00', 17);
+    assert.equal((await fetched(bench, to('15:00:00'))).log.length, 8);
+    const next = await backUp(bench, '22:00:00', 18);
+    await refused(
+      bench,
+      to('21:00:00'),
+      new RegExp(
+        `: there is no log of that time\\. .* from 2026-12-17T22:00:00Z on, the time of backup ${next}$`,
+      ),
+    );
+  });
+
+  test('is refused when the data took another way before that moment, as after a restore under the same name', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
+    await refused(
+      bench,
+      to('14:45:00'),
+      /the data took another way at 2026-12-17T14:30:00Z, by a restore or an accepted loss\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+    );
+    assert.equal((await fetched(bench, to('14:29:59'))).log.length, 8);
+    // the old members went on after the others had accepted the loss
+    const early = newHistory(new Date(moment('14:06:30')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: early, since: moment('14:31:00') });
+    await refused(bench, to('14:07:30'), /You can .* to 2026-12-17T14:06:29\.999999Z$/);
+    assert.equal((await fetched(bench, to('14:06:29.999999'))).log.length, 7);
+  });
+
+  test('is refused when a piece is damaged, with an earlier moment', async () => {
+    await using bench = await BackupBench.create();
+    const [, second, third] = await aDay(bench);
+    const { store, settings, signal } = bench.job();
+    const log = new LogCatalogue(store, settings.cluster);
+    const reachable = (time: string) =>
+      new RegExp(`You can set spec\\.restore\\.targetTime .* to 2026-12-17T${time}Z$`);
+    await log.complete({ ...third, added: `${SOURCE}:14-16` }, signal);
+    await refused(bench, to('14:05:30'), /has other transactions than its index says\. You can/);
+    await refused(bench, to('14:05:30'), reachable('14:03:00.000500'));
+    await store.put(log.key(second), Buffer.alloc(second.bytes), signal);
+    await refused(bench, to('14:05:30'), new RegExp(`log piece ${second.name} is damaged: `));
+    await refused(bench, to('14:05:30'), reachable('14:01:00.000500'));
+    assert.equal(existsSync(bench.path('job/promised')), false);
+    await refused(bench, { ADOPT: 'verify' }, /\. Make a new backup$/);
+    await bench.fake.shelf.write(indexOf(second), Readable.from(['{}']));
+    await refused(bench, to('14:05:30'), new RegExp(`the index of log piece ${second.name} is damaged`));
+    assert.deepEqual((await fetched(bench, to('14:01:00.000499'))).log, [10]);
+  });
+
+  test('goes on from an older backup when the newest one is damaged', async () => {
+    await using bench = await BackupBench.create();
+    const [, , third, fourth] = await aDay(bench);
+    const damaged = await backUp(bench, '14:04:30', 14);
+    assert.deepEqual((await fetched(bench, to('14:05:30'))).log, [15]);
+    const object = `shop/db/backups/${damaged}/data-00001.tar.zst`;
+    const bytes = (await buffer(bench.fake.shelf.read(object))).length;
+    await bench.fake.shelf.write(object, Readable.from([Buffer.alloc(bytes)]));
+    const { table, log } = await fetched(bench, to('14:05:30'));
+    assert.deepEqual([table, log], ['data of 03:00:41', [10, 11, 12, 13, 14, 15]]);
+    // the same when it is known before the download
+    await bench.fake.shelf.remove(object);
+    assert.deepEqual((await fetched(bench, to('14:05:30'))).log, log);
+    // a trial is there to find this out, and whoever names a backup wants no other
+    const words = new RegExp(`backup ${damaged} is damaged`);
+    await refused(bench, { ADOPT: 'verify' }, words);
+    await refused(bench, { BACKUP: damaged }, words);
+    // when the log ends before it, the older one has older data
+    for (const piece of [third, fourth]) await bench.fake.shelf.remove(indexOf(piece));
+    await refused(bench, to('14:05:30'), words);
+  });
+
+  test('goes on from an older backup when the newest one has later transactions, by the clock of the primary', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00'), written(11, '14:00:30')]);
+    // its Job ran on a node whose clock was behind
+    await backUp(bench, '14:00:20', 12);
+    const { table, log } = await fetched(bench, to('14:00:25'));
+    assert.deepEqual([table, log], ['data of 03:00:41', [10]]);
+    await archive([written(12, '14:00:40'), written(13, '14:00:50')]);
+    assert.deepEqual((await fetched(bench, to('14:00:35'))).log, [10, 11]);
+    assert.equal((await fetched(bench, to('14:00:45'))).table, 'data of 14:00:20');
+  });
+
+  test('tells when a clock was wrong, and somebody may miss what was committed then', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00'), written(11, '19:00:00'), written(12, '14:00:20')]);
+    const { log, message } = await fetched(bench, to('15:00:00'));
+    assert.deepEqual(log, [10]);
+    assert.match(
+      message,
+      /14:00:00\.000000Z\. Behind it, .* of an earlier time: spec\.restore\.beforeGtid can reach them\.$/,
+    );
+  });
+
+  test('needs the keys of all that it reads, and a server that is new enough, before anything is downloaded', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([written(10, '14:00:00')], {}, 'a key');
+    let asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      {},
+      /log piece \S+ is encrypted with the key \w{16}, which spec\.restore\.encryptionSecret does not hold/,
+    );
+    assert.ok(!downloaded(bench, asked));
+    bench.write('keys/key', 'a key');
+    assert.deepEqual((await fetched(bench)).log, [10]);
+    await archive([written(11, '15:00:00')], { server: '9.8.0' }, 'a key');
+    asked = bench.fake.requests.length;
+    await refused(
+      bench,
+      {},
+      /MySQL 9\.7\.4 cannot replay a log of MySQL 9\.8\.0: set spec\.image to MySQL 9\.8\.0/,
+    );
+    assert.ok(!downloaded(bench, asked));
+  });
+
+  test('needs room for the log, too. A trial goes without it', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    const piece = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);
+    const { store, settings, signal } = bench.job();
+    await new LogCatalogue(store, settings.cluster).complete({ ...piece, rawBytes: 10 ** 15 }, signal);
+    await refused(
+      bench,
+      {},
+      /needs 16 bytes, and the log after it 1000 TB, and the volume has room for .*: set a larger spec\.storage\.size$/,
+    );
+    assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log, []);
+    assert.ok(
+      bench.said.some((line) =>
+        line.includes('the log is not tried. To try it, too, set a larger spec.backup.storage.size'),
+      ),
+    );
+  });
+});
+
+describe('a restore to before a transaction', () => {
+  test('brings all that was committed before it, without it', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    assert.deepEqual((await fetched(bench, before(13))).log, [10, 11, 12]);
+    assert.deepEqual((await fetched(bench, before(10))).log, []);
+    // with a newer backup that holds the transaction
+    await backUp(bench, '14:04:30', 14);
+    assert.deepEqual((await fetched(bench, before(14))).log, [10, 11, 12, 13]);
+    assert.deepEqual((await fetched(bench, before(16))).log, [15]);
+  });
+
+  test('is refused when nobody knows it, with those that are known, when it is too old, and when it is one of other data', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await refused(
+      bench,
+      before(99),
+      new RegExp(
+        `has no transaction ${SOURCE}:99: correct spec\\.restore\\.beforeGtid\\. In the bucket are ${SOURCE}:1 to 17$`,
+      ),
+    );
+    await refused(
+      bench,
+      before(9),
+      new RegExp(`none is as old as spec.restore.beforeGtid \\(${SOURCE}:9\\): `),
+    );
+    const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
+    await refused(bench, before(13), /the data took another way at 2026-12-17T14:30:00Z/);
+  });
+});

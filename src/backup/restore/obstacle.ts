@@ -1,0 +1,39 @@
+/** Why a server cannot open the data of a backup, or replay a log. This is known before a byte of it is copied. */
+
+import { canOpen, stepsBetween } from '../../mysql/upgrade.ts';
+import { type Facts, factOf, fixedIn } from '../job/facts.ts';
+import type { Piece } from '../repository/index-file.ts';
+import type { Manifest } from '../repository/manifest.ts';
+
+/** `server`: facts about the one that is to open the data. Undefined: it can. */
+export function obstacleToOpening(
+  { name, server: data, fixed }: Manifest,
+  server: Facts,
+): string | undefined {
+  const version = factOf(server, 'VERSION');
+  if (!canOpen(data, version)) {
+    const [step] = stepsBetween(data, version);
+    const way = step ? `MySQL ${step}, and upgrade afterwards` : `MySQL ${data} or later`;
+    return `MySQL ${version} cannot open backup ${name}, which holds data of MySQL ${data}: set spec.image to ${way}`;
+  }
+  const here = fixedIn(server);
+  const differing = Object.entries(fixed).filter(([variable, value]) => (here[variable] ?? value) !== value);
+  if (differing.length === 0) return undefined;
+  const [there, now] = [fixed, here].map((values) =>
+    differing.map(([variable]) => `${variable}: ${JSON.stringify(values[variable])}`).join(' and '),
+  );
+  return `backup ${name} was made with ${there}, and this Mysql has ${now}. It is fixed with the data: make this Mysql anew with ${there} in spec.config`;
+}
+
+/** The same for the log after a backup. The members may have been upgraded since. */
+export function obstacleToReplay(
+  pieces: readonly Pick<Piece, 'server'>[],
+  server: Facts,
+): string | undefined {
+  const version = factOf(server, 'VERSION');
+  const newer = pieces.find((piece) => !canOpen(piece.server, version));
+  return (
+    newer &&
+    `MySQL ${version} cannot replay a log of MySQL ${newer.server}: set spec.image to MySQL ${newer.server} or later`
+  );
+}

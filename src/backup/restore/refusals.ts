@@ -1,0 +1,92 @@
+/** Words for a person who wants what the bucket does not have: they name the field, and what can be had. Pure. */
+
+import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
+import { Permanent } from '../../errors.ts';
+import type { GtidSet } from '../../mysql/gtid.ts';
+import { withoutMarks } from '../../mysql/history.ts';
+import type { Settings } from '../job/settings.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import type { Chain } from './chain.ts';
+import type { Cutoff } from './cutoff.ts';
+import { Unusable } from './unusable.ts';
+
+type Backup = Pick<Manifest, 'name' | 'time'>;
+
+/** `asked`: when somebody first wanted it. */
+export const inFuture = (target: number, asked: Date): Permanent =>
+  new Permanent(
+    `spec.restore.targetTime (${microTimestamp(target)}) is later than the moment at which it was asked for, ${timestamp(asked)}: ` +
+      'is the time zone right? To get everything that the bucket has, leave out targetTime',
+  );
+
+/** `neighbours`: other clusters that have backups there. */
+export function noBackups(
+  { place, storeField, verify }: Pick<Settings, 'place' | 'storeField' | 'verify'>,
+  neighbours: readonly string[],
+): Permanent {
+  const none = `there are no backups in ${place}`;
+  if (verify) return new Permanent(`${none}: make one first`);
+  return new Permanent(
+    neighbours.length > 0
+      ? `${none}. Beside it are those of ${neighbours.join(', ')}: if one of these is meant, correct spec.restore.name and spec.restore.namespace`
+      : `${none}: correct bucket and prefix in ${storeField}, or spec.restore.name and spec.restore.namespace`,
+  );
+}
+
+export const noSuchBackup = (
+  name: string,
+  place: string,
+  newest: readonly Pick<Backup, 'name'>[],
+): Permanent =>
+  new Permanent(
+    `there is no backup ${name} in ${place}: correct spec.restore.backup. The newest are ${newest.map((one) => one.name).join(', ')}`,
+  );
+
+export const tooEarly = (cutoff: Cutoff, place: string, oldest: Backup, newest: Backup): Permanent =>
+  new Permanent(
+    `the backups in ${place} are of ${oldest.time} to ${newest.time}, and none is as old as ${asked(cutoff)}: ` +
+      ('before' in cutoff ? 'what was there before it cannot be brought back' : 'choose a later time'),
+  );
+
+/** The clocks of this backup's Job and of the primary differ. */
+export const tooLate = (cutoff: Cutoff, { name, time }: Backup): Unusable =>
+  new Unusable(
+    name,
+    `backup ${name}, of ${time}, has transactions that were committed after ${asked(cutoff)} by the clock of the primary: choose a later time`,
+  );
+
+/** `next`: the backup after this one. */
+export function unreachable(
+  cutoff: Cutoff,
+  backup: Backup,
+  { reached = 0 }: Chain,
+  why: string,
+  next?: Backup,
+): Permanent {
+  const { name, time } = backup;
+  const way =
+    reached > (microsOf(time) ?? 0)
+      ? `set spec.restore.targetTime to a moment from ${time} to ${microTimestamp(reached)}`
+      : `take backup ${name} as it is, by spec.restore.backup`;
+  const later = next ? `, or choose a moment from ${next.time} on, the time of backup ${next.name}` : '';
+  return new Permanent(`${asked(cutoff)} cannot be reached: ${why}. You can ${way}${later}`);
+}
+
+export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>
+  new Permanent(
+    `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${ends(withoutMarks(have))}`,
+  );
+
+/** The first and the last transaction of each source. All of them may be thousands of numbers. */
+const ends = (transactions: GtidSet): string =>
+  [...transactions]
+    .map(([source, intervals]) => `${source}:${intervals[0]?.[0]} to ${intervals.at(-1)?.[1]}`)
+    .join(', ');
+
+function asked(cutoff: Cutoff): string {
+  if ('before' in cutoff) return `spec.restore.beforeGtid (${cutoff.before})`;
+  const { until } = cutoff;
+  return until < Number.POSITIVE_INFINITY
+    ? `spec.restore.targetTime (${microTimestamp(until)})`
+    : 'the newest data';
+}

@@ -1,0 +1,48 @@
+/**
+ * Lays the log on the volume as the relay logs of a replica. replay.sh makes the private server one: so the events themselves are carried out, by
+ * several threads, and not as text through one connection.
+ */
+import { createWriteStream } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
+import { sieve } from '../../mysql/binlog/sieve.ts';
+import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
+import type { Progress } from '../job/progress.ts';
+import type { Choice } from './choose.ts';
+import { mayBeLate, Selection } from './cutoff.ts';
+import type { Log } from './log.ts';
+import { tooLate } from './refusals.ts';
+import { Unusable } from './unusable.ts';
+
+/**
+ * `folder`: is made. Resolves with what is in it. Throws Unusable for a damaged piece, and for the backup when it turns out to have transactions that are
+ * not wanted.
+ */
+export async function layLog(
+  { backup, pieces, cutoff }: Choice,
+  log: Log,
+  folder: string,
+  progress: Progress,
+): Promise<Selection> {
+  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
+  await mkdir(folder, { mode: 0o750 });
+  for (const [place, piece] of pieces.entries()) {
+    const seen = new GrowingSet();
+    const stored = log.read(piece, (chunks) => progress.through(chunks));
+    const wanted = sieve(stored, (transaction) => {
+      seen.add(transaction.source, transaction.number);
+      return selection.takes(transaction);
+    });
+    const name = `relay-restore.${String(place + 1).padStart(6, '0')}`;
+    await pipeline(wanted, createWriteStream(join(folder, name), { mode: 0o640 }));
+    if (!sameGtids(seen.set, parseGtidSet(piece.added)))
+      throw new Unusable(
+        piece.name,
+        `log piece ${piece.name} is damaged: it has other transactions than its index says`,
+      );
+    if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
+  }
+  return selection;
+}

@@ -1,0 +1,61 @@
+/**
+ * What the archive function tells about a cluster, as the annotation `mysql.example.com/archived` on its CronJob `<name>-backup`. The reconcile
+ * function reads that object in each pass anyway, and a change of it wakes nobody.
+ */
+import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
+import type { Live } from '../../api/live.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { isGtidSet } from '../../mysql/gtid.ts';
+
+export interface ArchiveRecord {
+  /** The UUID that marks the line of data (src/mysql/history.ts). This and the next four are empty until a pass has succeeded. */
+  readonly history: string;
+  /** The archive has no gap since this moment: a backup of then or later reaches every later moment. */
+  readonly since: string;
+  /** The last commit that is in the bucket, by the clock of the primary. */
+  readonly last: string;
+  /** GTID set: all that is archived, or older than `since`. */
+  readonly gtids: string;
+  /** When a pass last brought everything that there was. */
+  readonly at: string;
+  /** Absent: the last pass did not fail. */
+  readonly failed?: {
+    readonly reason: 'StoreRefused' | 'ArchiveFailed';
+    readonly message: string;
+    /** When this began. */
+    readonly at: string;
+  };
+}
+
+export const formatRecord = (record: ArchiveRecord): string => JSON.stringify(record);
+
+/** Undefined before the archive function has seen this cluster, and when somebody has edited the annotation. */
+export const recordOn = (cronJob: Live<CronJob> | undefined): ArchiveRecord | undefined =>
+  parseRecord(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
+
+/** Undefined when there is none, and for text that is not ours. Never throws. */
+export function parseRecord(text: string | undefined): ArchiveRecord | undefined {
+  try {
+    const found: unknown = JSON.parse(text ?? '');
+    return isRecord(found) ? found : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function isRecord(found: unknown): found is ArchiveRecord {
+  if (!hasTexts(found, ['history', 'since', 'last', 'gtids', 'at'])) return false;
+  const { since, last, gtids, at, failed } = found;
+  if (failed !== undefined && !hasTexts(failed, ['reason', 'message', 'at'])) return false;
+  const times = [since, last, at, failed?.at].filter(Boolean);
+  return isGtidSet(gtids) && times.every((time) => millisOf(time) > 0);
+}
+
+const hasTexts = <Field extends string>(
+  value: unknown,
+  fields: readonly Field[],
+): value is Readonly<Record<Field, string>> & { readonly failed?: unknown } =>
+  typeof value === 'object' &&
+  value !== null &&
+  fields.every((field) => typeof value[field as keyof object] === 'string');

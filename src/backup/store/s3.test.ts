@@ -1,0 +1,156 @@
+/** How the client takes what goes wrong between it and a store. What it needs of a store that works is in test/contract/store.test.ts. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { buffer } from 'node:stream/consumers';
+import { test } from 'node:test';
+import { type Fault, serveStore } from '../../dev/fakes/store/index.ts';
+import { storeFrom } from './from-env.ts';
+import { type Store, StoreError, type StoreFailure } from './store.ts';
+
+const { signal } = new AbortController();
+const MIB = 1024 * 1024;
+
+for (const fault of ['busy', 'throttled', 'cut', 'lost', 'half'] as const satisfies readonly Fault[])
+  test(`every call outlives a store that fails once: ${fault}`, async () => {
+    await using fake = await serveStore();
+    const store = storeFrom(fake.env);
+    const calls: readonly (() => Promise<unknown>)[] = [
+      () => store.put('a', Buffer.from('abc'), signal),
+      async () => assert.equal((await read(store, 'a')).toString(), 'abc'),
+      async () => assert.deepEqual(await list(store), ['a']),
+      () => store.delete('a', signal),
+    ];
+    for (const call of calls) {
+      fake.fail(fault);
+      await call();
+    }
+    // an answer without a body cannot be cut in half
+    assert.ok(fake.requests.length >= 6, `${fake.requests.length} requests`);
+    assert.deepEqual(await list(store), []);
+  });
+
+for (const fault of ['busy', 'cut', 'lost', 'late'] as const satisfies readonly Fault[])
+  test(`an upload in parts outlives a store that fails at every step: ${fault}`, async () => {
+    await using fake = await serveStore();
+    const store = storeFrom(fake.env);
+    // one order for each of: begin, part 1, part 2, put together
+    if (fault !== 'late') {
+      fake.fail(fault, { when: ({ query }) => query.has('uploads') });
+      fake.fail(fault, { when: ({ query }) => query.get('partNumber') === '1' });
+      fake.fail(fault, { when: ({ query }) => query.get('partNumber') === '2' });
+    }
+    fake.fail(fault, { when: ({ method, query }) => method === 'POST' && query.has('uploadId') });
+    await store.upload('long', streamOf(20 * MIB), signal);
+    assert.equal((await read(store, 'long')).length, 20 * MIB);
+  });
+
+for (const [fault, code] of [
+  ['forbidden', 'AccessDenied'],
+  ['quota', 'QuotaExceeded'],
+  ['full', 'InsufficientStorage'],
+] as const)
+  test(`a store that will not change its mind is asked once: ${fault}`, async () => {
+    await using fake = await serveStore();
+    fake.fail(fault, { times: Number.POSITIVE_INFINITY });
+    await failureOf(storeFrom(fake.env).put('a', Buffer.from('a'), signal), 'refused', code);
+    assert.equal(fake.requests.length, 1);
+  });
+
+test('an upload that is refused midway removes its parts', async () => {
+  await using fake = await serveStore();
+  const store = storeFrom(fake.env);
+  fake.fail('full', { when: ({ query }) => query.get('partNumber') === '2' });
+  await failureOf(store.upload('long', streamOf(70 * MIB), signal), 'refused', 'InsufficientStorage');
+  assert.deepEqual(await fake.shelf.names(), []);
+  // it did not go on with the rest
+  assert.ok(!fake.requests.some(({ query }) => query.get('partNumber') === '5'));
+});
+
+test('an upload that is aborted removes its parts, and gives the reason of the abort', async () => {
+  await using fake = await serveStore();
+  const abort = new AbortController();
+  fake.fail('silent', {
+    when: ({ query }) => {
+      const second = query.get('partNumber') === '2';
+      if (second) abort.abort(new Error('the pod is told to end'));
+      return second;
+    },
+  });
+  const uploading = storeFrom(fake.env).upload('long', streamOf(70 * MIB), abort.signal);
+  await assert.rejects(uploading, /^Error: the pod is told to end$/);
+  assert.deepEqual(await fake.shelf.names(), []);
+});
+
+test('a store that goes on failing is given up, and its last words are told', async () => {
+  await using fake = await serveStore();
+  fake.fail('busy', { times: Number.POSITIVE_INFINITY });
+  const store = storeFrom({ ...fake.env, STORE_RETRY_SECONDS: '1' });
+  const { message } = await failureOf(store.put('a', Buffer.from('a'), signal), 'unavailable', 'SlowDown');
+  assert.match(
+    message,
+    /^PUT http:\S+\/backups\/a: 503 SlowDown Please reduce your request rate \(given up after \d s\)$/,
+  );
+  assert.ok(fake.requests.length > 2);
+});
+
+test('a store that is not there is given up, too', async () => {
+  const fake = await serveStore();
+  await fake.close();
+  const store = storeFrom({ ...fake.env, STORE_RETRY_SECONDS: '0.1' });
+  await failureOf(store.put('a', Buffer.from('a'), signal), 'unavailable', 'ECONNREFUSED');
+});
+
+test('reading outlives any number of cuts, as long as something comes in between', async () => {
+  await using fake = await serveStore();
+  const store = storeFrom({ ...fake.env, STORE_RETRY_SECONDS: '1' });
+  const body = Buffer.from(Array.from({ length: 4_096 }, (_, index) => index % 251));
+  await store.put('a', body, signal);
+  // each answer brings half of what is left, and the pauses alone take longer than the store is given
+  fake.fail('half', { times: 8 });
+  assert.deepEqual(await read(store, 'a'), body);
+});
+
+test('a server that is no S3 is not taken for an empty bucket', async () => {
+  await using fake = await serveStore();
+  const page = createServer((_, response) => response.end('<html><title>Sign in</title></html>'));
+  await once(page.listen(0, '127.0.0.1'), 'listening');
+  try {
+    const address = `http://127.0.0.1:${(page.address() as AddressInfo).port}`;
+    const store = storeFrom({ ...fake.env, STORE_ENDPOINT: address });
+    const { message } = await failureOf(list(store), 'refused', undefined);
+    assert.match(message, /spec\.backup\.store\.endpoint/);
+  } finally {
+    page.close();
+    page.closeAllConnections();
+  }
+});
+
+const read = async (store: Store, key: string): Promise<Buffer> => buffer(store.get(key, signal));
+
+async function list(store: Store): Promise<readonly string[]> {
+  const keys: string[] = [];
+  for await (const { key } of store.list('', signal)) keys.push(key);
+  return keys;
+}
+
+async function* streamOf(bytes: number): AsyncGenerator<Uint8Array> {
+  const chunk = Buffer.alloc(MIB, 'x');
+  for (let left = bytes; left > 0; left -= MIB) yield chunk;
+}
+
+/** The error of a call that must fail. */
+async function failureOf(
+  call: Promise<unknown>,
+  reason: StoreFailure,
+  code: string | undefined,
+): Promise<StoreError> {
+  const error = await call.then(
+    () => assert.fail('it did not fail'),
+    (error: unknown) => error,
+  );
+  assert.ok(error instanceof StoreError, String(error));
+  assert.deepEqual([error.reason, error.code], [reason, code], error.message);
+  return error;
+}

@@ -1,0 +1,75 @@
+/** Orders to members. Each kind of order is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
+import { Retryable } from '../../errors.ts';
+import { inSomeGroup } from '../../mysql/group.ts';
+import type { Access, BeginningData, Member, Members, WantedUsers } from '../../mysql/members.ts';
+import type { Safeguards } from './safeguards.ts';
+
+interface Orders {
+  /** Starts a group. */
+  readonly bootstrap: { readonly member: Member; readonly data: BeginningData };
+  readonly join: { readonly member: Member; readonly seeds: readonly Member[] };
+  readonly rebuild: { readonly member: Member; readonly donor: Member };
+  readonly leave: { readonly member: Member };
+  readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
+  readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
+}
+type OrderOf<D extends keyof Orders> = { [K in D]: { readonly do: K } & Orders[K] }[D];
+export type Order = OrderOf<keyof Orders>;
+
+/** Who takes orders, and by what accounts. */
+export interface Crew {
+  readonly members: Members;
+  readonly access: Access;
+  /** Every member that has an address. */
+  readonly all: readonly Member[];
+}
+
+interface Definition<O> extends Safeguards {
+  /** Throws Retryable or Permanent. */
+  carryOut(order: O, crew: Crew, signal: AbortSignal): Promise<void>;
+}
+
+const ORDERS: { readonly [D in keyof Orders]: Definition<OrderOf<D>> } = {
+  bootstrap: {
+    disruptive: true,
+    async carryOut({ member, data }, crew, signal) {
+      await refuseWhenGrouped(crew, signal);
+      await crew.members.bootstrap(member, crew.access, data, signal);
+    },
+  },
+  join: {
+    carryOut: ({ member, seeds }, { members, access }, signal) => members.join(member, access, seeds, signal),
+  },
+  rebuild: {
+    disruptive: true,
+    carryOut: ({ member, donor }, { members, access }, signal) =>
+      members.rebuild(member, access, donor, signal),
+  },
+  leave: {
+    disruptive: true,
+    carryOut: ({ member }, { members, access }, signal) => members.leave(member, access, signal),
+  },
+  setPrimary: {
+    disruptive: true,
+    byRevision: true,
+    carryOut: ({ via, uuid }, { members, access }, signal) => members.setPrimary(via, access, uuid, signal),
+  },
+  setUsers: {
+    // it may drop a database
+    disruptive: true,
+    carryOut: ({ primary, wanted }, { members, access }, signal) =>
+      members.setUsers(primary, access, wanted, signal),
+  },
+};
+
+export const isOrder = (action: { readonly do: string }): action is Order => action.do in ORDERS;
+
+export const definitionOfOrder = <D extends keyof Orders>(order: OrderOf<D>): Definition<OrderOf<D>> =>
+  ORDERS[order.do];
+
+/** The last look before a group is started: somebody else may have started it since. */
+async function refuseWhenGrouped({ members, access, all }: Crew, signal: AbortSignal): Promise<void> {
+  const reports = await members.report(all, access, signal);
+  const grouped = reports.find((report) => report.answered && inSomeGroup(report));
+  if (grouped) throw new Retryable(`${grouped.name} is in a group by now: not starting another one`);
+}

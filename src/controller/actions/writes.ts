@@ -1,0 +1,70 @@
+/** Writes to the API server. Each kind of write is spelled here and nowhere else: its data in `Writes`, its meaning in `WRITES`. */
+import type { Cluster, Identity, Kind, Kinds, Marks, Named } from '../../kubernetes/cluster.ts';
+import type { Safeguards } from './safeguards.ts';
+
+interface Writes {
+  readonly apply: {
+    readonly kind: Kind;
+    readonly object: Named<Kinds[Kind]>;
+    readonly live: Identity | undefined;
+  };
+  readonly create: { readonly kind: Kind; readonly object: Named<Kinds[Kind]> };
+  readonly delete: { readonly target: Identity };
+  /** Null: the label is to be absent. */
+  readonly relabel: { readonly target: Identity; readonly labels: NonNullable<Marks['labels']> };
+  /** Null: the annotation is to be absent. */
+  readonly annotate: { readonly target: Identity; readonly annotations: NonNullable<Marks['annotations']> };
+}
+type WriteOf<D extends keyof Writes> = { [K in D]: { readonly do: K } & Writes[K] }[D];
+export type Write = WriteOf<keyof Writes>;
+
+interface Definition<W> extends Safeguards {
+  /** Returns whether anything changed. Throws Retryable or Permanent. */
+  carryOut(write: W, cluster: Cluster, signal: AbortSignal): Promise<boolean>;
+}
+
+const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
+  apply: {
+    async carryOut({ kind, object, live }, cluster, signal) {
+      const { metadata } = await cluster.apply(kind, object, live, signal);
+      // The API server may store an object in another form than it was sent, and then it is applied again in every pass. It counts as a change
+      // only if the resourceVersion moved: otherwise the function would look again for ever.
+      return metadata.resourceVersion !== live?.resourceVersion;
+    },
+  },
+  create: {
+    async carryOut({ kind, object }, cluster, signal) {
+      await cluster.create(kind, object, signal);
+      return true;
+    },
+  },
+  delete: {
+    disruptive: true,
+    byRevision: true,
+    async carryOut({ target }, cluster, signal) {
+      await cluster.delete(target, signal);
+      return true;
+    },
+  },
+  relabel: {
+    async carryOut({ target, labels }, cluster, signal) {
+      await cluster.patchMetadata(target, { labels }, signal);
+      return true;
+    },
+  },
+  annotate: {
+    async carryOut({ target, annotations }, cluster, signal) {
+      await cluster.patchMetadata(target, { annotations }, signal);
+      return true;
+    },
+  },
+};
+
+export const definitionOfWrite = <D extends keyof Writes>(write: WriteOf<D>): Definition<WriteOf<D>> =>
+  WRITES[write.do];
+
+/** `Kind/name` of the object that is written. */
+export const objectOf = (write: Write): string =>
+  'object' in write
+    ? `${write.kind}/${write.object.metadata.name}`
+    : `${write.target.kind}/${write.target.name}`;

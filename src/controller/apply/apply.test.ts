@@ -1,0 +1,355 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import { aSettledStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
+import { ModelMembers } from '../../dev/fakes/mysql/index.ts';
+import { Retryable } from '../../errors.ts';
+import { identityOf, type Named } from '../../kubernetes/cluster.ts';
+import { formatGtidSet } from '../../mysql/gtid.ts';
+import type { Member } from '../../mysql/members.ts';
+import { memberOf } from '../../mysql/pods.ts';
+import type { Action } from '../actions/action.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import { observe, type Sources } from '../observe/observe.ts';
+import type { Observed } from '../observe/observed.ts';
+import { apply } from './apply.ts';
+
+const verdict = (...actions: Action[]): Verdict => ({
+  state: 'Healthy',
+  message: '',
+  transitional: false,
+  unsure: false,
+  actions,
+});
+const carryOut = (stage: Stage, observed: Observed, actions: Action[], sources: Partial<Sources> = {}) =>
+  apply(verdict(...actions), observed, { ...stage.ports, ...sources }, signal());
+
+async function look({ ports }: Stage): Promise<Observed> {
+  const observed = await observe(REF, ports, signal());
+  assert.ok(observed);
+  return observed;
+}
+
+function memberIn(observed: Observed, ordinal: number): Member {
+  const pod = observed.pods[ordinal];
+  const member = pod && memberOf(observed.mysql, pod);
+  assert.ok(member);
+  return member;
+}
+
+function podIn(observed: Observed, ordinal: number) {
+  const pod = observed.pods[ordinal];
+  assert.ok(pod);
+  return identityOf('Pod', pod);
+}
+
+const configMap = (name: string): Named<ConfigMap> => ({
+  apiVersion: 'v1',
+  kind: 'ConfigMap',
+  metadata: { name, namespace: REF.namespace },
+  data: { a: '1' },
+});
+const newMap = (name: string): Action => ({
+  do: 'apply',
+  kind: 'ConfigMap',
+  object: configMap(name),
+  live: undefined,
+});
+
+describe('the action', () => {
+  test('apply or create writes an object', async () => {
+    await using stage = await aSettledStage();
+    const create: Action = { do: 'create', kind: 'ConfigMap', object: configMap('created') };
+    const applied = await carryOut(stage, await look(stage), [newMap('applied'), create]);
+    assert.deepEqual(applied, { writes: 2, failures: [] });
+    assert.ok(stage.live('ConfigMap', 'applied'));
+    assert.ok(stage.live('ConfigMap', 'created'));
+  });
+
+  test('delete removes exactly the pod that was judged', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    const target = podIn(observed, 1);
+    await carryOut(stage, observed, [{ do: 'delete', target }]);
+    stage.cluster.settle();
+    assert.notEqual(stage.live('Pod', 'db-1').metadata.uid, target.uid);
+  });
+
+  test('relabel changes exactly the pod that was judged, whoever set its labels', async () => {
+    await using stage = await aSettledStage();
+    const kind = stage.cluster.api.kindOf('v1', 'Pod');
+    stage.cluster.api.patch(kind, REF.namespace, 'db-1', 'merge', { metadata: { labels: { theirs: 'x' } } });
+    const target = podIn(await look(stage), 1);
+    const relabel: Action = { do: 'relabel', target, labels: { theirs: null, ours: 'y' } };
+    const observed = await look(stage);
+    assert.equal((await carryOut(stage, observed, [relabel])).writes, 1);
+    const { labels } = stage.live('Pod', 'db-1').metadata;
+    assert.deepEqual([labels.theirs, labels.ours], [undefined, 'y']);
+    const again = await carryOut(stage, observed, [relabel]);
+    assert.deepEqual(
+      again.failures.map((failure) => failure.name),
+      ['Retryable'],
+    );
+  });
+
+  test('annotate changes annotations', async () => {
+    await using stage = await aSettledStage();
+    const kind = stage.cluster.api.kindOf('example.com/v1alpha1', 'Mysql');
+    stage.cluster.api.patch(kind, REF.namespace, REF.name, 'merge', {
+      metadata: { annotations: { gone: 'x', stays: 'x' } },
+    });
+    const observed = await look(stage);
+    const target = identityOf('Mysql', observed.mysql);
+    await carryOut(stage, observed, [{ do: 'annotate', target, annotations: { gone: null } }]);
+    assert.deepEqual(stage.live('Mysql').metadata.annotations, { stays: 'x' });
+  });
+
+  test('setPrimary makes another member the primary', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    const [via, target] = [memberIn(observed, 0), memberIn(observed, 2)];
+    await carryOut(stage, observed, [{ do: 'setPrimary', via, target, uuid: stage.server(2).volume.uuid }]);
+    assert.equal(stage.server(2).role, 'PRIMARY');
+  });
+
+  test('leave, join, rebuild and bootstrap each act on the member', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    const member = memberIn(observed, 2);
+    const donor = memberIn(observed, 1);
+    const run = async (action: Action) => {
+      assert.deepEqual(await carryOut(stage, observed, [action]), { writes: 1, failures: [] });
+    };
+    await run({ do: 'leave', member });
+    assert.equal(stage.server(2).state, 'OFFLINE');
+    await run({ do: 'rebuild', member, donor });
+    assert.ok(stage.server(2).cloning);
+    stage.cluster.model.advance(stage.ports.clock().getTime() + 20_000);
+    await run({ do: 'join', member, seeds: [donor] });
+    assert.equal(stage.server(2).state, 'RECOVERING');
+    for (const ordinal of [0, 1, 2]) await run({ do: 'leave', member: memberIn(observed, ordinal) });
+    const expected = formatGtidSet(stage.server(2).volume.executed);
+    await run({ do: 'bootstrap', member, data: { expected } });
+    assert.equal(stage.server(2).role, 'PRIMARY');
+  });
+});
+
+describe('an action that fails', () => {
+  test('does not keep the others from being tried, and does not count as a write', async () => {
+    await using stage = await aSettledStage();
+    stage.intercept = ({ path }) =>
+      path.endsWith('/b') ? { status: 403, body: { message: 'exceeded quota' } } : undefined;
+    const applied = await carryOut(stage, await look(stage), [newMap('a'), newMap('b'), newMap('c')]);
+    assert.equal(applied.writes, 2);
+    assert.deepEqual(
+      applied.failures.map(({ name, message }) => [name, /exceeded quota/.test(message)]),
+      [['Permanent', true]],
+    );
+    assert.ok(stage.live('ConfigMap', 'a'));
+    assert.ok(stage.live('ConfigMap', 'c'));
+  });
+
+  test('with an unexpected error may be tried again', async () => {
+    await using stage = await aSettledStage();
+    class Broken extends ModelMembers {
+      override async leave(): Promise<void> {
+        throw new TypeError('a bug');
+      }
+    }
+    const observed = await look(stage);
+    const members = new Broken(stage.cluster.model);
+    const applied = await carryOut(stage, observed, [{ do: 'leave', member: memberIn(observed, 0) }], {
+      members,
+    });
+    assert.equal(applied.failures[0]?.name, 'Retryable');
+    assert.match(applied.failures[0]?.message ?? '', /a bug/);
+  });
+});
+
+describe('an apply', () => {
+  test('does not count as a write when the object is the same afterwards', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    const object = configMap('same');
+    await carryOut(stage, observed, [newMap('same')]);
+    const live = identityOf('ConfigMap', stage.live('ConfigMap', 'same'));
+    const again: Action = { do: 'apply', kind: 'ConfigMap', object, live };
+    assert.deepEqual(await carryOut(stage, observed, [again]), { writes: 0, failures: [] });
+    const other: Action = { ...again, object: { ...object, data: { a: '2' } } };
+    assert.deepEqual(await carryOut(stage, observed, [other]), { writes: 1, failures: [] });
+  });
+});
+
+describe('a StatefulSet that has just changed', () => {
+  test('keeps the pod that seemed outdated, and the primary', async () => {
+    for (const [replicas, isDone] of [
+      [3, true],
+      [4, false],
+    ] as const) {
+      await using stage = await aSettledStage();
+      const observed = await look(stage);
+      const { metadata, spec } = stage.live('StatefulSet');
+      const { name, namespace, labels, annotations, ownerReferences } = metadata;
+      const object: Named<StatefulSet> = {
+        apiVersion: 'apps/v1',
+        kind: 'StatefulSet',
+        metadata: { name, namespace, labels, annotations, ownerReferences },
+        spec: { ...spec, replicas },
+      };
+      const [via, target] = [memberIn(observed, 0), memberIn(observed, 1)];
+      await carryOut(stage, observed, [
+        { do: 'apply', kind: 'StatefulSet', object, live: identityOf('StatefulSet', { metadata }) },
+        { do: 'delete', target: podIn(observed, 2) },
+        { do: 'setPrimary', via, target, uuid: stage.server(1).volume.uuid },
+      ]);
+      assert.equal(stage.server(1).role, isDone ? 'PRIMARY' : 'SECONDARY');
+      stage.cluster.settle();
+      assert.equal(stage.live('Pod', 'db-2').metadata.uid !== observed.pods[2]?.metadata?.uid, isDone);
+    }
+  });
+});
+
+describe('a pod that has just got another label', () => {
+  test('is not deleted before the next pass', async () => {
+    // The API server would refuse a deletion in this pass: the resource version is another one.
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    const target = podIn(observed, 2);
+    const applied = await carryOut(stage, observed, [
+      { do: 'relabel', target, labels: { some: 'label' } },
+      { do: 'delete', target },
+      { do: 'delete', target: podIn(observed, 1) },
+    ]);
+    assert.deepEqual(applied, { writes: 2, failures: [] });
+  });
+});
+
+describe('several objects', () => {
+  test('are written one after the other, in the order of the verdict', async () => {
+    await using stage = await aSettledStage();
+    let open = 0;
+    let most = 0;
+    stage.intercept = async () => {
+      open += 1;
+      most = Math.max(most, open);
+      await new Promise(setImmediate);
+      open -= 1;
+      return undefined;
+    };
+    const observed = await look(stage);
+    stage.requests.length = 0;
+    most = 0;
+    await carryOut(stage, observed, [newMap('c'), newMap('a'), newMap('b')]);
+    assert.deepEqual(
+      stage.requests.map(({ path }) => path.split('/').at(-1)),
+      ['c', 'a', 'b'],
+    );
+    assert.equal(most, 1);
+  });
+});
+
+describe('several orders to members', () => {
+  test('are given at the same time, so that a slow one does not hold up the others', async () => {
+    await using stage = await aSettledStage();
+    const both = Promise.withResolvers<void>();
+    let asked = 0;
+    class Slow extends ModelMembers {
+      override async leave(): Promise<void> {
+        asked += 1;
+        if (asked === 2) both.resolve();
+        await both.promise;
+      }
+    }
+    const observed = await look(stage);
+    const leave = (ordinal: number): Action => ({ do: 'leave', member: memberIn(observed, ordinal) });
+    const members = new Slow(stage.cluster.model);
+    assert.equal((await carryOut(stage, observed, [leave(1), leave(2)], { members })).writes, 2);
+  });
+});
+
+describe('more than five seconds after the look', () => {
+  const DISRUPTIVE = ['bootstrap', 'leave', 'rebuild', 'setPrimary', 'delete'] as const;
+
+  function anAction(what: (typeof DISRUPTIVE)[number] | 'join', stage: Stage, observed: Observed): Action {
+    const [first, member] = [memberIn(observed, 0), memberIn(observed, 1)];
+    switch (what) {
+      case 'bootstrap':
+        return { do: what, member, data: { expected: '' } };
+      case 'leave':
+        return { do: what, member };
+      case 'rebuild':
+        return { do: what, member, donor: first };
+      case 'setPrimary':
+        return { do: what, via: first, target: member, uuid: stage.server(1).volume.uuid };
+      case 'delete':
+        return { do: what, target: podIn(observed, 1) };
+      case 'join':
+        return { do: what, member, seeds: [first] };
+      default:
+        return what satisfies never;
+    }
+  }
+
+  for (const what of DISRUPTIVE) {
+    test(`${what} is no longer carried out`, async () => {
+      // The process may have been frozen: it must look again.
+      await using stage = await aSettledStage();
+      const observed = await look(stage);
+      stage.advance(5_001);
+      const applied = await carryOut(stage, observed, [anAction(what, stage, observed)]);
+      assert.equal(applied.writes, 0);
+      assert.ok(applied.failures[0] instanceof Retryable);
+      assert.match(applied.failures[0].message, /5001 ms old/);
+      assert.equal(stage.server(0).role, 'PRIMARY');
+      assert.equal(stage.server(1).state, 'ONLINE');
+    });
+  }
+
+  test('harmless work is still done', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    stage.advance(5_001);
+    const applied = await carryOut(stage, observed, [newMap('late'), anAction('join', stage, observed)]);
+    assert.deepEqual(applied, { writes: 2, failures: [] });
+  });
+
+  test('but at exactly five seconds, disruptive work is still done', async () => {
+    await using stage = await aSettledStage();
+    const observed = await look(stage);
+    stage.advance(5_000);
+    assert.equal((await carryOut(stage, observed, [anAction('setPrimary', stage, observed)])).writes, 1);
+  });
+});
+
+describe('a bootstrap', () => {
+  test('is not ordered when a last look finds a member in a group', async () => {
+    await using stage = await aSettledStage();
+    for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
+    const observed = await look(stage);
+    stage.cluster.model.bootstrap(stage.server(2));
+    const applied = await carryOut(stage, observed, [
+      { do: 'bootstrap', member: memberIn(observed, 0), data: { expected: '' } },
+    ]);
+    assert.match(applied.failures[0]?.message ?? '', /db-2 is in a group by now/);
+    assert.equal(stage.server(0).state, 'OFFLINE');
+    assert.deepEqual(stage.cluster.model.violations, []);
+  });
+});
+
+describe('a verdict without accounts for the members', () => {
+  test('gives no order, but objects are still written', async () => {
+    await using stage = await aSettledStage();
+    const observed = { ...(await look(stage)), access: undefined };
+    const applied = await carryOut(stage, observed, [
+      newMap('a'),
+      { do: 'leave', member: memberIn(observed, 1) },
+    ]);
+    assert.equal(applied.writes, 1);
+    assert.deepEqual(
+      applied.failures.map((failure) => failure.name),
+      ['Retryable'],
+    );
+    assert.equal(stage.server(1).state, 'ONLINE');
+  });
+});

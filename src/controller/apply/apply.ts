@@ -1,0 +1,83 @@
+/**
+ * Carries out one verdict. When an action fails, the others are still tried. A deletion or a switchover is skipped when this pass has already
+ * changed what it was decided by.
+ */
+
+import { statefulSetName } from '../../api/names.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { memberOf } from '../../mysql/pods.ts';
+import type { Action } from '../actions/action.ts';
+import { type Crew, definitionOfOrder, isOrder } from '../actions/orders.ts';
+import type { Safeguards } from '../actions/safeguards.ts';
+import { definitionOfWrite, objectOf, type Write } from '../actions/writes.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import type { Sources } from '../observe/observe.ts';
+import type { Observed } from '../observe/observed.ts';
+
+export interface Applied {
+  /** Actions that changed something. An apply that changed nothing does not count. */
+  readonly writes: number;
+  readonly failures: readonly Failure[];
+}
+
+/** Milliseconds after which a disruptive action no longer rests on what was observed: a process that was frozen must look again. */
+const STALE_AFTER = 5_000;
+
+export async function apply(
+  { actions }: Verdict,
+  observed: Observed,
+  sources: Sources,
+  signal: AbortSignal,
+): Promise<Applied> {
+  const attempt = async ({ disruptive }: Safeguards, carryOut: () => Promise<boolean>) => {
+    try {
+      if (disruptive) refuseWhenStale(observed, sources);
+      return await carryOut();
+    } catch (error) {
+      return error instanceof Permanent || error instanceof Retryable ? error : unexpected(error);
+    }
+  };
+  const done: (Failure | boolean)[] = [];
+  const changed = new Set<string>();
+  const set = `StatefulSet/${statefulSetName(observed.mysql.metadata.name)}`;
+
+  // one after the other, as objects build on each other
+  for (const write of actions.filter(isWrite)) {
+    const definition = definitionOfWrite(write);
+    // a pod that this pass has just relabelled has a new resourceVersion, and the API server would refuse the deletion
+    if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
+    const result = await attempt(definition, () => definition.carryOut(write, sources.cluster, signal));
+    if (result === true) changed.add(objectOf(write));
+    done.push(result);
+  }
+  // side by side, as each may take a second
+  const orders = actions.filter(isOrder).map(async (order) => {
+    const definition = definitionOfOrder(order);
+    if (definition.byRevision && changed.has(set)) return false;
+    return attempt(definition, async () => {
+      await definition.carryOut(order, crewOf(observed, sources), signal);
+      return true;
+    });
+  });
+  done.push(...(await Promise.all(orders)));
+  return {
+    writes: done.filter((one) => one === true).length,
+    failures: done.filter((one) => typeof one !== 'boolean'),
+  };
+}
+
+const isWrite = (action: Action): action is Write => !isOrder(action);
+
+const unexpected = (cause: unknown): Retryable =>
+  new Retryable(`unexpected: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+
+function refuseWhenStale(observed: Observed, { clock }: Sources): void {
+  const age = clock().getTime() - observed.at.getTime();
+  if (age > STALE_AFTER)
+    throw new Retryable(`what was observed is ${age} ms old: looking again before anything is disturbed`);
+}
+
+function crewOf({ mysql, pods, access }: Observed, { members }: Sources): Crew {
+  if (!access) throw new Retryable('the Secret with the accounts is not complete yet');
+  return { members, access, all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []) };
+}

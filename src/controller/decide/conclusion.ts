@@ -1,0 +1,34 @@
+/** What a rule concludes. decide() adds the duties and makes a Verdict of it. */
+
+import type { BootstrapRecord } from '../../api/mysql.ts';
+import type { State } from '../../api/reasons.ts';
+import type { Action } from '../actions/action.ts';
+import type { AllowedDuties } from '../desired/owned.ts';
+import type { Membership } from '../desired/settings.ts';
+import type { Facts } from '../facts/facts.ts';
+
+export interface Conclusion {
+  readonly state: State;
+  readonly message: string;
+  readonly transitional: boolean;
+  readonly unsure?: boolean;
+  /** At most one of these is disruptive, unless a dead group is stopped on all its members. */
+  readonly actions?: readonly Action[];
+  /** Another membership than the live one. */
+  readonly membership?: Membership;
+  readonly bootstrap?: BootstrapRecord;
+  /** Default: all duties. */
+  readonly duties?: AllowedDuties;
+}
+
+/** Undefined: the rule does not match, and the next one is asked. */
+export type Rule = (facts: Facts) => Conclusion | undefined;
+
+/** What the first rule that matches concludes. */
+export function firstOf(rules: readonly Rule[], facts: Facts): Conclusion | undefined {
+  for (const rule of rules) {
+    const conclusion = rule(facts);
+    if (conclusion) return conclusion;
+  }
+  return undefined;
+}

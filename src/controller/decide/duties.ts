@@ -1,0 +1,220 @@
+/**
+ * Work that is harmless whatever the state is. All of these are done in every pass, in this order. Paused allows none of them, an invalid spec
+ * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
+ */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { endOf } from '../../api/ended.ts';
+import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { fieldOf, presentUsers } from '../../api/users.ts';
+import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
+import type { Action } from '../actions/action.ts';
+import { backupDueNow, backupNow } from '../desired/backup-now.ts';
+import { binding } from '../desired/binding.ts';
+import { changeTo } from '../desired/change.ts';
+import { changes } from '../desired/changes.ts';
+import { withDigest } from '../desired/digest.ts';
+import { type AllowedDuties, owned } from '../desired/owned.ts';
+import { isOurs } from '../desired/owner.ts';
+import { isTooEarly } from '../desired/revisions.ts';
+import type { DesiredSettings, Membership } from '../desired/settings.ts';
+import type { Facts } from '../facts/facts.ts';
+import { holdsBackPods } from '../facts/leftovers.ts';
+import { mustWait } from '../facts/refusals.ts';
+import { isErrant, type Standing } from '../facts/standing.ts';
+
+interface Plan {
+  readonly membership: Membership;
+  /** The state may change within seconds. */
+  readonly isUnderWay: boolean;
+  readonly settings: DesiredSettings;
+}
+type Duty = (facts: Facts, plan: Plan) => readonly Action[];
+
+/** Pods carry the labels that the Services select by: the roles that the group's majority sees. */
+const relabel: Duty = (facts) =>
+  facts.standings.flatMap((standing): Action[] => {
+    const wanted = wantedLabels(facts, standing);
+    const { pod } = standing;
+    if (!wanted || !pod) return [];
+    const live = pod.metadata.labels ?? {};
+    const labels = { [LABEL.role]: wanted.role, [LABEL.reads]: wanted.reads };
+    return Object.entries(labels).every(([key, value]) => (live[key] ?? null) === value)
+      ? []
+      : [{ do: 'relabel', target: identityOf('Pod', pod), labels }];
+  });
+
+interface Wanted {
+  readonly role: 'primary' | 'secondary' | null;
+  readonly reads: 'true' | null;
+}
+const NONE: Wanted = { role: null, reads: null };
+
+/**
+ * In a group, the majority decides. Without a group, a member that answers and is not up loses its labels. A member that is silent or says
+ * that it is up keeps them: our own blindness must not take a Service down.
+ */
+function wantedLabels(facts: Facts, standing: Standing): Wanted | undefined {
+  if (!facts.group) {
+    const up = standing.answer?.state === 'ONLINE' || standing.answer?.state === 'RECOVERING';
+    return standing.answer && !up ? NONE : undefined;
+  }
+  if (!standing.inGroup || standing.state !== 'ONLINE') return NONE;
+  const isPrimary = standing.ordinal === facts.primary?.ordinal;
+  return {
+    role: isPrimary ? 'primary' : 'secondary',
+    reads: !isPrimary || facts.online.length === 1 ? 'true' : null,
+  };
+}
+
+/** Owned objects that are missing or not as desired are written. An object of somebody else is left alone. */
+const restore: Duty = (facts, { membership, settings }) => {
+  const { mysql, children } = facts.observed;
+  return changes(facts.observed, membership, settings).filter(
+    ({ kind, object }) =>
+      !facts.foreign.some(({ what }) => what === `${kind} ${object.metadata.name}`) &&
+      !(kind === 'StatefulSet' && (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet))),
+  );
+};
+
+/** CronJobs that the spec no longer asks for. */
+const remove: Duty = ({ observed: { mysql, children } }) =>
+  owned.flatMap(([child, { kind, isWanted }]): Action[] => {
+    const live = children[child];
+    return live && !(isWanted?.(mysql) ?? true) && isOurs(mysql, live)
+      ? [{ do: 'delete', target: identityOf(kind, live) }]
+      : [];
+  });
+
+/** Milliseconds. A member that has not joined by then may never come. */
+const MEMBERS_FIRST = 300_000;
+
+/**
+ * The first backup, and one after a gap in the archive, do not wait for the schedule. But new members go first, because each member serves a single
+ * clone at a time.
+ */
+const backUp: Duty = ({ observed, protection, online }, { isUnderWay }) => {
+  const { mysql, jobs, children, dueBackup, at } = observed;
+  if (online.length === 0 || !dueBackup || dueBackup.job) return [];
+  if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
+  const isRunning = jobs.pods.some(
+    (pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0,
+  );
+  // a run may have ended since the status was written
+  const good = protection.status?.lastSuccessfulBackup;
+  if (isRunning || backupDueNow(mysql, children.backupJob, good, at)?.name !== dueBackup.name) return [];
+  const object = children.backupJob && backupNow(mysql, children.backupJob, dueBackup.name);
+  return object ? [{ do: 'create', kind: 'Job', object }] : [];
+};
+
+/**
+ * The pod of a run keeps its scratch volume, which is as large as the data. It goes once the status tells what the run has done. Only of the last
+ * failure the pod stays until a later run succeeds: its log may tell more than its last words.
+ */
+const tidy: Duty = ({ observed: { mysql, jobs } }) => {
+  const { seenUntil = '', lastSuccessfulBackup: good, lastVerified: verified } = mysql.status?.backup ?? {};
+  const runs = jobs.pods.filter(
+    (pod) =>
+      pod.metadata.labels?.[LABEL.job] !== 'restore' && endOf(pod) > 0 && !pod.metadata.deletionTimestamp,
+  );
+  const lastFailure = runs
+    .filter(({ status }) => status?.phase === 'Failed')
+    .toSorted((a, b) => endOf(b) - endOf(a))[0];
+  const mendedAt = Math.max(...[good?.time, verified?.time].map(millisOf));
+  const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && endOf(pod) > mendedAt;
+  return runs
+    .filter((pod) => endOf(pod) <= (Date.parse(seenUntil) || 0) && !isWorthReading(pod))
+    .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
+};
+
+/**
+ * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
+ * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
+ */
+const join: Duty = ({ online, staying }) => {
+  const seeds = online.flatMap((standing) => standing.member ?? []);
+  if (seeds.length === 0) return [];
+  return staying.flatMap((standing): Action[] => {
+    const { answer, member } = standing;
+    const mayJoin =
+      answer &&
+      !standing.listed &&
+      !standing.deleting &&
+      (answer.state === 'OFFLINE' || answer.state === 'ERROR') &&
+      !answer.cloning &&
+      !standing.halfCloned &&
+      !mustWait(answer) &&
+      !isErrant(standing);
+    return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
+  });
+};
+
+/** Databases and users go to the primary when the spec or a password has changed. */
+const setUsers: Duty = ({ users, primary }) =>
+  users && !users.areSet && primary?.answer && primary.member
+    ? [{ do: 'setUsers', primary: primary.member, wanted: users.wanted }]
+    : [];
+
+/**
+ * Secrets for applications. A new one is there at once, so that pods which need it can start. A changed password is told only once the server
+ * takes it, so that no application fails with it.
+ */
+const bind: Duty = ({ observed: { mysql, children, bindings }, users }) =>
+  presentUsers(mysql).flatMap((user): Action[] => {
+    const password = users?.wanted.users.find(({ name }) => name === user.name)?.password;
+    if (!password) return [];
+    const wanted = binding(mysql, user, password, children.tls);
+    const live = bindings[wanted.metadata.name];
+    // one that an earlier Mysql left behind is in the way for some seconds: to create is to try again until it is gone
+    if (!live || !isOurs(mysql, live)) return [{ do: 'create', kind: 'Secret', object: withDigest(wanted) }];
+    const isTaken = users.areSet && !(fieldOf('users', user) in users.refused);
+    const change = isTaken && changeTo(mysql, 'Secret', wanted, live);
+    return change ? [change] : [];
+  });
+
+/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE. */
+function finishedWishes({ group, online, acceptance, rebuildWish }: Facts): readonly string[] {
+  const rebuilt = online.some(({ name }) => name === rebuildWish);
+  return [
+    ...(group && acceptance ? [ANNOTATION.acceptDataLoss] : []),
+    ...(rebuilt ? [ANNOTATION.rebuild] : []),
+  ];
+}
+
+/**
+ * Annotations that have done their work are removed. On the Mysql itself only once its status tells who serves: the removal changes the
+ * resourceVersion, and a status write in the same pass would conflict.
+ */
+const cleanUp: Duty = (facts) => {
+  const { observed, standings, claims, primary, online } = facts;
+  const { status } = observed.mysql;
+  const isTold = status?.primary === primary?.name && status?.nodes?.length === online.length;
+  const wishes = isTold ? finishedWishes(facts) : [];
+  const isBack = (name: string) => standings.some((standing) => standing.name === name && standing.inGroup);
+  const notes = claims.filter(({ name, givenUpAt }) => givenUpAt !== undefined && isBack(name));
+  return [
+    ...(wishes.length > 0 ? [without(wishes, identityOf('Mysql', observed.mysql))] : []),
+    ...notes.map(({ identity }) => without([ANNOTATION.givenUp], identity)),
+  ];
+};
+
+const without = (keys: readonly string[], target: Identity): Action => ({
+  do: 'annotate',
+  target,
+  annotations: Object.fromEntries(keys.map((key) => [key, null])),
+});
+
+const duties: readonly Duty[] = [relabel, restore, remove, bind, backUp, tidy, join, setUsers, cleanUp];
+
+/** Those that write objects. */
+const OBJECTS: ReadonlySet<Duty> = new Set([restore, remove, bind, backUp]);
+
+/** `allowed`: the duties that go on in this state. */
+export const dutiesOf = (facts: Facts, plan: Plan, allowed: AllowedDuties): readonly Action[] =>
+  allowed === 'none'
+    ? []
+    : duties.filter((duty) => allowed === 'all' || !OBJECTS.has(duty)).flatMap((duty) => duty(facts, plan));
+
+/** Whether annotations wait to be removed in a later pass. */
+export const hasFinishedWishes = (facts: Facts, allowed: AllowedDuties): boolean =>
+  allowed !== 'none' && finishedWishes(facts).length > 0;

@@ -1,0 +1,46 @@
+import { ANNOTATION, claimName } from '../../api/names.ts';
+import { canClone } from '../../mysql/dialect.ts';
+import { formatGtidSet } from '../../mysql/gtid.ts';
+import { isErrant, type Standing } from '../facts/standing.ts';
+import type { Rule } from './conclusion.ts';
+import { names } from './sentences.ts';
+
+/**
+ * A member outside the group holds transactions that the group does not have. It is named and kept out of the group, and never repaired silently:
+ * the user may want to look at the transactions first. The user ends this state with the annotation `rebuild`, which clones the member anew, or
+ * with a `spec.size` that leaves it out; its volume stays then. Scaling, rollouts and switchovers wait meanwhile, as their rules come later.
+ */
+export const errant: Rule = (facts) => {
+  const { group, staying, rebuildWish, donor } = facts;
+  const errants = staying.filter((standing) => standing.answer && isErrant(standing));
+  const [first] = errants;
+  if (!group || !first) return undefined;
+  const rebuilt = errants.find((standing) => standing.name === rebuildWish);
+  if (rebuilt?.member && donor?.member && canClone(rebuilt.answer?.version ?? '')) {
+    return {
+      state: 'Errant',
+      message: `Rebuilding ${rebuilt.name} as a clone of ${donor.name}.`,
+      transitional: true,
+      actions: rebuilt.answer?.cloning
+        ? []
+        : [{ do: 'rebuild', member: rebuilt.member, donor: donor.member }],
+    };
+  }
+  return {
+    state: 'Errant',
+    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service; ${wayOut(facts.name, first)}.`,
+    transitional: false,
+  };
+};
+
+/** A server that cannot clone gets the data of the group from its binary logs, on a new volume. */
+function wayOut(cluster: string, { name, ordinal, answer }: Standing): string {
+  return canClone(answer?.version ?? '')
+    ? `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`
+    : `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: MySQL ${answer?.version} has no clone`;
+}
+
+const held = ({ name, errantTransactions, givenUp }: Standing): string =>
+  givenUp
+    ? `${name} was given up when the group was started anew, and may hold transactions that the group does not have`
+    : `${name} holds ${formatGtidSet(errantTransactions)}, transactions that the group does not have`;

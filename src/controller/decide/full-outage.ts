@@ -1,0 +1,182 @@
+/**
+ * No member is in a group. Every member must answer before one may start a group: the member whose executed and received transactions
+ * contain those of all others. The choice is recorded in the status by compare-and-swap, and a later pass that finds it still true acts on it
+ * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
+ */
+
+import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
+import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
+import { type Facts, recordOf } from '../facts/facts.ts';
+import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
+import type { Answering } from '../facts/standing.ts';
+import { awaiting } from './awaiting.ts';
+import type { Rule } from './conclusion.ts';
+import { missingNotes } from './given-up.ts';
+import { withoutGroup } from './not-bootstrapped.ts';
+import { replace } from './rolling-out.ts';
+import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
+
+/** A silent member may hold the last writes. */
+export const silentMembers: Rule = (facts) => {
+  if (!facts.beginning || facts.silent.length === 0) return undefined;
+  const { transitional, wayOut } = awaiting(facts, facts.silent);
+  return {
+    state: 'FullOutage',
+    message: `No member is in a group, and every one must answer before one may start it. Still missing: ${troubles(facts.silent)}.${wayOut}`,
+    transitional,
+  };
+};
+
+/** A member that is being cloned or deleted has not had its last word. */
+export const busyMembers: Rule = (facts) => {
+  if (!facts.beginning) return undefined;
+  // once its loss is accepted, a member that is being deleted and does not answer is no longer waited for
+  const busy = facts.members.filter(
+    ({ name, deleting, answer }) =>
+      answer?.cloning || (deleting && (answer || !facts.acceptedLosses.has(name))),
+  );
+  return busy.length === 0
+    ? undefined
+    : {
+        state: withoutGroup(facts),
+        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.`,
+        transitional: true,
+      };
+};
+
+/**
+ * The volumes that had every acknowledged write are gone: only the user can say whether to go on without. When nobody holds anything, this means to
+ * begin with an empty database, and there may be a better way.
+ */
+export const lostWrites: Rule = (facts) => {
+  const { lost = [], isEmpty } = facts.beginning ?? {};
+  if (lost.length === 0) return undefined;
+  const acceptance = acceptLossOf(facts, lost);
+  const message = isEmpty
+    ? `The data of this Mysql are gone: no volume in the cluster holds any. ${wayBack(facts)} To begin with an empty database instead, ${acceptance}.`
+    : `The last writes may have been on ${names(lost)} alone, whose data is gone. To go on with what the others hold, ${acceptance}.`;
+  return { state: 'FullOutage', message, transitional: false };
+};
+
+const wayBack = ({ spec }: Facts): string =>
+  spec.backup
+    ? `To bring them back from the bucket, delete the Mysql and its volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
+    : 'Without spec.backup, there is nothing to bring them back from.';
+
+/** No member answers with any data of its own. */
+export const nothingLeft: Rule = (facts) => {
+  if (facts.beginning?.counted.length !== 0) return undefined;
+  const half = facts.members.filter((standing) => standing.halfCloned);
+  return half.length > 0
+    ? {
+        state: 'FullOutage',
+        message: `A clone that did not end took the data of ${names(half)}, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`,
+        transitional: false,
+      }
+    : {
+        state: withoutGroup(facts),
+        message: `No member answers: waiting for ${names(facts.members)}.`,
+        transitional: !facts.members.some(({ stuck }) => stuck),
+      };
+};
+
+/** Members hold transactions that no single member has: only the user can say which ones may be lost. */
+export const divergedMembers: Rule = (facts) => {
+  if (!facts.beginning || facts.beginning.starter) return undefined;
+  const { counted, everything } = facts.beginning;
+  const lacks = counted.map(
+    ({ name, transactions }) => `${name} lacks ${formatGtidSet(subtract(everything, transactions))}`,
+  );
+  return {
+    state: withoutGroup(facts),
+    message: `No member has every transaction: ${lacks.join('; ')}. To go on without what some members hold alone, name those: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
+    transitional: false,
+  };
+};
+
+/**
+ * The new group will use the GTIDs of lost transactions for others. The volumes of given-up members are marked first, so that their data is
+ * recognised when it comes back.
+ */
+export const notingGivenUp: Rule = (facts) => {
+  const starter = facts.beginning?.starter;
+  const notes = starter ? missingNotes(facts, starter) : [];
+  return starter && notes.length > 0
+    ? {
+        state: withoutGroup(facts),
+        message: `${starter.name} has every transaction that counts; who is given up is noted first.`,
+        transitional: true,
+        actions: notes,
+      }
+    : undefined;
+};
+
+/** The choice is recorded before anybody acts on it, so that two functions cannot start two groups, nor begin two histories. */
+export const choosingStarter: Rule = (facts) => {
+  const starter = facts.beginning?.starter;
+  if (!starter) return undefined;
+  const record = facts.record?.member === starter.name ? facts.record : undefined;
+  // no group has run since a history was chosen for this member: it may have committed the mark already
+  const history = record?.history ?? historyToBegin(facts, starter);
+  if (record?.executed === starter.answer.executed && record.history === history) return undefined;
+  return {
+    state: withoutGroup(facts),
+    message: `${starter.name} has every transaction and is chosen to start the group.`,
+    transitional: true,
+    bootstrap: { ...recordOf(starter.answer, facts.at), ...(history ? { history } : {}) },
+  };
+};
+
+/** New data begin a history, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
+function historyToBegin(facts: Facts, { transactions }: Answering): string | undefined {
+  const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
+  if (!hasLost && historyOf(transactions) !== UNMARKED) return undefined;
+  const { uid, resourceVersion } = facts.observed.mysql.metadata;
+  return newHistory(facts.at, transactions, `${uid} ${resourceVersion}`);
+}
+
+/** Something is archived that no member has any more: somebody has put an old snapshot of the volumes back, or the disks have lost what they kept. */
+function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
+  const { history, gtids = '' } = archive?.record ?? {};
+  return history === historyOf(transactions) && !contains(transactions, parseGtidSet(gtids));
+}
+
+/**
+ * The server of the chosen member runs and answers, but no group can be started on it, as with a setting that Group Replication does not
+ * accept. A pod of an old template is replaced, as its successor may have the cure.
+ */
+export const refusedStart: Rule = (facts) => {
+  const starter = facts.beginning?.starter;
+  if (!starter || !isRefused(starter, facts)) return undefined;
+  if (starter.isNewest === false)
+    return replace(starter, 'cannot start the group and is outdated: replacing it');
+  return {
+    state: withoutGroup(facts),
+    message: `No group can be started: ${troubles([starter])}. It is tried again every few minutes.`,
+    transitional: false,
+    actions: mustWait(starter.answer) ? [] : [bootstrap(starter, facts)],
+  };
+};
+
+/** The recorded member has every transaction: it starts the group. */
+export const startingGroup: Rule = (facts) => {
+  const starter = facts.beginning?.starter;
+  return (
+    starter && {
+      state: withoutGroup(facts),
+      message: `${starter.name} starts the group.`,
+      transitional: true,
+      actions: [bootstrap(starter, facts)],
+    }
+  );
+};
+
+const bootstrap = ({ member, answer }: Answering, { record }: Facts) =>
+  ({ do: 'bootstrap', member, data: { expected: answer.executed, history: record?.history } }) as const;
+
+/** Refusals that are older than the choice came from attempts to join, so they do not count. */
+function isRefused({ answer }: Answering, { record, at }: Facts): boolean {
+  const { refused } = answer;
+  if (!refused || !record || !isRefusedAgainAndAgain(answer)) return false;
+  return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(record.at);
+}

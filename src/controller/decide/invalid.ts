@@ -1,0 +1,70 @@
+import { quantity } from '../../kubernetes/quantity.ts';
+import { refusedConfig } from '../../mysql/config.ts';
+import { obstacleTo } from '../../mysql/upgrade.ts';
+import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
+import type { Facts } from '../facts/facts.ts';
+import { firstOf, type Rule } from './conclusion.ts';
+
+/**
+ * A spec that cannot be. The CRD's schema refuses most mistakes at admission. This rule names the others: those that came by another way (an
+ * older CRD, a direct write), and those that only the operator knows (reserved variables). The owned objects stay as they are, and the other
+ * duties go on. `outage`: rules for a cluster whose group is gone.
+ */
+export const invalidBut =
+  (outage: readonly Rule[]): Rule =>
+  (facts) => {
+    const faults = faultsOf(facts);
+    if (faults.length === 0) return undefined;
+    const message = `${faults.join('; ')}.`;
+    const isOut = facts.record !== undefined && !facts.group && facts.spec.size > 0 && facts.replicas > 0;
+    const repair = isOut ? firstOf(outage, facts) : undefined;
+    return repair
+      ? { ...repair, message: `${repair.message} Besides, ${message}`, duties: 'noObjects' }
+      : { state: 'Invalid', message, transitional: false, duties: 'noObjects' };
+  };
+
+function faultsOf(facts: Facts): readonly string[] {
+  const { name, spec } = facts;
+  const faults: string[] = [];
+  if (name.length > 40)
+    faults.push('metadata.name may have at most 40 characters: create it again under a shorter one');
+  if (!/^[a-z]([-a-z0-9]*[a-z0-9])?$/.test(name)) {
+    faults.push('metadata.name must begin with a letter and hold only lower-case letters, digits and "-"');
+  }
+  if (!Number.isInteger(spec.size) || spec.size < 0 || spec.size > 9) {
+    faults.push('spec.size must be a whole number from 0 to 9');
+  }
+  if (typeof spec.image !== 'string' || spec.image.trim() === '') {
+    faults.push('spec.image must name an image, for example mysql:9.7');
+  }
+  const storage = spec.storage?.size;
+  if (storage !== undefined && !((quantity(storage) ?? 0) > 0)) {
+    faults.push('spec.storage.size must be a quantity above 0, for example 10Gi');
+  }
+  if (spec.primary !== undefined && spec.size > 0 && !isOrdinalBelow(spec.primary, spec.size)) {
+    faults.push('spec.primary must be a member below spec.size: members are numbered from 0');
+  }
+  return [...faults, ...refusedUpgrade(facts), ...refusedMemory(facts), ...refusedConfig(spec.config)];
+}
+
+/**
+ * A new image whose server cannot open the data. MySQL would tell only once the first member was restarted. An image that the StatefulSet has
+ * already is not judged: its tag may mislead, and the members run. Where members differ, as when an upgrade is taken back, the oldest one counts:
+ * the others can get their data from it.
+ */
+function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[] {
+  if (!image || image === spec.image || !oldestVersion) return [];
+  const obstacle = obstacleTo(spec.image, oldestVersion);
+  return obstacle ? [`spec.image: ${obstacle}`] : [];
+}
+
+/** With less, the kernel kills the members, some only after hours. A limit that the StatefulSet has already is not judged: its pods are there. */
+function refusedMemory({ spec, memoryLimit }: Facts): readonly string[] {
+  const wanted = spec.resources?.limits?.memory;
+  if (wanted === undefined || isEnough(wanted)) return [];
+  if (memoryLimit !== undefined && quantity(wanted) === quantity(memoryLimit)) return [];
+  return [`spec.resources.limits.memory is ${wanted}: a member needs at least ${LEAST_MEMORY}`];
+}
+
+const isOrdinalBelow = (value: number, size: number): boolean =>
+  Number.isInteger(value) && value >= 0 && value < size;

@@ -1,0 +1,80 @@
+import { isLaterView } from '../../mysql/group.ts';
+import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
+import type { Rule } from './conclusion.ts';
+import { names, troubles } from './sentences.ts';
+
+/**
+ * A member outside the majority's view tells of a later view of the same group. Its answer is newer than those of the others: 5.7 answers nobody
+ * while it starts or stops replication. Judged together, they would make it a stray, or its newest transactions errant. So all are asked again.
+ */
+export const askingAgain: Rule = ({ group, sayInGroup }) => {
+  if (!group) return undefined;
+  const ahead = sayInGroup.filter(
+    ({ listed, answer }) => !listed && answer?.viewId && isLaterView(answer.viewId, group.viewId),
+  );
+  return ahead.length === 0
+    ? undefined
+    : {
+        state: 'Joining',
+        message: `Asking all members again: ${names(ahead)} told of a newer view of the group than the others.`,
+        transitional: true,
+        unsure: true,
+      };
+};
+
+/**
+ * A member believes in another group than the majority's: it was paused and woke up, or it lost a split. It is told to leave, which also
+ * fences it. Only a member that says ONLINE is told so. A member that is just joining may already
+ * report the new view, while the answers of the others still show the old one.
+ */
+export const removingStray: Rule = ({ group, sayInGroup }) => {
+  if (!group) return undefined;
+  const strays = sayInGroup.filter((standing) => !standing.listed && standing.answer?.state === 'ONLINE');
+  const stray = strays.find((standing) => standing.member);
+  return stray?.member
+    ? {
+        state: 'Joining',
+        message: `${names(strays)} believes in another group than the majority: calling it back.`,
+        transitional: true,
+        actions: [{ do: 'leave', member: stray.member }],
+      }
+    : undefined;
+};
+
+/**
+ * A clone that did not end has dropped the data of its member, which cannot join with the rest. It is cloned anew, one member at a time,
+ * without asking: it holds nothing that anybody would want to look at first.
+ */
+export const cloningAnew: Rule = (facts) => {
+  const member = facts.staying.find(
+    (standing) => standing.halfCloned && !standing.deleting && !mustWait(standing.answer),
+  )?.member;
+  const donor = facts.donor?.member;
+  if (!member || !donor) return undefined;
+  const busy = facts.standings.some((standing) => standing.answer?.cloning);
+  return {
+    state: 'Joining',
+    message: `${member.name} lost its data to a clone that did not end: it is cloned anew.`,
+    transitional: true,
+    actions: busy ? [] : [{ do: 'rebuild', member, donor }],
+  };
+};
+
+/**
+ * There is a group, but a member is not ONLINE in it yet, or the group has no primary at this moment. The duty `join` gives the orders to join
+ * (duties.ts). The rules after this one may count on every member that stays.
+ */
+export const joining: Rule = ({ group, staying, primary }) => {
+  if (!group) return undefined;
+  const absent = staying.filter((standing) => !standing.steady);
+  if (absent.length === 0) {
+    return primary
+      ? undefined
+      : { state: 'Joining', message: 'Waiting for the group to elect a primary.', transitional: true };
+  }
+  const message = `Waiting for ${names(absent)} to be ONLINE: ${troubles(absent)}.`;
+  const refused = absent.every(({ inGroup, answer }) => !inGroup && isRefusedAgainAndAgain(answer));
+  return refused && primary
+    ? { state: 'Joining', message: `${message} It is tried again every few minutes.`, transitional: false }
+    : { state: 'Joining', message, transitional: true };
+};

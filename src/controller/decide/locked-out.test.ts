@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
+import { conditions } from '../report/conditions.ts';
+import { statusOf } from '../report/status.ts';
+
+const closed = () => aCluster().online().lockedOut(0).lockedOut(1);
+
+describe('members that do not let us in', () => {
+  test('get no order, whatever loss is accepted: they may be the group', () => {
+    const clusters = [
+      closed().lockedOut(2),
+      closed(),
+      closed().offline(2),
+      closed().offline(2).annotated({ 'mysql.example.com/accept-data-loss': 'db-0,db-1' }),
+      closed().offline(2, gtids('1-10')).bootstrapped(2, gtids('1-10')).pod(1, { outdated: true }),
+    ];
+    for (const cluster of clusters) {
+      const { verdict } = cluster.decide();
+      assert.equal(verdict.state, 'LockedOut');
+      assert.match(verdict.message, /db-0 .*refuses the password/);
+      assert.deepEqual(steps(verdict), []);
+    }
+  });
+
+  test('change nothing while most members tell of the group', () => {
+    assert.equal(aCluster().online().lockedOut(1).decide().verdict.state, 'Joining');
+  });
+
+  test('leave nodes and primary in the status as they were; Available becomes Unknown', () => {
+    const before = { nodes: ['db-0', 'db-1'], primary: 'db-1' };
+    const { facts, verdict } = closed().lockedOut(2).status(before).decide();
+    const { nodes, primary } = statusOf(facts, verdict, []);
+    assert.deepEqual({ nodes, primary }, before);
+    const available = conditions(facts, verdict, []).find(({ type }) => type === 'Available');
+    assert.equal(available?.status, 'Unknown');
+  });
+
+  test('do not begin a new outage each time: one that lets us in now and then is stopped in the end', () => {
+    // The others have left. Its clients wait for the group, until the server accepts no more connections
+    const outage = () =>
+      aCluster()
+        .inView('view:1', [2], { primary: 2, sees: { 0: 'ONLINE', 1: 'ONLINE' } })
+        .offline(0)
+        .offline(1);
+    const { facts, verdict } = outage().unavailable(40).lockedOut(2).decide();
+    assert.equal(verdict.state, 'LockedOut');
+    const next = outage().status({ conditions: [...conditions(facts, verdict, [])] });
+    assert.deepEqual(steps(next.decide().verdict), ['leave db-2']);
+  });
+});

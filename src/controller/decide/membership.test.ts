@@ -1,0 +1,54 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, gtids, writes, writtenSet } from '../../../test/support/cluster.ts';
+
+describe('a new Mysql', () => {
+  test('gets all of its objects in one pass, the StatefulSet last', () => {
+    const cluster = aCluster().replicas(undefined);
+    cluster.child('secret', () => undefined);
+    cluster.child('configMap', () => undefined);
+    cluster.child('primaryService', () => undefined);
+    cluster.child('readService', () => undefined);
+    cluster.child('nodesService', () => undefined);
+    cluster.child('disruptionBudget', () => undefined);
+    const { verdict } = cluster.decide();
+    assert.equal(verdict.state, 'WaitingForPods');
+    assert.equal(writes(verdict).length, 7);
+    assert.equal(writes(verdict)[0], 'create Secret/db-credentials');
+    assert.equal(writes(verdict).at(-1), 'apply StatefulSet/db');
+    assert.equal(writtenSet(verdict)?.spec?.replicas, 3);
+  });
+
+  test('starts a member for every volume that was kept, until each of them was asked', () => {
+    const { verdict } = aCluster().replicas(undefined).claims(5).decide();
+    assert.equal(writtenSet(verdict)?.spec?.replicas, 5);
+  });
+});
+
+describe('a StatefulSet', () => {
+  test('that was deleted while its pods ran comes back with all members', () => {
+    const { verdict } = aCluster({ size: 1 }).replicas(undefined).claims(3).bootstrapped().decide();
+    assert.equal(writtenSet(verdict)?.spec?.replicas, 3);
+  });
+
+  test('keeps its replicas in an outage, whatever spec.size says', () => {
+    for (const size of [1, 5]) {
+      const out = aCluster({ size }).replicas(3).bootstrapped().offline(0).offline(1).silent(2);
+      assert.equal(writtenSet(out.decide().verdict), undefined);
+      const lost = aCluster({ size })
+        .replicas(3)
+        .inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } });
+      assert.equal(writtenSet(lost.silent(1).silent(2).decide().verdict), undefined);
+    }
+  });
+
+  test('that was edited is restored with the replicas that it had', () => {
+    const cluster = aCluster({ size: 5 }).replicas(3).bootstrapped().offline(0, gtids('1-3')).silent(1);
+    cluster.child('statefulSet', (set) =>
+      set.spec ? { ...set, spec: { ...set.spec, podManagementPolicy: 'OrderedReady' } } : set,
+    );
+    const set = writtenSet(cluster.decide().verdict);
+    assert.equal(set?.spec?.podManagementPolicy, 'Parallel');
+    assert.equal(set?.spec?.replicas, 3);
+  });
+});

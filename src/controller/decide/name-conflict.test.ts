@@ -1,0 +1,77 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { ObjectMeta } from 'kubernetes-types/meta/v1.d.ts';
+import { aCluster, steps, writes } from '../../../test/support/cluster.ts';
+
+const foreign = { labels: { app: 'other' }, ownerReferences: [] };
+const ofOtherMysql = (name: string) => ({
+  ownerReferences: [
+    { apiVersion: 'example.com/v1alpha1', kind: 'Mysql', name, uid: 'another uid', controller: true },
+  ],
+});
+const as = <T extends { readonly metadata?: ObjectMeta }>(object: T, metadata: ObjectMeta): T => ({
+  ...object,
+  metadata: { ...object.metadata, ...metadata },
+});
+
+describe('an object that is not ours', () => {
+  test('is named and not touched', () => {
+    // Labels and joins go on, and nothing is disturbed.
+    const cluster = aCluster({ primary: 1 }).online().inView('v', [0, 1], { primary: 0 }).offline(2);
+    const { verdict } = cluster.child('primaryService', (made) => as(made, foreign)).decide();
+    assert.equal(verdict.state, 'NameConflict');
+    assert.match(verdict.message, /Service db .*another name/);
+    assert.deepEqual(writes(verdict), ['relabel db-2']);
+    assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
+    assert.equal(verdict.transitional, false);
+  });
+
+  for (const child of ['statefulSet', 'secret', 'nodesService'] as const) {
+    test(`stops everything when it is the ${child}`, () => {
+      // The members belong to somebody else: we may neither label nor join them.
+      const cluster = aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
+      const { verdict } = cluster
+        .child(child, (made) => as(made, foreign))
+        .child('configMap', () => undefined)
+        .decide();
+      assert.equal(verdict.state, 'NameConflict');
+      assert.deepEqual(verdict.actions, []);
+    });
+  }
+
+  test('stops every write of an object when it is the ConfigMap', () => {
+    // Pods would run its scripts. Members that run are still looked after.
+    const fresh = aCluster()
+      .child('configMap', (made) => as(made, foreign))
+      .child('statefulSet', () => undefined);
+    assert.deepEqual(fresh.decide().verdict.actions, []);
+    const cluster = aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
+    const { verdict } = cluster.child('configMap', (made) => as(made, foreign)).decide();
+    assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
+  });
+
+  test('is waited for when it belongs to a deleted Mysql of the same name', () => {
+    const cluster = aCluster().child('statefulSet', (made) => as(made, ofOtherMysql('db')));
+    const { verdict } = cluster.decide();
+    assert.equal(verdict.state, 'NameConflict');
+    assert.match(verdict.message, /garbage collection/);
+    assert.deepEqual(verdict.actions, []);
+    assert.equal(verdict.transitional, true);
+  });
+
+  test('needs a person when it belongs to another Mysql', () => {
+    const { verdict } = aCluster()
+      .child('configMap', (made) => as(made, ofOtherMysql('other')))
+      .decide();
+    assert.equal(verdict.state, 'NameConflict');
+    assert.equal(verdict.transitional, false);
+  });
+});
+
+describe('a Secret that was kept', () => {
+  test('is ours when it has our labels and no owner', () => {
+    const { observed } = aCluster().online().decide().facts;
+    assert.equal(observed.children.secret?.metadata?.ownerReferences, undefined);
+    assert.equal(aCluster().online().decide().verdict.state, 'Healthy');
+  });
+});

@@ -1,0 +1,115 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, secondsAgo, steps } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
+
+/** Two of three were killed: the survivor says ONLINE and PRIMARY. */
+const survivor = () =>
+  aCluster()
+    .online()
+    .inView('view:1', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } });
+
+describe('a group that lost its majority', () => {
+  test('is not believed when a survivor calls itself the primary; silent members are named', () => {
+    const { facts, verdict } = survivor().silent(1).silent(2, 'is still starting').decide();
+    assert.equal(facts.primary, undefined);
+    assert.equal(verdict.state, 'QuorumLost');
+    assert.match(verdict.message, /Still missing: db-1 does not answer in time; db-2 is still starting\.$/);
+    assert.deepEqual(verdict.actions, []);
+    assert.equal(verdict.transitional, true);
+  });
+
+  test('tells how to give up the silent members once the outage has lasted', () => {
+    const { verdict } = survivor().silent(1).silent(2).unavailable(60).decide();
+    assert.match(verdict.message, /accept-data-loss: db-1,db-2/);
+    assert.equal(verdict.transitional, false);
+  });
+
+  test('lets the function sleep while only a change from outside can bring members back', () => {
+    const cluster = survivor()
+      .pod(1, { unscheduled: 'full' })
+      .withoutPod(2)
+      .creationTrouble('exceeded quota')
+      .unavailable(60);
+    assert.equal(cluster.decide().verdict.transitional, false);
+  });
+
+  test('is stopped when all members answer and no majority can come back', () => {
+    const { verdict } = survivor().offline(1).offline(2).decide();
+    assert.equal(verdict.state, 'QuorumLost');
+    assert.deepEqual(steps(verdict), ['leave db-0']);
+  });
+
+  test('is stopped on every member that claims to be in it', () => {
+    const cluster = aCluster({ size: 5 })
+      .inView('v', [0, 1], { sees: { 2: 'UNREACHABLE', 3: 'UNREACHABLE', 4: 'UNREACHABLE' } })
+      .offline(2)
+      .offline(3)
+      .offline(4);
+    assert.deepEqual(steps(cluster.decide().verdict), ['leave db-0', 'leave db-1']);
+  });
+
+  test('is stopped when the loss of all silent members is accepted, not of some', () => {
+    const cluster = survivor().silent(1).silent(2);
+    const accepting = (members: string) =>
+      steps(cluster.annotated({ [ANNOTATION.acceptDataLoss]: members }).decide().verdict);
+    assert.deepEqual(accepting('db-1'), []);
+    assert.deepEqual(accepting('db-1, db-2'), ['leave db-0']);
+  });
+});
+
+describe('a group without a majority at this moment', () => {
+  test('is left alone while its view is changing', () => {
+    // The members were asked at different moments:
+    // db-0 still tells of two members, db-1 already of three, db-2 had not joined yet when it was asked
+    const changing = aCluster()
+      .inView('view:1', [0], { primary: 0, sees: { 1: 'ONLINE' } })
+      .inView('view:2', [1], { primary: 0, sees: { 0: 'ONLINE', 2: 'RECOVERING' } })
+      .offline(2);
+    const { verdict } = changing.decide();
+    assert.equal(verdict.state, 'QuorumLost');
+    assert.deepEqual(steps(verdict), []);
+    assert.equal(verdict.transitional, true);
+  });
+
+  test('is asked again before an outage is reported, when a member was only slow to answer', () => {
+    const told = (view: 'ONLINE' | 'UNREACHABLE') =>
+      aCluster()
+        .inView('view:2', [0], { primary: 0, sees: { 1: 'RECOVERING', 2: view } })
+        .offline(2)
+        .silent(1);
+    assert.equal(told('ONLINE').decide().verdict.unsure, true);
+    assert.equal(told('ONLINE').unavailable(60).decide().verdict.unsure, false);
+    assert.equal(survivor().silent(1).silent(2).decide().verdict.unsure, false);
+  });
+
+  test('goes on with its only member while a second one is about to join or is refused', () => {
+    const joined = aCluster({ size: 2 }).inView('view:2', [0], { primary: 0, sees: { 1: 'RECOVERING' } });
+    for (const state of ['OFFLINE', 'ERROR'] as const)
+      assert.deepEqual(steps(joined.offline(1, '', { state }).decide().verdict), []);
+  });
+
+  test('is stopped when its members stay cut off for longer than they wait themselves', () => {
+    const apart = aCluster()
+      .inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } })
+      .inView('v', [1], { primary: 0, sees: { 0: 'UNREACHABLE', 2: 'UNREACHABLE' } })
+      .inView('v', [2], { primary: 0, sees: { 0: 'UNREACHABLE', 1: 'UNREACHABLE' } });
+    assert.deepEqual(steps(apart.unavailable(10).decide().verdict), []);
+    assert.deepEqual(steps(apart.unavailable(40).decide().verdict), [
+      'leave db-0',
+      'leave db-1',
+      'leave db-2',
+    ]);
+  });
+
+  test('is left alone when it was just started, although the status still tells of the last outage', () => {
+    const started = (ago: number) =>
+      aCluster({ size: 2 })
+        .inView('view:2', [0], { primary: 0, sees: { 1: 'RECOVERING' } })
+        .offline(1, '')
+        .unavailable(60)
+        .status({ bootstrap: { member: 'db-0', executed: '', at: secondsAgo(ago) } });
+    assert.deepEqual(steps(started(5).decide().verdict), []);
+    assert.deepEqual(steps(started(60).decide().verdict), ['leave db-0']);
+  });
+});

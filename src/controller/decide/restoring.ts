@@ -1,0 +1,74 @@
+/**
+ * The first data come from a backup or from another server. The volume of member 0 is made and filled before there is a StatefulSet, so nothing can
+ * write to it. After that the group starts as it does after an outage, and the other members clone member 0.
+ */
+
+import { ANNOTATION, claimName, restoreName } from '../../api/names.ts';
+import type { Action } from '../actions/action.ts';
+import { restoredClaim, restoredFrom, restoreJob } from '../desired/restore.ts';
+import { sentence } from '../facts/sentence.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+
+export const restoring: Rule = (facts) => {
+  const { restore, observed } = facts;
+  const { mysql, jobs } = observed;
+  const wish = mysql.spec.restore;
+  if (!restore || !wish) return undefined;
+  const claim = claimName(facts.name, 0);
+  switch (restore.is) {
+    case 'blocked':
+      return restore.leaving
+        ? says(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
+        : stuck(
+            `${restore.claims.join(', ')} may hold data of an earlier Mysql of this name or of another restore, and a restore never replaces any. ` +
+              'Delete these volume claims (that is noticed within five minutes), restore under another name, or remove spec.restore to start with ' +
+              'what they hold.',
+          );
+    case 'unclaimed':
+      return says(`Making the volume ${claim}.`, [
+        { do: 'create', kind: 'PersistentVolumeClaim', object: restoredClaim(mysql) },
+      ]);
+    case 'unstarted':
+      return jobs.image
+        ? says('Starting the restore.', [
+            { do: 'create', kind: 'Job', object: restoreJob(mysql, wish, jobs.image) },
+          ])
+        : stuck(
+            'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
+          );
+    case 'outdated':
+      return says('The spec has changed: beginning anew.', [{ do: 'delete', target: restore.job }]);
+    case 'running': {
+      const from = wish.server ? wish.server.host : 'the backup';
+      const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
+      if (restore.trouble)
+        return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
+      return says(
+        restore.isCopied
+          ? 'The data are copied. A server carries out the log that came with them, and tries whether they are whole.'
+          : `Copying the data from ${from}${done}.`,
+      );
+    }
+    case 'failed':
+      return stuck(
+        `${sentence(restore.why)} The restore begins anew after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
+      );
+    case 'filled':
+      return says('The data are there.', [
+        {
+          do: 'annotate',
+          target: restore.claim,
+          annotations: { [ANNOTATION.restored]: restoredFrom(mysql), [ANNOTATION.restoring]: null },
+        },
+      ]);
+  }
+};
+
+const says = (message: string, actions: readonly Action[] = []): Conclusion => ({
+  state: 'Restoring',
+  message,
+  transitional: true,
+  actions,
+});
+
+const stuck = (message: string): Conclusion => ({ state: 'Restoring', message, transitional: false });

@@ -1,0 +1,99 @@
+import { identityOf } from '../../kubernetes/cluster.ts';
+import { canHandOver } from '../../mysql/dialect.ts';
+import { isAppliedFrom } from '../desired/digest.ts';
+import { statefulSet } from '../desired/statefulset.ts';
+import type { Facts } from '../facts/facts.ts';
+import { isServing, type Standing } from '../facts/standing.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+import { canSwitchTo, switchTo } from './switching-over.ts';
+
+/**
+ * An outdated pod that does not serve is replaced first. This disturbs nobody, and a corrected image repairs the cluster without further help. So is
+ * one that cannot run by itself and has the template of an earlier operator. A pod that runs but does not serve is replaced in two cases only. There
+ * never was a group: then it holds nothing. Or a group exists without it: then it may still recover by itself, so every member of the new revision
+ * must serve before it is replaced. In an outage it may hold the last writes.
+ */
+export const replacingBroken: Rule = (facts) => {
+  const mayTouchRunning = facts.group ? isProven(facts) : !facts.record;
+  const broken = facts.standings.find((standing) => {
+    const { outdated, isNewest, deleting, stuck, state, answer } = standing;
+    if (deleting) return false;
+    if (!outdated) return isNewest === false && stuck;
+    return state === 'NotReady' || (mayTouchRunning && !isServing(standing) && !answer?.cloning);
+  });
+  return broken && replace(broken, 'does not serve and is outdated: replacing it');
+};
+
+/** Every member that runs the new revision, or is about to, serves. */
+const isProven = (facts: Facts): boolean =>
+  facts.staying.every(
+    (standing) =>
+      isServing(standing) || (standing.outdated && !standing.deleting && standing.state !== 'Missing'),
+  );
+
+/**
+ * Pods are outdated, as after a change of the image. Every member is steady, as Joining comes before this rule. The secondaries are replaced one at
+ * a time, the highest ordinal first. Then the primary hands over to a member that is up to date, and its pod goes last. A group does not accept a
+ * primary of a newer version than its other members: then the pod of the old primary is deleted, and the group elects another one.
+ */
+export const rollingOut: Rule = (facts) => {
+  const { primary } = facts;
+  const outdated = facts.staying.filter((standing) => standing.outdated);
+  if (!facts.group || outdated.length === 0) return undefined;
+  const secondary = outdated.findLast((standing) => standing.ordinal !== primary?.ordinal);
+  if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
+  const successor = successorOf(facts);
+  if (successor && primary) {
+    if (!canSwitchTo(facts, successor))
+      return replace(primary, `is outdated and ${whyNot(primary)}: replacing it`);
+    return {
+      state: 'RollingOut',
+      message: `Only the primary ${primary.name} is outdated: switching over to ${successor.name} first.`,
+      transitional: true,
+      actions: switchTo(facts, successor),
+    };
+  }
+  return (
+    outdated[0] && replace(outdated[0], 'is outdated and has no other member to hand over to: replacing it')
+  );
+};
+
+const whyNot = ({ answer }: Standing): string =>
+  answer && !canHandOver(answer.version)
+    ? `cannot hand over by an order in MySQL ${answer.version}`
+    : 'cannot hand over to a newer version';
+
+function successorOf({ staying, preferredPrimary }: Facts): Standing | undefined {
+  return preferredPrimary && !preferredPrimary.outdated
+    ? preferredPrimary
+    : staying.find((standing) => !standing.outdated);
+}
+
+export function replace({ name, pod }: Standing, why: string): Conclusion {
+  return {
+    state: 'RollingOut',
+    message: `${name} ${why}.`,
+    transitional: true,
+    actions: pod ? [{ do: 'delete', target: identityOf('Pod', pod) }] : [],
+  };
+}
+
+const AWAITING_REVISION: Conclusion = {
+  state: 'RollingOut',
+  message: 'Waiting for the StatefulSet controller to take up the newest change.',
+  transitional: true,
+};
+
+/**
+ * Nobody knows yet which pods are outdated. This holds back a requested switchover: the rollout to come would switch the primary again.
+ */
+export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAITING_REVISION : undefined);
+
+/**
+ * The members match the live StatefulSet, but this pass is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
+ * edited, or that the API server stores in another form, still carries the digest of this spec.
+ */
+export const newSpec: Rule = ({ membership, observed: { mysql, children } }) => {
+  const live = children.statefulSet;
+  return isAppliedFrom(statefulSet(mysql, membership, live), live) ? undefined : AWAITING_REVISION;
+};

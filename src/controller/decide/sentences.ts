@@ -1,0 +1,28 @@
+/** Pieces of the messages that users read. */
+
+import { ANNOTATION } from '../../api/names.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Standing } from '../facts/standing.ts';
+
+interface Named {
+  readonly name: string;
+}
+
+/** `a`, `a and b`, `a, b and c`. */
+export function names(standings: readonly Named[]): string {
+  const all = standings.map((standing) => standing.name);
+  return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
+}
+
+/** `name why; name why`, to be followed by a full stop: what a server or the kubelet says may end in one already. */
+export const troubles = (standings: readonly Standing[]): string =>
+  standings
+    .map(({ name, state, trouble }) => `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}`)
+    .join('; ');
+
+/** How to go on without members that will not come back. Prints the whole value, so that pasting it keeps the losses accepted earlier. */
+export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>
+  `annotate with ${ANNOTATION.acceptDataLoss}: ${[...acceptance, ...more.map(({ name }) => name)].join(',')}`;
+
+/** Where a person reads how data come back when no member has them any more. */
+export const AFTER_TOTAL_LOSS = 'docs/user/backup.md#all-volumes-are-lost';

@@ -1,0 +1,49 @@
+import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
+import type { Action } from '../actions/action.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Standing } from '../facts/standing.ts';
+import type { Rule } from './conclusion.ts';
+import { names } from './sentences.ts';
+
+/** `spec.primary` names another ONLINE member than the primary: a planned switchover, without failed writes. */
+export const switchingOver: Rule = (facts) => {
+  const { preferredPrimary: target, primary } = facts;
+  if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
+  if (target.answer && !canSwitchTo(facts, target)) {
+    return {
+      state: 'SwitchingOver',
+      message: whyNot(target, target.answer.version, facts),
+      transitional: false,
+    };
+  }
+  return {
+    state: 'SwitchingOver',
+    message: `Making ${target.name} the primary instead of ${primary.name}.`,
+    transitional: true,
+    actions: switchTo(facts, target),
+  };
+};
+
+/** Where an image is a tag that moves, the pods may go on running different versions. */
+function whyNot({ name }: Standing, version: string, { online, primary }: Facts): string {
+  const older = online.filter(({ answer }) => answer && compareVersions(answer.version, version) < 0);
+  return older.length === 0
+    ? `${name} cannot be made the primary by an order in MySQL ${version}: without ${primary?.name} the group elects another one.`
+    : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: a pod that is deleted gets the image as it is now.`;
+}
+
+/** Whether the group would take the order: a group of several versions only accepts a primary of the lowest one. */
+export const canSwitchTo = (facts: Facts, target: Standing): boolean =>
+  target.answer !== undefined &&
+  mayBeMadePrimary(
+    target.answer.version,
+    facts.online.flatMap(({ answer }) => answer?.version ?? []),
+  );
+
+/** The order is given through the primary when it answers, else through the target itself. */
+export function switchTo(facts: Facts, target: Standing): readonly Action[] {
+  const via = facts.primary?.answer ? facts.primary.member : target.member;
+  return target.answer && target.member && via
+    ? [{ do: 'setPrimary', via, target: target.member, uuid: target.answer.uuid }]
+    : [];
+}

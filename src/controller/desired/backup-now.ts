@@ -1,0 +1,97 @@
+/**
+ * A backup that cannot wait for the schedule. The first one is made at once. So is one after each gap in the archive of the binary log, and in each new
+ * history: without it, no restore could reach a later moment. And one that was missed is made up for, as when the cluster was hibernated at that time.
+ */
+import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
+import type { Live, Named } from '../../api/live.ts';
+import { isArchived, type Mysql } from '../../api/mysql.ts';
+import { ANNOTATION, backupName } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { startOf } from '../../backup/repository/names.ts';
+import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
+import { dueBy, type Good } from './backup-due.ts';
+import { digest } from './digest.ts';
+import { placeOf } from './job.ts';
+import { isOurs, ownedMetadata } from './owner.ts';
+
+/**
+ * Milliseconds that the first backup waits for the archive to begin: one that is under way by then may lack something, and would have to be made again.
+ * The members hear of a new spec.backup within about a minute.
+ */
+const ARCHIVE_BEGINS_WITHIN = 120_000;
+/** Seconds. By then, what made it fail may be mended, and the next one needs the name. */
+const KEPT = 3_600;
+
+/** Nothing can be missing from before: there was no group, or nobody wanted backups. In milliseconds since 1970. */
+export const archiveBeganBy = ({ status }: Mysql, cronJob: Live<CronJob> | undefined): number =>
+  Math.max(millisOf(status?.bootstrap?.at), millisOf(cronJob?.metadata.creationTimestamp));
+
+/** Milliseconds. The archive begins up to two seconds before the time that it notes, and the name of a backup tells the second of its start. */
+const BEGINS_BEFORE = 1_000;
+
+/**
+ * Whether a restore of this backup can go on with the binary log: the archive begins with this very backup, or before it was started. One that was under
+ * way when the archive began may lack something.
+ */
+export function reachesArchive({ name, time }: NonNullable<Good>, { since }: ArchiveRecord): boolean {
+  const started = startOf(name)?.getTime() ?? 0;
+  return millisOf(time) === millisOf(since) || started >= millisOf(since) - BEGINS_BEFORE;
+}
+
+export interface DueBackup {
+  /** Of its Job. It follows from the cause, so that there is one Job for it. */
+  readonly name: string;
+  /** When it became due, in milliseconds since 1970. */
+  readonly since: number;
+}
+
+/** Whether something was done with the store and the key that spec.backup names now. Runs of earlier versions do not tell. */
+export const isOfThisPlace = ({ spec }: Mysql, done: { readonly place?: string } | undefined): boolean =>
+  done?.place === undefined || done.place === placeOf(spec.backup ?? {});
+
+/** Undefined: none is due. */
+export function backupDueNow(
+  mysql: Mysql,
+  cronJob: Live<CronJob> | undefined,
+  last: Good,
+  now: Date,
+): DueBackup | undefined {
+  const hasGroup = mysql.status?.bootstrap !== undefined;
+  if (!mysql.spec.backup || mysql.spec.size === 0 || !hasGroup) return undefined;
+  if (!cronJob || !isOurs(mysql, cronJob)) return undefined;
+  const place = placeOf(mysql.spec.backup);
+  // until the next look, the CronJob still names the earlier place
+  if (cronJob.spec?.jobTemplate.spec?.template.metadata?.annotations?.[ANNOTATION.place] !== place)
+    return undefined;
+  const good = isOfThisPlace(mysql, last) ? last : undefined;
+  const nameFor = (cause: string) =>
+    `${backupName(mysql.metadata.name)}-${digest([cause, place]).slice(0, 6)}`;
+  const due = good && dueBy(mysql.spec.backup.schedule, good, millisOf(cronJob.metadata.creationTimestamp));
+  const isMissed = due !== undefined && now > due;
+  // a cluster that has just woken gets its members first
+  const upSince = mysql.status?.conditions?.find(({ type }) => type === 'Available')?.lastTransitionTime;
+  const missed = isMissed
+    ? { name: nameFor(`missed ${due.toISOString()}`), since: Math.max(due.getTime(), millisOf(upSince)) }
+    : undefined;
+  const record = isArchived(mysql) ? recordOn(cronJob) : undefined;
+  if (record?.since) {
+    const since = millisOf(record.since);
+    return good && reachesArchive(good, record) ? missed : { name: nameFor(record.since), since };
+  }
+  const since = archiveBeganBy(mysql, cronJob) + (isArchived(mysql) && !record ? ARCHIVE_BEGINS_WITHIN : 0);
+  if (good) return missed;
+  return now.getTime() < since ? undefined : { name: nameFor('first'), since };
+}
+
+/** The same as `kubectl create job NAME --from=cronjob/…`. */
+export function backupNow(mysql: Mysql, { spec }: CronJob, name: string): Named<Job> | undefined {
+  const template = spec?.jobTemplate;
+  return (
+    template?.spec && {
+      apiVersion: 'batch/v1',
+      kind: 'Job',
+      metadata: ownedMetadata(mysql, name),
+      spec: { ...template.spec, ttlSecondsAfterFinished: KEPT },
+    }
+  );
+}

@@ -1,0 +1,100 @@
+/**
+ * The CronJobs `<name>-backup` and `<name>-verify`. They run while the operator is away. Without a schedule they are suspended and still there, so that
+ * `kubectl create job shop-backup-now --from=cronjob/shop-backup` always works.
+ */
+import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
+import type { Volume } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../api/live.ts';
+import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { backupName, verifyName } from '../../api/names.ts';
+import { type JobKind, jobTemplate, type Step } from './job.ts';
+import { ownedMetadata } from './owner.ts';
+import { DEFAULT_STORAGE } from './statefulset.ts';
+
+type Backup = NonNullable<MysqlSpec['backup']>;
+
+/** A CronJob must have a schedule, also when it is suspended. */
+const SOME_SCHEDULE = '0 3 * * *';
+
+export const backupJob = (mysql: Mysql, backup: Backup, image: string): Named<CronJob> => {
+  const keep = backup.retentionPolicy;
+  return cronJob(mysql, backup, {
+    kind: 'backup',
+    name: backupName(mysql.metadata.name),
+    image,
+    schedule: backup.schedule,
+    steps: [
+      { name: 'check', of: 'operator', run: 'check' },
+      { name: 'clone', of: 'member', run: 'clone.sh' },
+      {
+        name: 'upload',
+        of: 'operator',
+        run: 'upload',
+        ...(keep ? { env: [{ name: 'KEEP', value: keep }] } : {}),
+      },
+    ],
+  });
+};
+
+const onTrial = [{ name: 'ADOPT', value: 'verify' }];
+
+export const verifyJob = (mysql: Mysql, backup: Backup, image: string): Named<CronJob> =>
+  cronJob(mysql, backup, {
+    kind: 'verify',
+    name: verifyName(mysql.metadata.name),
+    image,
+    schedule: backup.verify,
+    steps: [
+      { name: 'facts', of: 'member', run: 'facts.sh', env: onTrial },
+      { name: 'fetch', of: 'operator', run: 'fetch', env: onTrial },
+      { name: 'adopt', of: 'member', run: 'adopt.sh', env: onTrial },
+    ],
+  });
+
+interface Runs {
+  readonly kind: JobKind;
+  readonly name: string;
+  readonly image: string;
+  readonly schedule: string | undefined;
+  readonly steps: readonly [Step, ...Step[]];
+}
+
+function cronJob(mysql: Mysql, backup: Backup, { kind, name, image, schedule, steps }: Runs): Named<CronJob> {
+  const { store, encryptionSecret } = backup;
+  const data = scratch(mysql, backup);
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'CronJob',
+    metadata: ownedMetadata(mysql, name),
+    spec: {
+      schedule: schedule ?? SOME_SCHEDULE,
+      timeZone: 'Etc/UTC',
+      // nobody writes to a hibernated cluster, and nobody could be asked
+      suspend: schedule === undefined || mysql.spec.size === 0,
+      concurrencyPolicy: 'Forbid',
+      // without it, a CronJob that missed 100 runs would never run again
+      startingDeadlineSeconds: 3_600,
+      successfulJobsHistoryLimit: 1,
+      // a pod keeps its scratch volume for as long as it is there
+      failedJobsHistoryLimit: 1,
+      jobTemplate: jobTemplate({ mysql, kind, image, steps, data, store, encryptionSecret }, 1),
+    },
+  };
+}
+
+/** A volume that comes and goes with the run's pod. */
+function scratch({ spec }: Mysql, { storage }: Backup): Volume {
+  const storageClassName = storage?.storageClassName ?? spec.storage?.storageClassName;
+  return {
+    name: 'data',
+    ephemeral: {
+      volumeClaimTemplate: {
+        spec: {
+          accessModes: ['ReadWriteOnce'],
+          ...(storageClassName ? { storageClassName } : {}),
+          resources: { requests: { storage: `${storage?.size ?? spec.storage?.size ?? DEFAULT_STORAGE}` } },
+        },
+      },
+    },
+  };
+}

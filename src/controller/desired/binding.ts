@@ -1,0 +1,57 @@
+/**
+ * The Secret `<name>-<user>`: all that an application needs to connect. Its keys and its type are those of the Service Binding convention. It is made
+ * anew from `<name>-credentials` whenever it differs, so nothing is lost with it.
+ */
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import {
+  bindingName,
+  FIELD_MANAGER,
+  primaryServiceName,
+  readServiceName,
+  SQL_PORT,
+} from '../../api/names.ts';
+import { PAIR_KEY } from '../../api/secrets.ts';
+import { databasesOf, type User } from '../../api/users.ts';
+import { ownedMetadata } from './owner.ts';
+
+/** `certificate`: the Secret with the CA of the members. */
+export function binding(
+  mysql: Mysql,
+  user: User,
+  password: string,
+  certificate: Secret | undefined,
+): Named<Secret> {
+  const { name, namespace } = mysql.metadata;
+  const [database = ''] = databasesOf(user);
+  const host = `${primaryServiceName(name)}.${namespace}.svc`;
+  const readHost = `${readServiceName(name)}.${namespace}.svc`;
+  const login = `${encodeURIComponent(user.name)}:${encodeURIComponent(password)}`;
+  const uriOf = (server: string) => `mysql://${login}@${server}:${SQL_PORT}/${database}`;
+  const authority = certificate?.data?.[PAIR_KEY.authority];
+  const values = {
+    type: 'mysql',
+    provider: FIELD_MANAGER,
+    username: user.name,
+    password,
+    host,
+    port: String(SQL_PORT),
+    ...(database && { database }),
+    uri: uriOf(host),
+    'read-host': readHost,
+    'read-uri': uriOf(readHost),
+  };
+  return {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    type: 'servicebinding.io/mysql',
+    metadata: ownedMetadata(mysql, bindingName(name, user.name)),
+    data: {
+      ...Object.fromEntries(
+        Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
+      ),
+      ...(authority && { [PAIR_KEY.authority]: authority }),
+    },
+  };
+}

@@ -1,0 +1,42 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aMysql, someSettings } from '../../../test/support/settings.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { configMap } from './config-map.ts';
+import { groupName } from './secret.ts';
+
+const settings = someSettings();
+
+describe('the ConfigMap of the pods', () => {
+  test('holds the scripts, my.cnf and the address for nudges', () => {
+    const { data } = configMap(aMysql({ config: { max_connections: '500' } }), undefined, settings);
+    assert.deepEqual(Object.keys(data ?? {}).sort(), [
+      'archive-url',
+      'init.cnf',
+      'my.cnf',
+      'nudge-url',
+      'run.sh',
+    ]);
+    assert.equal(data?.['nudge-url'], settings.nudgeUrl);
+    assert.equal(data?.['run.sh'], settings.scripts['run.sh']);
+    assert.match(data?.['my.cnf'] ?? '', /^max_connections = 500$/m);
+  });
+
+  test('tells the primary to call for the archive only when the binary log is to be archived', () => {
+    const store = { bucket: 'backups' };
+    const urlFor = (backup: MysqlSpec['backup']) =>
+      configMap(aMysql(backup ? { backup } : {}), undefined, settings).data?.['archive-url'];
+    assert.equal(urlFor({ store }), settings.archiveUrl);
+    assert.equal(urlFor({ store, continuous: false }), '');
+    assert.equal(urlFor(undefined), '');
+  });
+
+  test('has the group name of the live Secret, or else the one that a new Secret will get', () => {
+    const nameIn = (live: string | undefined) =>
+      /^loose_group_replication_group_name = (.*)$/m.exec(
+        configMap(aMysql(), live, settings).data?.['my.cnf'] ?? '',
+      )?.[1];
+    assert.equal(nameIn('11111111-2222-5333-8444-555555555555'), '11111111-2222-5333-8444-555555555555');
+    assert.equal(nameIn(undefined), groupName('shop', 'db'));
+  });
+});

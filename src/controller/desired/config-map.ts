@@ -1,0 +1,32 @@
+/**
+ * The ConfigMap `<name>-config`: option files of mysqld, the pod's scripts and the addresses to which they post. Nothing in it restarts a running member,
+ * and settings reach a member only with its next pod (src/mysql/scripts/run.sh).
+ */
+import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../api/live.ts';
+import { isArchived, type Mysql } from '../../api/mysql.ts';
+import { configMapName } from '../../api/names.ts';
+import { initCnf, myCnf } from '../../mysql/config.ts';
+import { ownedMetadata } from './owner.ts';
+import { groupName } from './secret.ts';
+import type { DesiredSettings } from './settings.ts';
+
+export function configMap(
+  mysql: Mysql,
+  liveGroupName: string | undefined,
+  settings: DesiredSettings,
+): Named<ConfigMap> {
+  const { namespace, name } = mysql.metadata;
+  return {
+    apiVersion: 'v1',
+    kind: 'ConfigMap',
+    metadata: ownedMetadata(mysql, configMapName(name)),
+    data: {
+      ...settings.scripts,
+      'init.cnf': initCnf(mysql.spec.config),
+      'my.cnf': myCnf(liveGroupName ?? groupName(namespace, name), mysql.spec.config),
+      'nudge-url': settings.nudgeUrl,
+      'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
+    },
+  };
+}

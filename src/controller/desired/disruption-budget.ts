@@ -1,0 +1,13 @@
+/** Node drains may take one member at a time: the others keep their majority. The function's own rollouts do not ask. */
+import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
+import type { Named } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
+import { ownedMetadata } from './owner.ts';
+
+export const disruptionBudget = (mysql: Mysql): Named<PodDisruptionBudget> => ({
+  apiVersion: 'policy/v1',
+  kind: 'PodDisruptionBudget',
+  metadata: ownedMetadata(mysql, disruptionBudgetName(mysql.metadata.name)),
+  spec: { maxUnavailable: 1, selector: { matchLabels: selectorLabels(mysql.metadata.name) } },
+});

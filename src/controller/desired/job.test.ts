@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster } from '../../../test/support/cluster.ts';
+import { selectorLabels } from '../../api/names.ts';
+import { backupJob } from './backup.ts';
+import { restoreJob } from './restore.ts';
+
+test('the pod of a backup avoids the nodes of members, but runs there when there is no other', () => {
+  const backup = { store: { bucket: 'backups' } };
+  const { mysql } = aCluster({ backup }).observed();
+  const { affinity } = backupJob(mysql, backup, 'operator:1').spec?.jobTemplate.spec?.template.spec ?? {};
+  const { preferredDuringSchedulingIgnoredDuringExecution: preferred, ...required } =
+    affinity?.podAntiAffinity ?? {};
+  assert.deepEqual(preferred?.[0]?.podAffinityTerm.labelSelector?.matchLabels, selectorLabels('db'));
+  assert.deepEqual(required, {});
+});
+
+test('a server that opens a copy may use as much memory as a member: it has as many tables', () => {
+  const limitWith = (limits: Record<string, string>) => {
+    const { mysql } = aCluster({ resources: { limits } }).observed();
+    const [adopt] = restoreJob(mysql, {}, 'operator:1').spec?.template.spec?.containers ?? [];
+    return adopt?.resources?.limits?.memory;
+  };
+  assert.equal(limitWith({ memory: '8Gi' }), '8Gi');
+  assert.equal(limitWith({ cpu: '2' }), undefined);
+});

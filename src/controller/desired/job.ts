@@ -1,0 +1,180 @@
+/**
+ * The Jobs that back up, restore and verify. Each runs containers one after the other on one volume: those of the operator's image speak to the bucket,
+ * those of the member's image run a private server. They have no permissions in Kubernetes. Their pods do not carry the label of the cluster, because
+ * its Services select by it.
+ */
+import type { JobSpec, JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
+import type { Container, EnvVar, Volume } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import {
+  ANNOTATION,
+  FIELD_MANAGER,
+  jobSelector,
+  LABEL,
+  nodesServiceName,
+  podName,
+  SQL_PORT,
+} from '../../api/names.ts';
+import { STORE_CREDENTIALS, storeEnv } from '../../api/store-env.ts';
+import { digest } from './digest.ts';
+import {
+  apartFromMembers,
+  memberMounts,
+  memberVolumes,
+  placement,
+  podSecurity,
+  restricted,
+} from './pod-template.ts';
+
+export type JobKind = 'backup' | 'verify' | 'restore';
+export type Store = NonNullable<MysqlSpec['backup']>['store'];
+
+/** One container. `operator`: the program `backup` of the operator's own image. `member`: a script in the image of the members. */
+export interface Step {
+  readonly name: string;
+  readonly of: 'operator' | 'member';
+  readonly run: string;
+  readonly env?: readonly EnvVar[];
+}
+
+export interface JobWish {
+  readonly mysql: Mysql;
+  readonly kind: JobKind;
+  /** The operator's image. */
+  readonly image: string;
+  readonly steps: readonly [Step, ...Step[]];
+  /** The volume with the name `data`. */
+  readonly data: Volume;
+  readonly store: Store | undefined;
+  readonly encryptionSecret: string | undefined;
+}
+
+/**
+ * No container asks for CPU: where it is short, the databases go first. And where the members ask for nothing, these containers ask for no memory either.
+ * Kubernetes gives pods that ask for something far more CPU than pods that do not, and a backup would starve the database that it copies.
+ */
+const OPERATOR_MEMORY = { requests: { memory: '128Mi' }, limits: { memory: '384Mi' } };
+/**
+ * A private server takes 250 MiB, and 17 kB for each table that it opens in a fresh copy. A member that joins by a clone needs as much, so what limits
+ * the members is enough here, too.
+ */
+const memberMemory = (limit: number | string | undefined) => ({
+  requests: { memory: '384Mi' },
+  ...(limit === undefined ? {} : { limits: { memory: `${limit}` } }),
+});
+
+/** Seconds. A run that hangs must not hold up the next one for ever; a run over terabytes must have its time. */
+const MOST_SECONDS = 24 * 3_600;
+
+/** Where backups go, and with which key. What an earlier place has is no backup for those who have changed it. */
+export const placeOf = ({
+  store,
+  encryptionSecret,
+}: Partial<Pick<JobWish, 'store' | 'encryptionSecret'>>): string => digest({ store, encryptionSecret });
+
+export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & { readonly spec: JobSpec } {
+  const { mysql, kind, steps, data, store, encryptionSecret } = wish;
+  const { name } = mysql.metadata;
+  const labels = {
+    ...jobSelector(name),
+    [LABEL.job]: kind,
+    [LABEL.name]: 'mysql',
+    [LABEL.instance]: name,
+    [LABEL.managedBy]: FIELD_MANAGER,
+  };
+  const containers = steps.map((step) => container(step, wish));
+  return {
+    metadata: { labels },
+    spec: {
+      backoffLimit: retries,
+      activeDeadlineSeconds: MOST_SECONDS,
+      template: {
+        metadata: { labels, annotations: { [ANNOTATION.place]: placeOf(wish) } },
+        spec: {
+          restartPolicy: 'Never',
+          automountServiceAccountToken: false,
+          enableServiceLinks: false,
+          // the private server of a run needs some seconds to close its files
+          terminationGracePeriodSeconds: 30,
+          securityContext: podSecurity,
+          // a copy takes a core and a disk for itself, and a member that shares them would lose half of its speed
+          affinity: apartFromMembers(name),
+          ...placement(mysql),
+          initContainers: containers.slice(0, -1),
+          containers: containers.slice(-1),
+          volumes: [
+            data,
+            ...memberVolumes(mysql),
+            ...secretVolume('keys', encryptionSecret),
+            ...secretVolume('store-ca', store?.caSecret),
+          ],
+        },
+      },
+    },
+  };
+}
+
+/** A Secret that is missing does not keep the pod from starting: the program can say which one it is, and the pod could not. */
+const secretVolume = (name: string, secret: string | undefined): Volume[] =>
+  secret ? [{ name, secret: { secretName: secret, optional: true, defaultMode: 0o440 } }] : [];
+
+function container(step: Step, { mysql, image, store, encryptionSecret }: JobWish): Container {
+  const isOperator = step.of === 'operator';
+  const { resources } = mysql.spec;
+  return {
+    name: step.name,
+    image: isOperator ? image : mysql.spec.image,
+    imagePullPolicy: 'IfNotPresent',
+    command: isOperator ? ['node', '/app/backup.cjs', step.run] : ['bash', `/etc/mysql-operator/${step.run}`],
+    env: [...byName([...(isOperator ? operatorEnv(mysql, store) : memberEnv(mysql)), ...(step.env ?? [])])],
+    ...(resources
+      ? { resources: isOperator ? OPERATOR_MEMORY : memberMemory(resources.limits?.memory) }
+      : {}),
+    securityContext: restricted,
+    volumeMounts: [
+      ...memberMounts,
+      ...(isOperator && encryptionSecret
+        ? [{ name: 'keys', mountPath: '/etc/backup-keys', readOnly: true }]
+        : []),
+      ...(isOperator && store?.caSecret
+        ? [{ name: 'store-ca', mountPath: '/etc/store-ca', readOnly: true }]
+        : []),
+    ],
+  };
+}
+
+/** A later variable replaces an earlier one of the same name: the API server refuses to apply both. */
+const byName = (variables: readonly EnvVar[]): Iterable<EnvVar> =>
+  new Map(variables.map((variable) => [variable.name, variable])).values();
+
+const memberEnv = ({ metadata: { namespace, name } }: Mysql): readonly EnvVar[] => [
+  // the scripts find the member's number in it
+  { name: 'POD_NAME', value: podName(name, 0) },
+  { name: 'POD_NAMESPACE', value: namespace },
+  { name: 'CLUSTER', value: name },
+  { name: 'NODES_SERVICE', value: nodesServiceName(name) },
+];
+
+const operatorEnv = (
+  { metadata: { namespace, name } }: Mysql,
+  store: Store | undefined,
+): readonly EnvVar[] => [
+  { name: 'NODE_OPTIONS', value: '--max-old-space-size=160' },
+  { name: 'CLUSTER_NAMESPACE', value: namespace },
+  { name: 'CLUSTER_NAME', value: name },
+  { name: 'DONORS', value: `${nodesServiceName(name)}.${namespace}.svc:${SQL_PORT}` },
+  ...(store ? variablesOf(store) : []),
+];
+
+const variablesOf = (store: Store): readonly EnvVar[] => [
+  ...Object.entries(storeEnv(store)).map(([name, value]) => ({ name, value })),
+  ...credentialsFrom(store.credentialsSecret),
+];
+
+const credentialsFrom = (name: string | undefined): readonly EnvVar[] =>
+  name === undefined
+    ? []
+    : STORE_CREDENTIALS.map((key) => ({
+        name: key,
+        valueFrom: { secretKeyRef: { name, key, optional: true } },
+      }));

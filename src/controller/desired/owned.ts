@@ -1,0 +1,141 @@
+/**
+ * Every object that a Mysql owns, one line each, in the order in which they are made: pods come last, as they need the rest. An object that has a
+ * line here is observed, made, mended, and left alone while it belongs to somebody else. A new kind also needs a line in kubernetes/resources.ts
+ * and the permissions (knative/base).
+ */
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import {
+  backupName,
+  certificateName,
+  configMapName,
+  disruptionBudgetName,
+  nodesServiceName,
+  primaryServiceName,
+  readServiceName,
+  secretName,
+  statefulSetName,
+  verifyName,
+} from '../../api/names.ts';
+import type { Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
+import { backupJob, verifyJob } from './backup.ts';
+import { type Change, changeTo } from './change.ts';
+import { configMap } from './config-map.ts';
+import { disruptionBudget } from './disruption-budget.ts';
+import type { Pair } from './pair.ts';
+import { secretChange } from './secret.ts';
+import { nodesService, primaryService, readService } from './services.ts';
+import type { DesiredSettings, Membership } from './settings.ts';
+import { statefulSet } from './statefulset.ts';
+import { tlsChange } from './tls.ts';
+
+/** The reason of the condition Protected once there is neither a spec.backup nor a CronJob of ours. */
+export const NOT_CONFIGURED = 'NotConfigured';
+
+/** All that the objects are built from. */
+export interface BuildInput {
+  readonly mysql: Mysql;
+  readonly membership: Membership;
+  readonly settings: DesiredSettings;
+  /** The group's name as the live Secret has it. */
+  readonly groupName: string | undefined;
+  /** The operator's own image. It is asked for only when a Job needs it; undefined when it cannot be known now. */
+  readonly image: string | undefined;
+  /** The certificate that the members are to show from now on. Undefined: the one that they have. */
+  readonly pair: Pair | undefined;
+}
+
+/**
+ * The work that goes on while an object of our name belongs to somebody else. `none`: the members themselves depend on the object, and
+ * somebody else's pods, passwords or addresses are not ours to work with. `noObjects`: members that run are looked after, but no object is
+ * written, as new pods would run somebody else's scripts.
+ */
+export type AllowedDuties = 'all' | 'noObjects' | 'none';
+
+interface Owned<K extends Kind = Kind> {
+  readonly kind: K;
+  readonly name: (cluster: string) => string;
+  /** The write that is due; undefined when the live object is as it should be. */
+  change(wish: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
+  readonly whenForeign: AllowedDuties;
+  /** Whether it may be there: if not, it is not even looked for. Absent: always. */
+  readonly mayExist?: (mysql: Mysql) => boolean;
+  /** Whether the spec asks for it: if not, it is deleted. Absent: always. */
+  readonly isWanted?: (mysql: Mysql) => boolean;
+}
+
+/** An object that is applied again whenever the live one differs. */
+const kept = <K extends Kind>(
+  kind: K,
+  name: (cluster: string) => string,
+  build: (wish: BuildInput, live: Live<Kinds[K]> | undefined) => Named<Kinds[K]>,
+  whenForeign: AllowedDuties = 'all',
+): Owned<K> => ({
+  kind,
+  name,
+  change: (wish, live) => changeTo(wish.mysql, kind, build(wish, live), live),
+  whenForeign,
+});
+
+const hasBackups = ({ spec }: Mysql): boolean => spec.backup !== undefined;
+type Build = typeof backupJob;
+
+/** One of the CronJobs. The condition Protected tells whether there may be one of an earlier spec. */
+const scheduled = (name: (cluster: string) => string, build: Build): Owned<'CronJob'> => ({
+  kind: 'CronJob',
+  name,
+  change: ({ mysql, image }, live) => {
+    const { backup } = mysql.spec;
+    return backup && image ? changeTo(mysql, 'CronJob', build(mysql, backup, image), live) : undefined;
+  },
+  whenForeign: 'all',
+  isWanted: hasBackups,
+  mayExist: (mysql) =>
+    hasBackups(mysql) ||
+    (mysql.status?.conditions ?? []).some(
+      ({ type, reason }) => type === 'Protected' && reason !== NOT_CONFIGURED,
+    ),
+});
+
+const OWNED = {
+  secret: {
+    kind: 'Secret',
+    name: secretName,
+    change: ({ mysql, settings }: BuildInput, live: Live<Secret> | undefined) =>
+      secretChange(mysql, live, settings.newPassword),
+    whenForeign: 'none',
+  },
+  tls: {
+    kind: 'Secret',
+    name: certificateName,
+    change: ({ mysql, pair }: BuildInput, live: Live<Secret> | undefined) => tlsChange(mysql, live, pair),
+    whenForeign: 'all',
+  },
+  configMap: kept(
+    'ConfigMap',
+    configMapName,
+    ({ mysql, groupName, settings }) => configMap(mysql, groupName, settings),
+    'noObjects',
+  ),
+  nodesService: kept('Service', nodesServiceName, ({ mysql }) => nodesService(mysql), 'none'),
+  primaryService: kept('Service', primaryServiceName, ({ mysql }) => primaryService(mysql)),
+  readService: kept('Service', readServiceName, ({ mysql }) => readService(mysql)),
+  disruptionBudget: kept('PodDisruptionBudget', disruptionBudgetName, ({ mysql }) => disruptionBudget(mysql)),
+  statefulSet: kept(
+    'StatefulSet',
+    statefulSetName,
+    ({ mysql, membership }, live) => statefulSet(mysql, membership, live),
+    'none',
+  ),
+  backupJob: scheduled(backupName, backupJob),
+  verifyJob: scheduled(verifyName, verifyJob),
+} satisfies Readonly<Record<string, Owned>>;
+
+export type Child = keyof typeof OWNED;
+type KindOf<C extends Child> = (typeof OWNED)[C]['kind'];
+
+/** The live objects, found by their names; those of somebody else included. */
+export type Children = { readonly [C in Child]: Live<Kinds[KindOf<C>]> | undefined };
+
+/** The lines above with their names. Object.entries forgets which names there are. */
+export const owned = Object.entries(OWNED) as unknown as readonly (readonly [Child, Owned])[];

@@ -1,0 +1,202 @@
+/** The pod of a member. */
+import type {
+  Affinity,
+  Container,
+  PodSecurityContext,
+  PodSpec,
+  PodTemplateSpec,
+  Probe,
+  SecurityContext,
+  Toleration,
+  TopologySpreadConstraint,
+  Volume,
+  VolumeMount,
+} from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import {
+  ANNOTATION,
+  certificateName,
+  configMapName,
+  GROUP_PORT_57,
+  nodesServiceName,
+  ownedLabels,
+  SQL_PORT,
+  secretName,
+  selectorLabels,
+} from '../../api/names.ts';
+import { PAIR_KEY } from '../../api/secrets.ts';
+import { digest } from './digest.ts';
+
+/** Uid and gid of the user mysql in the official image and in Debian's. */
+const MYSQL_ID = 999;
+/** Seconds. First stop.sh hands the primary over (it waits up to 15 s for each of two answers), then mysqld shuts down cleanly. */
+const GRACE_SECONDS = 120;
+
+/** Labels and annotations under it are the operator's. */
+const DOMAIN = 'mysql.example.com';
+
+/** Everything runs as mysqld's user, which owns the files of the data. */
+export const podSecurity: PodSecurityContext = {
+  runAsNonRoot: true,
+  runAsUser: MYSQL_ID,
+  runAsGroup: MYSQL_ID,
+  fsGroup: MYSQL_ID,
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+export const restricted: SecurityContext = {
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+  readOnlyRootFilesystem: true,
+};
+
+/**
+ * Each run of a probe costs the node some 40 ms of CPU, most of it in the container runtime. So the pod is probed often only until its member is
+ * ONLINE for the first time. After that the role labels take a member out of its Services, and the probe is there for when nobody can write them.
+ */
+const PROBE: Probe = {
+  exec: { command: ['bash', '/etc/mysql-operator/probe.sh'] },
+  timeoutSeconds: 2,
+  successThreshold: 1,
+};
+/** The kubelet restarts a container after so many failures of its startup probe. But a member may wait for days, for a clone or for a person. */
+const NEVER = 2 ** 31 - 1;
+
+export function podTemplate(mysql: Mysql): PodTemplateSpec {
+  const { name } = mysql.metadata;
+  const { podTemplate: user = {}, config } = mysql.spec;
+  const annotations = {
+    ...withoutOwn(user.annotations),
+    ...(config && Object.keys(config).length > 0 ? { [ANNOTATION.config]: digest(config) } : {}),
+  };
+  return {
+    metadata: {
+      labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
+      ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
+    },
+    spec: {
+      automountServiceAccountToken: false,
+      enableServiceLinks: false,
+      terminationGracePeriodSeconds: GRACE_SECONDS,
+      securityContext: podSecurity,
+      // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
+      affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name),
+      ...placement(mysql),
+      ...(user.topologySpreadConstraints
+        ? {
+            topologySpreadConstraints:
+              user.topologySpreadConstraints as unknown as TopologySpreadConstraint[],
+          }
+        : {}),
+      containers: [container(mysql)],
+      volumes: [...memberVolumes(mysql), tlsVolume(name)],
+    },
+  };
+}
+
+/** Where the pods may run and as whom: the same for members and for the pods of backup Jobs. */
+export const placement = ({ spec: { podTemplate: user = {} } }: Mysql): Partial<PodSpec> => ({
+  ...(user.nodeSelector ? { nodeSelector: user.nodeSelector } : {}),
+  ...(user.tolerations ? { tolerations: user.tolerations as Toleration[] } : {}),
+  ...(user.priorityClassName ? { priorityClassName: user.priorityClassName } : {}),
+  ...(user.imagePullSecrets ? { imagePullSecrets: user.imagePullSecrets } : {}),
+  // Both fields: the API server copies the name into the old field `serviceAccount`. If this apply did not own it, the account would stay when
+  // the spec drops it.
+  ...(user.serviceAccountName
+    ? { serviceAccountName: user.serviceAccountName, serviceAccount: user.serviceAccountName }
+    : {}),
+});
+
+/** All but the data. */
+export const memberVolumes = (mysql: Mysql): Volume[] => [
+  { name: 'config', configMap: { name: configMapName(mysql.metadata.name), defaultMode: 0o444 } },
+  {
+    name: 'credentials',
+    projected: {
+      defaultMode: 0o440,
+      sources: [
+        { secret: { name: secretName(mysql.metadata.name) } },
+        ...(mysql.spec.credentialsSecret
+          ? [
+              {
+                secret: {
+                  name: mysql.spec.credentialsSecret,
+                  items: [{ key: 'root-password', path: 'user-root-password' }],
+                },
+              },
+            ]
+          : []),
+      ],
+    },
+  },
+  { name: 'tmp', emptyDir: {} },
+  { name: 'run', emptyDir: {} },
+];
+export const memberMounts: VolumeMount[] = [
+  { name: 'data', mountPath: '/var/lib/mysql' },
+  { name: 'config', mountPath: '/etc/mysql-operator', readOnly: true },
+  { name: 'credentials', mountPath: '/etc/mysql-credentials', readOnly: true },
+  { name: 'tmp', mountPath: '/tmp' },
+  { name: 'run', mountPath: '/var/run/mysqld' },
+];
+
+/** Without the key of the CA. A member starts without the Secret, too: its server then shows the certificate that it has made itself. */
+const tlsVolume = (cluster: string): Volume => ({
+  name: 'tls',
+  secret: {
+    secretName: certificateName(cluster),
+    items: Object.values(PAIR_KEY).map((key) => ({ key, path: key })),
+    defaultMode: 0o440,
+    optional: true,
+  },
+});
+
+/** A role label in the template would put every new pod behind the primary Service. */
+const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
+  Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`${DOMAIN}/`)));
+
+function container(mysql: Mysql): Container {
+  const { name } = mysql.metadata;
+  return {
+    name: 'mysqld',
+    image: mysql.spec.image,
+    command: ['bash', '/etc/mysql-operator/run.sh'],
+    env: [
+      { name: 'POD_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } },
+      {
+        name: 'POD_NAMESPACE',
+        valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } },
+      },
+      { name: 'POD_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } },
+      { name: 'CLUSTER', value: name },
+      { name: 'NODES_SERVICE', value: nodesServiceName(name) },
+    ],
+    ports: [
+      { name: 'mysql', containerPort: SQL_PORT, protocol: 'TCP' },
+      { name: 'group', containerPort: GROUP_PORT_57, protocol: 'TCP' },
+    ],
+    ...(mysql.spec.resources
+      ? { resources: mysql.spec.resources as NonNullable<Container['resources']> }
+      : {}),
+    startupProbe: { ...PROBE, periodSeconds: 1, failureThreshold: NEVER },
+    readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
+    lifecycle: { preStop: { exec: { command: ['bash', '/etc/mysql-operator/stop.sh'] } } },
+    securityContext: restricted,
+    volumeMounts: [...memberMounts, { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true }],
+  };
+}
+
+/** Members avoid each other's nodes where there are enough of them, and so do the Jobs that copy them. */
+export const apartFromMembers = (name: string): Affinity => ({
+  podAntiAffinity: {
+    preferredDuringSchedulingIgnoredDuringExecution: [
+      {
+        weight: 100,
+        podAffinityTerm: {
+          topologyKey: 'kubernetes.io/hostname',
+          labelSelector: { matchLabels: selectorLabels(name) },
+        },
+      },
+    ],
+  },
+});

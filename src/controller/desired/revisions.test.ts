@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aMysql } from '../../../test/support/settings.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { podTemplate } from './pod-template.ts';
+import { revisionNote } from './revisions.ts';
+
+describe('the note of revisions', () => {
+  const noteOf = (spec: Partial<MysqlSpec>) =>
+    revisionNote(aMysql(spec), podTemplate(aMysql(spec)), undefined);
+
+  test('knows all fields of the spec that the template depends on', () => {
+    const before = noteOf({});
+    const changes: readonly Partial<MysqlSpec>[] = [
+      { image: 'mysql:9.7' },
+      { resources: { limits: { memory: '2Gi' } } },
+      { config: { max_connections: '500' } },
+      { credentialsSecret: 'mine' },
+      { podTemplate: { nodeSelector: { disk: 'ssd' } } },
+      { size: 5 },
+      { storage: { size: '20Gi' } },
+      { primary: 1 },
+      { tlsSecret: 'mine' },
+      { databases: [{ name: 'orders' }] },
+    ];
+    for (const spec of changes) {
+      const { template, asked } = noteOf(spec);
+      assert.equal(asked !== before.asked, template !== before.template, JSON.stringify(spec));
+    }
+  });
+});

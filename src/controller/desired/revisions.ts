@@ -1,0 +1,52 @@
+/** The note on the StatefulSet by which pods outlive an upgrade of the operator (resource/revisions.ts). It is written together with the template. */
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
+import type { Live } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
+import { digest } from './digest.ts';
+import { podTemplate } from './pod-template.ts';
+
+/** All in the spec that the template depends on: its test finds what is missing. */
+const askedOfPods = ({ spec: { image, resources, config, credentialsSecret, podTemplate } }: Mysql): string =>
+  digest({ image, resources, config, credentialsSecret, podTemplate });
+
+export function revisionNote(
+  mysql: Mysql,
+  template: PodTemplateSpec,
+  live: Live<StatefulSet> | undefined,
+): RevisionNote {
+  const note = live && noteOn(live);
+  const now: RevisionNote = {
+    template: digest(template),
+    asked: askedOfPods(mysql),
+    restartedAt: live ? restartedAt(live) : '',
+    alike: [],
+  };
+  if (!note || note.restartedAt !== now.restartedAt) return now;
+  if (isOnlyOurs(mysql, note, now, live)) return { ...now, alike: alikeFromNowOn(note, live) };
+  return note.template === now.template ? { ...now, alike: note.alike } : now;
+}
+
+/**
+ * The template changes although the owner has asked for nothing else. The live image is compared too: when somebody has edited the template, pods of
+ * that revision are not as asked.
+ */
+const isOnlyOurs = (mysql: Mysql, note: RevisionNote, now: RevisionNote, live: Live<StatefulSet>): boolean =>
+  note.template !== now.template &&
+  note.asked === now.asked &&
+  live.spec?.template.spec?.containers[0]?.image === mysql.spec.image;
+
+function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): readonly string[] {
+  const { updatedReplicas = 0, replicas = 0 } = live.status ?? {};
+  const newest = newestRevision(live);
+  const stillNeeded = updatedReplicas === replicas ? [] : alike;
+  return [...new Set([...stillNeeded, ...(newest ? [newest] : [])])];
+}
+
+/** The revision that belongs into the note is not known yet. Without it, the change would restart every database. */
+export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined): boolean {
+  if (!live || newestRevision(live) !== undefined) return false;
+  const note = noteOn(live);
+  return note !== undefined && isOnlyOurs(mysql, note, revisionNote(mysql, podTemplate(mysql), live), live);
+}

@@ -1,0 +1,94 @@
+/**
+ * The Secret `<name>-credentials`: the passwords of the accounts and the group's name. It is created once, and a value in it is never replaced. It
+ * lives as long as the data: with retained volumes it has no owner, so that a Mysql made again under this name finds the passwords of its old
+ * volumes.
+ */
+
+import { createHash } from 'node:crypto';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Live, Named } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { ownedLabels, secretName } from '../../api/names.ts';
+import { passwordKey, SECRET_KEY, type SecretKey } from '../../api/secrets.ts';
+import { presentUsers } from '../../api/users.ts';
+import { identityOf } from '../../kubernetes/cluster.ts';
+import type { Change } from './change.ts';
+import { isOwnedBy, ownerReference } from './owner.ts';
+
+const keysFor = (mysql: Mysql): readonly SecretKey[] => [
+  ...Object.values(SECRET_KEY),
+  ...presentUsers(mysql).map(({ name }) => passwordKey(name)),
+];
+
+/**
+ * A missing Secret is created and not applied: an apply would replace the passwords of a Secret that another pass has made since. What is
+ * due on a live one is applied to that very version.
+ */
+export function secretChange(
+  mysql: Mysql,
+  live: Live<Secret> | undefined,
+  newPassword: () => string,
+): Change<'Secret'> | undefined {
+  const kind = 'Secret';
+  if (!live) return { do: 'create', kind, object: newSecret(mysql, newPassword), live: undefined };
+  const object = mendedSecret(live, mysql, newPassword);
+  return object && { do: 'apply', kind, object, live: identityOf(kind, live) };
+}
+
+/** Without an owner. A later apply adds one if the spec wants it, but could not remove one that a create has set. */
+export const newSecret = (mysql: Mysql, newPassword: () => string): Named<Secret> =>
+  secretWith({}, mysql, newPassword);
+
+/**
+ * The Secret with the keys that the live one lacks and the owner that it should have; undefined when nothing is amiss. It contains all live values,
+ * as an apply removes a field that an earlier one set and this one leaves out. It is applied with the live resourceVersion, so it overwrites no
+ * value that was set meanwhile.
+ */
+export function mendedSecret(
+  live: Secret,
+  mysql: Mysql,
+  newPassword: () => string,
+): Named<Secret> | undefined {
+  if (keysFor(mysql).every((key) => live.data?.[key]) && livesAsLongAsData(mysql, live)) return undefined;
+  return livingAsLongAsData(mysql, secretWith(live.data ?? {}, mysql, newPassword));
+}
+
+const goesWithMysql = ({ spec }: Mysql): boolean => spec.storage?.whenDeleted === 'Delete';
+
+export const livesAsLongAsData = (mysql: Mysql, live: Secret): boolean =>
+  isOwnedBy(mysql, live) === goesWithMysql(mysql);
+
+export const livingAsLongAsData = (mysql: Mysql, object: Named<Secret>): Named<Secret> =>
+  goesWithMysql(mysql)
+    ? { ...object, metadata: { ...object.metadata, ownerReferences: [ownerReference(mysql)] } }
+    : object;
+
+function secretWith(
+  known: Readonly<Record<string, string>>,
+  mysql: Mysql,
+  newPassword: () => string,
+): Named<Secret> {
+  const { namespace, name } = mysql.metadata;
+  const fresh = (key: SecretKey) =>
+    Buffer.from(key === SECRET_KEY.groupName ? groupName(namespace, name) : newPassword()).toString('base64');
+  return {
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: secretName(name), namespace, labels: ownedLabels(name) },
+    data: { ...known, ...Object.fromEntries(keysFor(mysql).map((key) => [key, known[key] || fresh(key)])) },
+  };
+}
+
+/**
+ * A UUID (version 5 layout) from namespace and name, not from the uid. So the group keeps its name when the Secret was deleted, and when a Mysql is
+ * made again over kept volumes.
+ */
+export function groupName(namespace: string, name: string): string {
+  const hash = createHash('sha1').update(`mysql.example.com/${namespace}/${name}`).digest();
+  const hex = Buffer.concat([
+    hash.subarray(0, 6),
+    Buffer.from([((hash[6] ?? 0) & 0x0f) | 0x50, hash[7] ?? 0, ((hash[8] ?? 0) & 0x3f) | 0x80]),
+    hash.subarray(9, 16),
+  ]).toString('hex');
+  return [hex.slice(0, 8), hex.slice(8, 12), hex.slice(12, 16), hex.slice(16, 20), hex.slice(20)].join('-');
+}

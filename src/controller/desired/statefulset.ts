@@ -1,0 +1,64 @@
+/**
+ * The StatefulSet. It is Parallel, because members must find each other to start a group. It is OnDelete, because the function decides which member
+ * is disturbed next. Its replicas are the durable membership (facts/membership.ts) and not spec.size.
+ */
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
+import type { Live, Named } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
+import { ownedMetadata } from './owner.ts';
+import { podTemplate } from './pod-template.ts';
+import { revisionNote } from './revisions.ts';
+import type { Membership } from './settings.ts';
+
+export const DEFAULT_STORAGE = '10Gi';
+
+export function statefulSet(
+  mysql: Mysql,
+  membership: Membership,
+  live: Live<StatefulSet> | undefined,
+): Named<StatefulSet> {
+  const { name } = mysql.metadata;
+  const template = podTemplate(mysql);
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: {
+      ...ownedMetadata(mysql, statefulSetName(name)),
+      annotations: {
+        [ANNOTATION.revisions]: JSON.stringify(revisionNote(mysql, template, live)),
+        ...(membership.noted === undefined ? {} : { [ANNOTATION.members]: `${membership.noted}` }),
+      },
+    },
+    spec: {
+      replicas: membership.replicas,
+      serviceName: nodesServiceName(name),
+      podManagementPolicy: 'Parallel',
+      updateStrategy: { type: 'OnDelete' },
+      revisionHistoryLimit: 3,
+      // Always Retain: the controller would only handle claims whose pods exist, and a StatefulSet that is deleted by hand must not delete the data.
+      persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
+      selector: { matchLabels: selectorLabels(name) },
+      template,
+      volumeClaimTemplates: [claimTemplate(mysql, live)],
+    },
+  };
+}
+
+/** The API server allows no change of it, so the live size and class stay. Claims are mended one by one (claims.ts). */
+export function claimTemplate(mysql: Mysql, live: StatefulSet | undefined): PersistentVolumeClaim {
+  const liveSpec = live?.spec?.volumeClaimTemplates?.find((claim) => claim.metadata?.name === 'data')?.spec;
+  const storage = liveSpec?.resources?.requests?.storage ?? mysql.spec.storage?.size ?? DEFAULT_STORAGE;
+  const storageClassName = liveSpec ? liveSpec.storageClassName : mysql.spec.storage?.storageClassName;
+  return {
+    apiVersion: 'v1',
+    kind: 'PersistentVolumeClaim',
+    metadata: { name: 'data', labels: selectorLabels(mysql.metadata.name) },
+    spec: {
+      accessModes: ['ReadWriteOnce'],
+      ...(storageClassName === undefined ? {} : { storageClassName }),
+      resources: { requests: { storage: `${storage}` } },
+    },
+  };
+}

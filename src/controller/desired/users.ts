@@ -1,0 +1,98 @@
+/** spec.databases and spec.users, as the primary is told to make them. */
+import { createHmac } from 'node:crypto';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { bindingName } from '../../api/names.ts';
+import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
+import type { Grant, Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
+
+export interface Wish {
+  readonly wanted: WantedUsers;
+  /** What the operator itself does not do. */
+  readonly refused: Refused;
+}
+
+/** Undefined while a password is missing: the pass makes it. `isTaken`: whether a Secret of that name is somebody else's. */
+export function wishOf(
+  mysql: Mysql,
+  secret: Secret | undefined,
+  isTaken: (secret: string) => boolean,
+): Wish | undefined {
+  const key = valueIn(secret, SECRET_KEY.operator);
+  if (!key) return undefined;
+  const digestOf = (value: unknown) =>
+    createHmac('sha256', key).update(JSON.stringify(value)).digest('base64url');
+  const { users = [], databases = [] } = mysql.spec;
+  const present = presentUsers(mysql);
+  const named = new Set(present.flatMap(databasesOf));
+  const refused: Record<string, string> = {};
+
+  const wantedDatabases = databases
+    .map(({ ensure, ...rest }) => ({ ...rest, absent: ensure === 'absent' }))
+    .filter((database) => {
+      if (!database.absent || !named.has(database.name)) return true;
+      refused[fieldOf('databases', database)] =
+        'it is not dropped, because a user in spec.users still names it';
+      return false;
+    });
+
+  const wantedUsers: WantedUser[] = [];
+  const secrets = new Map<string, string>();
+  for (const user of users) {
+    const { name } = user;
+    const isPresent = present.includes(user);
+    const secretName = bindingName(mysql.metadata.name, name);
+    const other = secrets.get(secretName);
+    if (isPresent && (other || isTaken(secretName))) {
+      refused[fieldOf('users', user)] =
+        `its Secret would be ${secretName}, which belongs to ${other ?? 'somebody else'}: give the user another name`;
+      continue;
+    }
+    const password = isPresent ? valueIn(secret, passwordKey(name)) : undefined;
+    if (isPresent && !password) return undefined;
+    if (isPresent) secrets.set(secretName, name);
+    const grants = grantsOf(user);
+    wantedUsers.push({ name, password, grants, digest: digestOf([password, grants]) });
+  }
+  const wanted = { databases: wantedDatabases, users: wantedUsers };
+  return { wanted: { ...wanted, digest: digestOf(wanted) }, refused };
+}
+
+const READ = ['SELECT', 'SHOW VIEW'];
+const WRITE = [...READ, 'CREATE TEMPORARY TABLES', 'DELETE', 'EXECUTE', 'INSERT', 'LOCK TABLES', 'UPDATE'];
+/** All that a database has. By their names, so that some of them can be taken back while the user works with the others. */
+const ALL = [
+  ...WRITE,
+  'ALTER',
+  'ALTER ROUTINE',
+  'CREATE',
+  'CREATE ROUTINE',
+  'CREATE VIEW',
+  'DROP',
+  'EVENT',
+  'INDEX',
+  'REFERENCES',
+  'TRIGGER',
+];
+
+/** One for each place, and always in the same order. */
+function grantsOf({ owner = [], readWrite = [], readOnly = [], grants = [] }: User): readonly Grant[] {
+  const all = [
+    ...owner.map((name) => ({ privileges: ALL, on: `${name}.*` })),
+    ...readWrite.map((name) => ({ privileges: WRITE, on: `${name}.*` })),
+    ...readOnly.map((name) => ({ privileges: READ, on: `${name}.*` })),
+    ...grants.map(({ privileges, level: on }) => ({
+      privileges: privileges
+        .map((one) => one.toUpperCase())
+        .flatMap((one) => (/^ALL( PRIVILEGES)?$/.test(one) && on.endsWith('.*') ? ALL : one)),
+      on,
+    })),
+  ];
+  return [...Map.groupBy(all, ({ on }) => on)]
+    .map(([on, same]) => ({
+      privileges: [...new Set(same.flatMap(({ privileges }) => privileges))].sort(),
+      on,
+    }))
+    .sort((a, b) => (a.on < b.on ? -1 : 1));
+}

@@ -1,0 +1,88 @@
+/** With what data a group would begin, and which member would start it. Asked only while there is no group. */
+
+import type { BootstrapRecord, MysqlStatus } from '../../api/mysql.ts';
+import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
+import type { Claim } from './claims.ts';
+import { type Answering, holdsData, isAnswering, type Standing } from './standing.ts';
+
+export interface Beginning {
+  /** The members whose transactions must not be lost. */
+  readonly counted: readonly Standing[];
+  /** All transactions that they hold together. */
+  readonly everything: GtidSet;
+  /** A member that has everything and is to start the group; undefined when no member has. */
+  readonly starter: Answering | undefined;
+  /** Members of the last group whose data is gone, and perhaps an acknowledged write with it. */
+  readonly lost: readonly { readonly name: string }[];
+  /** No member holds data, and there is no other volume that could hold any. */
+  readonly isEmpty: boolean;
+}
+
+interface Known {
+  readonly members: readonly Standing[];
+  readonly claims: readonly Claim[];
+  readonly acceptedLosses: ReadonlySet<string>;
+  readonly status: MysqlStatus | undefined;
+}
+
+export function beginningOf(known: Known): Beginning {
+  const counted = countedMembers(known);
+  const holders = counted.filter(holdsData);
+  const everything = union(
+    ...(holders.length > 0 ? holders : counted).map((standing) => standing.transactions),
+  );
+  return {
+    counted,
+    everything,
+    starter: starterOf(counted, everything, known.status?.bootstrap),
+    lost: lostMembers(known),
+    isEmpty: nothingIsLeft(known),
+  };
+}
+
+/** A volume whose member cannot be asked may hold everything, also when the user gave it up or scaled it away. */
+const nothingIsLeft = ({ members, claims }: Known): boolean =>
+  !members.some(holdsData) &&
+  claims.every(({ name }) => members.some((one) => one.name === name && one.answer));
+
+/**
+ * Members that answer and are not given up. When there are none, the members that hold data count, unless their volumes are marked as given up.
+ * When there are none of these either, every member that answers counts: its data may be all that is left.
+ */
+function countedMembers({ members, acceptedLosses }: Known): readonly Standing[] {
+  const answering = members.filter((standing) => standing.answer && !standing.halfCloned);
+  const trusted = answering.filter((standing) => !acceptedLosses.has(standing.name));
+  const comparable = answering.filter((standing) => !standing.givenUp && holdsData(standing));
+  return [trusted, comparable].find((some) => some.length > 0) ?? answering;
+}
+
+/**
+ * The recorded member stays the starter, also after a refusal: its bootstrap may still be running unseen, and another member would start a
+ * second group.
+ */
+function starterOf(
+  counted: readonly Standing[],
+  everything: GtidSet,
+  record: BootstrapRecord | undefined,
+): Answering | undefined {
+  const candidates = counted
+    .filter(isAnswering)
+    .filter((standing) => contains(standing.transactions, everything));
+  return candidates.find((standing) => standing.name === record?.member) ?? candidates[0];
+}
+
+/**
+ * Members of the last group whose volumes are gone, or were emptied for a clone that did not end. More than half of a group holds a write
+ * before it is acknowledged, so any half of the volumes has all acknowledged writes: only the loss of more than half may lose one.
+ */
+function lostMembers({ members, claims, acceptedLosses, status }: Known): Beginning['lost'] {
+  const last = Object.entries(status?.volumes ?? {});
+  const gone = last.filter(
+    ([name, volume]) =>
+      volume !== claims.find((claim) => claim.name === name)?.volume ||
+      !members.some((one) => one.name === name && one.answer && !one.halfCloned),
+  );
+  return gone.length * 2 <= last.length
+    ? []
+    : gone.map(([name]) => ({ name })).filter(({ name }) => !acceptedLosses.has(name));
+}

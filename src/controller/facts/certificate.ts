@@ -1,0 +1,40 @@
+/** The certificate of the members, as the status tells of it. */
+
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { certificateName } from '../../api/names.ts';
+import { certificateIn, PAIR_KEY, textIn } from '../../api/secrets.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import { pairIn } from '../desired/pair.ts';
+import type { Observed } from '../observe/observed.ts';
+
+/** Milliseconds. The operator renews its own certificate long before, and so does cert-manager. */
+const SOON = 7 * 86_400_000;
+
+/** Undefined while there is none. The warning changes only with what is wrong, so that each one is announced once. */
+export function certificateOf({ mysql, children, givenTls, at }: Observed): MysqlStatus['tls'] {
+  const { name } = mysql.metadata;
+  const { tlsSecret } = mysql.spec;
+  const end = certificateIn(textIn(children.tls, PAIR_KEY.certificate))?.validToDate;
+  const given = givenTls ? pairIn(givenTls, at) : 'does not exist';
+  const warnings = [
+    ...(tlsSecret && typeof given === 'string'
+      ? [
+          `spec.tlsSecret: the Secret ${tlsSecret} ${given}. Until that is mended, the members show the certificate in ${certificateName(name)}.`,
+        ]
+      : []),
+    ...(end && end.getTime() - at.getTime() < SOON
+      ? [
+          `The certificate of the members ${end > at ? 'expires' : 'has expired'} on ${timestamp(end)}. ${
+            tlsSecret
+              ? `Renew the one in the Secret ${tlsSecret}.`
+              : 'The operator renews it once it may write objects again.'
+          }`,
+        ]
+      : []),
+  ];
+  if (!end && warnings.length === 0) return undefined;
+  return {
+    ...(end ? { notAfter: timestamp(end) } : {}),
+    ...(warnings.length > 0 ? { warning: warnings.join(' ') } : {}),
+  };
+}

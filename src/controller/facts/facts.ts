@@ -1,0 +1,202 @@
+/** What the observations mean, in the words that the rules ask for. Derived once in each look. */
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION, parsePodName } from '../../api/names.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import type { Live } from '../../kubernetes/cluster.ts';
+import { compareVersions } from '../../mysql/dialect.ts';
+import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group.ts';
+import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
+import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import type { Membership } from '../desired/settings.ts';
+import type { Observed } from '../observe/observed.ts';
+import { type Archive, archiveOf } from './archive.ts';
+import { type Beginning, beginningOf } from './beginning.ts';
+import { certificateOf } from './certificate.ts';
+import { type Claim, claimFrom } from './claims.ts';
+import { type Foreign, foreignObjects } from './foreign.ts';
+import { membershipOf, notedMembers } from './membership.ts';
+import { isLongOut } from './outage.ts';
+import { type Protection, protectionOf } from './protection.ts';
+import { type Restore, restoreOf } from './restore.ts';
+import { type Standing, standingOf, transactionsOf } from './standing.ts';
+import { type Users, usersOf } from './users.ts';
+
+export interface Facts {
+  /** What the facts were derived from. The duties and the report need it; of the rules only newSpec does. */
+  readonly observed: Observed;
+  /** When it was observed. */
+  readonly at: Date;
+  readonly name: string;
+  readonly spec: MysqlSpec;
+  /** spec.size. */
+  readonly size: number;
+  /** Replicas of the live StatefulSet: the durable membership. 0 without one. */
+  readonly replicas: number;
+  /** The number of members that a hibernated cluster has; undefined while it has replicas. */
+  readonly noted: number | undefined;
+  /** What the StatefulSet gets, unless a rule changes it. */
+  readonly membership: Membership;
+  /** By ordinal: the membership, and pods beyond it that are not gone yet. */
+  readonly standings: readonly Standing[];
+  /** The durable membership: ordinals below replicas. */
+  readonly members: readonly Standing[];
+  /** The members that are to stay: ordinals below both replicas and size. */
+  readonly staying: readonly Standing[];
+  /** Image of the live StatefulSet; undefined without one. */
+  readonly image: string | undefined;
+  /** Memory limit of its members; undefined without one. */
+  readonly memoryLimit: string | number | undefined;
+  /** The oldest of the members' servers, as they said last. While none answers, a wrong image would pass for a right one. */
+  readonly oldestVersion: string | undefined;
+  readonly group: Group | undefined;
+  readonly primary: Standing | undefined;
+  /** Members that are ONLINE by the word of the group's majority, whether they answer us or not. */
+  readonly online: readonly Standing[];
+  /** Members that say that they are in a group, whether the group has a majority or not. */
+  readonly sayInGroup: readonly Standing[];
+  /** Members that did not answer, and whose loss the user did not accept. */
+  readonly silent: readonly Standing[];
+  /** The member to clone others from: a secondary if there is one, as the primary has enough to do. */
+  readonly donor: Standing | undefined;
+  /** The member that spec.primary names, when it is to stay. */
+  readonly preferredPrimary: Standing | undefined;
+  /** While no group has a majority: what a new group would begin with. */
+  readonly beginning: Beginning | undefined;
+  /** The member that was chosen last to start the group; undefined when there never was a group. Recorded before the group starts. */
+  readonly record: BootstrapRecord | undefined;
+  /** No member has accepted writes for so long that a start or a failover does not explain it. */
+  readonly longOut: boolean;
+  /** Volume claims by ordinal, also of members that are gone. */
+  readonly claims: readonly Claim[];
+  readonly foreign: readonly Foreign[];
+  /** Undefined: the binary log is not to be archived. */
+  readonly archive: Archive | undefined;
+  readonly protection: Protection;
+  /** What the status tells of the members' certificate. */
+  readonly certificate: MysqlStatus['tls'];
+  /** Undefined: no restore is asked for, or it is done. */
+  readonly restore: Restore | undefined;
+  /** Undefined: the spec names no databases and users, or they are not known yet. */
+  readonly users: Users | undefined;
+  /** The StatefulSet was changed and its controller has not looked at it yet: no event will tell when it has. */
+  readonly awaitsController: boolean;
+  /** Name of the member that the user wants cloned anew. */
+  readonly rebuildWish: string | undefined;
+  /** Names of members in the user's annotation that accepts the loss of their transactions; undefined without the annotation. */
+  readonly acceptance: readonly string[] | undefined;
+  /** Members whose transactions the user allows to be lost, or allowed when the group was started last. */
+  readonly acceptedLosses: ReadonlySet<string>;
+}
+
+export function factsOf(observed: Observed): Facts {
+  const { mysql, children, pods } = observed;
+  const { metadata, spec, status } = mysql;
+  const { size } = spec;
+  const replicas = children.statefulSet?.spec?.replicas ?? 0;
+  const container = children.statefulSet?.spec?.template.spec?.containers[0];
+  const noted = notedMembers(children.statefulSet);
+  const reports = observed.reports.map(legible);
+  const group = quorateGroup(reports, status?.bootstrap?.member);
+  const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
+  const claims = observed.claims.flatMap((claim) => claimFrom(mysql, claim) ?? []);
+  const ordinals = new Set([
+    ...Array.from({ length: replicas }, (_, ordinal) => ordinal),
+    ...pods.flatMap((pod) => parsePodName(pod.metadata.name)?.ordinal ?? []),
+  ]);
+  const around = { observed, claims, reports, group, groupHas };
+  const standings = [...ordinals].sort((a, b) => a - b).map((ordinal) => standingOf(ordinal, around));
+  const members = standings.filter((standing) => standing.ordinal < replicas);
+  const staying = members.filter((standing) => standing.ordinal < size);
+  const online = standings.filter((standing) => standing.inGroup && standing.state === 'ONLINE');
+  const primary = online.find((standing) => standing.role === 'PRIMARY');
+  const donors = online.filter((standing) => standing.steady);
+  const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
+  const acceptedLosses = new Set([
+    ...(acceptance ?? []),
+    ...standings.filter((standing) => standing.givenUp).map((standing) => standing.name),
+  ]);
+  const archive = archiveOf(observed, group && groupHas);
+  return {
+    observed,
+    at: observed.at,
+    name: metadata.name,
+    spec,
+    size,
+    replicas,
+    noted,
+    membership: membershipOf({ size, replicas, noted, claims }),
+    standings,
+    members,
+    staying,
+    image: container?.image,
+    memoryLimit: container?.resources?.limits?.memory,
+    oldestVersion: standings.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
+    group,
+    primary,
+    online,
+    sayInGroup: standings.filter((standing) => standing.answer && inSomeGroup(standing.answer)),
+    silent: members.filter((standing) => !standing.answer && !acceptedLosses.has(standing.name)),
+    donor: donors.find((standing) => standing.role === 'SECONDARY') ?? donors[0],
+    preferredPrimary: staying.find((standing) => standing.ordinal === spec.primary),
+    beginning:
+      group || members.length === 0 ? undefined : beginningOf({ members, claims, acceptedLosses, status }),
+    record: group ? begun(status?.bootstrap ?? recordFor(primary, observed.at)) : status?.bootstrap,
+    longOut: isLongOut(observed),
+    claims,
+    foreign: foreignObjects(observed),
+    archive,
+    protection: protectionOf(observed, archive),
+    certificate: certificateOf(observed),
+    restore: restoreOf(observed),
+    users: usersOf(observed, primary),
+    awaitsController: isUnseen(children.statefulSet),
+    rebuildWish: metadata.annotations?.[ANNOTATION.rebuild],
+    acceptance,
+    acceptedLosses,
+  };
+}
+
+/** The record of who starts the group. */
+export const recordOf = ({ name, executed }: MemberAnswer, at: Date): BootstrapRecord => ({
+  member: name,
+  executed,
+  at: timestamp(at),
+});
+
+/**
+ * A group may run without a record, when its Mysql was created again or restored without its status. It gets one then: without it, its members would
+ * be taken for new ones once all of them are down.
+ */
+const recordFor = (primary: Standing | undefined, at: Date): BootstrapRecord | undefined =>
+  primary?.answer && recordOf(primary.answer, at);
+
+/** The group runs, so its history has begun. The next outage must not begin the same one again. */
+function begun(record: BootstrapRecord | undefined): BootstrapRecord | undefined {
+  if (!record) return undefined;
+  const { history: _, ...rest } = record;
+  return rest;
+}
+
+const isUnseen = (set: Live<StatefulSet> | undefined): boolean =>
+  set !== undefined && set.status?.observedGeneration !== set.metadata.generation;
+
+const namesIn = (list: string | undefined): readonly string[] | undefined =>
+  list
+    ?.split(',')
+    .map((one) => one.trim())
+    .filter((one) => one !== '');
+
+/** A member whose GTID sets cannot be read has said nothing. Taken for empty, its transactions could be lost. */
+function legible(report: MemberReport): MemberReport {
+  if (!report.answered) return report;
+  try {
+    parseGtidSet(report.executed);
+    parseGtidSet(report.received);
+    return report;
+  } catch (error) {
+    if (!(error instanceof SyntaxError)) throw error;
+    const why = `gives an answer that cannot be read (${error.message})`;
+    return { answered: false, name: report.name, why };
+  }
+}

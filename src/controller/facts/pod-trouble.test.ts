@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder } from '../../../test/support/cluster.ts';
+import { podTrouble } from './pod-trouble.ts';
+
+const troubleOf = (change: (cluster: ClusterBuilder) => ClusterBuilder, later = 0) => {
+  const { pods, at } = change(aCluster({ size: 1 })).observed();
+  return pods[0] && podTrouble(pods[0], new Date(at.getTime() + later));
+};
+
+describe('the trouble of a pod', () => {
+  test('is none while the pod runs and has an address', () => {
+    assert.equal(
+      troubleOf((cluster) => cluster),
+      undefined,
+    );
+  });
+
+  for (const reason of [
+    'ImagePullBackOff',
+    'ErrImagePull',
+    'CrashLoopBackOff',
+    'CreateContainerConfigError',
+  ] as const) {
+    test(`is ${reason} with the kubelet's message, and needs help from outside`, () => {
+      assert.deepEqual(
+        troubleOf((cluster) => cluster.pod(0, { waiting: reason })),
+        { why: `${reason}: as the kubelet says`, stuck: true },
+      );
+    });
+  }
+
+  test('is what the container said when it ended, rather than how long the kubelet waits', () => {
+    const { pods, at: now } = aCluster({ size: 1 })
+      .pod(0, { waiting: 'CrashLoopBackOff', ended: 'no room' })
+      .observed();
+    const [pod = assert.fail()] = pods;
+    assert.deepEqual(podTrouble(pod, now), { why: 'does not start: no room', stuck: true });
+    // for some seconds after its end, the kubelet does not call it that
+    const [container = assert.fail()] = pod.status?.containerStatuses ?? [];
+    const ended = { ...container, state: container.lastState ?? {}, lastState: {} };
+    const status = { ...pod.status, containerStatuses: [ended] };
+    assert.deepEqual(podTrouble({ ...pod, status }, now), { why: 'does not start: no room', stuck: true });
+  });
+
+  test('is that the kernel killed it for its memory, whether that hit the whole container or mysqld alone', () => {
+    const killed = [{ endedAs: 'OOMKilled' }, { ended: 'OOMKilled' }] as const;
+    const told = (limit: string | undefined) =>
+      killed.map((end) => {
+        const { pods, at } = aCluster({ size: 1 })
+          .pod(0, { waiting: 'CrashLoopBackOff', ...end })
+          .observed();
+        const [pod = assert.fail()] = pods;
+        const resources = limit ? { limits: { memory: limit } } : {};
+        const containers = [{ name: 'mysql', resources }];
+        return podTrouble({ ...pod, spec: { ...pod.spec, containers } }, at)?.why;
+      });
+    const twice = (why: string) => [why, why];
+    const field = 'in spec.resources.limits.memory';
+    assert.deepEqual(told('512Mi'), twice(`OOMKilled: limit 512Mi, give it at least 1Gi ${field}`));
+    assert.deepEqual(told('1Gi'), twice(`OOMKilled: limit 1Gi, give it more ${field}`));
+    assert.deepEqual(told(undefined), twice('OOMKilled: its node has no memory left'));
+  });
+
+  test('is the reason why it cannot be scheduled, and needs help from outside', () => {
+    assert.deepEqual(
+      troubleOf((cluster) => cluster.pod(0, { unscheduled: '0/3 nodes are available' })),
+      { why: 'cannot be scheduled: 0/3 nodes are available', stuck: true },
+    );
+  });
+
+  test('ends by itself while the pod is just starting', () => {
+    assert.deepEqual(
+      troubleOf((cluster) => cluster.pod(0, { phase: 'Pending' })),
+      { why: 'is Pending', stuck: false },
+    );
+    assert.deepEqual(
+      troubleOf((cluster) => cluster.pod(0, { waiting: 'ContainerCreating' })),
+      { why: 'is Pending', stuck: false },
+    );
+  });
+
+  test('is what an Event says, and needs help from outside, unless the status of the pod tells more', () => {
+    const warning = 'secret "x" not found';
+    const { pods, at: now } = aCluster({ size: 2 })
+      .pod(0, { waiting: 'ContainerCreating' })
+      .pod(1, { unscheduled: 'no node is free' })
+      .observed();
+    const [starting, unscheduled] = pods;
+    assert.ok(starting && unscheduled);
+    assert.deepEqual(podTrouble(starting, now, warning), { why: `is Pending: ${warning}`, stuck: true });
+    assert.match(podTrouble(unscheduled, now, warning)?.why ?? '', /no node is free/);
+  });
+
+  test('is its deletion before any other cause', () => {
+    assert.deepEqual(
+      troubleOf((cluster) => cluster.pod(0, { deleting: true, waiting: 'CrashLoopBackOff' })),
+      { why: 'is being deleted', stuck: false },
+    );
+  });
+
+  test('ends by itself while the pod is being deleted, but not on a dead node', () => {
+    const deleted = (cluster: ClusterBuilder) => cluster.pod(0, { deleting: true });
+    assert.deepEqual(troubleOf(deleted), { why: 'is being deleted', stuck: false });
+    const late = troubleOf(deleted, 60_000);
+    assert.match(late?.why ?? '', /^is being deleted and does not end: if node-0 is off for good, /);
+    assert.equal(late?.stuck, true);
+  });
+});

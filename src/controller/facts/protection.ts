@@ -1,0 +1,156 @@
+/**
+ * Whether the data could be brought back: the status of the backups, and the condition Protected. What the status tells stays when the pods that told it
+ * are gone. Silence counts as trouble: every schedule has a moment by which the next backup must have succeeded.
+ */
+
+import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import type { ProtectionReason } from '../../api/reasons.ts';
+import { millisOf, timestamp } from '../../api/timestamp.ts';
+import { dueBy } from '../desired/backup-due.ts';
+import { isOfThisPlace } from '../desired/backup-now.ts';
+import { NOT_CONFIGURED } from '../desired/owned.ts';
+import type { Observed } from '../observe/observed.ts';
+import { type Archive, archiveStatus, troubleWith } from './archive.ts';
+import { type Run, runOf } from './runs.ts';
+import { sentence } from './sentence.ts';
+
+type BackupStatus = NonNullable<MysqlStatus['backup']>;
+
+export interface Protection {
+  readonly status: BackupStatus | undefined;
+  readonly holds: boolean;
+  readonly reason: ProtectionReason;
+  readonly message: string;
+}
+
+export function protectionOf(observed: Observed, archive: Archive | undefined): Protection {
+  const { mysql, children, jobs } = observed;
+  const { backup } = mysql.spec;
+  const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const told = runs
+    .filter(({ job }) => job !== 'restore')
+    .reduce<BackupStatus>(withRun, mysql.status?.backup ?? {});
+  const ofRuns = withoutJudgement(told);
+  if (!backup) {
+    // until the CronJobs are gone, the next look must ask for them
+    const isOver = !children.backupJob && !children.verifyJob;
+    return {
+      status: isEmpty(ofRuns) ? undefined : ofRuns,
+      holds: false,
+      reason: isOver ? NOT_CONFIGURED : 'Removing',
+      message: 'There are no backups: spec.backup is not set.',
+    };
+  }
+  const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
+  const due =
+    mysql.spec.size > 0 && children.backupJob
+      ? dueBy(backup.schedule, told.lastSuccessfulBackup, since)
+      : undefined;
+  const status = {
+    ...ofRuns,
+    ...(due ? { due: timestamp(due) } : {}),
+    ...(archive ? archiveStatus(archive, told, observed.at) : {}),
+  };
+  return {
+    status: isEmpty(status) ? undefined : status,
+    ...judged(observed, ofThisPlace(mysql, status), due, archive),
+  };
+}
+
+/** What an earlier store has, or refused, says nothing about the one that spec.backup names now. */
+function ofThisPlace(mysql: Mysql, status: BackupStatus): BackupStatus {
+  const {
+    lastSuccessfulBackup: good,
+    lastFailedBackup: bad,
+    lastFailedVerification: doubted,
+    ...rest
+  } = status;
+  return {
+    ...rest,
+    ...(good && isOfThisPlace(mysql, good) ? { lastSuccessfulBackup: good } : {}),
+    ...(bad && isOfThisPlace(mysql, bad) ? { lastFailedBackup: bad } : {}),
+    ...(doubted && isOfThisPlace(mysql, doubted) ? { lastFailedVerification: doubted } : {}),
+  };
+}
+
+type Judgement = Omit<Protection, 'status'>;
+
+function judged(
+  { children, at, jobs }: Observed,
+  status: BackupStatus,
+  due: Date | undefined,
+  archive: Archive | undefined,
+): Judgement {
+  const { lastSuccessfulBackup: good, lastFailedBackup: bad, lastFailedVerification: doubted } = status;
+  const fails = (reason: ProtectionReason, message: string): Judgement => ({ holds: false, reason, message });
+  const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
+  if (bad && (!good || isLater(bad.time, good.time)))
+    return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
+  if (due && at > due) return fails('BackupLate', `A backup was due by ${timestamp(due)}. ${last}`);
+  const trouble = archive && troubleWith(archive, status);
+  if (trouble) return { holds: false, ...trouble };
+  if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
+    return fails('VerifyFailed', `A backup could not be restored on trial: ${sentence(doubted.message)}`);
+  if (good) {
+    const log = status.continuousSince ? ' The binary log since then is in the bucket, too.' : '';
+    const warning = good.warning ? ` ${sentence(good.warning)}` : '';
+    return { holds: true, reason: 'Fresh', message: `${last}${log}${warning}` };
+  }
+  return fails(
+    'FirstBackup',
+    children.backupJob || jobs.image
+      ? 'The first backup is made as soon as all members are ONLINE.'
+      : 'The operator does not know its own image, which the Jobs run: set OPERATOR_IMAGE on it.',
+  );
+}
+
+/** Why a backup failed. The status may have a word of another version of this operator. */
+export const reasonOf = ({ reason }: NonNullable<BackupStatus['lastFailedBackup']>): ProtectionReason =>
+  reason === 'StoreRefused' ? reason : 'BackupFailed';
+
+function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
+  const time = timestamp(new Date(endedAt));
+  if (status.seenUntil && isLater(status.seenUntil, time)) return status;
+  const seen = { ...status, seenUntil: time };
+  if ('backup' in outcome) {
+    const { name, bytes, seconds } = outcome.backup;
+    const warning = outcome.warning?.slice(0, LONGEST);
+    return {
+      ...seen,
+      firstRecoverabilityPoint: outcome.first,
+      lastSuccessfulBackup: {
+        name,
+        time: outcome.backup.time,
+        bytes,
+        seconds,
+        ...(place && { place }),
+        ...(warning && { warning }),
+      },
+    };
+  }
+  if ('verified' in outcome) return { ...seen, lastVerified: { name: outcome.verified.name, time } };
+  if ('restored' in outcome) return status;
+  const { reason, message } = outcome.failed;
+  const failure = { time, reason, message: message.slice(0, LONGEST), ...(place && { place }) };
+  return reason === 'VerifyFailed'
+    ? { ...seen, lastFailedVerification: failure }
+    : { ...seen, lastFailedBackup: failure };
+}
+
+/** Characters of a failure that the status keeps. */
+const LONGEST = 1_000;
+
+const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b);
+const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;
+
+/** What the runs have told. The rest is judged anew in each look. */
+function withoutJudgement(status: BackupStatus): BackupStatus {
+  const {
+    due: _due,
+    continuousSince: _since,
+    lastRecoverabilityPoint: _last,
+    behindSince: _behind,
+    ...ofRuns
+  } = status;
+  return ofRuns;
+}

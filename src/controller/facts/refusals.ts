@@ -1,0 +1,20 @@
+/**
+ * How soon a member that the group refused is told to try again. The first tries follow at once, because a starting member or a changing view may
+ * be the cause. After that, each pause is twice as long. The member's own log tells how often it was refused, so nothing is remembered here.
+ */
+import type { MemberAnswer } from '../../mysql/members.ts';
+
+const AT_ONCE = 3;
+/** Seconds. The longest is below the five minutes after which the watch in the pod wakes the function again (src/mysql/scripts/watch.sh). */
+const SHORTEST = 10;
+const LONGEST = 240;
+
+/** Refused so often that the cause will not pass by itself within seconds. */
+export const isRefusedAgainAndAgain = (answer: MemberAnswer | undefined): boolean =>
+  (answer?.refused?.times ?? 0) > AT_ONCE;
+
+/** It was refused again and again, and the pause since its last try is not over. */
+export function mustWait(answer: MemberAnswer | undefined): boolean {
+  const { times, secondsAgo } = answer?.refused ?? { times: 0, secondsAgo: 0 };
+  return times > AT_ONCE && secondsAgo < Math.min(SHORTEST * 2 ** (times - AT_ONCE - 1), LONGEST);
+}

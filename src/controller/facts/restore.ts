@@ -1,0 +1,63 @@
+/** How far a restore has come. Only a Mysql without data is restored: one volume claim that the restore did not make is enough to stop it. */
+
+import { controllerOf } from '../../api/live.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { type Identity, identityOf } from '../../kubernetes/cluster.ts';
+import { restoredFrom, restoreId } from '../desired/restore.ts';
+import { mayRestore } from '../observe/jobs.ts';
+import type { Observed } from '../observe/observed.ts';
+import { runOf } from './runs.ts';
+
+export type Restore =
+  /** Volume claims with data that nobody gave up. `leaving`: they are being deleted. */
+  | { readonly is: 'blocked'; readonly claims: readonly string[]; readonly leaving: boolean }
+  | { readonly is: 'unclaimed' }
+  | { readonly is: 'unstarted' }
+  /** The Job of another spec.restore, or one that somebody deletes. */
+  | { readonly is: 'outdated'; readonly job: Identity }
+  | {
+      readonly is: 'running';
+      readonly percent: number | undefined;
+      /** All is copied, and a server tries it. */
+      readonly isCopied: boolean;
+      readonly trouble: string | undefined;
+    }
+  | { readonly is: 'failed'; readonly why: string }
+  /** The volume holds the data. It is to be noted on the claim before the StatefulSet is made. */
+  | { readonly is: 'filled'; readonly claim: Identity };
+
+/** Undefined: no restore is asked for, or it is done. */
+export function restoreOf({ mysql, claims, jobs, warnings }: Observed): Restore | undefined {
+  if (!mayRestore(mysql)) return undefined;
+  const marks = claims[0]?.metadata.annotations ?? {};
+  if (marks[ANNOTATION.restored] === restoredFrom(mysql)) return undefined;
+  const others = claims.filter(({ metadata }) => !metadata.annotations?.[ANNOTATION.restoring]);
+  if (others.length > 0) {
+    return {
+      is: 'blocked',
+      claims: others.map(({ metadata }) => metadata.name),
+      leaving: others.every(({ metadata }) => metadata.deletionTimestamp),
+    };
+  }
+  const [claim] = claims;
+  if (!claim) return { is: 'unclaimed' };
+  const job = jobs.restore;
+  if (!job) return { is: 'unstarted' };
+  if (job.metadata.deletionTimestamp || job.metadata.annotations?.[ANNOTATION.restoring] !== restoreId(mysql))
+    return { is: 'outdated', job: identityOf('Job', job) };
+  const pods = jobs.pods.filter((pod) => controllerOf(pod)?.uid === job.metadata.uid);
+  const holds = (wanted: string) =>
+    job.status?.conditions?.find(({ type, status }) => type === wanted && status === 'True');
+  // a pod that has ended may be gone before anybody has looked
+  if (holds('Complete') || pods.some(({ status }) => status?.phase === 'Succeeded'))
+    return { is: 'filled', claim: identityOf('PersistentVolumeClaim', claim) };
+  const failures = pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const last = failures.at(-1)?.outcome;
+  const why = last && 'failed' in last ? last.failed.message : undefined;
+  const end = holds('Failed');
+  if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };
+  const running = pods.find(({ status }) => status?.phase === 'Pending' || status?.phase === 'Running');
+  const trouble = running ? warnings[running.metadata.uid] : why;
+  const isCopied = running?.status?.containerStatuses?.some(({ state }) => state?.running) ?? false;
+  return { is: 'running', percent: jobs.percent, isCopied, trouble };
+}

@@ -1,0 +1,53 @@
+/** The runs of backup Jobs that have ended, as their pods tell. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { containersOf, endOf } from '../../api/ended.ts';
+import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { type Outcome, parseOutcome } from '../../backup/status/outcome.ts';
+import type { Live } from '../../kubernetes/cluster.ts';
+
+export interface Run {
+  /** `backup`, `verify` or `restore`. */
+  readonly job: string;
+  /** In milliseconds since 1970. */
+  readonly endedAt: number;
+  readonly outcome: Outcome;
+  /** The store and the key that it worked with, as a digest. */
+  readonly place: string | undefined;
+}
+
+const REASONS = { backup: 'BackupFailed', verify: 'VerifyFailed', restore: 'RestoreFailed' } as const;
+
+/** Undefined while the pod runs, and for a pod that ended well without a word: a restore has none to say. */
+export function runOf(pod: Live<Pod>): Run | undefined {
+  const { metadata, status } = pod;
+  const job = metadata.labels?.[LABEL.job] ?? '';
+  const endedAt = endOf(pod);
+  if (!isJob(job) || !status || endedAt === 0) return undefined;
+  const place = metadata.annotations?.[ANNOTATION.place];
+  const failure = (message: string): Run => ({
+    job,
+    endedAt,
+    place,
+    outcome: { failed: { reason: REASONS[job], message } },
+  });
+  const ends = containersOf(pod).flatMap(({ name, state }) =>
+    state?.terminated ? [{ name, ...state.terminated }] : [],
+  );
+  if (status.phase === 'Succeeded') {
+    const outcome = parseOutcome(ends.at(-1)?.message ?? '');
+    if (outcome || job === 'restore') return outcome && { job, endedAt, place, outcome };
+    return failure('it ended without saying what it has done');
+  }
+  const failed = ends.find(({ exitCode }) => exitCode !== 0);
+  const told = parseOutcome(failed?.message ?? '');
+  if (told && 'failed' in told) return { job, endedAt, place, outcome: told };
+  const message =
+    failed?.message?.trim() ||
+    (failed && `${failed.name} ended with ${failed.exitCode}${failed.reason ? ` (${failed.reason})` : ''}`) ||
+    // evicted, or past its deadline
+    [status.reason, status.message].filter(Boolean).join(': ') ||
+    'its pod was ended from outside';
+  return failure(message);
+}
+
+const isJob = (job: string): job is keyof typeof REASONS => job in REASONS;

@@ -1,0 +1,65 @@
+/** Puts the function together from its ports. The embedded cluster brings other ports; all code behind them is the same. */
+import { randomInt } from 'node:crypto';
+import type { Logger } from 'pino';
+import type { MysqlRef } from '../api/names.ts';
+import type { Cluster } from '../kubernetes/cluster.ts';
+import type { Members } from '../mysql/members.ts';
+import { readScripts } from '../mysql/scripts.ts';
+import type { Config } from '../runtime/config.ts';
+import { type RunningServer, startServer } from '../runtime/server/start.ts';
+import { issue } from './issuer.ts';
+import { ownImageFrom } from './observe/own-image.ts';
+import { askProgress, type Progress } from './observe/progress.ts';
+import { Recent } from './observe/recent.ts';
+import type { Pass } from './pass.ts';
+import { reconcile } from './reconcile.ts';
+
+export interface FunctionOptions {
+  readonly config: Config;
+  readonly cluster: Cluster;
+  readonly members: Members;
+  readonly log: Logger;
+  readonly clock?: () => Date;
+  readonly host?: string;
+  /** How far a restore has come: the embedded cluster has no pods that could be asked over HTTP. */
+  readonly progress?: Progress;
+  /** Called after every pass, to show it. */
+  readonly onPass?: (ref: MysqlRef, pass: Pass) => void;
+}
+
+const CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
+const pick = (letters: string): string => letters[randomInt(letters.length)] ?? '';
+
+/**
+ * 25 characters, 136 bits. They need no quotes in any shell, and one of each class is among them, as MySQL's validate_password asks for by
+ * default.
+ */
+export const newPassword = (): string =>
+  [...CLASSES.map(pick), '-', ...Array.from({ length: 21 }, () => pick(CLASSES.join('')))].join('');
+
+export function startFunction(options: FunctionOptions): Promise<RunningServer> {
+  const {
+    config,
+    cluster,
+    members,
+    log,
+    clock = () => new Date(),
+    host,
+    onPass,
+    progress = askProgress,
+  } = options;
+  const { image, namespace, instance, nudgeUrl, archiveUrl } = config;
+  const settings = { nudgeUrl, archiveUrl, scripts: readScripts(), newPassword };
+  const ownImage = image ? async () => image : ownImageFrom(cluster, { namespace, pod: instance });
+  const ports = { cluster, members, clock, issue, settings, ownImage, progress, recent: new Recent() };
+  return startServer({
+    ...config,
+    log,
+    ...(host ? { host } : {}),
+    reconcile: async (ref, signal) => {
+      const pass = await reconcile(ref, ports, signal);
+      onPass?.(ref, pass);
+      return pass;
+    },
+  });
+}

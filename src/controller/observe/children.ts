@@ -1,0 +1,28 @@
+/** Reads the objects that a Mysql owns (desired/owned.ts), by their names. */
+
+import type { Mysql } from '../../api/mysql.ts';
+import { selectorLabels } from '../../api/names.ts';
+import type { Cluster, Live } from '../../kubernetes/cluster.ts';
+import { type Children, owned } from '../desired/owned.ts';
+
+export async function readChildren(mysql: Mysql, cluster: Cluster, signal: AbortSignal): Promise<Children> {
+  const { namespace, name } = mysql.metadata;
+  const possible = owned.filter(([, { mayExist }]) => mayExist?.(mysql) ?? true);
+  const read = [...Map.groupBy(possible, ([, { kind }]) => kind)].map(async ([kind, ofKind]) => {
+    // several objects of a kind take one request: a list of ours. Not so Secrets: who may list them can read all that there are
+    const ours =
+      ofKind.length > 1 && kind !== 'Secret'
+        ? await cluster.list(kind, namespace, selectorLabels(name), signal)
+        : [];
+    return Promise.all(
+      ofKind.map(async ([child, one]): Promise<[string, Live | undefined]> => {
+        const wanted = one.name(name);
+        const listed = ours.find(({ metadata }) => metadata.name === wanted);
+        // an object that is not listed may exist all the same, and belong to somebody else
+        return [child, listed ?? (await cluster.get(kind, namespace, wanted, signal))];
+      }),
+    );
+  });
+  // fromEntries forgets which kind stands under which name
+  return Object.fromEntries((await Promise.all(read)).flat()) as unknown as Children;
+}

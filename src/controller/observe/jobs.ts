@@ -1,0 +1,68 @@
+/** What a look sees of the Jobs that back up, restore and verify. A Mysql without them costs no request. */
+import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { jobSelector, LABEL, restoreName } from '../../api/names.ts';
+import type { Cluster, Live } from '../../kubernetes/cluster.ts';
+import { backupDueNow, type DueBackup } from '../desired/backup-now.ts';
+import { downloaderOf, type Progress } from './progress.ts';
+
+export interface Jobs {
+  /** The pods of all runs that Kubernetes still has. */
+  readonly pods: readonly Live<Pod>[];
+  readonly restore: Live<Job> | undefined;
+  /** How much of a restore is downloaded; undefined when nobody can tell. */
+  readonly percent: number | undefined;
+  /** The operator's own image, which the Jobs run; undefined when no Job is asked for, or when it cannot be known now. */
+  readonly image: string | undefined;
+}
+
+export interface SeenBackup extends DueBackup {
+  /** Undefined: it has to be made. */
+  readonly job: Live<Job> | undefined;
+}
+
+export interface JobSources {
+  /** The operator's own image; undefined when it cannot be known now. */
+  readonly ownImage?: ((signal: AbortSignal) => Promise<string | undefined>) | undefined;
+  readonly progress?: Progress | undefined;
+}
+
+const NONE: Jobs = { pods: [], restore: undefined, percent: undefined, image: undefined };
+
+/** spec.restore is read only until it is recorded who starts the first group. */
+export const mayRestore = ({ spec, status }: Mysql): boolean =>
+  spec.restore !== undefined && status?.bootstrap === undefined;
+
+export async function readJobs(
+  mysql: Mysql,
+  cluster: Cluster,
+  { ownImage, progress }: JobSources,
+  signal: AbortSignal,
+): Promise<Jobs> {
+  const restores = mayRestore(mysql);
+  if (!mysql.spec.backup && !restores) return NONE;
+  const { namespace, name } = mysql.metadata;
+  const [pods, restore, image] = await Promise.all([
+    cluster.list('Pod', namespace, jobSelector(name), signal),
+    restores ? cluster.get('Job', namespace, restoreName(name), signal) : undefined,
+    ownImage?.(signal),
+  ]);
+  const downloader = pods
+    .filter(({ metadata }) => metadata.labels?.[LABEL.job] === 'restore')
+    .flatMap((pod) => downloaderOf(pod) ?? [])[0];
+  const percent = downloader && restores ? await progress?.(downloader, signal) : undefined;
+  return { pods, restore, percent, image };
+}
+
+/** Undefined: none is due. Then this costs no request. */
+export async function readDueBackup(
+  mysql: Mysql,
+  cronJob: Live<CronJob> | undefined,
+  cluster: Cluster,
+  now: Date,
+  signal: AbortSignal,
+): Promise<SeenBackup | undefined> {
+  const due = backupDueNow(mysql, cronJob, mysql.status?.backup?.lastSuccessfulBackup, now);
+  return due && { ...due, job: await cluster.get('Job', mysql.metadata.namespace, due.name, signal) };
+}

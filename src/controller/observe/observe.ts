@@ -1,0 +1,197 @@
+/**
+ * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a settled Mysql the API server gets nine
+ * requests in two round trips, or two requests when the last look was just now (recent.ts). Nothing of an event is used.
+ */
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
+import { isOlderThan } from '../../api/generation.ts';
+import { controllerOf } from '../../api/live.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import {
+  bindingName,
+  claimName,
+  type MysqlRef,
+  parsePodName,
+  selectorLabels,
+  statefulSetName,
+} from '../../api/names.ts';
+import { presentUsers } from '../../api/users.ts';
+import type { Cluster, Live } from '../../kubernetes/cluster.ts';
+import { accessOf } from '../../mysql/access.ts';
+import type { Access, MemberReport, Members } from '../../mysql/members.ts';
+import { memberOf } from '../../mysql/pods.ts';
+import type { Issue, Pair } from '../desired/pair.ts';
+import { duePair } from '../desired/tls.ts';
+import { readChildren } from './children.ts';
+import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
+import type { Observed } from './observed.ts';
+import type { Recent, Surroundings } from './recent.ts';
+import { warningsOf } from './warnings.ts';
+
+export interface Sources extends JobSources {
+  readonly cluster: Cluster;
+  readonly members: Members;
+  readonly clock: () => Date;
+  /** Makes certificates. */
+  readonly issue: Issue;
+  /** Without it, everything is read. */
+  readonly recent?: Recent | undefined;
+}
+
+/** Undefined when there is no such Mysql or it is being deleted: garbage collection does the rest. */
+export async function observe(
+  ref: MysqlRef,
+  sources: Sources,
+  signal: AbortSignal,
+): Promise<Observed | undefined> {
+  const { cluster, members, clock, recent } = sources;
+  const { namespace, name } = ref;
+  const first = await wantedMysql(ref, cluster, signal);
+  if (!first) return undefined;
+
+  const known = recent?.around(first, clock());
+  const [{ children, claims, givenTls, bindings }, allPods, jobs] = await Promise.all([
+    known ?? readAround(first, cluster, signal),
+    cluster.list('Pod', namespace, selectorLabels(name), signal),
+    readJobs(first, cluster, sources, signal),
+  ]);
+  // An object that was applied from a newer generation means that another pass has overtaken this one: read the Mysql again. When
+  // somebody has edited the generation by hand, each pass makes this extra read until the object is applied again.
+  const mysql = isOlderThan(first, Object.values(children)) ? await wantedMysql(ref, cluster, signal) : first;
+  if (!mysql) return undefined;
+
+  const pods = ownPods(name, allPods, children.statefulSet);
+  const access = accessOf(children.secret, children.tls);
+  const [warnings, reports, dueBackup, pair] = await Promise.all([
+    warningsOf(children.statefulSet, pods, jobs.pods, cluster, clock(), signal),
+    ask(mysql, pods, access, members, signal),
+    readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
+    // what is remembered was in order when it was read
+    known ? undefined : newPair(mysql, children.tls, givenTls, sources),
+  ]);
+  return {
+    mysql,
+    children,
+    pods,
+    leftovers: leftovers(name, allPods, children.statefulSet),
+    claims,
+    bindings,
+    givenTls,
+    pair,
+    reports,
+    access,
+    warnings,
+    jobs,
+    dueBackup,
+    at: clock(),
+    isPartlyRemembered: known !== undefined,
+  };
+}
+
+async function readAround(mysql: Mysql, cluster: Cluster, signal: AbortSignal): Promise<Surroundings> {
+  const { namespace, name } = mysql.metadata;
+  const { tlsSecret } = mysql.spec;
+  const [children, claims, givenTls, bindings] = await Promise.all([
+    readChildren(mysql, cluster, signal),
+    cluster.list('PersistentVolumeClaim', namespace, selectorLabels(name), signal),
+    tlsSecret ? cluster.get('Secret', namespace, tlsSecret, signal) : undefined,
+    Promise.all(
+      presentUsers(mysql).map((user) =>
+        cluster.get('Secret', namespace, bindingName(name, user.name), signal),
+      ),
+    ),
+  ]);
+  return {
+    children,
+    claims: ownClaims(name, claims),
+    givenTls,
+    bindings: Object.fromEntries(bindings.flatMap((live) => (live ? [[live.metadata.name, live]] : []))),
+  };
+}
+
+async function newPair(
+  mysql: Mysql,
+  live: Live<Secret> | undefined,
+  given: Live<Secret> | undefined,
+  { issue, clock }: Sources,
+): Promise<Pair | undefined> {
+  const due = duePair(mysql, live, given, clock());
+  return due && 'issue' in due ? issue(due.issue) : due?.take;
+}
+
+/** Undefined also while it is being deleted. */
+async function wantedMysql(
+  { namespace, name }: MysqlRef,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<Mysql | undefined> {
+  const mysql = await cluster.get('Mysql', namespace, name, signal);
+  return mysql?.metadata.deletionTimestamp ? undefined : mysql;
+}
+
+const ordinalOf = ({ metadata }: Live): number =>
+  parsePodName(metadata.name)?.ordinal ?? Number.MAX_SAFE_INTEGER;
+
+/** Backup tools make claims that carry our labels and are no member's volume. */
+const ownClaims = (
+  name: string,
+  claims: readonly Live<PersistentVolumeClaim>[],
+): readonly Live<PersistentVolumeClaim>[] =>
+  claims
+    .filter((claim) => claim.metadata.name === claimName(name, ordinalOf(claim)))
+    .sort((a, b) => ordinalOf(a) - ordinalOf(b));
+
+/**
+ * Pods of an earlier StatefulSet of the same name, and somebody's pods with our labels, are not members. Pods that nobody controls are
+ * members by their names: a set that was deleted with `--cascade=orphan` left them behind. They serve, and the next set takes them over.
+ */
+const ownPods = (
+  name: string,
+  pods: readonly Live<Pod>[],
+  statefulSet: Live<StatefulSet> | undefined,
+): readonly Live<Pod>[] =>
+  pods
+    .filter((pod) => {
+      const controller = controllerOf(pod);
+      return controller
+        ? controller.uid === statefulSet?.metadata.uid
+        : parsePodName(pod.metadata.name)?.cluster === name;
+    })
+    .sort((a, b) => ordinalOf(a) - ordinalOf(b));
+
+/** A pod of a StatefulSet that has the name of ours and another uid: names are unique, so that one is gone. */
+const leftovers = (
+  name: string,
+  pods: readonly Live<Pod>[],
+  statefulSet: Live<StatefulSet> | undefined,
+): readonly string[] =>
+  pods
+    .filter((pod) => {
+      const controller = controllerOf(pod);
+      return (
+        controller?.kind === 'StatefulSet' &&
+        controller.name === statefulSetName(name) &&
+        controller.uid !== statefulSet?.metadata.uid
+      );
+    })
+    .map(({ metadata }) => metadata.name)
+    .sort();
+
+async function ask(
+  mysql: Mysql,
+  pods: readonly Live<Pod>[],
+  access: Access | undefined,
+  members: Members,
+  signal: AbortSignal,
+): Promise<readonly MemberReport[]> {
+  const reachable = pods.flatMap((pod) => memberOf(mysql, pod) ?? []);
+  if (!access) {
+    return reachable.map(({ name }) => ({
+      answered: false,
+      name,
+      why: 'cannot be asked before the Secret is complete',
+      lockedOut: true,
+    }));
+  }
+  return reachable.length === 0 ? [] : members.report(reachable, access, signal);
+}

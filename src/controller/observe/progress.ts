@@ -1,0 +1,30 @@
+/** How far a restore has come. Its pod tells over HTTP while it downloads. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { PROGRESS_PORT } from '../../api/names.ts';
+
+/** The share that is done, in percent; undefined when nobody answers. */
+export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;
+
+/** A pass must not wait for it: the answer is for people alone. */
+const PATIENCE = 500;
+
+export const askProgress: Progress = (address, signal) => askAt(address, PROGRESS_PORT, signal);
+
+export async function askAt(address: string, port: number, signal: AbortSignal): Promise<number | undefined> {
+  const host = address.includes(':') ? `[${address}]` : address;
+  try {
+    const answer = await fetch(`http://${host}:${port}/`, {
+      signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE)]),
+    });
+    const { percent } = (await answer.json()) as { percent?: unknown };
+    return typeof percent === 'number' ? percent : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The address of the container that downloads; undefined while it does not run. */
+export const downloaderOf = ({ status }: Pod): string | undefined =>
+  status?.initContainerStatuses?.some(({ name, state }) => name === 'fetch' && state?.running)
+    ? status.podIP
+    : undefined;

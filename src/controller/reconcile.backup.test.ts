@@ -1,0 +1,252 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { deleteObject, runNow } from '../../test/support/hands.ts';
+import { aSettledStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
+import { archive as bringLog } from '../backup/archiver/pass.ts';
+import { archiveOn } from '../dev/fakes/archive.ts';
+import { formatGtidSet } from '../mysql/gtid.ts';
+import { withoutMarks } from '../mysql/history.ts';
+
+const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
+const store = { bucket: 'backups', credentialsSecret: 's3' };
+const backup = { store, schedule: '0 3 * * *' };
+const cronJobs = ({ cluster: { api } }: Stage) =>
+  api.list(api.kindOf('batch/v1', 'CronJob'), REF.namespace).map(({ metadata, spec }) => ({
+    name: (metadata as { name: string }).name,
+    suspend: (spec as { suspend: boolean }).suspend,
+  }));
+const withImage = (stage: Stage): Stage => {
+  Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
+  return stage;
+};
+const protection = (stage: Stage) =>
+  stage.live('Mysql').status.conditions.find(({ type }: { type: string }) => type === 'Protected');
+
+describe('a Mysql with backups', () => {
+  test('has its CronJobs, is not written again, and loses them with spec.backup', async () => {
+    await using stage = withImage(await aSettledStage());
+    stage.apply({ backup });
+    await stage.settled();
+    assert.deepEqual(cronJobs(stage), [
+      { name: 'db-backup', suspend: false },
+      { name: 'db-verify', suspend: true },
+    ]);
+    assert.equal(protection(stage).reason, 'FirstBackup');
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual(stage.requests.filter(isWrite), []);
+
+    stage.apply({ size: 0, backup });
+    await stage.settled();
+    assert.deepEqual(
+      cronJobs(stage).map(({ suspend }) => suspend),
+      [true, true],
+    );
+    stage.apply();
+    await stage.settled();
+    assert.deepEqual(cronJobs(stage), []);
+    assert.equal(protection(stage).reason, 'NotConfigured');
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual(
+      stage.requests.filter(({ path }) => path.includes('cronjobs')),
+      [],
+      'nobody asks for what cannot be there',
+    );
+  });
+
+  test('serves all the same when the operator does not know its own image', async () => {
+    await using stage = await aSettledStage();
+    stage.apply({ backup });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.match(protection(stage).message, /set OPERATOR_IMAGE/);
+  });
+});
+
+/** Makes passes, half a second apart. */
+async function until(stage: Stage, isSo: () => boolean): Promise<void> {
+  for (let passes = 0; !isSo(); passes += 1) {
+    assert.ok(passes < 100, JSON.stringify(stage.live('Mysql').status));
+    stage.advance(500);
+    await stage.pass();
+  }
+}
+
+/** The credentials of the store. */
+function keepKeys({ cluster }: Stage): void {
+  const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
+  cluster.applyYaml(
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
+  );
+}
+
+/** The archive function brings to the bucket what the group has written. */
+async function archive({ cluster, ports: { cluster: client, clock } }: Stage): Promise<void> {
+  const ports = { ...archiveOn(cluster), cluster: client, clock, nudge: async () => undefined };
+  assert.equal((await bringLog(REF, ports, signal())).state, 'Archived');
+}
+
+describe('a backup that cannot wait for the schedule', () => {
+  const jobs = ({ cluster: { api } }: Stage) =>
+    api
+      .list(api.kindOf('batch/v1', 'Job'), REF.namespace)
+      .map(({ metadata }) => (metadata as { name: string }).name);
+  /** The members delete logs that nobody has archived. */
+  const losesLog = (stage: Stage): void => {
+    const { model } = stage.cluster;
+    assert.ok(model.write(stage.server(0), GROUP));
+    for (const ordinal of [0, 1, 2]) model.purge(stage.server(ordinal));
+  };
+
+  test('is made by one Job when the archive begins, and by another one after a gap', async () => {
+    await using stage = withImage(await aStage());
+    keepKeys(stage);
+    stage.apply({ backup });
+    await stage.settled();
+    assert.deepEqual([protection(stage).reason, jobs(stage)], ['FirstBackup', []]);
+    await archive(stage);
+    await until(stage, () => protection(stage).status === 'True');
+    assert.equal(jobs(stage).length, 1);
+
+    losesLog(stage);
+    stage.advance(10_000);
+    await archive(stage);
+    await stage.pass();
+    assert.equal(protection(stage).reason, 'Gap');
+    await until(stage, () => protection(stage).status === 'True');
+    assert.equal(jobs(stage).length, 2);
+    await stage.settled();
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual(stage.requests.filter(isWrite), []);
+  });
+
+  test('is made at once when backups are to go elsewhere, and the Mysql is not protected until then', async () => {
+    await using stage = withImage(await aStage());
+    keepKeys(stage);
+    stage.apply({ backup });
+    await stage.settled();
+    await archive(stage);
+    await until(stage, () => protection(stage).status === 'True');
+    await stage.settled();
+    const before = jobs(stage);
+
+    stage.apply({ backup: { ...backup, store: { ...store, prefix: 'elsewhere' } } });
+    await stage.pass();
+    assert.deepEqual([protection(stage).status, protection(stage).reason], ['False', 'FirstBackup']);
+    await until(stage, () => protection(stage).status === 'True');
+    assert.equal(jobs(stage).length, before.length + 1);
+    await stage.settled();
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual(stage.requests.filter(isWrite), []);
+  });
+
+  test('does not wait for an archive that never begins', async () => {
+    await using stage = withImage(await aStage());
+    keepKeys(stage);
+    stage.apply({ backup });
+    await stage.settled();
+    stage.advance(120_000);
+    await until(stage, () => protection(stage).status === 'True');
+    assert.equal(jobs(stage).length, 1);
+  });
+});
+
+describe('clients that write all the time', () => {
+  async function underLoad(): Promise<{ stage: Stage; minute: () => Promise<void> }> {
+    const stage = withImage(await aStage());
+    keepKeys(stage);
+    stage.apply({ backup });
+    await stage.settled();
+    const write = () => stage.cluster.model.write(stage.server(0), GROUP);
+    const minute = async () => {
+      stage.advance(50_000);
+      await archive(stage);
+      stage.advance(10_000);
+      assert.ok(write());
+      await stage.pass();
+    };
+    await archive(stage);
+    await until(stage, () => protection(stage).status === 'True');
+    await stage.settled();
+    return { stage, minute };
+  }
+
+  test('change the status every ten minutes at most, however often somebody looks', async () => {
+    const { stage, minute } = await underLoad();
+    await using _ = stage;
+    stage.requests.length = 0;
+    for (let minutes = 0; minutes < 60; minutes += 1) await minute();
+    const writes = stage.requests.filter((sent) => isWrite(sent) && sent.path.includes('mysqls'));
+    assert.ok(writes.length <= 6, `${writes.length} writes in an hour`);
+    assert.equal(protection(stage).status, 'True');
+    const { lastRecoverabilityPoint } = stage.live('Mysql').status.backup;
+    assert.ok(Date.parse(lastRecoverabilityPoint) > stage.ports.clock().getTime() - 660_000);
+  });
+
+  test('do not keep a cluster from hibernating', async () => {
+    const { stage, minute } = await underLoad();
+    await using _ = stage;
+    await minute();
+    stage.apply({ backup, size: 0 });
+    await stage.pass();
+    assert.match(stage.live('Mysql').status.conditions[0].message, /^Waiting until the last writes/);
+    await minute();
+    assert.equal((await stage.settled()).state, 'Hibernated');
+  });
+});
+
+describe('a Mysql that is to be restored', () => {
+  /** A Mysql was backed up with one transaction, another one was archived, and everything but the Secret of the store was deleted. */
+  async function afterTheLoss(): Promise<Stage> {
+    const stage = withImage(await aStage());
+    const { cluster, ports } = stage;
+    Object.assign(ports, { progress: async (address: string) => cluster.jobs.percentAt(address) });
+    keepKeys(stage);
+    stage.apply({ backup: { store } });
+    await stage.settled();
+    assert.ok(cluster.model.write(stage.server(0), GROUP));
+    runNow(cluster, { ...REF, name: 'db-backup' }, 'now');
+    await until(stage, () => protection(stage).status === 'True');
+    const { lastSuccessfulBackup, firstRecoverabilityPoint } = stage.live('Mysql').status.backup;
+    assert.equal(lastSuccessfulBackup.time, firstRecoverabilityPoint);
+    await archive(stage);
+    stage.advance(1_000);
+    assert.ok(cluster.model.write(stage.server(0), GROUP));
+    await archive(stage);
+    deleteObject(cluster, API_VERSION, KIND, REF);
+    for (const ordinal of [0, 1, 2])
+      deleteObject(cluster, 'v1', 'PersistentVolumeClaim', { ...REF, name: claimName(REF.name, ordinal) });
+    cluster.settle();
+    return stage;
+  }
+  test('has one volume and one Job, no member before the Job has ended, and then the data on all members', async () => {
+    await using stage = await afterTheLoss();
+    stage.apply({ restore: { store } });
+    await stage.pass();
+    await stage.pass();
+    assert.deepEqual(
+      stage.objects().filter((object) => /^(PersistentVolumeClaim|StatefulSet)/.test(object)),
+      ['PersistentVolumeClaim data-db-0'],
+    );
+    const { api } = stage.cluster;
+    assert.ok(api.find(api.kindOf('batch/v1', 'Job'), REF.namespace, 'db-restore'));
+    const ready = () => stage.live('Mysql').status.conditions[0];
+    assert.equal(ready().reason, 'Restoring');
+    await until(stage, () => /: \d\d % downloaded/.test(ready().message));
+
+    assert.equal((await stage.settled()).state, 'Healthy');
+    const { annotations } = stage.live('PersistentVolumeClaim', 'data-db-0').metadata;
+    assert.ok(annotations[ANNOTATION.restored]);
+    const events = api.list(api.kindOf('v1', 'Event'), REF.namespace);
+    const told = events.filter(({ reason }) => reason === 'Restored').map(({ message }) => message);
+    assert.match(
+      told.join('\n'),
+      /^These are the data of backup .*, and of the log up to its last commit, of 2026-.*Z\.$/,
+    );
+    for (const ordinal of [0, 1, 2])
+      assert.equal(formatGtidSet(withoutMarks(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);
+  });
+});

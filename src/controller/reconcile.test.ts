@@ -1,0 +1,351 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { deleteObject } from '../../test/support/hands.ts';
+import { aSettledStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { API_VERSION, LABEL } from '../api/names.ts';
+import type { MemberReport, Members } from '../mysql/members.ts';
+import { groupName } from './desired/secret.ts';
+import { reconcile } from './reconcile.ts';
+
+describe('a new Mysql', () => {
+  test('becomes a cluster, and then nothing is written any more', async () => {
+    await using stage = await aSettledStage();
+    assert.deepEqual(stage.objects(), [
+      'ConfigMap db-config',
+      'PersistentVolumeClaim data-db-0',
+      'PersistentVolumeClaim data-db-1',
+      'PersistentVolumeClaim data-db-2',
+      'Pod db-0',
+      'Pod db-1',
+      'Pod db-2',
+      'PodDisruptionBudget db',
+      'Secret db-certificate',
+      'Secret db-credentials',
+      'Service db',
+      'Service db-nodes',
+      'Service db-read',
+      'StatefulSet db',
+    ]);
+    const { resourceVersion } = stage.live('Mysql').metadata;
+    for (let hour = 0; hour < 5; hour += 1) {
+      stage.advance(3_600_000);
+      const pass = await stage.pass();
+      assert.deepEqual([pass.state, pass.writes, pass.again], ['Healthy', 0, false]);
+    }
+    assert.equal(stage.requests.length, 5 * 9);
+    assert.equal(stage.live('Mysql').metadata.resourceVersion, resourceVersion);
+  });
+
+  for (const size of [1, 2, 5]) {
+    test(`of size ${size} becomes a cluster too`, async () => {
+      await using stage = await aSettledStage({ size });
+      assert.equal(stage.live('Mysql').status.nodes.length, size);
+      assert.equal(stage.live('Pod', 'db-0').metadata.labels[LABEL.role], 'primary');
+    });
+  }
+
+  test('with empty values in its spec, as charts write them, comes to rest too', async () => {
+    const podTemplate = {
+      nodeSelector: {},
+      imagePullSecrets: [{ name: '' }],
+      topologySpreadConstraints: [],
+      tolerations: [{ key: 'db', operator: 'Exists', effect: '' }],
+      affinity: { nodeAffinity: {}, podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [] } },
+    };
+    await using stage = await aSettledStage({ podTemplate });
+    await stage.pass();
+    assert.ok(!stage.requests.some(isWrite));
+  });
+
+  test('of the oldest MySQL version becomes a cluster too', async () => {
+    await using stage = await aSettledStage({ image: 'mysql:5.7' });
+    assert.equal(stage.live('Mysql').status.nodes.length, 3);
+  });
+
+  test('has its bootstrap recorded before any member is told to start a group', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    for (let passes = 0; passes < 20 && !stage.live('Mysql').status?.bootstrap; passes += 1) {
+      assert.ok((await stage.pass()).again);
+      stage.advance(500);
+    }
+    assert.equal(stage.live('Mysql').status.bootstrap.member, 'db-0');
+    assert.ok([0, 1, 2].every((ordinal) => stage.server(ordinal).state === 'OFFLINE'));
+    await stage.pass();
+    assert.equal(stage.server(0).role, 'PRIMARY');
+  });
+
+  test('starts no group while the record cannot be written', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    stage.intercept = ({ path }) => (path.endsWith('/status') ? { status: 503 } : undefined);
+    for (let passes = 0; passes < 10; passes += 1) {
+      const pass = await stage.pass();
+      assert.equal(pass.failure?.name, 'Retryable');
+      stage.advance(500);
+    }
+    assert.ok([0, 1, 2].every((ordinal) => stage.server(ordinal).state === 'OFFLINE'));
+  });
+});
+
+describe('a Mysql that is gone', () => {
+  test('needs nothing but one request', async () => {
+    await using stage = await aStage();
+    const pass = await stage.pass();
+    assert.deepEqual(
+      [pass.state, pass.writes, pass.again, pass.uid, pass.failure],
+      ['Gone', 0, false, undefined, undefined],
+    );
+    assert.equal(stage.requests.length, 1);
+  });
+
+  const remove = ({ cluster }: Stage) => {
+    cluster.api.delete(cluster.api.kindOf(API_VERSION, 'Mysql'), REF.namespace, REF.name);
+    cluster.settle();
+  };
+
+  test('leaves its volumes and passwords to the next Mysql of the same name', async () => {
+    await using stage = await aSettledStage();
+    const { data } = stage.live('Secret', 'db-credentials');
+    const { data: certificate } = stage.live('Secret', 'db-certificate');
+    const groupName = 'cccccccc-cccc-4ccc-8ccc-cccccccccccc';
+    assert.ok(stage.cluster.model.write(stage.server(0), groupName));
+    remove(stage);
+    assert.equal((await stage.pass()).writes, 0);
+    assert.deepEqual(stage.objects(), [
+      'PersistentVolumeClaim data-db-0',
+      'PersistentVolumeClaim data-db-1',
+      'PersistentVolumeClaim data-db-2',
+      'Secret db-certificate',
+      'Secret db-credentials',
+    ]);
+    stage.apply();
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.deepEqual(stage.live('Secret', 'db-credentials').data, data);
+    assert.deepEqual(stage.live('Secret', 'db-certificate').data, certificate);
+    assert.match(stage.live('Mysql').status.bootstrap.executed, new RegExp(groupName));
+  });
+
+  test('leaves nothing when that is asked for', async () => {
+    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    remove(stage);
+    assert.deepEqual(stage.objects(), []);
+  });
+
+  test('leaves what was asked for last', async () => {
+    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    const { data } = stage.live('Secret', 'db-credentials');
+    stage.apply({ storage: { whenDeleted: 'Retain' } });
+    await stage.settled();
+    remove(stage);
+    assert.deepEqual(stage.live('Secret', 'db-credentials').data, data);
+  });
+
+  for (const [first, last, left] of [
+    ['Delete', 'Retain', 5],
+    ['Retain', 'Delete', 0],
+  ] as const) {
+    test(`leaves ${left} objects when whenDeleted changed from ${first} to ${last} in hibernation`, async () => {
+      await using stage = await aSettledStage({ storage: { whenDeleted: first } });
+      stage.apply({ size: 0, storage: { whenDeleted: first } });
+      assert.equal((await stage.settled()).state, 'Hibernated');
+      stage.apply({ size: 0, storage: { whenDeleted: last } });
+      await stage.settled();
+      remove(stage);
+      assert.equal(stage.objects().length, left);
+    });
+  }
+});
+
+describe('an upgrade that leaves out a series', () => {
+  const template = (stage: Stage) => stage.live('StatefulSet').spec.template;
+  const uids = (stage: Stage) => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
+  const versions = (stage: Stage) => [0, 1, 2].map((ordinal) => stage.server(ordinal).version);
+
+  test('touches no member, and the way that the status names leads there', async () => {
+    await using stage = await aSettledStage({ image: 'mysql:8.0.36' });
+    const before = [template(stage), uids(stage)];
+    stage.apply({ image: 'mysql:9.1' });
+    assert.equal((await stage.settled()).state, 'Invalid');
+    assert.deepEqual([template(stage), uids(stage)], before);
+    const { nodes, primary, conditions } = stage.live('Mysql').status;
+    assert.deepEqual([nodes.length, primary], [3, 'db-0']);
+    assert.match(conditions[0].message, /upgrade to 8\.4 first/);
+
+    for (const [image, version] of [
+      ['mysql:8.4', '8.4.0'],
+      ['mysql:9.1', '9.1.0'],
+    ] as const) {
+      stage.apply({ image });
+      assert.equal((await stage.settled()).state, 'Healthy');
+      assert.deepEqual(versions(stage), [version, version, version]);
+    }
+  });
+
+  test('stops at its first member when the tag does not tell the version; the old image heals it', async () => {
+    await using stage = await aSettledStage({ image: 'mysql:8.0.36' });
+    stage.apply({ image: 'mysql:newest' });
+    const { state, message } = await stage.settled();
+    assert.equal(state, 'WaitingForPods');
+    assert.match(message, /db-2 does not start: its volume holds data of MySQL 8\.0\.36, which/);
+    assert.equal(stage.live('Mysql').status.nodes.length, 2);
+    stage.apply({ image: 'mysql:8.0.36' });
+    assert.equal((await stage.settled()).state, 'Healthy');
+  });
+});
+
+describe('a StatefulSet that is deleted with --cascade=orphan', () => {
+  test('is created again around its members, without an outage', async () => {
+    await using stage = await aSettledStage();
+    const { api } = stage.cluster;
+    const uids = () => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
+    const before = uids();
+    api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name, { propagation: 'Orphan' });
+    for (let state = ''; state !== 'Healthy'; ) {
+      ({ state } = await stage.pass());
+      assert.equal(stage.live('Mysql').status.primary, 'db-0', state);
+      stage.cluster.settle();
+    }
+    assert.deepEqual(uids(), before);
+  });
+});
+
+describe('a larger storage size', () => {
+  test('is asked for once a volume is there, not while the volume is waited for', async () => {
+    await using stage = await aStage();
+    const storage = { storageClassName: 'missing' };
+    stage.apply({ storage });
+    await stage.settled();
+    stage.apply({ storage: { ...storage, size: '20Gi' } });
+    assert.equal((await stage.settled()).failure, undefined);
+    const { conditions } = stage.live('Mysql').status;
+    assert.match(conditions[0].message, /unbound/);
+    assert.equal(conditions[3].reason, 'AsExpected');
+  });
+});
+
+describe('a service account that the spec no longer names', () => {
+  test('is removed from the pods', async () => {
+    await using stage = await aSettledStage({ podTemplate: { serviceAccountName: 'special' } });
+    stage.apply({ podTemplate: {} });
+    await stage.settled();
+    const { spec } = stage.live('StatefulSet').spec.template;
+    assert.deepEqual([spec.serviceAccountName, spec.serviceAccount], [undefined, undefined]);
+  });
+});
+
+describe('a Mysql that is deleted and applied again at once', () => {
+  test('gets its StatefulSet when the old pods have ended, as their names are taken until then', async () => {
+    await using stage = await aSettledStage();
+    deleteObject(stage.cluster, API_VERSION, 'Mysql', REF);
+    stage.apply();
+    const waiting = await stage.pass();
+    assert.match(
+      waiting.message,
+      /^Waiting for the pods of the deleted Mysql of this name to end: db-0, db-1 and db-2\.$/,
+    );
+    assert.equal(waiting.again, true);
+    assert.equal(stage.live('StatefulSet'), undefined);
+    assert.equal((await stage.settled()).state, 'Healthy');
+  });
+});
+
+describe('a StatefulSet that is deleted by hand', () => {
+  test('takes no data with it, even if volumes are deleted with the Mysql', async () => {
+    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    assert.ok(stage.cluster.model.write(stage.server(0), 'cccccccc-cccc-4ccc-8ccc-cccccccccccc'));
+    const { api } = stage.cluster;
+    api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name);
+    stage.cluster.settle();
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.match(stage.live('Mysql').status.bootstrap.executed, /cccccccc/);
+  });
+});
+
+describe('a group of one that is halted by a member that died while it joined', () => {
+  test('is started anew with every acknowledged write', async () => {
+    await using stage = await aSettledStage({ size: 2 });
+    const { model } = stage.cluster;
+    const write = () => model.write(stage.server(0), groupName(REF.namespace, REF.name));
+    model.leave(stage.server(1));
+    assert.equal(write(), true);
+    model.join(stage.server(1), [stage.server(0).host]);
+    model.killWhileJoining(stage.server(1));
+    assert.equal(write(), false);
+    stage.advance(model.times.unreachableMajority + model.times.start);
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal(write(), true);
+    assert.equal(model.lostWrites(REF.namespace, REF.name), '');
+    assert.deepEqual(model.violations, []);
+  });
+});
+
+describe('a pass', () => {
+  test('returns a failure that may pass rather than a refusal', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    stage.intercept = (sent) => {
+      if (isWrite(sent) && sent.path.endsWith('/configmaps/db-config')) return { status: 403 };
+      if (isWrite(sent) && sent.path.endsWith('/services/db-read')) return { status: 500 };
+      return undefined;
+    };
+    assert.equal((await stage.pass()).failure?.name, 'Retryable');
+  });
+
+  test('fails and writes nothing when the Mysql cannot be read', async () => {
+    await using stage = await aSettledStage();
+    stage.intercept = ({ path }) => (path.endsWith('/pods') ? { status: 503 } : undefined);
+    await assert.rejects(stage.pass(), { name: 'Retryable' });
+    assert.ok(!stage.requests.some(isWrite));
+  });
+
+  test('leaves an object of somebody else alone, and creates the rest', async () => {
+    await using stage = await aStage();
+    const { api } = stage.cluster;
+    const foreign = api.create(api.kindOf('v1', 'Service'), REF.namespace, {
+      metadata: { name: 'db' },
+      spec: { ports: [{ port: 80 }] },
+    });
+    stage.apply();
+    assert.equal((await stage.settled()).state, 'NameConflict');
+    assert.deepEqual(stage.live('Service'), foreign);
+    assert.ok(stage.live('Service', 'db-read'));
+  });
+
+  test('asks the members again before it reports an outage, when they contradict each other', async () => {
+    await using stage = await aSettledStage({ size: 2 });
+    const { members } = stage.ports;
+    let last: readonly MemberReport[] = [];
+    const asking = (change: (now: readonly MemberReport[]) => readonly MemberReport[]): Members => ({
+      bootstrap: members.bootstrap.bind(members),
+      join: members.join.bind(members),
+      rebuild: members.rebuild.bind(members),
+      leave: members.leave.bind(members),
+      setPrimary: members.setPrimary.bind(members),
+      setUsers: members.setUsers.bind(members),
+      report: async (...args) => {
+        last = await members.report(...args);
+        return [...change(last)];
+      },
+    });
+    const pass = (by: Members) => reconcile(REF, { ...stage.ports, members: by }, signal());
+    await pass(asking((now) => now));
+    const [oldView] = last;
+    stage.apply({ size: 3 });
+    await stage.settled();
+    let asked = 0;
+    const { state, writes } = await pass(
+      asking((now) => {
+        asked += 1;
+        // db-0 was asked before db-2 joined, db-1 after it, and db-2 when it was just about to
+        return asked === 1
+          ? now.map((one, ordinal) => {
+              if (ordinal === 0) return oldView ?? one;
+              return ordinal === 2 && one.answered ? { ...one, state: 'OFFLINE', viewId: undefined } : one;
+            })
+          : now;
+      }),
+    );
+    assert.deepEqual([state, writes, asked], ['Healthy', 0, 2]);
+  });
+});

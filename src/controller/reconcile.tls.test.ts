@@ -1,0 +1,49 @@
+/** Passes over a Mysql whose members show the certificate of the user. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aSettledStage, REF, type Stage } from '../../test/support/stage.ts';
+import { issue } from './issuer.ts';
+
+async function userSecret({ cluster: { api } }: Stage): Promise<string> {
+  const now = new Date('2026-01-01T00:00:00Z');
+  const pair = await issue({ name: 'mine', hosts: ['db'], authority: undefined, now });
+  const stringData = { 'tls.crt': pair.certificate, 'tls.key': pair.key, 'ca.crt': pair.authority };
+  api.create(api.kindOf('v1', 'Secret'), REF.namespace, { metadata: { name: 'mine' }, stringData });
+  return pair.certificate;
+}
+const shown = (stage: Stage): string =>
+  Buffer.from(stage.live('Secret', 'db-certificate').data['tls.crt'], 'base64').toString();
+const told = ({ cluster: { api } }: Stage): readonly unknown[] =>
+  api
+    .list(api.kindOf('v1', 'Event'), REF.namespace)
+    .filter(({ reason }) => reason === 'Certificate')
+    .map(({ message }) => message);
+
+describe('spec.tlsSecret', () => {
+  test('names a Secret that is not there yet: the members go on with theirs, and a warning is told once', async () => {
+    await using stage = await aSettledStage();
+    const before = shown(stage);
+    stage.apply({ tlsSecret: 'mine' });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    await stage.settled();
+    const { tls, conditions } = stage.live('Mysql').status;
+    const warning =
+      'spec.tlsSecret: the Secret mine does not exist. Until that is mended, the members show the certificate in db-certificate.';
+    assert.equal(tls.warning, warning);
+    assert.equal(conditions.find(({ type }: { type: string }) => type === 'Ready').status, 'True');
+    assert.deepEqual(told(stage), [warning]);
+    assert.equal(shown(stage), before);
+  });
+
+  test('changes what the members show, and restarts none of them', async () => {
+    await using stage = await aSettledStage();
+    const pods = () => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
+    const before = pods();
+    const certificate = await userSecret(stage);
+    stage.apply({ tlsSecret: 'mine' });
+    await stage.settled();
+    assert.equal(shown(stage), certificate);
+    assert.deepEqual(stage.live('Mysql').status.tls, { notAfter: '2026-04-01T00:00:00Z' });
+    assert.deepEqual(pods(), before);
+  });
+});

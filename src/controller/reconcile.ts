@@ -1,0 +1,94 @@
+/**
+ * One pass over one Mysql: observe → facts → decide → apply → report. It is level-triggered: it does not know which event woke it, and writes
+ * nothing when the Mysql is settled. After a crash at any point the next pass judges anew what it finds. All that a pass leaves to the next one
+ * is what it has just read, to spare the API server (observe/recent.ts).
+ */
+
+import type { MysqlRef } from '../api/names.ts';
+import type { Failure } from '../errors.ts';
+import { apply } from './apply/apply.ts';
+import { decide } from './decide/decide.ts';
+import type { Verdict } from './decide/verdict.ts';
+import type { DesiredSettings } from './desired/settings.ts';
+import { type Facts, factsOf } from './facts/facts.ts';
+import { membersHaveNews } from './observe/news.ts';
+import { observe, type Sources } from './observe/observe.ts';
+import type { Pass } from './pass.ts';
+import { report, type Told } from './report/report.ts';
+
+export interface Ports extends Sources {
+  readonly settings: DesiredSettings;
+}
+
+/** Throws Retryable or Permanent when it could not even look; failures after that are in the Pass. */
+export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Pass> {
+  let seen = await look(ref, ports, signal);
+  // While a group changes its view, the members' answers contradict each other. Look once more before reporting, or each election shows up
+  // as QuorumLost.
+  if (seen?.verdict.unsure) seen = await look(ref, ports, signal);
+  // Whatever does more than follow the members must rest on objects that were read now.
+  if (seen?.facts.observed.isPartlyRemembered && !onlyFollows(seen)) {
+    seen = await look(ref, { ...ports, recent: undefined }, signal);
+  }
+  if (!seen) {
+    return {
+      state: 'Gone',
+      message: 'no such Mysql',
+      uid: undefined,
+      writes: 0,
+      again: false,
+      failure: undefined,
+    };
+  }
+  const { facts, verdict } = seen;
+  const applied = await apply(verdict, facts.observed, ports, signal);
+  const told = await report(facts, verdict, applied.failures, ports.cluster, signal);
+  const isUnderWay = verdict.transitional || applied.writes > 0;
+  remember(seen, told, isUnderWay || told.writes > 0, ports);
+  return {
+    state: verdict.state,
+    message: verdict.message,
+    uid: facts.observed.mysql.metadata.uid,
+    writes: applied.writes + told.writes,
+    // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
+    again: isUnderWay || facts.observed.isPartlyRemembered,
+    failure: worst([...applied.failures, ...told.failures]),
+    ...(verdict.transitional && applied.writes === 0 && waitsForMembers(facts)
+      ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) }
+      : {}),
+  };
+}
+
+/** Nothing else is awaited: every pod has its address, and the StatefulSet is as it should be. */
+const waitsForMembers = ({ members, awaitsController }: Facts): boolean =>
+  !awaitsController && members.length > 0 && members.every(({ member, deleting }) => member && !deleting);
+
+interface Seen {
+  readonly facts: Facts;
+  readonly verdict: Verdict;
+}
+
+/** Only labels are moved, and members told to join: the objects around them are as they should be. */
+const onlyFollows = ({ facts, verdict }: Seen): boolean =>
+  !facts.awaitsController &&
+  verdict.actions.every((action) => action.do === 'relabel' || action.do === 'join');
+
+/** Keeps what the next passes may rest on. Nothing is kept of a Mysql at rest: the resync wakes the function for thousands of them. */
+function remember(seen: Seen, { mysql }: Told, moreToCome: boolean, { recent }: Ports): void {
+  const { observed } = seen.facts;
+  if (!onlyFollows(seen)) return recent?.forget(mysql.metadata.uid);
+  if (!observed.isPartlyRemembered && moreToCome) return recent?.keep(observed, mysql);
+  recent?.follow(mysql);
+  if (!moreToCome) recent?.soonForget(observed);
+}
+
+async function look(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Seen | undefined> {
+  const observed = await observe(ref, ports, signal);
+  if (!observed) return undefined;
+  const facts = factsOf(observed);
+  return { facts, verdict: decide(facts, ports.settings) };
+}
+
+/** Retryable before Permanent: as long as anything may still succeed, the sender is asked to try again. */
+const worst = (failures: readonly Failure[]): Failure | undefined =>
+  failures.find((failure) => failure.name === 'Retryable') ?? failures[0];

@@ -1,0 +1,60 @@
+/** Kubernetes Events for what changed against the status that stands on the resource: what a person wants to find later. */
+
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { conditionOf } from '../../api/mysql.ts';
+import type { State } from '../../api/reasons.ts';
+import type { Announcement } from '../../kubernetes/cluster.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import type { Facts } from '../facts/facts.ts';
+import { ofBackups, ofRestore } from './backup-announcements.ts';
+
+export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatus): readonly Announcement[] {
+  const { mysql } = facts.observed;
+  const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
+  const refused = refusedIn(status);
+  const all: Announcement[] = [];
+  const needsPerson = !verdict.transitional && !QUIET.has(verdict.state);
+  const moved = conditionOf(mysql.status, 'Progressing')?.status === 'True';
+  const tookWrites = conditionOf(mysql.status, 'Available')?.status === 'True';
+  if (stateBefore !== verdict.state || (needsPerson && moved)) {
+    all.push({
+      regarding: mysql,
+      type: needsPerson || (tookWrites && OUTAGES.has(verdict.state)) ? 'Warning' : 'Normal',
+      reason: verdict.state,
+      action: 'Reconcile',
+      note: verdict.message,
+    });
+  }
+  if (status.primary && status.primary !== mysql.status?.primary) {
+    const before = mysql.status?.primary;
+    all.push({
+      regarding: mysql,
+      type: 'Normal',
+      reason: 'PrimaryChanged',
+      action: 'Elect',
+      note: before
+        ? `${status.primary} is the primary; it was ${before}.`
+        : `${status.primary} is the primary.`,
+    });
+  }
+  if (refused && refused !== refusedIn(mysql.status)) {
+    all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });
+  }
+  const { warning } = status.tls ?? {};
+  if (warning && warning !== mysql.status?.tls?.warning) {
+    all.push({ regarding: mysql, type: 'Warning', reason: 'Certificate', action: 'Renew', note: warning });
+  }
+  all.push(...ofBackups(facts), ...ofRestore(facts, verdict.state));
+  return all;
+}
+
+/** A cluster may stay in these states. In any other state that does not change by itself, a person must act. */
+const QUIET: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', 'Paused']);
+
+/** A cluster that wakes or starts passes through these states too. Nothing is wrong then, so only a cluster that took writes gets a warning. */
+const OUTAGES: ReadonlySet<State> = new Set(['QuorumLost', 'FullOutage']);
+
+function refusedIn(status: MysqlStatus | undefined): string | undefined {
+  const degraded = conditionOf(status, 'Degraded');
+  return degraded?.reason === 'Refused' ? degraded.message : undefined;
+}

@@ -1,0 +1,155 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support/cluster.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { conditions } from './conditions.ts';
+
+function told(cluster: ClusterBuilder, ...failures: Failure[]) {
+  const { facts, verdict } = cluster.decide();
+  return Object.fromEntries(conditions(facts, verdict, failures).map((one) => [one.type, one]));
+}
+/** Protected speaks of the backups alone (facts/protection.test.ts). */
+const inWords = (cluster: ClusterBuilder, ...failures: Failure[]) =>
+  Object.values(told(cluster, ...failures))
+    .filter(({ type }) => type !== 'Protected')
+    .map(({ type, status, reason }) => `${type}=${status} ${reason}`);
+
+const outage = () => aCluster().bootstrapped().offline(0).offline(1).silent(2);
+
+describe('the four conditions that speak of the members, of', () => {
+  test('a healthy cluster', () => {
+    assert.deepEqual(inWords(aCluster().online()), [
+      'Ready=True Healthy',
+      'Available=True PrimaryWritable',
+      'Progressing=False Settled',
+      'Degraded=False AsExpected',
+    ]);
+  });
+
+  test('a new cluster, which is not degraded yet', () => {
+    assert.deepEqual(inWords(aCluster().replicas(undefined)), [
+      'Ready=False WaitingForPods',
+      'Available=False NoPrimary',
+      'Progressing=True WaitingForPods',
+      'Degraded=False AsExpected',
+    ]);
+  });
+
+  test('a cluster that lacks a member, which accepts writes and is degraded', () => {
+    assert.deepEqual(inWords(aCluster().inView('view:1', [0, 1], { primary: 0 })), [
+      'Ready=False Joining',
+      'Available=True PrimaryWritable',
+      'Progressing=True Joining',
+      'Degraded=True Joining',
+    ]);
+  });
+
+  test('a full outage', () => {
+    assert.deepEqual(inWords(outage()), [
+      'Ready=False FullOutage',
+      'Available=False NoPrimary',
+      'Progressing=True FullOutage',
+      'Degraded=True FullOutage',
+    ]);
+  });
+
+  test('a cluster that is to be restored, which is degraded when that cannot go on by itself', () => {
+    const restore = { store: { bucket: 'backups' } };
+    const empty = () => aCluster({ restore }).replicas(undefined);
+    assert.equal(inWords(empty().claims(0)).at(-1), 'Degraded=False AsExpected');
+    assert.equal(inWords(empty().claims(1)).at(-1), 'Degraded=True Restoring');
+  });
+
+  test('a paused cluster that went down, and of one that never started', () => {
+    const stopped = aCluster({ paused: true }).bootstrapped().offline(0).offline(1).offline(2);
+    assert.equal(inWords(stopped).at(-1), 'Degraded=True Paused');
+    assert.equal(inWords(aCluster({ paused: true }).replicas(undefined)).at(-1), 'Degraded=False AsExpected');
+  });
+
+  test('a paused cluster that works, which is still available', () => {
+    assert.deepEqual(inWords(aCluster({ paused: true }).online()), [
+      'Ready=False Paused',
+      'Available=True PrimaryWritable',
+      'Progressing=False Settled',
+      'Degraded=False AsExpected',
+    ]);
+  });
+
+  test('a hibernated cluster, which is ready because it is as asked for', () => {
+    assert.deepEqual(inWords(aCluster({ size: 0 }).replicas(0).noted(3)), [
+      'Ready=True Hibernated',
+      'Available=False NoPrimary',
+      'Progressing=False Settled',
+      'Degraded=False AsExpected',
+    ]);
+  });
+});
+
+describe('the message of the verdict', () => {
+  test('stands in Ready, and in Degraded too when something is wrong', () => {
+    const { verdict } = outage().decide();
+    const { Ready, Degraded } = told(outage());
+    assert.deepEqual([Ready?.message, Degraded?.message], [verdict.message, verdict.message]);
+    assert.equal(told(aCluster().online()).Degraded?.message, '');
+  });
+});
+
+describe('a write that is refused for good', () => {
+  const refused = new Permanent('PATCH /x: 403 exceeded quota');
+
+  test('stands in Degraded, and a cluster that is Healthy otherwise is not ready', () => {
+    const { Ready, Degraded } = told(aCluster().online(), refused, new Permanent('PATCH /y: 422 invalid'));
+    assert.deepEqual([Ready?.status, Ready?.reason], ['False', 'Healthy']);
+    assert.deepEqual([Degraded?.status, Degraded?.reason], ['True', 'Refused']);
+    assert.equal(Degraded?.message, 'PATCH /x: 403 exceeded quota; PATCH /y: 422 invalid');
+  });
+
+  test('is no conflict or timeout: these may pass and are not reported', () => {
+    assert.deepEqual(inWords(aCluster().online(), new Retryable('409')), inWords(aCluster().online()));
+  });
+
+  test('is cut to the length that a status can hold', () => {
+    assert.equal(told(aCluster().online(), new Permanent('x'.repeat(9_999))).Degraded?.message.length, 2_000);
+  });
+
+  /** The message of Degraded after a pass that is refused with `now`, while the status has `before`. */
+  function after(before: string, now: string): string | undefined {
+    const cluster = aCluster().online();
+    const status = { conditions: Object.values(told(cluster, new Permanent(before))) };
+    return told(cluster.status(status), new Permanent(now)).Degraded?.message;
+  }
+
+  test('is not told again when only its request id or time is new', () => {
+    // Each status write would wake the function again.
+    const first = 'denied by webhook, request 3f2b8c1e-0d4a-4a51-9c7e-1b2a3c4d5e6f at 2026-01-02T03:04:05Z';
+    const second = 'denied by webhook, request 99999999-8888-4777-a666-555555555555 at 2026-01-02T03:04:17Z';
+    assert.equal(after(first, second), first);
+  });
+
+  test('is told again when it is another refusal', () => {
+    assert.equal(
+      after('exceeded quota, used: pods=3', 'exceeded quota, used: pods=4'),
+      'exceeded quota, used: pods=4',
+    );
+    assert.equal(after('PATCH /data-db-1: 403', 'PATCH /data-db-2: 403'), 'PATCH /data-db-2: 403');
+  });
+});
+
+describe('the time of a transition', () => {
+  const before = { reason: 'x', message: '', lastTransitionTime: secondsAgo(600) };
+
+  test('stays while the status of the condition does, whatever the reason becomes', () => {
+    const cluster = aCluster()
+      .online()
+      .status({ conditions: [{ type: 'Ready', status: 'True', ...before }] });
+    assert.equal(told(cluster).Ready?.lastTransitionTime, before.lastTransitionTime);
+  });
+
+  test('is the time of the look that saw it, in whole seconds', () => {
+    const cluster = aCluster()
+      .online()
+      .status({ conditions: [{ type: 'Ready', status: 'False', ...before }] });
+    assert.equal(told(cluster).Ready?.lastTransitionTime, '2026-01-02T03:04:05Z');
+    assert.equal(told(cluster).Available?.lastTransitionTime, '2026-01-02T03:04:05Z');
+  });
+});

@@ -1,0 +1,113 @@
+/** The conditions. The reason of Ready is the state: one word for the user, the log and the code. */
+
+import type { Condition } from '../../api/mysql.ts';
+import { conditionOf } from '../../api/mysql.ts';
+import type { ConditionType, ReasonOf, State } from '../../api/reasons.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import type { Failure } from '../../errors.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import type { Facts } from '../facts/facts.ts';
+
+/** Only failures that trying again does not mend are told on the resource: the others come and go. */
+export function conditions(
+  facts: Facts,
+  verdict: Verdict,
+  failures: readonly Failure[],
+): readonly Condition[] {
+  const { protection } = facts;
+  const refused = refusal(facts, failures);
+  const settled = verdict.state === 'Healthy' || verdict.state === 'Hibernated';
+  // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
+  const isToServe = facts.group !== undefined || verdict.state === 'Paused';
+  const broken =
+    refused !== '' ||
+    DEGRADED.has(verdict.state) ||
+    // a restore that waits for a person
+    (verdict.state === 'Restoring' && !verdict.transitional) ||
+    (isToServe && missesMembers(facts)) ||
+    (verdict.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
+  const drafts: readonly Draft[] = [
+    ['Ready', settled && !refused, verdict.state, verdict.message],
+    availability(facts, verdict),
+    ['Progressing', verdict.transitional, verdict.transitional ? verdict.state : 'Settled', ''],
+    refused
+      ? ['Degraded', true, 'Refused', refused]
+      : ['Degraded', broken, broken ? verdict.state : 'AsExpected', broken ? verdict.message : ''],
+    ['Protected', protection.holds, protection.reason, protection.message],
+  ];
+  return drafts.map((draft) => toCondition(draft, facts));
+}
+
+/** `holds` is undefined when nobody can tell. */
+type Draft = {
+  [Type in ConditionType]: readonly [
+    type: Type,
+    holds: boolean | undefined,
+    reason: ReasonOf<Type>,
+    message: string,
+  ];
+}[ConditionType];
+
+/**
+ * While no member lets us in, an outage that the status tells of goes on. A server may accept no more connections because its clients wait for a lost
+ * majority, and it may let us in every other time. If each of these times began a new outage, none would last long enough for the operator to act
+ * (facts/outage.ts).
+ */
+function availability(facts: Facts, { state }: Verdict): Draft {
+  const { primary } = facts;
+  if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
+  if (state !== 'LockedOut') return ['Available', false, 'NoPrimary', 'No member accepts writes.'];
+  const holds = stood(facts, 'Available') === 'False' ? false : undefined;
+  return ['Available', holds, state, 'No member can be asked whether it accepts writes.'];
+}
+
+const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
+  conditionOf(observed.mysql.status, type)?.status;
+
+const DEGRADED: ReadonlySet<State> = new Set([
+  'Invalid',
+  'NameConflict',
+  'QuorumLost',
+  'FullOutage',
+  'Errant',
+]);
+
+/**
+ * What the API server or a member refused for good, databases and users included; '' when nothing. A refusal may carry a request id or a time.
+ * Written anew in each pass, it would wake the function for ever, so the old message stays while only ids and times differ.
+ */
+function refusal({ observed, users }: Facts, failures: readonly Failure[]): string {
+  const now = [
+    ...failures.filter((failure) => failure.name === 'Permanent').map((failure) => failure.message),
+    ...Object.entries(users?.refused ?? {}).map(([field, why]) => `${field}: ${why}`),
+  ]
+    .join('; ')
+    .slice(0, LONGEST);
+  const before = conditionOf(observed.mysql.status, 'Degraded');
+  return before?.reason === 'Refused' && withoutIds(before.message) === withoutIds(now)
+    ? before.message
+    : now;
+}
+
+/** Characters; a refusal may quote the whole object. */
+const LONGEST = 2_000;
+
+const withoutIds = (text: string): string =>
+  text.replace(/\b(?=[0-9a-f-]*\d)[0-9a-f-]{8,}\b|\d+:\d+:\d+(?:\.\d+)?/gi, '#');
+
+const missesMembers = (facts: Facts): boolean =>
+  facts.staying.some((standing) => !standing.inGroup || standing.state !== 'ONLINE');
+
+/** lastTransitionTime stays as long as the status does. Otherwise every pass would write a new status. */
+function toCondition([type, holds, reason, message]: Draft, { observed }: Facts): Condition {
+  const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
+  const before = conditionOf(observed.mysql.status, type);
+  return {
+    type,
+    status,
+    reason,
+    message,
+    observedGeneration: observed.mysql.metadata.generation,
+    lastTransitionTime: before?.status === status ? before.lastTransitionTime : timestamp(observed.at),
+  };
+}

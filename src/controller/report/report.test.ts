@@ -1,0 +1,92 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
+import { API_VERSION } from '../../api/names.ts';
+import { decide } from '../decide/decide.ts';
+import { factsOf } from '../facts/facts.ts';
+import { observe } from '../observe/observe.ts';
+import { report } from './report.ts';
+
+async function aReport(stage: Stage) {
+  const observed = await observe(REF, stage.ports, signal());
+  assert.ok(observed);
+  const facts = factsOf(observed);
+  const verdict = decide(facts, stage.ports.settings);
+  stage.requests.length = 0;
+  return () => report(facts, verdict, [], stage.ports.cluster, signal());
+}
+const eventsIn = ({ cluster: { api } }: Stage) => api.list(api.kindOf('v1', 'Event'), REF.namespace);
+
+describe('a report', () => {
+  test('writes the status first, then the Events', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    const tell = await aReport(stage);
+    const told = await tell();
+    assert.deepEqual([told.writes, told.failures], [2, []]);
+    assert.equal(told.mysql.metadata.resourceVersion, stage.live('Mysql').metadata.resourceVersion);
+    assert.equal(stage.live('Mysql').status.conditions[0].reason, 'WaitingForPods');
+    assert.deepEqual(
+      eventsIn(stage).map(({ reason, type }) => `${type} ${reason}`),
+      ['Normal WaitingForPods'],
+    );
+  });
+
+  test('does not write a status that is there already', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    await (await aReport(stage))();
+    const again = await aReport(stage);
+    const { writes, failures } = await again();
+    assert.deepEqual([writes, failures], [0, []]);
+    assert.equal(stage.requests.length, 0);
+  });
+});
+
+describe('a report on a Mysql that was changed since it was read', () => {
+  test('writes no status and no Event, because they would speak of the past', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    const tell = await aReport(stage);
+    stage.apply({ size: 5 });
+    const { writes, failures } = await tell();
+    assert.deepEqual([writes, failures.map((failure) => failure.name)], [0, ['Retryable']]);
+    assert.equal(stage.live('Mysql').status, undefined);
+    assert.deepEqual(eventsIn(stage), []);
+  });
+
+  test('is written once when two passes tell the same', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    const both = [await aReport(stage), await aReport(stage)];
+    const told = await Promise.all(both.map((tell) => tell()));
+    assert.deepEqual(told.map(({ writes }) => writes).sort(), [0, 2]);
+    assert.equal(eventsIn(stage).length, 1);
+  });
+
+  test('does not touch a new Mysql of the same name', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    const tell = await aReport(stage);
+    const { api } = stage.cluster;
+    api.delete(api.kindOf(API_VERSION, 'Mysql'), REF.namespace, REF.name);
+    stage.apply();
+    assert.deepEqual(
+      (await tell()).failures.map((failure) => failure.name),
+      ['Retryable'],
+    );
+    assert.equal(stage.live('Mysql').status, undefined);
+  });
+});
+
+describe('an Event that cannot be recorded', () => {
+  test('does not undo the status', async () => {
+    await using stage = await aStage();
+    stage.apply();
+    const tell = await aReport(stage);
+    stage.intercept = ({ path }) => (path.endsWith('/events') ? { status: 403 } : undefined);
+    const { writes, failures } = await tell();
+    assert.deepEqual([writes, failures.map((failure) => failure.name)], [1, ['Permanent']]);
+    assert.ok(stage.live('Mysql').status);
+  });
+});

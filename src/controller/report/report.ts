@@ -1,0 +1,45 @@
+/** Writes the status when it differs, by compare-and-swap, and then posts Events about the change. */
+
+import type { Mysql } from '../../api/mysql.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import type { Facts } from '../facts/facts.ts';
+import { announcements } from './announcements.ts';
+import { sameStatus, statusOf } from './status.ts';
+
+export interface Told {
+  readonly writes: number;
+  readonly failures: readonly Failure[];
+  /** With the status that it has now, as far as this pass knows. */
+  readonly mysql: Mysql;
+}
+
+/**
+ * Fails Retryable when somebody changed the Mysql meanwhile, as this status then speaks of the past. Of two functions only one can write the
+ * status, and only that one posts the Events afterwards. So each Event is posted once, or never after a crash in between.
+ */
+export async function report(
+  facts: Facts,
+  verdict: Verdict,
+  failures: readonly Failure[],
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<Told> {
+  let { mysql } = facts.observed;
+  const status = statusOf(facts, verdict, failures);
+  if (sameStatus(mysql.status, status)) return { writes: 0, failures: [], mysql };
+  let writes = 0;
+  try {
+    mysql = await cluster.applyStatus(identityOf('Mysql', mysql), status, signal);
+    writes += 1;
+    for (const announcement of announcements(facts, verdict, status)) {
+      await cluster.announce(announcement, signal);
+      writes += 1;
+    }
+    return { writes, failures: [], mysql };
+  } catch (error) {
+    if (error instanceof Retryable || error instanceof Permanent) return { writes, failures: [error], mysql };
+    throw error;
+  }
+}

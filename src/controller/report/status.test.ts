@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support/cluster.ts';
+import { sameStatus, statusOf } from './status.ts';
+
+function told(cluster: ClusterBuilder) {
+  const { facts, verdict } = cluster.decide();
+  return statusOf(facts, verdict, []);
+}
+
+describe('the status', () => {
+  test('has the nodes, the primary and the members that the majority sees', () => {
+    const status = told(aCluster().inView('view:1', [0, 1], { primary: 1 }).offline(2));
+    assert.deepEqual(status.nodes, ['db-0', 'db-1']);
+    assert.equal(status.primary, 'db-1');
+    assert.deepEqual(status.members, [
+      { name: 'db-0', state: 'ONLINE', role: 'SECONDARY', version: '8.4.3' },
+      { name: 'db-1', state: 'ONLINE', role: 'PRIMARY', version: '8.4.3' },
+      { name: 'db-2', state: 'OFFLINE', version: '8.4.3' },
+    ]);
+  });
+
+  test('names no node and no primary when a member sees only itself', () => {
+    const status = told(
+      aCluster().inView('view:1', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } }),
+    );
+    assert.deepEqual(status.nodes, []);
+    assert.ok(!('primary' in status));
+  });
+});
+
+describe('the message of a member', () => {
+  const messages = (cluster: ClusterBuilder) => told(cluster).members?.map(({ message }) => message);
+
+  test('says why it does not serve', () => {
+    const cluster = aCluster().pod(1, { waiting: 'ImagePullBackOff' }).silent(2, 'refuses connections');
+    assert.deepEqual(messages(cluster), [
+      undefined,
+      'ImagePullBackOff: as the kubelet says',
+      'refuses connections',
+    ]);
+  });
+
+  test('is absent while the majority sees it ONLINE, even when it does not answer us', () => {
+    assert.deepEqual(messages(aCluster().online().silent(2)), [undefined, undefined, undefined]);
+  });
+
+  test('is cut to the length that a status can hold', () => {
+    assert.equal(messages(aCluster().silent(0, 'x'.repeat(9_999)))?.[0]?.length, 1_000);
+  });
+});
+
+describe('the scale subresource', () => {
+  test('finds the pods and their number', () => {
+    const { replicas, selector } = told(aCluster().online().withoutPod(2));
+    assert.deepEqual([replicas, selector], [2, 'app=mysql,mysql.example.com/cluster=db']);
+  });
+});
+
+describe('the record of the bootstrap', () => {
+  const record = { member: 'db-1', executed: 'x', at: secondsAgo(60) };
+
+  test('stays in the status', () => {
+    assert.deepEqual(told(aCluster().online().status({ bootstrap: record })).bootstrap, record);
+  });
+
+  test('is replaced by a new choice', () => {
+    const { verdict } = aCluster().decide();
+    assert.ok(verdict.bootstrap);
+    assert.deepEqual(told(aCluster()).bootstrap, verdict.bootstrap);
+  });
+});
+
+describe('two statuses are the same', () => {
+  test('for the same cluster, as it comes back from the API server', () => {
+    const cluster = aCluster().online();
+    const status = told(cluster);
+    const stored = JSON.parse(JSON.stringify(status));
+    assert.ok(sameStatus(stored, told(cluster.status(stored))));
+  });
+
+  test('however long the cluster stays as it is', () => {
+    const cluster = aCluster().online();
+    const conditions = told(cluster).conditions?.map((one) => ({
+      ...one,
+      lastTransitionTime: secondsAgo(9_999),
+    }));
+    const status = { ...told(cluster), ...(conditions ? { conditions } : {}) };
+    assert.ok(sameStatus(status, told(cluster.status(status))));
+  });
+
+  test('but not after any change', () => {
+    const status = told(aCluster().online());
+    assert.ok(!sameStatus(undefined, status));
+    assert.ok(!sameStatus(status, told(aCluster().online(1))));
+    assert.ok(!sameStatus(status, { ...status, observedGeneration: 2 }));
+  });
+});

@@ -1,0 +1,68 @@
+/** Facts and verdict → status. Pure, and the same for the same facts, so that an unchanged cluster gives an unchanged status. */
+import { isDeepStrictEqual } from 'node:util';
+import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
+import { bindingName, selectorLabels } from '../../api/names.ts';
+import { presentUsers } from '../../api/users.ts';
+import type { Failure } from '../../errors.ts';
+import type { Verdict } from '../decide/verdict.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Standing } from '../facts/standing.ts';
+import { conditions } from './conditions.ts';
+
+export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Failure[]): MysqlStatus {
+  const { mysql, pods } = facts.observed;
+  const bootstrap = verdict.bootstrap ?? facts.record;
+  const volumes = volumesWithData(facts);
+  const [bound] = presentUsers(mysql);
+  return {
+    ...(verdict.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
+    members: facts.standings.map(memberStatus),
+    replicas: pods.length,
+    selector: Object.entries(selectorLabels(facts.name))
+      .map(([key, value]) => `${key}=${value}`)
+      .join(','),
+    observedGeneration: mysql.metadata.generation,
+    ...(bootstrap ? { bootstrap } : {}),
+    ...(volumes ? { volumes } : {}),
+    ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
+    ...(facts.certificate ? { tls: facts.certificate } : {}),
+    ...(facts.protection.status ? { backup: facts.protection.status } : {}),
+    conditions: [...conditions(facts, verdict, failures)],
+  };
+}
+
+/** Volumes that hold the data: those of the members that are ONLINE together. While there is no group, the last ones stand. */
+function volumesWithData({ group, online, claims, observed }: Facts): MysqlStatus['volumes'] {
+  if (!group || online.length === 0) return observed.mysql.status?.volumes;
+  const holding = claims.filter(({ name }) => online.some((standing) => standing.name === name));
+  return Object.fromEntries(holding.map(({ name, volume }) => [name, volume]));
+}
+
+type Serving = Pick<MysqlStatus, 'nodes' | 'primary'>;
+
+const serving = ({ online, primary }: Facts): Serving => ({
+  // a plain list: another order would be a change to the API server
+  nodes: online.map((standing) => standing.name).sort(),
+  ...(primary ? { primary: primary.name } : {}),
+});
+
+/** Nobody could be asked: what the status said before stands. */
+const servingBefore = ({ nodes = [], primary }: MysqlStatus = {}): Serving => ({
+  nodes,
+  ...(primary ? { primary } : {}),
+});
+
+function memberStatus(standing: Standing): MemberStatus {
+  const serving = standing.inGroup && standing.state === 'ONLINE';
+  return {
+    name: standing.name,
+    state: standing.state,
+    ...(standing.role ? { role: standing.role } : {}),
+    ...(standing.version ? { version: standing.version } : {}),
+    ...(!serving && standing.trouble ? { message: standing.trouble.slice(0, 1_000) } : {}),
+  };
+}
+
+/** Compares a live status with one that is about to be written, whose type allows undefined where JSON has nothing. */
+export const sameStatus = (live: MysqlStatus | undefined, next: MysqlStatus): boolean =>
+  isDeepStrictEqual(live, JSON.parse(JSON.stringify(next)));

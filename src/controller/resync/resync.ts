@@ -1,0 +1,94 @@
+/**
+ * One run of the resync. It reads all Mysqls, their StatefulSets and their pods, in pages, and posts an event for each Mysql that it cannot
+ * prove settled. It changes nothing itself: that is the function's work, as after every other event. The archive function gets an event for each whose
+ * binary log is archived late: the watch of its primary may be older than the archive, or its events may be lost.
+ */
+
+import type { Mysql } from '../../api/mysql.ts';
+import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Post } from '../../runtime/event/post.ts';
+import { hasTurn } from './schedule.ts';
+import { doubtAbout } from './settled.ts';
+import { Summaries } from './summary.ts';
+
+export interface ResyncOptions {
+  readonly cluster: Cluster;
+  readonly post: Post;
+  /** To the archive function. Undefined: there is none. */
+  readonly postToArchive?: Post | undefined;
+  readonly clock: () => Date;
+  /** Minutes between runs. */
+  readonly period: number;
+  /** The most events that may wait for their answer at once. */
+  readonly concurrency: number;
+  /** Post an event for every Mysql, settled or not. */
+  readonly all: boolean;
+  /** Called for each event that could not be delivered. */
+  readonly onUndelivered: (ref: MysqlRef, why: string) => void;
+}
+
+export interface ResyncResult {
+  readonly mysqls: number;
+  readonly settled: number;
+  readonly delivered: number;
+  readonly undelivered: number;
+  /** Mysqls whose binary log is archived late. */
+  readonly late: number;
+}
+
+/** The default of Kubernetes' own clients. A page of so many pods is about a megabyte. */
+const PAGE = 500;
+const OURS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operator' };
+
+/** Throws Retryable or Permanent when it cannot read a list. Events that it has posted by then stay posted. */
+export async function resync(options: ResyncOptions, signal: AbortSignal): Promise<ResyncResult> {
+  const { cluster, post, postToArchive, clock, period, concurrency, all, onUndelivered } = options;
+  const now = clock();
+  const summaries = new Summaries();
+  const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
+  await Promise.all([
+    each(cluster.pages('StatefulSet', { labels: OURS, limit: PAGE }, signal), (set) =>
+      summaries.addStatefulSet(set),
+    ),
+    each(cluster.pages('Pod', { labels: OURS, limit: PAGE }, signal), (pod) => summaries.addPod(pod)),
+  ]);
+
+  const needsLook = (mysql: Mysql): boolean =>
+    all ||
+    hasTurn(mysql.metadata.uid ?? '', now, period) ||
+    doubtAbout(mysql, summaries.get(refKey(refOf(mysql))), now) !== undefined;
+  const deliver = async (ref: MysqlRef): Promise<void> => {
+    const why = await post(ref, signal);
+    tally[why === undefined ? 'delivered' : 'undelivered'] += 1;
+    if (why !== undefined) onUndelivered(ref, why);
+  };
+  const underWay = new Set<Promise<unknown>>();
+  const begin = async (work: Promise<unknown>): Promise<void> => {
+    const one = work.finally(() => underWay.delete(one));
+    underWay.add(one);
+    if (underWay.size >= concurrency) await Promise.race(underWay);
+  };
+  const late: MysqlRef[] = [];
+  for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal)) {
+    for (const mysql of page) {
+      // is being deleted: garbage collection does the rest
+      if (mysql.metadata.deletionTimestamp) continue;
+      tally.mysqls += 1;
+      if (mysql.status?.backup?.behindSince) late.push(refOf(mysql));
+      if (!needsLook(mysql)) {
+        tally.settled += 1;
+        continue;
+      }
+      await begin(deliver(refOf(mysql)));
+    }
+  }
+  // last, because the archive function answers when it has done its work. Whether it could do it says nothing about this run
+  if (postToArchive) for (const ref of late) await begin(postToArchive(ref, signal));
+  await Promise.all(underWay);
+  return { ...tally, late: late.length };
+}
+
+async function each<T>(pages: AsyncIterable<readonly T[]>, add: (item: T) => void): Promise<void> {
+  for await (const page of pages) for (const item of page) add(item);
+}

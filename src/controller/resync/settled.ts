@@ -1,0 +1,49 @@
+/**
+ * Can the resync prove, without asking any member, that a Mysql is settled? Pure. A needless doubt costs one event and a pass that writes
+ * nothing. After a wrong proof, the Mysql would wait for up to an hour, until it has its turn anyway (schedule.ts).
+ */
+import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION, podName } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import type { Summary } from './summary.ts';
+
+/** Why the Mysql may need a look; undefined when it is proven settled. */
+export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date): string | undefined {
+  const { metadata, spec, status = {} } = mysql;
+  const { name, annotations = {}, uid } = metadata;
+  // did the function answer everything that the user asked for?
+  if (status.observedGeneration !== metadata.generation) return 'its spec was not looked at';
+  if (ANNOTATION.rebuild in annotations || ANNOTATION.acceptDataLoss in annotations)
+    return 'an annotation waits';
+  if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
+  if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
+  if (spec.primary !== undefined && spec.size > 0 && status.primary !== podName(name, spec.primary)) {
+    return 'its primary is not the preferred one';
+  }
+  // are the live objects as the status says?
+  if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
+  if (summary.settledReplicas !== spec.size) return 'its StatefulSet is at work';
+  if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
+  if (summary.pods !== spec.size || summary.good !== spec.size)
+    return 'a pod is missing, not ready or without a role';
+  if (spec.size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
+  if ((status.nodes?.length ?? 0) !== spec.size) return 'members are not ONLINE';
+  // when a server restarted inside its pod and every nudge was lost, only this shows that there was a failover
+  if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
+  const { backup } = status;
+  if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
+  // silence must be told, and no event comes of it
+  if (condition(status, 'Protected')?.status === 'True') {
+    if (backup?.due && now > new Date(backup.due)) return 'its backup is late';
+    if (backup?.behindSince) return 'its archive lacked something';
+  }
+  return undefined;
+}
+
+/** Milliseconds. The readiness probe reports a member a little later than the member itself does. */
+const SLACK_MS = 60_000;
+
+const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
+
+const lastChange = ({ conditions = [] }: MysqlStatus): number =>
+  Math.max(0, ...conditions.map(({ lastTransitionTime }) => Date.parse(lastTransitionTime) || 0));

@@ -1,0 +1,80 @@
+/**
+ * What the archive function finds on an embedded cluster: modelled logs to read, and a modelled store for them. The function itself is the real one.
+ * Each line of such a log is a transaction: its GTID, and when it was committed, in microseconds since 1970.
+ */
+import type { Log } from '../../backup/archiver/log.ts';
+import type { Ports } from '../../backup/archiver/pass.ts';
+import { Retryable } from '../../errors.ts';
+import { Purged } from '../../mysql/binlog/dump.ts';
+import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
+import type { Member } from '../../mysql/members.ts';
+import type { EmbeddedCluster } from './cluster.ts';
+import type { GroupModel } from './mysql/index.ts';
+
+export const archiveOn = ({
+  members,
+  model,
+  buckets,
+}: EmbeddedCluster): Pick<Ports, 'members' | 'read' | 'open' | 'env'> => ({
+  members,
+  read: (member, _access, have, limit) =>
+    logOf(member, model, { have, limit, committedAt: (gtid) => model.committedAt(gtid) }),
+  open: (env) => buckets.open(env),
+  env: {},
+});
+
+export interface Reading {
+  /** What the reader has already. */
+  readonly have: GtidSet;
+  /** Bytes after which no transaction is begun. */
+  readonly limit: number;
+  /** In milliseconds since 1970. Undefined: the log of that time is gone. */
+  readonly committedAt: (gtid: string) => number | undefined;
+  /** Bytes of a transaction, by its own account. Default: those of its line. */
+  readonly each?: number;
+}
+
+export function logOf(
+  { name, address }: Member,
+  model: GroupModel,
+  { have, limit, committedAt, each }: Reading,
+): Log {
+  const server = model.serverAt(address);
+  const read: { readonly gtid: string; readonly committedAt: number }[] = [];
+  let bytes = 0;
+  let isEnd = false;
+  return {
+    async *chunks() {
+      if (!server?.answers) throw new Retryable(`${name} does not answer`);
+      const { purged, executed } = server.volume;
+      const gone = new Purged(`${name} has purged required binary logs`);
+      if (!contains(have, purged)) throw gone;
+      for (const gtid of gtidsIn(subtract(executed, have))) {
+        if (bytes >= limit) return;
+        const time = committedAt(gtid);
+        if (time === undefined) throw gone;
+        const transaction = { gtid, committedAt: Math.round(time * 1_000) };
+        const line = Buffer.from(`${gtid} ${transaction.committedAt}\n`);
+        read.push(transaction);
+        bytes += each ?? line.length;
+        yield line;
+      }
+      isEnd = true;
+    },
+    result: () => ({
+      added: parseGtidSet(read.map(({ gtid }) => gtid).join()),
+      first: read[0]?.committedAt,
+      last: read.at(-1)?.committedAt,
+      end: read.at(-1),
+      bytes,
+      isEnd,
+      server: read.length > 0 ? (server?.version ?? '') : '',
+    }),
+  };
+}
+
+function* gtidsIn(set: GtidSet): Generator<string> {
+  for (const [source, intervals] of set)
+    for (const [first, last] of intervals)
+      for (let number = first; number <= last; number += 1) yield `${source}:${number}`;
+}

@@ -1,0 +1,140 @@
+/**
+ * The object storage in which modelled Jobs keep backups: in memory, or in a folder with one folder for each bucket. Names tell what goes wrong, so
+ * that everybody can try it. Refusals have the words of the real client.
+ */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { Readable } from 'node:stream';
+import { toStoreError } from '../../../backup/store/answer.ts';
+import { storeFrom } from '../../../backup/store/from-env.ts';
+import type { Origin } from '../../../backup/store/origin.ts';
+import { type Store, StoreError } from '../../../backup/store/store.ts';
+import { inFolder, inMemory, type Memory, type Shelf } from '../store/shelf.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+interface Refusal {
+  readonly status: number;
+  readonly code: string;
+  readonly message: string;
+  /** Reading still works. */
+  readonly writesOnly?: boolean;
+}
+
+const NO_BUCKET: Refusal = {
+  status: 404,
+  code: 'NoSuchBucket',
+  message: 'The specified bucket does not exist',
+};
+const BY_BUCKET: readonly (readonly [RegExp, Refusal])[] = [
+  [/^(bad|missing)/, NO_BUCKET],
+  [/^refused/, { status: 403, code: 'AccessDenied', message: 'Access Denied' }],
+  [
+    /^full/,
+    { status: 507, code: 'InsufficientStorage', message: 'No space left on device', writesOnly: true },
+  ],
+];
+const BAD_KEY: Refusal = {
+  status: 403,
+  code: 'InvalidAccessKeyId',
+  message: 'The AWS Access Key Id you provided does not exist in our records',
+};
+
+export class Buckets {
+  readonly #folder: string | undefined;
+  /** By bucket, when there is no folder. */
+  readonly #memory: Map<string, Memory>;
+  readonly #shelves = new Map<string, Shelf>();
+
+  /** Undefined: in memory. Then every bucket exists. */
+  constructor(folder?: string, memory: Map<string, Memory> = new Map()) {
+    this.#folder = folder;
+    this.#memory = memory;
+  }
+
+  /** Other buckets in memory with the same content. */
+  copy(): Buckets {
+    return new Buckets(undefined, new Map([...this.#memory].map(([name, all]) => [name, new Map(all)])));
+  }
+
+  /** The store that the environment of a container describes. Throws a StoreError for settings that the real client refuses. */
+  open(env: Environment): Store {
+    storeFrom(env);
+    const { STORE_BUCKET: bucket = '', STORE_PREFIX = '', AWS_ACCESS_KEY_ID: id = '' } = env;
+    const refusal = /^(bad|wrong)/.test(id)
+      ? BAD_KEY
+      : this.#isAbsent(bucket)
+        ? NO_BUCKET
+        : BY_BUCKET.find(([names]) => names.test(bucket))?.[1];
+    const origin = { field: env.STORE_FIELD ?? 'spec.backup.store', secret: env.CREDENTIALS_SECRET };
+    const prefix = STORE_PREFIX.split('/')
+      .filter(Boolean)
+      .map((name) => `${name}/`)
+      .join('');
+    return storeOn(this.#shelfOf(bucket), { prefix, bucket, refusal, origin });
+  }
+
+  /** Undefined: there is no such bucket. */
+  find(bucket: string): Shelf | undefined {
+    return this.#isAbsent(bucket) || BY_BUCKET[0]?.[0].test(bucket) ? undefined : this.#shelfOf(bucket);
+  }
+
+  #isAbsent(bucket: string): boolean {
+    return this.#folder !== undefined && !existsSync(join(this.#folder, bucket));
+  }
+
+  #shelfOf(bucket: string): Shelf {
+    const known = this.#shelves.get(bucket);
+    if (known) return known;
+    const memory: Memory = this.#memory.get(bucket) ?? new Map();
+    this.#memory.set(bucket, memory);
+    const shelf = this.#folder === undefined ? inMemory(memory) : inFolder(join(this.#folder, bucket));
+    this.#shelves.set(bucket, shelf);
+    return shelf;
+  }
+}
+
+interface Place {
+  readonly bucket: string;
+  readonly prefix: string;
+  readonly refusal: Refusal | undefined;
+  readonly origin: Origin;
+}
+
+function storeOn(shelf: Shelf, { bucket, prefix, refusal, origin }: Place): Store {
+  const ask = (method: string, key: string): string => {
+    if (refusal && (method !== 'GET' || !refusal.writesOnly)) {
+      const { status, code, message } = refusal;
+      const content = `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
+      throw toStoreError(
+        `${method} ${bucket}/${prefix}${key}`,
+        { status, headers: {}, body: Readable.from([]) },
+        content,
+        origin,
+      );
+    }
+    return prefix + key;
+  };
+  const write: Store['upload'] = async (key, body) => void (await shelf.write(ask('PUT', key), body));
+  return {
+    put: (key, body, signal) => write(key, Readable.from([body]), signal),
+    upload: write,
+    async *get(key) {
+      const name = ask('GET', key);
+      if (!(await shelf.find(name)))
+        throw new StoreError('missing', `GET ${bucket}/${name}: there is no such object`);
+      yield* shelf.read(name);
+    },
+    async *list(wanted, _signal, after = '') {
+      const from = ask('GET', wanted);
+      const names = (await shelf.names()).filter((name) => name.startsWith(from) && name > prefix + after);
+      for (const name of names.sort()) {
+        const found = await shelf.find(name);
+        if (found) yield { key: name.slice(prefix.length), bytes: found.bytes, at: found.at };
+      }
+    },
+    delete: async (key) => shelf.remove(ask('DELETE', key)),
+    // an object comes whole or not at all
+    sweep: async () => {},
+  };
+}

@@ -1,0 +1,383 @@
+/** Backup Jobs on modelled members, from the order to the restored data. The Jobs are written as the operator writes them. */
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { ownedLabels } from '../../../api/names.ts';
+import { ship } from '../../../backup/archiver/ship.ts';
+import { sourcesIn } from '../../../backup/archiver/sources.ts';
+import { Catalogue } from '../../../backup/repository/catalogue.ts';
+import { LogCatalogue } from '../../../backup/repository/log-catalogue.ts';
+import { parseManifest } from '../../../backup/repository/manifest.ts';
+import { parseOutcome } from '../../../backup/status/outcome.ts';
+import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
+import { historyOf, UNMARKED, withoutMarks } from '../../../mysql/history.ts';
+import { logOf } from '../archive.ts';
+import { EmbeddedCluster, type EmbeddedOptions } from '../cluster.ts';
+import { type JsonObject, nameOf, objectsAt, textAt } from '../kubernetes/index.ts';
+import type { Server } from '../mysql/index.ts';
+import { Buckets } from './buckets.ts';
+
+const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
+const DB = { namespace: 'default', name: 'db' };
+const START = Date.parse('2026-01-01T00:00:00Z');
+
+/** A cluster `db` of one member, ONLINE, with one transaction. */
+async function aWorld(options: EmbeddedOptions = {}) {
+  let now = START;
+  const cluster = new EmbeddedCluster({ clock: () => new Date(now), ...options });
+  const { api, model, jobs } = cluster;
+  const apply = (object: object) => {
+    cluster.applyYaml(JSON.stringify(object));
+    cluster.settle();
+  };
+  /** Goes on from one event to the next, and gives the Jobs' work its turn in between. */
+  const pass = async (milliseconds: number) => {
+    const end = now + milliseconds;
+    do {
+      now = Math.min(end, Math.max(now, cluster.nextDue ?? end));
+      cluster.settle();
+      await jobs.rested();
+      cluster.settle();
+    } while (now < end);
+  };
+  const pods = (job: string): JsonObject[] =>
+    api.list(api.kindOf('v1', 'Pod'), 'default').filter((pod) => nameOf(pod).startsWith(`${job}-`));
+  const server = (): Server => model.server('default', 'db-0') ?? assert.fail('there is no db-0');
+  const write = () => assert.ok(model.write(server(), GROUP));
+  apply(aSet);
+  await pass(model.times.start);
+  model.bootstrap(server());
+  write();
+  apply({
+    apiVersion: 'v1',
+    kind: 'Secret',
+    metadata: { name: 's3' },
+    stringData: { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' },
+  });
+  /** Why the newest pod of a Job ended, or what it did. */
+  const lastWords = (job: string): string => {
+    const pod = pods(job).at(-1);
+    const statuses = ['initContainerStatuses', 'containerStatuses'].flatMap((at) =>
+      objectsAt(pod, 'status', at),
+    );
+    return statuses.flatMap(({ state }) => textAt(state, 'terminated', 'message') ?? []).join();
+  };
+  const remove = (apiVersion: string, kind: string, name: string, gracePeriodSeconds = 30) => {
+    api.delete(api.kindOf(apiVersion, kind), 'default', name, {
+      gracePeriodSeconds,
+      propagation: 'Background',
+    });
+    cluster.settle();
+  };
+  return { cluster, model, jobs, apply, pass, pods, server, write, lastWords, remove };
+}
+
+const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+const aSet = {
+  apiVersion: 'apps/v1',
+  kind: 'StatefulSet',
+  metadata: { name: 'db' },
+  spec: {
+    replicas: 1,
+    serviceName: 'db-nodes',
+    selector: { matchLabels: { app: 'mysql' } },
+    template: {
+      metadata: { labels: ownedLabels('db') },
+      spec: { containers: [{ name: 'mysqld', image: 'mysql:8.4' }] },
+    },
+    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: claim }],
+  },
+};
+
+interface Wish {
+  readonly bucket?: string;
+  readonly env?: Readonly<Record<string, string>>;
+  readonly image?: string;
+}
+
+function aJob(
+  name: string,
+  kind: 'backup' | 'verify' | 'restore',
+  { bucket = 'backups', env = {}, image }: Wish = {},
+) {
+  const variables = { CLUSTER_NAMESPACE: 'default', CLUSTER_NAME: 'db', STORE_BUCKET: bucket, ...env };
+  const secret = (key: string) => ({
+    name: key,
+    valueFrom: { secretKeyRef: { name: 's3', key, optional: true } },
+  });
+  const program = (command: string) => ({
+    name: command,
+    image: 'operator',
+    command: ['node', '/app/backup.cjs', command],
+    env: [
+      ...Object.entries(variables).map(([name, value]) => ({ name, value })),
+      ...['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'].map(secret),
+    ],
+  });
+  const script = (called: string) => ({
+    name: called,
+    image: image ?? 'mysql:8.4',
+    command: ['bash', `/etc/mysql-operator/${called}.sh`],
+    env: Object.entries(env).map(([name, value]) => ({ name, value })),
+  });
+  const steps =
+    kind === 'backup'
+      ? [program('check'), script('clone'), program('upload')]
+      : env.DONORS
+        ? [script('clone'), script('adopt')]
+        : [script('facts'), program('fetch'), script('adopt')];
+  const data =
+    kind === 'restore'
+      ? { persistentVolumeClaim: { claimName: 'data-db-0' } }
+      : { ephemeral: { volumeClaimTemplate: { spec: claim } } };
+  const labels = { 'mysql.example.com/job': kind, 'mysql.example.com/job-of': 'db' };
+  const spec = {
+    restartPolicy: 'Never',
+    initContainers: steps.slice(0, -1),
+    containers: steps.slice(-1),
+    volumes: [{ name: 'data', ...data }],
+  };
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: { name },
+    spec: { backoffLimit: 0, template: { metadata: { labels }, spec } },
+  };
+}
+
+const LONG = 60_000;
+
+test('a backup holds the data of an ONLINE member, and the volume of a new cluster gets it back', async () => {
+  const world = await aWorld();
+  const { apply, pass, server, write, lastWords, remove, jobs, pods, model } = world;
+  apply(aJob('backup', 'backup'));
+  await pass(LONG);
+  const outcome = parseOutcome(lastWords('backup'));
+  assert.ok(outcome && 'backup' in outcome, lastWords('backup'));
+  assert.match(outcome.backup.name, /^20260101T\d{6}Z-[a-z0-9]{4}$/);
+  assert.equal(outcome.first, outcome.backup.time);
+  write();
+
+  remove('apps/v1', 'StatefulSet', 'db');
+  remove('v1', 'PersistentVolumeClaim', 'data-db-0');
+  apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
+  apply(aJob('restore', 'restore'));
+  await pass(8_000);
+  assert.equal(jobs.percentAt(textAt(pods('restore')[0], 'status', 'podIP') ?? ''), 50);
+  await pass(LONG);
+  const restored = parseOutcome(lastWords('restore'));
+  assert.ok(restored && 'restored' in restored, lastWords('restore'));
+  apply(aSet);
+  await pass(model.times.start);
+  const { executed } = server().volume;
+  assert.equal(formatGtidSet(withoutMarks(executed)), `${GROUP}:1`);
+  assert.notEqual(historyOf(executed), UNMARKED);
+  assert.equal(server().volume.version, '8.4.0');
+});
+
+test('a restore never touches data, unless an earlier run of its own has put it there', async () => {
+  const { apply, pass, lastWords, remove, model } = await aWorld();
+  apply(aJob('backup', 'backup'));
+  await pass(LONG);
+  apply(aJob('over', 'restore'));
+  await pass(LONG);
+  assert.match(lastWords('over'), /^adopt\.sh: the volume holds data already/);
+  remove('apps/v1', 'StatefulSet', 'db');
+  remove('v1', 'PersistentVolumeClaim', 'data-db-0');
+  apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
+  for (const run of ['first', 'second']) {
+    apply(aJob(run, 'restore'));
+    await pass(LONG);
+    assert.match(lastWords(run), /^\{"restored":/);
+  }
+  assert.equal(Object.values(model.volumes).filter(({ restored }) => restored).length, 1);
+});
+
+test('what a restore cannot have is refused before anything is downloaded, and a time in the future also when it has passed', async () => {
+  const { apply, pass, lastWords, model } = await aWorld();
+  apply(aJob('backup', 'backup'));
+  await pass(LONG);
+  const TARGET_TIME = new Date(model.now + 3_600_000).toISOString();
+  for (const run of ['first', 'second']) {
+    apply(aJob(run, 'restore', { env: { TARGET_TIME } }));
+    await pass(2_500);
+    assert.match(lastWords(run), /"RestoreFailed",.*is the time zone right/);
+    await pass(3_600_000);
+  }
+});
+
+test('a backup that is verified can be read', async () => {
+  const { apply, pass, lastWords } = await aWorld();
+  apply(aJob('early', 'verify', { env: { ADOPT: 'verify' } }));
+  await pass(LONG);
+  assert.match(
+    lastWords('early'),
+    /"VerifyFailed","message":"there are no backups in backups\/default\/db: /,
+  );
+  apply(aJob('backup', 'backup'));
+  await pass(LONG);
+  apply(aJob('verify', 'verify', { env: { ADOPT: 'verify' } }));
+  await pass(LONG);
+  const outcome = parseOutcome(lastWords('verify'));
+  assert.ok(outcome && 'verified' in outcome, lastWords('verify'));
+});
+
+test('a restore to a moment takes the backup before it and the log up to there, and tells what is missing', async () => {
+  const buckets = new Buckets();
+  const { cluster, apply, pass, write, lastWords, remove, server, model } = await aWorld({ buckets });
+  const store = buckets.open({
+    STORE_BUCKET: 'backups',
+    AWS_ACCESS_KEY_ID: 'me',
+    AWS_SECRET_ACCESS_KEY: 'secret',
+  });
+  const clock = () => new Date(model.now);
+  /** Writes a transaction, and brings the log to the bucket. Resolves with the time. */
+  const archived = async (): Promise<string> => {
+    write();
+    const { address, host } = server();
+    const members = [{ name: 'db-0', ordinal: 0, address, host }];
+    const ask = async () => sourcesIn(members, await cluster.members.report(members));
+    const sources = (await ask()) ?? assert.fail('there is no group');
+    const committedAt = (gtid: string) => model.committedAt(gtid);
+    await ship(
+      {
+        cluster: DB,
+        store,
+        key: undefined,
+        log: new LogCatalogue(store, DB),
+        backups: new Catalogue(store, DB),
+        sources,
+        ask,
+        read: (member, have, limit) => logOf(member, model, { have, limit, committedAt }),
+        clock,
+        around: clock(),
+        mayLeaveGap: true,
+      },
+      AbortSignal.timeout(30_000),
+    );
+    return clock().toISOString();
+  };
+  /** What its Job says, and the transactions that it has put on the volume. */
+  const restored = async (name: string, time: string): Promise<readonly [words: string, data: string]> => {
+    apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
+    apply(aJob(name, 'restore', { env: { TARGET_TIME: time } }));
+    await pass(LONG);
+    const executed = parseGtidSet(Object.values(model.volumes).at(-1)?.executed ?? '');
+    remove('v1', 'PersistentVolumeClaim', 'data-db-0');
+    return [lastWords(name), formatGtidSet(withoutMarks(executed))];
+  };
+  apply(aJob('backup', 'backup'));
+  await archived();
+  await pass(LONG);
+  const second = await archived();
+  await pass(LONG);
+  const third = await archived();
+  write();
+  apply(aJob('later', 'backup'));
+  await pass(LONG);
+  remove('apps/v1', 'StatefulSet', 'db');
+  remove('v1', 'PersistentVolumeClaim', 'data-db-0');
+
+  const [words, data] = await restored('between', new Date(Date.parse(third) - 1).toISOString());
+  assert.ok(words.includes(`its last commit, of ${second.replace('Z', '000Z')}.`), words);
+  assert.equal(data, `${GROUP}:1-3`);
+  const [early] = await restored('early', '2025-12-31T00:00:00Z');
+  assert.match(early, /none is as old as spec\.restore\.targetTime/);
+  const [late] = await restored('late', new Date(Date.parse(third) + 1_000).toISOString());
+  assert.match(late, /the log ends at /);
+});
+
+describe('a backup', () => {
+  for (const [bucket, why] of [
+    ['missing', /NoSuchBucket .*Correct spec\.backup\.store\.bucket, or make the bucket/],
+    ['refused', /AccessDenied/],
+    ['full', /InsufficientStorage/],
+  ] as const)
+    test(`into a bucket whose name begins with ${bucket} is refused in the words of the real client`, async () => {
+      const { apply, pass, lastWords } = await aWorld();
+      apply(aJob('backup', 'backup', { bucket: `${bucket}-one` }));
+      await pass(LONG);
+      const outcome = parseOutcome(lastWords('backup'));
+      assert.ok(outcome && 'failed' in outcome, lastWords('backup'));
+      assert.equal(outcome.failed.reason, 'StoreRefused');
+      assert.match(outcome.failed.message, why);
+    });
+
+  test('with wrong credentials is refused, and so is one without', async () => {
+    const { apply, pass, lastWords, remove } = await aWorld();
+    const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' } };
+    apply({ ...secret, stringData: { AWS_ACCESS_KEY_ID: 'wrong', AWS_SECRET_ACCESS_KEY: 'secret' } });
+    apply(aJob('wrong', 'backup', { env: { CREDENTIALS_SECRET: 's3' } }));
+    await pass(LONG);
+    assert.match(lastWords('wrong'), /StoreRefused.*Correct AWS_ACCESS_KEY_ID in the Secret s3/);
+    remove('v1', 'Secret', 's3');
+    apply(aJob('none', 'backup', { env: { CREDENTIALS_SECRET: 's3' } }));
+    await pass(LONG);
+    assert.match(lastWords('none'), /StoreRefused.*the Secret s3 does not exist/);
+  });
+
+  test('that is killed midway leaves no backup', async () => {
+    const { apply, pass, pods, lastWords, remove } = await aWorld();
+    apply(aJob('backup', 'backup'));
+    await pass(10_000);
+    const [pod] = pods('backup');
+    assert.equal(textAt(pod, 'status', 'phase'), 'Running');
+    remove('v1', 'Pod', nameOf(pod ?? {}), 0);
+    await pass(LONG);
+    apply(aJob('verify', 'verify', { env: { ADOPT: 'verify' } }));
+    await pass(LONG);
+    assert.match(lastWords('verify'), /there are no backups/);
+  });
+
+  test('waits while no member is ONLINE', async () => {
+    const { apply, pass, model, server, pods, lastWords } = await aWorld();
+    model.leave(server());
+    apply(aJob('backup', 'backup'));
+    await pass(LONG);
+    assert.equal(textAt(pods('backup')[0], 'status', 'phase'), 'Pending');
+    model.bootstrap(server());
+    await pass(LONG);
+    assert.match(lastWords('backup'), /^\{"backup":/);
+  });
+
+  test('lies in a folder when buckets have one, and a bucket without a folder is missing', {
+    timeout: 60_000,
+  }, async (context) => {
+    const buckets = mkdtempSync(join(tmpdir(), 'buckets-'));
+    context.after(() => rmSync(buckets, { recursive: true }));
+    mkdirSync(join(buckets, 'mine'));
+    const { apply, pass, lastWords } = await aWorld({ buckets: new Buckets(buckets) });
+    apply(aJob('backup', 'backup', { bucket: 'mine', env: { STORE_PREFIX: 'prod' } }));
+    apply(aJob('other', 'backup', { bucket: 'other' }));
+    // files take real time, which no turn of the modelled clock waits for
+    while (!lastWords('backup') || !lastWords('other')) {
+      context.signal.throwIfAborted();
+      await pass(100);
+    }
+    const folder = join(buckets, 'mine/prod/default/db/backups');
+    // a backup is a folder, beside the file of the first request, which tries whether the store takes writes
+    const [{ name } = assert.fail('no backup')] = readdirSync(folder, { withFileTypes: true }).filter(
+      (entry) => entry.isDirectory(),
+    );
+    const manifest = parseManifest(name, readFileSync(join(folder, name, 'manifest.json'), 'utf8'));
+    assert.equal(manifest.gtidExecuted, `${GROUP}:1`);
+    assert.match(lastWords('other'), /NoSuchBucket/);
+  });
+});
+
+test('a restore can take the data of another server', async () => {
+  const { apply, pass, lastWords, remove, model, server } = await aWorld();
+  const data = { ...aJob('copy', 'restore', { env: { DONORS: 'db.default.svc:3306', CLONE_USER: 'me' } }) };
+  const [volume] = data.spec.template.spec.volumes;
+  Object.assign(volume ?? {}, { persistentVolumeClaim: { claimName: 'other' } });
+  apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'other' }, spec: claim });
+  apply(data);
+  await pass(LONG);
+  assert.equal(lastWords('copy'), '');
+  const executed = parseGtidSet(Object.values(model.volumes).at(-1)?.executed ?? '');
+  assert.equal(formatGtidSet(withoutMarks(executed)), `${GROUP}:1`);
+  assert.ok(server());
+  remove('v1', 'PersistentVolumeClaim', 'other');
+});

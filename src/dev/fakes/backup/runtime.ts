@@ -1,0 +1,239 @@
+/** Runs the pods of backup Jobs. Their containers do their work one after the other, in the time of the modelled servers. */
+
+import { LABEL } from '../../../api/names.ts';
+import { failureOf, formatOutcome } from '../../../backup/job/failure.ts';
+import type { FailureReason, Outcome } from '../../../backup/status/outcome.ts';
+import { Retryable } from '../../../errors.ts';
+import {
+  type Ended,
+  type Environments,
+  type JsonObject,
+  nameOf,
+  namespaceOf,
+  objectsAt,
+  type Running,
+  type Runtime,
+  textAt,
+  textsAt,
+  uidOf,
+} from '../kubernetes/index.ts';
+import type { GroupModel } from '../mysql/index.ts';
+import type { Buckets } from './buckets.ts';
+import { type Left, STEPS, type Step } from './steps.ts';
+
+const FAILURES: Readonly<Record<string, FailureReason>> = {
+  backup: 'BackupFailed',
+  verify: 'VerifyFailed',
+  restore: 'RestoreFailed',
+};
+
+export interface JobsOptions {
+  readonly model: GroupModel;
+  readonly buckets: Buckets;
+  /** As that of the modelled servers. */
+  readonly speed?: number;
+}
+
+export class ModelledJobs implements Runtime {
+  readonly #options: JobsOptions;
+  /** By the address of the pod, until the pod goes. */
+  readonly #runs = new Map<string, Run>();
+  /** By the uid of the claim: what the pods of a Job leave each other. */
+  readonly #left = new Map<string, Left>();
+  /** What containers do at this moment. */
+  readonly #underWay = new Set<Promise<void>>();
+  #changed = (_namespace: string, _pod: string) => {};
+
+  constructor(options: JobsOptions) {
+    this.#options = options;
+  }
+
+  start(
+    pod: JsonObject,
+    address: string,
+    [volume = '']: readonly string[],
+    environments: Environments,
+  ): Running | undefined {
+    const labels = (label: string) => textAt(pod, 'metadata', 'labels', label);
+    const [kind, cluster] = [labels(LABEL.job), labels(LABEL.jobOf)];
+    if (!kind || !cluster) return undefined;
+    const left = this.#left.get(volume) ?? {};
+    this.#left.set(volume, left);
+    const run = new Run({
+      ...this.#options,
+      pod,
+      environments,
+      volume,
+      left,
+      cluster: { namespace: namespaceOf(pod), name: cluster },
+      failure: FAILURES[kind] ?? 'BackupFailed',
+      changed: () => this.#changed(namespaceOf(pod), nameOf(pod)),
+      begun: (work) => {
+        const ended = work.finally(() => this.#underWay.delete(ended));
+        this.#underWay.add(ended);
+      },
+      gone: () => void this.#runs.delete(address),
+    });
+    this.#runs.set(address, run);
+    return run;
+  }
+
+  /** How much of a backup the pod at this address has fetched: what the real one answers over HTTP. Undefined: it does not fetch one. */
+  percentAt(address: string): number | undefined {
+    return this.#runs.get(address)?.percent;
+  }
+
+  /** What `kubectl logs` shows. Empty for pods of others. */
+  logOf(namespace: string, pod: string, container: string): string {
+    const run = [...this.#runs.values()].find((one) => one.isOf(namespace, pod));
+    return run?.logs[container] ?? '';
+  }
+
+  /** Resolves when no container is in the middle of its work. True: one was. Their work takes no modelled time, but real one. */
+  async rested(): Promise<boolean> {
+    const wasBusy = this.#underWay.size > 0;
+    while (this.#underWay.size > 0) await Promise.all(this.#underWay);
+    return wasBusy;
+  }
+
+  removeVolume(uid: string): void {
+    this.#left.delete(uid);
+  }
+
+  onChange(changed: (namespace: string, pod: string) => void): void {
+    this.#changed = changed;
+  }
+}
+
+interface RunOptions extends JobsOptions {
+  readonly pod: JsonObject;
+  readonly environments: Environments;
+  readonly volume: string;
+  readonly left: Left;
+  readonly cluster: { readonly namespace: string; readonly name: string };
+  readonly failure: FailureReason;
+  readonly changed: () => void;
+  readonly begun: (work: Promise<void>) => void;
+  readonly gone: () => void;
+}
+
+/** Milliseconds until a container that waits for something looks again. */
+const PAUSE = 1_000;
+
+class Run implements Running {
+  readonly ready = true;
+  readonly ended: Ended[] = [];
+  /** By container. */
+  readonly logs: Record<string, string> = {};
+  readonly #options: RunOptions;
+  #begun = 0;
+  /** What the container does now. */
+  #step: Step | undefined;
+  #callOff: (() => void) | undefined;
+  #isOver = false;
+
+  constructor(options: RunOptions) {
+    this.#options = options;
+    this.#begin();
+  }
+
+  get percent(): number | undefined {
+    const step = this.#step;
+    // first it looks whether there is what it is to fetch
+    if (this.#current?.name !== 'fetch' || !step || step.next) return undefined;
+    return Math.min(
+      99,
+      Math.floor(((this.#options.model.now - this.#begun) * 100) / this.#scaled(step.takes)),
+    );
+  }
+
+  /** SIGTERM: what is half done is lost. The next pod begins anew. */
+  stop(): boolean {
+    this.vanish();
+    return true;
+  }
+
+  vanish(): void {
+    this.#isOver = true;
+    this.#callOff?.();
+    this.#options.gone();
+  }
+
+  isOf(namespace: string, name: string): boolean {
+    const { pod } = this.#options;
+    return namespaceOf(pod) === namespace && nameOf(pod) === name;
+  }
+
+  /** The container that runs now; undefined: all have ended. */
+  get #current() {
+    const { pod } = this.#options;
+    const all = [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')];
+    const container = all[this.ended.length];
+    if (!container || this.#isOver) return undefined;
+    // `node /app/backup.cjs check`, `bash /etc/mysql-operator/clone.sh`
+    const [, name = ''] = /([\w-]+)(?:\.sh)?$/.exec(textsAt(container, 'command').at(-1) ?? '') ?? [];
+    return { container, name };
+  }
+
+  #scaled(milliseconds: number): number {
+    return milliseconds / (this.#options.speed ?? 1);
+  }
+
+  #begin(step = STEPS[this.#current?.name ?? '']): void {
+    this.#begun = this.#options.model.now;
+    this.#step = step;
+    if (step) this.#after(step.takes, step);
+  }
+
+  #after(delay: number, step: Step): void {
+    this.#callOff = this.#options.model.after(this.#scaled(delay), () =>
+      this.#options.begun(this.#work(step)),
+    );
+  }
+
+  async #work(step: Step): Promise<void> {
+    const { model, buckets, environments, pod, volume, left, cluster, failure } = this.#options;
+    const { container, name = '' } = this.#current ?? {};
+    const called = textAt(container, 'name') ?? '';
+    const env = environments[called] ?? {};
+    const say = (text: string) => {
+      const time = new Date(model.now).toISOString().replace(/\.\d+/, '');
+      this.logs[called] = `${this.logs[called] ?? ''}${time} ${text}\n`;
+    };
+    const isProgram = textsAt(container, 'command')[0] === 'node';
+    const tell = (outcome: Outcome | undefined) => (outcome ? formatOutcome(outcome) : '');
+    try {
+      const outcome = await step.run({
+        model,
+        env,
+        volume,
+        cluster,
+        image: textAt(container, 'image') ?? '',
+        get store() {
+          return buckets.open(env);
+        },
+        mark: uidOf(pod).replaceAll('-', '').slice(4, 8),
+        started: new Date(this.#begun),
+        now: new Date(model.now),
+        left,
+        say,
+      });
+      if (step.next && !this.#isOver) this.#begin(step.next);
+      else this.#end(0, tell(outcome));
+    } catch (error) {
+      say((error as Error).message);
+      const isPatient = model.now - this.#begun < this.#scaled(step.patience ?? 0);
+      if (error instanceof Retryable && isPatient) this.#after(PAUSE, step);
+      else
+        this.#end(1, isProgram ? tell(failureOf(error, failure)) : `${name}.sh: ${(error as Error).message}`);
+    }
+  }
+
+  #end(exitCode: number, message: string): void {
+    if (this.#isOver) return;
+    this.ended.push({ exitCode, message, at: this.#options.model.now });
+    if (exitCode === 0) this.#begin();
+    else this.#isOver = true;
+    this.#options.changed();
+  }
+}

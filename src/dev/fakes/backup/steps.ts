@@ -1,0 +1,238 @@
+/**
+ * What each container of a Job does to members, volume and bucket. The data of a modelled server is its GTID set. Names, manifests, retention and
+ * the choice of a backup are those of the real program.
+ */
+import { createHash } from 'node:crypto';
+import { text } from 'node:stream/consumers';
+import { type MysqlRef, refKey } from '../../../api/names.ts';
+import { type Facts, fixedIn } from '../../../backup/job/facts.ts';
+import { readSettings } from '../../../backup/job/settings.ts';
+import { Catalogue } from '../../../backup/repository/catalogue.ts';
+import { LogCatalogue } from '../../../backup/repository/log-catalogue.ts';
+import type { Manifest } from '../../../backup/repository/manifest.ts';
+import { folderOf, newName } from '../../../backup/repository/names.ts';
+import { prune } from '../../../backup/repository/prune.ts';
+import { type Choice, choose, inWords } from '../../../backup/restore/choose.ts';
+import { Selection } from '../../../backup/restore/cutoff.ts';
+import { Log } from '../../../backup/restore/log.ts';
+import { obstacleToOpening } from '../../../backup/restore/obstacle.ts';
+import type { Outcome } from '../../../backup/status/outcome.ts';
+import type { Store } from '../../../backup/store/store.ts';
+import { Permanent, Retryable } from '../../../errors.ts';
+import { count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import { type GroupModel, type Server, versionOf } from '../mysql/index.ts';
+
+/** A container at work. */
+export interface Desk {
+  readonly model: GroupModel;
+  readonly env: Readonly<Record<string, string>>;
+  readonly image: string;
+  readonly store: Store;
+  /** The Mysql that the Job belongs to. */
+  readonly cluster: MysqlRef;
+  /** Uid of the claim with the data. */
+  readonly volume: string;
+  /** Four letters or digits that no other run has. */
+  readonly mark: string;
+  readonly started: Date;
+  readonly now: Date;
+  /** What the containers leave each other on the volume. */
+  readonly left: Left;
+  /** One line in the log of the container. */
+  readonly say: (text: string) => void;
+}
+
+export interface Left {
+  /** About the server that the data comes from, or that is to open it. */
+  facts?: Facts;
+  data?: Data;
+  outcome?: Outcome;
+  /** When a moment was first asked for. */
+  asked?: { readonly target: number | undefined; readonly at: Date };
+}
+
+interface Data {
+  readonly executed: string;
+  readonly version: string;
+}
+
+export interface Step {
+  /** Milliseconds. Measured with 2 GB on two cores. */
+  readonly takes: number;
+  /** A Retryable that it throws before this many milliseconds have passed is no failure: it tries again. */
+  readonly patience?: number;
+  readonly run: (desk: Desk) => Promise<Outcome | undefined>;
+  /** What the container does afterwards. */
+  readonly next?: Step;
+}
+
+const signal = new AbortController().signal;
+const OBJECT = 'model.json';
+
+/** By the name of the command or the script. */
+export const STEPS: Readonly<Record<string, Step>> = {
+  check: { takes: 1_000, patience: 600_000, run: check },
+  clone: { takes: 6_000, patience: 60_000, run: clone },
+  upload: { takes: 6_000, run: upload },
+  facts: { takes: 1_000, run: facts },
+  fetch: { takes: 1_000, run: find, next: { takes: 12_000, run: fetchBackup } },
+  adopt: { takes: 3_000, run: adopt },
+};
+
+async function check({ env, store, model, say }: Desk): Promise<undefined> {
+  const { cluster } = readSettings(env);
+  const probe = `${folderOf(cluster)}probe`;
+  await store.put(probe, Buffer.from('mysql-operator has tried whether it can write here\n'), signal);
+  await store.delete(probe, signal);
+  say(`the data will be copied from ${donorIn(model, cluster).pod}`);
+}
+
+/** An ONLINE member, if possible not the primary. Throws Retryable. */
+function donorIn(model: GroupModel, { namespace, name }: MysqlRef): Server {
+  const online = model
+    .clusterOf(namespace, name)
+    .filter((server) => server.answers && server.state === 'ONLINE' && server.hasMajority);
+  const donor = online.find(({ role }) => role === 'SECONDARY') ?? online[0];
+  if (!donor) throw new Retryable(`no member of ${namespace}/${name} is ONLINE in a group that works`);
+  return donor;
+}
+
+async function clone({ env, model, cluster, image, left, now, started, say }: Desk): Promise<undefined> {
+  const donor = donorIn(
+    model,
+    env.CLONE_USER === undefined ? cluster : clusterBehind(env.DONORS ?? '', cluster),
+  );
+  const executed = formatGtidSet(donor.volume.executed);
+  left.data = { executed, version: donor.version };
+  left.facts = new Map([
+    ...factsOf(image),
+    ['GTID_EXECUTED', executed],
+    ['STARTED', wholeSeconds(started)],
+    ['TIME', wholeSeconds(new Date(now.getTime() + 999))],
+  ]);
+  say(`copied ${sizeOf(executed)} from ${donor.pod}`);
+}
+
+/** The modelled servers have the names that Kubernetes gives to Services: `db.shop.svc`, `db-0.db-nodes.shop.svc:3306`. */
+function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
+  const labels = donor.replace(/:\d+$/, '').split('.');
+  const end = labels.indexOf('svc');
+  const [service = '', within = namespace] = end < 0 ? labels : labels.slice(Math.max(0, end - 2), end);
+  return { namespace: within, name: service.replace(/-(nodes|read)$/, '') };
+}
+
+async function upload({ env, store, left, mark, now, say }: Desk): Promise<Outcome> {
+  const { cluster, keep, place } = readSettings(env);
+  const { facts: known = new Map<string, string>(), data } = left;
+  const started = new Date(known.get('STARTED') ?? now);
+  const name = newName(started).replace(/....$/, mark);
+  const catalogue = new Catalogue(store, cluster);
+  const content = Buffer.from(JSON.stringify(data));
+  await store.put(catalogue.key(name, OBJECT), content, signal);
+  const time = known.get('TIME') ?? '';
+  const bytes = content.length;
+  const seconds = Math.round((now.getTime() - started.getTime()) / 1_000);
+  const manifest: Manifest = {
+    format: 1,
+    name,
+    cluster: refKey(cluster),
+    server: known.get('VERSION') ?? '',
+    time,
+    started: wholeSeconds(started),
+    seconds,
+    gtidExecuted: data?.executed ?? '',
+    fixed: fixedIn(known),
+    dataBytes: bytes,
+    bytes,
+    objects: [{ key: OBJECT, bytes, sha256: createHash('sha256').update(content).digest('hex') }],
+  };
+  await catalogue.complete(manifest, signal);
+  say(`backup ${name} is complete: ${sizeOf(manifest.gtidExecuted)} in ${place}`);
+  const { first = time, warnings } = await prune(
+    catalogue,
+    new LogCatalogue(store, cluster),
+    keep,
+    now,
+    signal,
+  );
+  const warning = warnings.length > 0 ? { warning: warnings.join('. ') } : {};
+  return { backup: { name, time, bytes, seconds }, first, ...warning };
+}
+
+async function facts({ image, left }: Desk): Promise<undefined> {
+  left.facts = factsOf(image);
+}
+
+const factsOf = (image: string): Map<string, string> =>
+  new Map([
+    ['VERSION', versionOf(image)],
+    ['VAR_innodb_data_file_path', 'ibdata1:12M:autoextend'],
+    ['VAR_innodb_page_size', '16384'],
+    ['VAR_lower_case_table_names', '0'],
+  ]);
+
+/** What cannot be had is refused before anything is downloaded. */
+async function find(desk: Desk): Promise<undefined> {
+  await chosen(desk);
+}
+
+async function chosen({ env, store, left, now }: Desk): Promise<Choice> {
+  const settings = readSettings(env);
+  const { targetTime: target } = settings;
+  if (left.asked?.target !== target || !left.asked) left.asked = { target, at: now };
+  const choice = await choose({ settings, store, signal }, left.asked.at);
+  const obstacle = obstacleToOpening(choice.backup, left.facts ?? new Map());
+  if (obstacle) throw new Permanent(obstacle);
+  return choice;
+}
+
+async function fetchBackup(desk: Desk): Promise<undefined> {
+  const { env, store, left, say } = desk;
+  const settings = readSettings(env);
+  // anew: somebody may have deleted backups since
+  const choice = await chosen(desk);
+  const { name, time } = choice.backup;
+  const key = new Catalogue(store, settings.cluster).key(name, OBJECT);
+  const { executed, version } = JSON.parse(await text(store.get(key, signal))) as Data;
+  const selection = await selectedFrom(new Log({ settings, store, signal }), choice);
+  left.data = { executed: formatGtidSet(union(parseGtidSet(executed), selection.taken)), version };
+  left.outcome = settings.verify
+    ? { verified: { name, time } }
+    : { restored: { message: inWords(choice, selection) } };
+  say(
+    `fetched backup ${name} of ${time} and ${count(selection.taken)} later transactions: ${sizeOf(left.data.executed)}`,
+  );
+}
+
+/** In a modelled log, each line is a transaction (src/dev/fakes/archive.ts). */
+async function selectedFrom(log: Log, { backup, pieces, cutoff }: Choice): Promise<Selection> {
+  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
+  for (const piece of pieces) {
+    const lines = (await text(log.read(piece, (stored) => stored))).split('\n').filter(Boolean);
+    for (const [gtid = '', time] of lines.map((line) => line.split(' '))) {
+      const [source = '', number] = gtid.split(':');
+      selection.takes({ source, number: Number(number), committedAt: Number(time), origin: 1 });
+    }
+  }
+  return selection;
+}
+
+async function adopt({ env, model, volume, cluster, left, say }: Desk): Promise<Outcome | undefined> {
+  if (!left.data) throw new Permanent('the volume holds no copy of a server');
+  if (env.ADOPT === 'verify') {
+    say('the backup is good');
+    return left.outcome;
+  }
+  const isEmpty = model.restore(volume, cluster, left.data);
+  if (!isEmpty) {
+    throw new Permanent(
+      'the volume holds data already, and a restore never touches it: restore into a new Mysql',
+    );
+  }
+  say(`the data is in place: ${sizeOf(left.data.executed)}`);
+  return left.outcome;
+}
+
+const sizeOf = (executed: string): string => `${count(parseGtidSet(executed))} transactions`;
+
+const wholeSeconds = (time: Date): string => time.toISOString().replace(/\.\d+/, '');

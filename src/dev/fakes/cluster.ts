@@ -1,0 +1,67 @@
+/** The embedded cluster put together: Kubernetes with this project's CRD, and a modelled MySQL server in each pod of a Mysql. */
+import { randomUUID } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { Buckets, ModelledJobs } from './backup/index.ts';
+import { earliest, KubernetesCluster, type KubernetesOptions, type Runtime } from './kubernetes/index.ts';
+import { GroupModel, ModelledServers, ModelMembers, type ModelOptions } from './mysql/index.ts';
+
+export interface EmbeddedOptions
+  extends Omit<KubernetesOptions, 'runtime'>,
+    Pick<ModelOptions, 'speed' | 'cloneThreshold' | 'volumes'> {
+  /** Where backups are kept. Default: in memory. */
+  readonly buckets?: Buckets;
+  /** Runs pods instead of the models. */
+  readonly processes?: Runtime;
+}
+
+export class EmbeddedCluster extends KubernetesCluster {
+  readonly model: GroupModel;
+  readonly jobs: ModelledJobs;
+  readonly buckets: Buckets;
+  readonly members: ModelMembers;
+  readonly #clock: () => Date;
+
+  constructor(options: EmbeddedOptions = {}) {
+    const { clock = () => new Date(), uid = randomUUID } = options;
+    const model = new GroupModel({ ...options, uuid: uid, now: clock().getTime() });
+    const { buckets = new Buckets(), processes } = options;
+    const jobs = new ModelledJobs({ ...options, model, buckets });
+    super({
+      ...options,
+      clock,
+      runtime: together(...(processes ? [processes] : []), new ModelledServers(model), jobs),
+    });
+    this.model = model;
+    this.jobs = jobs;
+    this.buckets = buckets;
+    this.members = new ModelMembers(model);
+    this.#clock = clock;
+  }
+
+  override get nextDue(): number | undefined {
+    return earliest(super.nextDue, this.model.nextDue);
+  }
+
+  /** Lets the servers, the controllers and the garbage collector do all that they can do now. */
+  override settle(): void {
+    this.model.advance(this.#clock().getTime());
+    super.settle();
+  }
+
+  installCrd(): void {
+    this.applyYaml(readFileSync(new URL('../../../crds/mysql.yaml', import.meta.url), 'utf8'));
+  }
+}
+
+/** Each pod belongs to the first runtime that has something to run for it. */
+const together = (...runtimes: readonly Runtime[]): Runtime => ({
+  start(...pod) {
+    for (const runtime of runtimes) {
+      const running = runtime.start(...pod);
+      if (running) return running;
+    }
+    return undefined;
+  },
+  removeVolume: (uid) => runtimes.forEach((runtime) => void runtime.removeVolume(uid)),
+  onChange: (changed) => runtimes.forEach((runtime) => void runtime.onChange(changed)),
+});

@@ -1,0 +1,138 @@
+/** Checks of the built-in kinds: only those that the operator or its users can notice (limits: docs/reference/embedded-cluster.md). */
+import { quantity } from '../../../../kubernetes/quantity.ts';
+import { at, isObject, type Json, type JsonObject, same, textAt } from './json.ts';
+import type { Kind } from './kinds.ts';
+import { scheduleFault } from './schedule.ts';
+import { type Fault, StatusError } from './status-error.ts';
+
+/** Throws BadRequest for an object that cannot even be parsed. */
+export function builtInFaults(kind: Kind, object: JsonObject, before: JsonObject | undefined): Fault[] {
+  switch (kind.kind) {
+    case 'StatefulSet':
+      return [...required(object, 'spec.selector', 'spec.template'), ...statefulSetChanges(object, before)];
+    case 'PersistentVolumeClaim':
+      return [...required(object, 'spec.accessModes'), ...claimChanges(object, before)];
+    case 'Job':
+      return [...restarting(object, 'spec.template'), ...jobChanges(object, before)];
+    case 'CronJob':
+      return [...scheduleFaults(object), ...restarting(object, 'spec.jobTemplate.spec.template')];
+    case 'Service':
+      return required(object, 'spec.ports');
+    case 'Event':
+      return kind.group === 'events.k8s.io' ? eventFaults(object, before) : [];
+    default:
+      return [];
+  }
+}
+
+const required = (object: JsonObject, ...fields: readonly string[]): Fault[] =>
+  fields
+    .filter((field) => [undefined, ''].includes(at(object, ...field.split('.')) as undefined | ''))
+    .map((field) => ({ field, message: 'Required value', reason: 'FieldValueRequired' }));
+
+/** Fields of a live StatefulSet that may change (Kubernetes API reference). */
+const MUTABLE = [
+  'replicas',
+  'ordinals',
+  'template',
+  'updateStrategy',
+  'revisionHistoryLimit',
+  'persistentVolumeClaimRetentionPolicy',
+  'minReadySeconds',
+];
+
+function statefulSetChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+  const frozen = ({ spec }: JsonObject) =>
+    withoutDefaults(
+      Object.fromEntries(
+        Object.entries(isObject(spec) ? spec : {}).filter(([key]) => !MUTABLE.includes(key)),
+      ),
+    );
+  if (!before || same(frozen(object), frozen(before))) return [];
+  const names = MUTABLE.map((one) => `'${one}'`);
+  const message = `Forbidden: updates to statefulset spec for fields other than ${names.slice(0, -1).join(', ')} and ${names.at(-1)} are forbidden`;
+  return [{ field: 'spec', reason: 'FieldValueForbidden', message }];
+}
+
+/** The server adds defaults to claim templates when it stores them. Without them, an unchanged template does not look changed. */
+const withoutDefaults = (value: Json): Json => {
+  if (Array.isArray(value)) return value.map(withoutDefaults);
+  if (!isObject(value)) return value;
+  return Object.fromEntries(
+    Object.entries(value)
+      .filter(([key]) => key !== 'status' && key !== 'volumeMode' && key !== 'creationTimestamp')
+      .map(([key, child]) => [key, withoutDefaults(child)]),
+  );
+};
+
+function claimChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+  const size = (of: JsonObject) =>
+    quantity(textAt(of, 'spec', 'resources', 'requests', 'storage') ?? '') ?? 0;
+  if (!before || size(object) === size(before)) return [];
+  if (textAt(before, 'status', 'phase') !== 'Bound') {
+    const message =
+      'Forbidden: spec is immutable after creation except resources.requests and volumeAttributesClassName for bound claims';
+    return [{ field: 'spec', reason: 'FieldValueForbidden', message }];
+  }
+  if (size(object) > size(before)) return [];
+  const message = 'Forbidden: field can not be less than status.capacity';
+  return [{ field: 'spec.resources.requests.storage', reason: 'FieldValueForbidden', message }];
+}
+
+/** A Job ends, so its containers may not be started again for ever. */
+function restarting(object: JsonObject, template: string): Fault[] {
+  const field = `${template}.spec.restartPolicy`;
+  if (['OnFailure', 'Never'].includes(textAt(object, ...field.split('.')) ?? '')) return [];
+  const message = 'Required value: valid values: "OnFailure", "Never"';
+  return [{ field, message, reason: 'FieldValueRequired' }];
+}
+
+function jobChanges(object: JsonObject, before: JsonObject | undefined): Fault[] {
+  if (!before) return [];
+  return ['completions', 'selector', 'template', 'completionMode']
+    .map((name) => ({ name, value: at(object, 'spec', name) ?? null }))
+    .filter(({ name, value }) => !same(value, at(before, 'spec', name) ?? null))
+    .map(({ name, value }) => ({
+      field: `spec.${name}`,
+      reason: 'FieldValueInvalid',
+      message: `Invalid value: ${JSON.stringify(value)}: field is immutable`,
+    }));
+}
+
+function scheduleFaults(cronJob: JsonObject): Fault[] {
+  const schedule = textAt(cronJob, 'spec', 'schedule');
+  if (!schedule) return required(cronJob, 'spec.schedule');
+  const why = scheduleFault(schedule);
+  if (why === undefined) return [];
+  const message = `Invalid value: ${JSON.stringify(schedule)}: ${why}`;
+  return [{ field: 'spec.schedule', reason: 'FieldValueInvalid', message }];
+}
+
+const MICROSECONDS = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{6}Z$/;
+const LONGEST_NOTE = 1_024;
+
+/** Measured: times need microseconds, reporter and reason are required, and of an existing Event only the series may change. */
+function eventFaults(event: JsonObject, before: JsonObject | undefined): Fault[] {
+  const time = textAt(event, 'eventTime') ?? '';
+  if (!MICROSECONDS.test(time)) {
+    throw new StatusError(
+      'BadRequest',
+      `Event in version "v1" cannot be handled as a Event: parsing time ${JSON.stringify(time)} as "2006-01-02T15:04:05.000000Z07:00"`,
+    );
+  }
+  const { note = '' } = event;
+  const long = String(note).length > LONGEST_NOTE;
+  const changed = ['note', 'reason', 'action', 'type', 'regarding', 'eventTime'].filter(
+    (field) => before && !same(event[field], before[field]),
+  );
+  const faulty = (field: string, message: string): Fault => ({
+    field,
+    reason: 'FieldValueInvalid',
+    message: `Invalid value: ${message}`,
+  });
+  return [
+    ...required(event, 'reportingController', 'reportingInstance', 'action', 'reason'),
+    ...(long ? [faulty('note', `can have at most ${LONGEST_NOTE} characters`)] : []),
+    ...changed.map((field) => faulty(field, `${JSON.stringify(event[field])}: field is immutable`)),
+  ];
+}

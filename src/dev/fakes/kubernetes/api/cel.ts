@@ -1,0 +1,82 @@
+/** CEL rules of a schema (`x-kubernetes-validations`), with those of Kubernetes' functions for quantities that CRDs use. */
+import { type CelInput, CelScalar, celEnv, celFunc, celMethod, isCelError, parse, plan } from '@bufbuild/cel';
+import { quantity } from '../../../../kubernetes/quantity.ts';
+import { isObject, type Json, typeOf } from './json.ts';
+import { propertyOf, type Rule, type Schema } from './schema.ts';
+import type { Fault } from './status-error.ts';
+
+/** A quantity is a double here: rules only compare them. */
+const env = celEnv({
+  funcs: [
+    celFunc('quantity', [CelScalar.STRING], CelScalar.DOUBLE, (text) => {
+      const value = quantity(text);
+      if (value === undefined) throw new Error(`${JSON.stringify(text)} is no quantity`);
+      return value;
+    }),
+    celFunc('isQuantity', [CelScalar.STRING], CelScalar.BOOL, (text) => quantity(text) !== undefined),
+    celMethod('compareTo', CelScalar.DOUBLE, [CelScalar.DOUBLE], CelScalar.INT, function (other) {
+      return this < other ? -1n : this > other ? 1n : 0n;
+    }),
+  ],
+});
+
+type Program = (variables: Record<string, CelInput>) => unknown;
+/** Compiled rules by their text: few rules are checked on many objects. */
+const programs = new Map<string, Program>();
+
+function compiled(rule: string): Program {
+  const known = programs.get(rule);
+  if (known) return known;
+  const program = plan(env, parse(rule)) as Program;
+  programs.set(rule, program);
+  return program;
+}
+
+/** As in Kubernetes, a rule that mentions oldSelf is checked only when there is an old value. */
+export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+  const { 'x-kubernetes-validations': rules = [] } = schema;
+  const self = rules.length > 0 ? toCel(value) : null;
+  const own = rules.flatMap((rule): Fault[] => {
+    const transition = /\boldSelf\b/.test(rule.rule);
+    if (transition && before === undefined) return [];
+    const variables = {
+      self,
+      ...(transition && before !== undefined ? { oldSelf: toCel(before) } : {}),
+    };
+    const result = compiled(rule.rule)(variables);
+    if (result === true) return [];
+    const why = isCelError(result) ? `rule evaluation error: ${result.message}` : messageOf(rule, variables);
+    const { reason = 'FieldValueInvalid' } = rule;
+    const message =
+      reason === 'FieldValueForbidden' ? `Forbidden: ${why}` : `Invalid value: "${typeOf(value)}": ${why}`;
+    return [{ field: path || '<nil>', reason, message }];
+  });
+  return [...own, ...childFaults(schema, value, before, path)];
+}
+
+function messageOf({ rule, message, messageExpression }: Rule, variables: Record<string, CelInput>): string {
+  const said = messageExpression === undefined ? undefined : compiled(messageExpression)(variables);
+  // as in Kubernetes, the plain message stands in for an expression that fails
+  return typeof said === 'string' ? said : (message ?? `failed rule: ${rule}`);
+}
+
+function childFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+  const { items, properties } = schema;
+  if (Array.isArray(value) && items) {
+    return value.flatMap((item, index) => celFaults(items, item, undefined, `${path}[${index}]`));
+  }
+  if (!isObject(value)) return [];
+  return Object.entries(value).flatMap(([key, child]) => {
+    const property = propertyOf(schema, key);
+    if (!property) return [];
+    const within = properties?.[key] ? (path ? `${path}.${key}` : key) : `${path}[${key}]`;
+    return celFaults(property, child, isObject(before) ? before[key] : undefined, within);
+  });
+}
+
+function toCel(value: Json): CelInput {
+  if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : value;
+  if (Array.isArray(value)) return value.map(toCel);
+  if (isObject(value)) return new Map(Object.entries(value).map(([key, child]) => [key, toCel(child)]));
+  return value;
+}

@@ -1,0 +1,156 @@
+/** The cluster without any MySQL: pods with and without a runtime. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { type Json, textAt } from './api/json.ts';
+import { isReady, nameOf, objectsAt, uidOf } from './api/objects.ts';
+import { KubernetesCluster } from './cluster.ts';
+import type { Runtime } from './controllers/runtime.ts';
+
+const aPod = (spec: Record<string, Json> = {}) => ({
+  apiVersion: 'v1',
+  kind: 'Pod',
+  metadata: { name: 'web' },
+  spec: { containers: [{ name: 'a', image: 'web' }], ...spec },
+});
+
+function aCluster(runtime?: Runtime) {
+  const cluster = new KubernetesCluster(runtime ? { runtime } : {});
+  const { api } = cluster;
+  const kinds = {
+    pod: api.kindOf('v1', 'Pod'),
+    claim: api.kindOf('v1', 'PersistentVolumeClaim'),
+    event: api.kindOf('v1', 'Event'),
+  };
+  const apply = (object: object) => {
+    const [applied = {}] = cluster.applyYaml(JSON.stringify(object));
+    cluster.settle();
+    return applied;
+  };
+  const remove = (kind: keyof typeof kinds, name: string, gracePeriodSeconds = 30) => {
+    api.delete(kinds[kind], 'default', name, { gracePeriodSeconds });
+    cluster.settle();
+  };
+  const pod = () => api.find(kinds.pod, 'default', 'web') ?? assert.fail('the pod is gone');
+  return {
+    apply,
+    remove,
+    pod,
+    settle: () => cluster.settle(),
+    isThere: () => api.find(kinds.pod, 'default', 'web') !== undefined,
+    events: () => api.list(kinds.event, 'default').map(({ message }) => message),
+  };
+}
+
+describe('a pod without a runtime', () => {
+  test('is ready as soon as it is on its node', () => {
+    const { apply, pod } = aCluster();
+    apply(
+      aPod({
+        containers: [
+          { name: 'a', image: 'web' },
+          { name: 'b', image: 'proxy' },
+        ],
+      }),
+    );
+    assert.equal(isReady(pod()), true);
+    assert.deepEqual(
+      objectsAt(pod(), 'status', 'containerStatuses').map(({ name, ready }) => [name, ready]),
+      [
+        ['a', true],
+        ['b', true],
+      ],
+    );
+  });
+
+  test('waits on its node for a missing Secret, tells it in an Event, and starts when the Secret is there', () => {
+    const { apply, pod, events } = aCluster();
+    const secret = { secretName: 'mine', items: [{ key: 'password', path: 'p' }] };
+    apply(aPod({ volumes: [{ name: 'files', secret }] }));
+    const reason = () =>
+      textAt(objectsAt(pod(), 'status', 'containerStatuses')[0], 'state', 'waiting', 'reason');
+    const failed = (why: string) => `MountVolume.SetUp failed for volume "files" : ${why}`;
+    assert.deepEqual([textAt(pod(), 'status', 'phase'), reason()], ['Pending', 'ContainerCreating']);
+    assert.deepEqual(events(), [failed('secret "mine" not found')]);
+
+    const made = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'mine' } };
+    apply(made);
+    assert.ok(events().includes(failed('references non-existent secret key: password')));
+    apply({ ...made, stringData: { password: 'x' } });
+    assert.equal(isReady(pod()), true);
+  });
+});
+
+describe('a runtime', () => {
+  /** A runtime whose containers become ready and end when the test says so. `asked` lists what the kubelet asked of it. */
+  function aRuntime() {
+    const asked: string[] = [];
+    const state = { ready: false, ended: false };
+    let changed = (_namespace: string, _pod: string) => {};
+    const runtime: Runtime = {
+      start: (pod, address, volumes) => {
+        asked.push(`start ${nameOf(pod)} at ${address} on ${volumes.join()}`);
+        return {
+          get ready() {
+            return state.ready;
+          },
+          stop: () => {
+            asked.push('stop');
+            return state.ended;
+          },
+          vanish: () => void asked.push('vanish'),
+        };
+      },
+      removeVolume: (uid) => void asked.push(`remove ${uid}`),
+      onChange: (listener) => {
+        changed = listener;
+      },
+    };
+    const world = aCluster(runtime);
+    const become = (next: Partial<typeof state>) => {
+      Object.assign(state, next);
+      changed('default', 'web');
+      world.settle();
+    };
+    const claim = world.apply({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'data' },
+      spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+    });
+    world.apply(aPod({ volumes: [{ name: 'data', persistentVolumeClaim: { claimName: 'data' } }] }));
+    return { ...world, asked, become, claim };
+  }
+
+  test('is asked once to start a pod, with its address and its volumes, and decides when the pod is ready', () => {
+    const { asked, become, claim, pod } = aRuntime();
+    assert.deepEqual(asked, [`start web at ${textAt(pod(), 'status', 'podIP')} on ${uidOf(claim)}`]);
+    assert.equal(isReady(pod()), false);
+    become({ ready: true });
+    assert.equal(isReady(pod()), true);
+    become({ ready: false });
+    assert.equal(isReady(pod()), false);
+    assert.equal(asked.length, 1);
+  });
+
+  test('is asked to stop a deleted pod; the pod stays until the runtime says that it has ended', () => {
+    const { asked, become, isThere, remove } = aRuntime();
+    remove('pod', 'web');
+    assert.equal(isThere(), true);
+    become({ ended: true });
+    assert.equal(isThere(), false);
+    assert.deepEqual(asked.slice(1), ['stop', 'stop']);
+  });
+
+  test('is told when a pod was deleted by force and is gone already', () => {
+    const { asked, isThere, remove } = aRuntime();
+    remove('pod', 'web', 0);
+    assert.equal(isThere(), false);
+    assert.deepEqual(asked.slice(1), ['vanish']);
+  });
+
+  test('is told when a claim was deleted and its data may go', () => {
+    const { asked, claim, remove } = aRuntime();
+    remove('claim', 'data');
+    assert.deepEqual(asked.slice(1), [`remove ${uidOf(claim)}`]);
+  });
+});

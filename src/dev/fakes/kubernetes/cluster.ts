@@ -1,0 +1,104 @@
+/**
+ * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Jobs and CronJobs, garbage collector and one node. It runs in real time (`run`), or
+ * tests move it step by step (`settle`).
+ */
+import { parseAllDocuments } from 'yaml';
+import { Api, type ApiOptions } from './api/api.ts';
+import { isObject, type JsonObject, textAt } from './api/json.ts';
+import { ownerUids } from './api/store.ts';
+import { CronJobController } from './controllers/cron-job.ts';
+import { JobController } from './controllers/job.ts';
+import { Kubelet } from './controllers/kubelet.ts';
+import type { Runtime } from './controllers/runtime.ts';
+import { StatefulSetController } from './controllers/statefulset.ts';
+import { earliest } from './controllers/work.ts';
+
+export interface KubernetesOptions extends ApiOptions {
+  /** Runs the pods. Without a runtime, a pod is ready as soon as it is on its node. */
+  readonly runtime?: Runtime;
+}
+
+/** Milliseconds between two steps: some things change with time alone. */
+const TICK = 50;
+
+export class KubernetesCluster {
+  readonly api: Api;
+  readonly #sets: StatefulSetController;
+  readonly #jobs: JobController;
+  readonly #cronJobs: CronJobController;
+  readonly #kubelet: Kubelet;
+  /** Whether there may be garbage: after a deletion, or when an object is created after its owner is gone. */
+  #garbage = true;
+
+  constructor(options: KubernetesOptions = {}) {
+    const { clock = () => new Date(), runtime } = options;
+    this.api = new Api({ ...options, clock });
+    for (const name of ['default', 'kube-system']) this.#ensureNamespace(name);
+    this.#sets = new StatefulSetController(this.api, clock);
+    this.#jobs = new JobController(this.api, clock);
+    this.#cronJobs = new CronJobController(this.api, clock);
+    this.#kubelet = new Kubelet(this.api, clock, runtime);
+    this.api.onChange(({ type, stored }) => {
+      if (type === 'DELETED' || (type === 'ADDED' && ownerUids(stored.object).length > 0))
+        this.#garbage = true;
+    });
+  }
+
+  /** When something happens although nothing has changed by then: a schedule, a deadline, a pause. Milliseconds since the epoch. */
+  get nextDue(): number | undefined {
+    return earliest(this.#jobs.nextDue, this.#cronJobs.nextDue);
+  }
+
+  /** Lets the controllers and the garbage collector do all that they can do now. */
+  settle(): void {
+    for (let busy = true; busy; ) {
+      const steps = [this.#sets, this.#cronJobs, this.#jobs, this.#kubelet].map((one) => one.step());
+      busy = steps.includes(true) || this.#collectGarbage();
+    }
+  }
+
+  /** Runs in real time until the returned function is called. */
+  run(): () => void {
+    let soon: NodeJS.Immediate | undefined;
+    const settle = () => {
+      soon = undefined;
+      this.settle();
+    };
+    const stopListening = this.api.onChange(() => {
+      soon ??= setImmediate(settle);
+    });
+    const timer = setInterval(settle, TICK);
+    return () => {
+      stopListening();
+      clearInterval(timer);
+      clearImmediate(soon);
+    };
+  }
+
+  /** Applies every object of a YAML text, as `kubectl apply --server-side` does; returns them. Throws StatusError. */
+  applyYaml(text: string, namespace = 'default'): JsonObject[] {
+    return parseAllDocuments(text, { merge: true })
+      .map((document) => {
+        if (document.errors[0]) throw document.errors[0];
+        return document.toJS() as unknown;
+      })
+      .filter(isObject)
+      .map((object) => {
+        const kind = this.api.kindOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');
+        const name = textAt(object, 'metadata', 'name') ?? '';
+        const within = textAt(object, 'metadata', 'namespace') ?? namespace;
+        return this.api.patch(kind, within, name, 'apply', object, { manager: 'kubectl', force: true });
+      });
+  }
+
+  #collectGarbage(): boolean {
+    if (!this.#garbage) return false;
+    this.#garbage = false;
+    return this.api.collectGarbage() > 0;
+  }
+
+  #ensureNamespace(name: string): void {
+    const kind = this.api.kindOf('v1', 'Namespace');
+    if (!this.api.find(kind, '', name)) this.api.create(kind, '', { metadata: { name } });
+  }
+}

@@ -1,0 +1,53 @@
+/**
+ * The status of a pod whose containers do their work and end. Init containers run one after the other, then all others at once. A container
+ * that fails ends the pod: nothing is started again (restartPolicy Never).
+ */
+import { type JsonObject, textAt } from '../api/json.ts';
+import { objectsAt, timestamp } from '../api/objects.ts';
+import type { Ended } from './runtime.ts';
+
+export type Phase = 'Pending' | 'Running' | 'Succeeded' | 'Failed';
+
+/** `ended` are the containers that have ended, in order. Times are in milliseconds since the epoch. */
+export function progressOf(pod: JsonObject, ended: readonly Ended[], started: number) {
+  const inits = objectsAt(pod, 'spec', 'initContainers');
+  const containers = objectsAt(pod, 'spec', 'containers');
+  const hasFailed = ended.some(({ exitCode }) => exitCode !== 0);
+  const isInitialized =
+    ended.length >= inits.length && !ended.slice(0, inits.length).some((one) => one.exitCode);
+  const isOver = ended.length >= inits.length + containers.length || (hasFailed && !isInitialized);
+  const phase: Phase = isOver ? (hasFailed ? 'Failed' : 'Succeeded') : isInitialized ? 'Running' : 'Pending';
+
+  const statusOf = (container: JsonObject, index: number): JsonObject => {
+    const end = ended[index];
+    const begun = ended[Math.min(index, inits.length) - 1]?.at ?? started;
+    const isRunning = !end && !isOver && (index === ended.length || (isInitialized && index >= inits.length));
+    return {
+      name: textAt(container, 'name') ?? '',
+      image: textAt(container, 'image') ?? '',
+      imageID: '',
+      restartCount: 0,
+      ready: index < inits.length ? end?.exitCode === 0 : isRunning,
+      started: isRunning,
+      state: end
+        ? { terminated: terminated(end, begun) }
+        : isRunning
+          ? { running: { startedAt: timestamp(new Date(begun)) } }
+          : { waiting: { reason: 'PodInitializing' } },
+    };
+  };
+  return {
+    phase,
+    isInitialized,
+    initContainerStatuses: inits.map(statusOf),
+    containerStatuses: containers.map((container, index) => statusOf(container, inits.length + index)),
+  };
+}
+
+const terminated = ({ exitCode, message, at }: Ended, begun: number): JsonObject => ({
+  exitCode,
+  reason: exitCode === 0 ? 'Completed' : 'Error',
+  ...(message ? { message } : {}),
+  startedAt: timestamp(new Date(begun)),
+  finishedAt: timestamp(new Date(at)),
+});

@@ -1,0 +1,31 @@
+/** A Kubernetes cluster in one process, its API with and without HTTP, and helpers for the objects in it. */
+
+export { Api } from './api/api.ts';
+export type { Exec, ExecOrder, ExecRun } from './api/exec.ts';
+export { at, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
+export { apiVersionOf, type Kind, resourceKey } from './api/kinds.ts';
+export { isFromHere } from './api/loopback.ts';
+export {
+  conditionOf,
+  isReady,
+  nameOf,
+  namespaceOf,
+  objectsAt,
+  textsAt,
+  uidOf,
+} from './api/objects.ts';
+export {
+  type ApiServer,
+  handlerFor,
+  type Interception,
+  kubeconfigFor,
+  type ServerOptions,
+  serveApi,
+} from './api/server.ts';
+export { type Change, type Snapshot, Store, type Stored } from './api/store.ts';
+export { follow } from './api/watch.ts';
+export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';
+export { type Environments, environmentsOf } from './controllers/environment.ts';
+export { filesOf, type MountedFiles } from './controllers/mounts.ts';
+export type { Ended, Running, Runtime } from './controllers/runtime.ts';
+export { earliest } from './controllers/work.ts';

@@ -1,0 +1,67 @@
+/** Distributed recovery: a server that joins gets the data of the group from binary logs or by a clone. */
+import { dialectFor } from '../../../mysql/dialect.ts';
+import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
+import type { VirtualTime } from '../time/virtual-time.ts';
+import type { Server } from './server.ts';
+import type { Times } from './times.ts';
+import { isDonor, receiveFrom, type Views } from './views.ts';
+
+export interface JoiningOptions {
+  readonly time: VirtualTime;
+  readonly times: Times;
+  readonly views: Views;
+  /** Transactions that a joiner may lack before it clones. */
+  readonly cloneThreshold: number;
+  readonly changed: (server: Server) => void;
+  /** Ends mysqld and starts it again in place. */
+  readonly restart: (server: Server) => void;
+}
+
+export class Joining {
+  readonly #options: JoiningOptions;
+
+  constructor(options: JoiningOptions) {
+    this.#options = options;
+  }
+
+  /** Begins the recovery of a server that the group of `donor` has just admitted. */
+  recover(server: Server, donor: Server): void {
+    const missing = subtract(donor.transactions, server.transactions);
+    const purged = subtract(donor.volume.purged, server.transactions);
+    if (isEmpty(purged) && count(missing) <= this.#options.cloneThreshold) this.#recoverFromLogs(server);
+    else if (dialectFor(server.version).clone) this.clone(server, donor);
+    else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
+  }
+
+  /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the order to join. */
+  clone(server: Server, donor: Server): void {
+    const { time, times, views, changed, restart } = this.#options;
+    server.cloning = true;
+    server.volume.halfCloned = true;
+    server.volume.executed = EMPTY;
+    changed(server);
+    server.whileItLives(time, times.clone, () => {
+      views.depart(server);
+      if (!donor.answers) return views.fail(server, 'the donor went away during the clone');
+      server.volume.executed = donor.transactions;
+      server.volume.received = donor.transactions;
+      server.volume.purged = donor.transactions;
+      server.volume.halfCloned = false;
+      server.clonedAt = time.now;
+      server.forget();
+      restart(server);
+    });
+  }
+
+  #recoverFromLogs(server: Server): void {
+    const { time, times, views, changed } = this.#options;
+    server.whileItLives(time, times.recover, () => {
+      const donor = server.talks && server.view?.members.find((one) => one !== server && isDonor(one));
+      if (!donor) return views.fail(server, 'found no member to recover from');
+      receiveFrom(donor, server);
+      server.state = 'ONLINE';
+      server.refusals = 0;
+      changed(server);
+    });
+  }
+}

@@ -1,0 +1,129 @@
+/** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client.ts. */
+import { Permanent, Retryable } from '../../../errors.ts';
+import { dialectFor } from '../../../mysql/dialect.ts';
+import { formatGtidSet } from '../../../mysql/gtid.ts';
+import type {
+  Access,
+  BeginningData,
+  Member,
+  MemberReport,
+  Members,
+  WantedUsers,
+} from '../../../mysql/members.ts';
+import type { GroupModel } from './model.ts';
+import type { Server } from './server.ts';
+
+export class ModelMembers implements Members {
+  readonly #model: GroupModel;
+
+  constructor(model: GroupModel) {
+    this.#model = model;
+  }
+
+  async report(members: readonly Member[]): Promise<MemberReport[]> {
+    return members.map((member) => this.#reportOf(member));
+  }
+
+  async bootstrap(member: Member, _access: Access, { expected, history }: BeginningData): Promise<void> {
+    const server = this.#connect(member);
+    // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
+    if (server.view) return;
+    const executed = formatGtidSet(server.volume.executed);
+    if (executed !== expected) {
+      throw new Retryable(
+        `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
+      );
+    }
+    if (history) this.#model.mark(server, history);
+    this.#model.bootstrap(server);
+  }
+
+  async join(member: Member, _access: Access, seeds: readonly Member[]): Promise<void> {
+    this.#model.join(
+      this.#connect(member),
+      seeds.map((seed) => seed.host),
+    );
+  }
+
+  async rebuild(member: Member, _access: Access, donor: Member): Promise<void> {
+    const server = this.#connect(member);
+    const { clone, versions } = dialectFor(server.version);
+    if (!clone) {
+      throw new Permanent(
+        `${member.name}: MySQL ${versions} has no clone: delete its volume claim and its pod instead`,
+      );
+    }
+    this.#model.leave(server);
+    this.#model.clone(server, this.#connect(donor));
+  }
+
+  async leave(member: Member): Promise<void> {
+    this.#model.leave(this.#connect(member));
+  }
+
+  async setPrimary(via: Member, _access: Access, target: string): Promise<void> {
+    const server = this.#connect(via);
+    const { setPrimary, versions } = dialectFor(server.version);
+    if (!setPrimary) {
+      throw new Permanent(
+        `MySQL ${versions} cannot switch its primary by an order: restart the primary instead`,
+      );
+    }
+    if (!this.#model.setPrimary(server, target)) {
+      throw new Retryable(`${via.name}: the requested uuid is not an ONLINE member of the group`);
+    }
+  }
+
+  /** The model keeps no databases and users, only the digest. It reaches the other members as their transaction does. */
+  async setUsers(primary: Member, { groupName }: Access, { digest }: WantedUsers): Promise<void> {
+    const server = this.#connect(primary);
+    if (!dialectFor(server.version).users) {
+      throw new Permanent(
+        `spec.users and spec.databases need MySQL 8.0.21 or later, and this is ${server.version}: create them by SQL`,
+      );
+    }
+    if (!this.#model.setUsers(server, groupName, digest)) {
+      throw new Retryable(`${primary.name} takes no writes`);
+    }
+  }
+
+  #reportOf(member: Member): MemberReport {
+    const server = this.#model.serverAt(member.address);
+    if (!server?.answers) {
+      const why = server
+        ? server.hangs || server.process === 'paused'
+          ? 'does not answer in time'
+          : 'does not listen yet'
+        : 'is not there';
+      return { answered: false, name: member.name, why };
+    }
+    return {
+      answered: true,
+      name: member.name,
+      uuid: server.volume.uuid,
+      version: server.version,
+      state: server.state,
+      role: server.role,
+      viewId: server.view?.id,
+      peers: server.peersAt(this.#model.now, this.#model.times.unreachable),
+      executed: formatGtidSet(server.volume.executed),
+      received: formatGtidSet(server.volume.received),
+      superReadOnly: !server.believesWritable,
+      cloning: server.cloning,
+      halfCloned: server.volume.halfCloned && !server.cloning,
+      clonedAt: server.clonedAt,
+      refused:
+        server.refusals > 0
+          ? { times: server.refusals, secondsAgo: (this.#model.now - server.startedAt) / 1_000 }
+          : undefined,
+      users: this.#model.usersOf(server),
+      trouble: server.trouble,
+    };
+  }
+
+  #connect(member: Member): Server {
+    const server = this.#model.serverAt(member.address);
+    if (!server?.answers) throw new Retryable(`${member.name} does not answer`);
+    return server;
+  }
+}

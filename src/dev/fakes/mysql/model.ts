@@ -1,0 +1,381 @@
+/**
+ * A model of MySQL servers in Group Replication, one server for each pod, in memory. It reaches every state that the operator decides
+ * about, after times that were measured on real servers. Time moves only when `advance` is called, so a test does not wait for it.
+ */
+import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
+import { contains, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import { newHistory } from '../../../mysql/history.ts';
+import type { SetUsers } from '../../../mysql/members.ts';
+import { canOpen } from '../../../mysql/upgrade.ts';
+import { VirtualTime } from '../time/virtual-time.ts';
+import { Joining } from './joining.ts';
+import { Registry } from './registry.ts';
+import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
+import { type Times, timesAt } from './times.ts';
+import { Transactions } from './transactions.ts';
+import { isDonor, Views } from './views.ts';
+
+export interface ModelOptions {
+  /** Milliseconds since the epoch at which the model begins. */
+  readonly now?: number;
+  /** 1: as quick as real servers; 10: ten times as quick. */
+  readonly speed?: number;
+  /** Transactions that a joiner may lack before it clones. */
+  readonly cloneThreshold?: number;
+  /** Makes the server_uuid of a new volume. */
+  readonly uuid?: () => string;
+  /** The data of an earlier model, from its `volumes`. */
+  readonly volumes?: Readonly<Record<string, SavedVolume>>;
+}
+
+export interface PodOfServer {
+  readonly namespace: string;
+  readonly cluster: string;
+  readonly pod: string;
+  readonly host: string;
+  readonly address: string;
+  readonly image: string;
+  /** Uid of the volume claim. */
+  readonly volume: string;
+}
+
+export class GroupModel {
+  readonly times: Times;
+  readonly #time: VirtualTime;
+  readonly #views: Views;
+  readonly #joining: Joining;
+  readonly #transactions: Transactions;
+  readonly #servers = new Registry();
+  readonly #volumes: Map<string, Volume>;
+  readonly #listeners = new Set<(server: Server) => void>();
+  readonly #uuid: () => string;
+  /** Must stay empty: moments at which two servers of one cluster could both acknowledge writes. */
+  readonly violations: string[] = [];
+
+  constructor({ now = 0, speed = 1, cloneThreshold = 100_000, uuid, volumes = {} }: ModelOptions = {}) {
+    this.times = timesAt(speed);
+    this.#time = new VirtualTime(now);
+    const changed = (server: Server) => this.#changed(server);
+    const common = { time: this.#time, times: this.times, changed };
+    this.#views = new Views(common);
+    this.#joining = new Joining({
+      ...common,
+      cloneThreshold,
+      views: this.#views,
+      restart: (server) => this.#boot(server),
+    });
+    let made = 0;
+    this.#uuid = uuid ?? (() => `00000000-0000-4000-8000-${`${++made}`.padStart(12, '0')}`);
+    this.#volumes = new Map(Object.entries(volumes).map(([uid, saved]) => [uid, restoredVolume(saved)]));
+    this.#transactions = new Transactions([...this.#volumes.values()].map(({ executed }) => executed));
+  }
+
+  // --- time ------------------------------------------------------------------------------------------------------------------------
+
+  get now(): number {
+    return this.#time.now;
+  }
+
+  /** When the next change is due; undefined: none is. */
+  get nextDue(): number | undefined {
+    return this.#time.next;
+  }
+
+  /** Runs `run` after so many milliseconds. The returned function calls it off. */
+  after(delay: number, run: () => void): () => void {
+    return this.#time.after(delay, run);
+  }
+
+  /** Lets everything happen that is due up to `now`, in order. */
+  advance(now: number): void {
+    this.#time.advance(now);
+  }
+
+  // --- pods ------------------------------------------------------------------------------------------------------------------------
+
+  /** Starts the server of a pod. The same volume always has the same data and the same server_uuid. */
+  start(pod: PodOfServer): Server {
+    const volume = this.#volumes.get(pod.volume) ?? newVolume(this.#uuid());
+    this.#volumes.set(pod.volume, volume);
+    const version = versionOf(pod.image);
+    const server = new Server({ ...pod, version, volume });
+    this.#servers.add(server);
+    if (volume.version && !canOpen(volume.version, version)) {
+      server.process = 'stopped';
+      server.failure = `its volume holds data of MySQL ${volume.version}, which MySQL ${version} cannot open`;
+      return server;
+    }
+    volume.version = version;
+    this.#boot(server);
+    return server;
+  }
+
+  /** SIGTERM: the server leaves the group, which elects another primary at once, and ends. */
+  stop(server: Server): void {
+    this.#views.depart(server);
+    this.#end(server);
+  }
+
+  /** The server is gone at once, as when its node dies. The group has to notice it. */
+  vanish(server: Server): void {
+    const { view } = server;
+    this.#end(server);
+    if (view) this.#views.fellSilent(server, view);
+  }
+
+  /** The data of every volume. Another model can begin with it. */
+  get volumes(): Record<string, SavedVolume> {
+    return Object.fromEntries([...this.#volumes].map(([uid, volume]) => [uid, savedVolume(volume)]));
+  }
+
+  /**
+   * Puts the data of a backup on the volume of a member that is to start the cluster. A volume that an earlier restore has filled stays as it is.
+   * False: it holds other data.
+   */
+  restore(
+    uid: string,
+    { namespace, name }: { readonly namespace: string; readonly name: string },
+    { executed, version }: Pick<SavedVolume, 'executed' | 'version'>,
+  ): boolean {
+    const there = this.#volumes.get(uid);
+    if (there) return there.restored;
+    const before = parseGtidSet(executed);
+    const data = union(before, parseGtidSet(`${newHistory(new Date(this.now), before, uid)}:1`));
+    const volume = { ...newVolume(this.#uuid()), executed: data, purged: data, version, restored: true };
+    this.#volumes.set(uid, volume);
+    this.#transactions.beginWith(namespace, name, data);
+    return true;
+  }
+
+  removeVolume(uid: string): void {
+    this.#volumes.delete(uid);
+  }
+
+  server(namespace: string, pod: string): Server | undefined {
+    return this.#servers.ofPod(namespace, pod);
+  }
+
+  serverAt(address: string): Server | undefined {
+    return this.#servers.at(address);
+  }
+
+  clusterOf(namespace: string, cluster: string): Server[] {
+    return this.#servers.ofCluster(namespace, cluster);
+  }
+
+  /** `listener` is called after every change of a server, until the returned function is called. */
+  onChange(listener: (server: Server) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  // --- faults ----------------------------------------------------------------------------------------------------------------------
+
+  /** SIGKILL of mysqld. The script in the pod starts it again in place. */
+  kill(server: Server): void {
+    const { view } = server;
+    server.forget();
+    // the other members keep it in their view until they expel it
+    if (view) this.#views.fellSilent(server, view);
+    this.#boot(server);
+  }
+
+  /**
+   * SIGKILL in the moment in which the server joins. A group of one is halted by that. The watch in the pod of its member notices after a while,
+   * and kills that server too.
+   */
+  killWhileJoining(server: Server): void {
+    const [alone, ...more] = server.view?.members.filter((member) => member !== server) ?? [];
+    this.#views.depart(server);
+    this.kill(server);
+    if (!alone?.view || more.length > 0) return;
+    alone.view.halted = true;
+    alone.whileItLives(this.#time, this.times.unreachableMajority, () => this.kill(alone));
+  }
+
+  /** SIGSTOP: the server is silent and keeps its memory. */
+  pause(server: Server): void {
+    if (server.process !== 'running') return;
+    server.process = 'paused';
+    if (server.view) this.#views.fellSilent(server, server.view);
+    this.#changed(server);
+  }
+
+  /** SIGCONT: for a while, the server still believes its old view. */
+  resume(server: Server): void {
+    if (server.process !== 'paused') return;
+    server.process = 'running';
+    this.#views.spokeAgain(server, this.times.delusion);
+  }
+
+  /** Cuts the network between the server and all other members. */
+  cut(server: Server): void {
+    server.cut = true;
+    if (server.view) this.#views.fellSilent(server, server.view);
+    this.#changed(server);
+  }
+
+  heal(server: Server): void {
+    server.cut = false;
+    this.#views.spokeAgain(server, 0);
+  }
+
+  /** The server takes connections and does not answer. */
+  hang(server: Server, hangs = true): void {
+    server.hangs = hangs;
+    this.#changed(server);
+  }
+
+  /** The server receives transactions and does not execute them. With `lags` false, it executes all that it has received. */
+  lag(server: Server, lags = true): void {
+    server.lags = lags;
+    if (!lags) server.catchUp();
+  }
+
+  // --- orders, as a client of the server gives them --------------------------------------------------------------------------------
+
+  /** An empty transaction with the GTID of a mark (src/mysql/history.ts). */
+  mark(server: Server, history: string): void {
+    this.#transactions.mark(server, `${history}:1`, this.now);
+  }
+
+  /** START GROUP_REPLICATION with bootstrap_group = ON. */
+  bootstrap(server: Server): void {
+    if (server.view) return;
+    this.#views.found(server);
+  }
+
+  /** START GROUP_REPLICATION with seeds (host names). */
+  join(server: Server, seeds: readonly string[]): void {
+    if (server.view || server.cloning) return;
+    server.startedAt = this.now;
+    const seed = this.clusterOf(server.namespace, server.cluster).find(
+      (one) => seeds.includes(one.host) && one !== server && isDonor(one) && one.hasMajority,
+    );
+    if (!seed?.view || server.cut) return this.#refuse(server, 'cannot reach a member of the group (3092)');
+    if (seed.view.members.some((member) => member.volume === server.volume)) {
+      return this.#refuse(server, 'an earlier incarnation is still in the group (3092)');
+    }
+    if (server.volume.halfCloned) return this.#refuse(server, 'holds half a clone');
+    if (!contains(seed.transactions, server.transactions)) {
+      return this.#refuse(server, 'holds transactions that the group does not have (3092)');
+    }
+    this.#views.admit(seed.view, server);
+    this.#joining.recover(server, seed);
+  }
+
+  /** CLONE INSTANCE, on a server outside every group. It replaces all data, also errant transactions. */
+  clone(server: Server, donor: Server): void {
+    if (server.view || server.cloning) return;
+    this.#joining.clone(server, donor);
+  }
+
+  /** STOP GROUP_REPLICATION. */
+  leave(server: Server): void {
+    this.#views.depart(server);
+    server.forget();
+    this.#changed(server);
+  }
+
+  /** group_replication_set_as_primary(uuid). False: the target is not an ONLINE member, or the group has a member of a lower version. */
+  setPrimary(via: Server, uuid: string): boolean {
+    const target = via.view?.members.find((member) => member.volume.uuid === uuid);
+    if (!via.view || !target || !isDonor(target) || !via.hasMajority) return false;
+    const versions = via.view.members.map(({ version }) => version);
+    if (!mayBeMadePrimary(target.version, versions)) return false;
+    target.catchUp();
+    via.view.primary = target;
+    for (const member of via.view.members) this.#changed(member);
+    return true;
+  }
+
+  // --- transactions ----------------------------------------------------------------------------------------------------------------
+
+  /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. */
+  write(server: Server, groupName: string): boolean {
+    return this.#transactions.commit(server, groupName, this.now);
+  }
+
+  /** Sets the databases and users that this digest stands for. True: it was acknowledged. */
+  setUsers(server: Server, groupName: string, digest: string): boolean {
+    return this.#transactions.commit(server, groupName, this.now, digest);
+  }
+
+  /** Those that the server has executed last. */
+  usersOf(server: Server): SetUsers | undefined {
+    const digest = this.#transactions.usersOf(server);
+    return digest === undefined ? undefined : { digest, refused: {} };
+  }
+
+  /** When a transaction was committed, in milliseconds since 1970. Undefined for one of an earlier model. */
+  committedAt(gtid: string): number | undefined {
+    return this.#transactions.committedAt(gtid);
+  }
+
+  /** A transaction that the other members received; the primary dies before it commits and acknowledges it. */
+  writeUnfinished(server: Server, groupName: string): void {
+    this.#transactions.broadcast(server, groupName, this.now);
+  }
+
+  /** An errant transaction: a user with too many rights writes outside the group. */
+  writeErrant(server: Server): void {
+    this.#transactions.outsideTheGroup(server);
+  }
+
+  /** Removes the binary logs: a joiner that lacks a transaction in them has to clone. */
+  purge(server: Server): void {
+    server.volume.purged = server.volume.executed;
+  }
+
+  /** GTID set of the acknowledged transactions that the primary does not have; '': there are none, or there is no primary. */
+  lostWrites(namespace: string, cluster: string): string {
+    const primary = this.#writable(namespace, cluster)[0];
+    return primary ? this.#transactions.missingOn(primary) : '';
+  }
+
+  // -----------------------------------------------------------------------------------------------------------------------------------
+
+  #boot(server: Server): void {
+    server.process = 'starting';
+    // the operator counts refusals in the error log, which begins anew
+    server.refusals = 0;
+    server.hangs = false;
+    server.whileItLives(this.#time, this.times.start, () => {
+      server.process = 'running';
+      this.#changed(server);
+    });
+    this.#changed(server);
+  }
+
+  #end(server: Server): void {
+    server.process = 'stopped';
+    server.forget();
+    this.#servers.remove(server);
+    this.#changed(server);
+  }
+
+  #refuse(server: Server, why: string): void {
+    server.trouble = why;
+    server.refusals += 1;
+    this.#changed(server);
+  }
+
+  #changed(server: Server): void {
+    const writable = this.#writable(server.namespace, server.cluster).map((one) => one.pod);
+    const violation = `${server.namespace}/${server.cluster}: ${writable.join(' and ')} are both writable`;
+    if (writable.length > 1 && !this.violations.includes(violation)) this.violations.push(violation);
+    for (const listener of this.#listeners) listener(server);
+  }
+
+  /** The servers whose writes are acknowledged: never more than one. */
+  #writable(namespace: string, cluster: string): Server[] {
+    return this.clusterOf(namespace, cluster).filter((one) => one.believesWritable && one.hasMajority);
+  }
+}
+
+/** `mysql:8.4` → 8.4.0. A tag without a version means the newest. */
+export function versionOf(image: string): string {
+  const [, major, minor = '0', patch = '0'] =
+    /:(\d+)(?:\.(\d+))?(?:\.(\d+))?[^/:@]*(?:@.*)?$/.exec(image) ?? [];
+  return major && Number(major) >= 5 ? `${major}.${minor}.${patch}` : '9.0.0';
+}

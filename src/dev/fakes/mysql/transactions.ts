@@ -1,0 +1,98 @@
+/** The transactions that clients write: which members have them, and which ones were acknowledged. */
+import {
+  contains,
+  count,
+  EMPTY,
+  formatGtidSet,
+  type GtidSet,
+  parseGtidSet,
+  subtract,
+  union,
+} from '../../../mysql/gtid.ts';
+import type { Server } from './server.ts';
+
+export class Transactions {
+  readonly #acknowledged = new Map<string, GtidSet>();
+  /** One counter for all groups. With two counters, two groups could give one GTID to different rows, and no GTID set would show it. */
+  #last = 0;
+  /** By GTID: when it was committed, in milliseconds since 1970. */
+  readonly #times = new Map<string, number>();
+
+  /** By GTID, in the order of the commits: the digest of the databases and users that the transaction set. */
+  readonly #users = new Map<string, string>();
+
+  /** `executed`: what the servers have at the beginning. */
+  constructor(executed: Iterable<GtidSet>) {
+    for (const set of executed) this.#countOn(set);
+  }
+
+  /** True: a majority has the transaction, so the client gets its acknowledgement. */
+  commit(primary: Server, groupName: string, now: number, users?: string): boolean {
+    const transaction = this.broadcast(primary, groupName, now);
+    if (!transaction) return false;
+    if (users !== undefined) this.#users.set(formatGtidSet(transaction), users);
+    primary.volume.executed = union(primary.volume.executed, transaction);
+    this.#acknowledged.set(nameOf(primary), union(this.#acknowledgedOf(primary), transaction));
+    return true;
+  }
+
+  /** Sends a transaction to all other members. Undefined: there is no majority, and nobody gets it. */
+  broadcast(primary: Server, groupName: string, now: number): GtidSet | undefined {
+    if (!primary.believesWritable || !primary.hasMajority) return undefined;
+    this.#last += 1;
+    const transaction = parseGtidSet(`${groupName}:${this.#last}`);
+    this.#times.set(formatGtidSet(transaction), now);
+    for (const member of primary.view?.members ?? []) {
+      if (member === primary || !member.talks || member.view !== primary.view) continue;
+      member.volume.received = union(member.volume.received, transaction);
+      if (member.state === 'ONLINE' && !member.lags) member.catchUp();
+    }
+    return transaction;
+  }
+
+  /** An empty transaction with a GTID of its own. */
+  mark(server: Server, gtid: string, now: number): void {
+    server.volume.executed = union(server.volume.executed, parseGtidSet(gtid));
+    this.#times.set(gtid, now);
+  }
+
+  /** Undefined when it has executed none of the transactions that set them. */
+  usersOf({ volume: { executed } }: Server): string | undefined {
+    return [...this.#users].findLast(([gtid]) => contains(executed, parseGtidSet(gtid)))?.[1];
+  }
+
+  /** Undefined for one that was in the data from the beginning. */
+  committedAt(gtid: string): number | undefined {
+    return this.#times.get(gtid);
+  }
+
+  outsideTheGroup(server: Server): void {
+    const own = new Map([...server.volume.executed].filter(([source]) => source === server.volume.uuid));
+    server.volume.executed = union(
+      server.volume.executed,
+      parseGtidSet(`${server.volume.uuid}:${count(own) + 1}`),
+    );
+  }
+
+  /** The cluster begins with the data of a backup: what it acknowledged after that is not there, and nobody expects it. */
+  beginWith(namespace: string, cluster: string, executed: GtidSet): void {
+    this.#acknowledged.set(nameOf({ namespace, cluster }), executed);
+    this.#countOn(executed);
+  }
+
+  /** No number is given to two transactions. */
+  #countOn(executed: GtidSet): void {
+    for (const [, last] of [...executed.values()].flat()) this.#last = Math.max(this.#last, last);
+  }
+
+  missingOn(server: Server): string {
+    return formatGtidSet(subtract(this.#acknowledgedOf(server), server.transactions));
+  }
+
+  #acknowledgedOf(server: Server): GtidSet {
+    return this.#acknowledged.get(nameOf(server)) ?? EMPTY;
+  }
+}
+
+const nameOf = ({ namespace, cluster }: Pick<Server, 'namespace' | 'cluster'>): string =>
+  `${namespace}/${cluster}`;

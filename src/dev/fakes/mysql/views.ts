@@ -1,0 +1,175 @@
+/**
+ * Membership in Group Replication. All members that agree hold the same view, and every change makes a new one. A silent member becomes
+ * UNREACHABLE, and a majority of the others then expels it. Without a majority, nothing changes until the survivors give up.
+ */
+import { compareVersions } from '../../../mysql/dialect.ts';
+import type { VirtualTime } from '../time/virtual-time.ts';
+import type { Server, View } from './server.ts';
+import type { Times } from './times.ts';
+
+export interface ViewsOptions {
+  readonly time: VirtualTime;
+  readonly times: Times;
+  /** Called for every server that changed or sees another state of the group. */
+  readonly changed: (server: Server) => void;
+}
+
+export class Views {
+  readonly #time: VirtualTime;
+  readonly #times: Times;
+  readonly #changed: (server: Server) => void;
+  #groups = 0;
+  #views = 0;
+
+  constructor({ time, times, changed }: ViewsOptions) {
+    this.#time = time;
+    this.#times = times;
+    this.#changed = changed;
+  }
+
+  /** The server starts a group with itself as the only member. */
+  found(server: Server): void {
+    server.trouble = '';
+    server.state = 'ONLINE';
+    server.refusals = 0;
+    server.silentSince = undefined;
+    this.#groups += 1;
+    server.view = { id: `group${this.#groups}:0`, members: [server], primary: server };
+    this.#install([server], server);
+  }
+
+  /** The server becomes a member, in state RECOVERING. */
+  admit(view: View, server: Server): void {
+    server.trouble = '';
+    server.state = 'RECOVERING';
+    server.silentSince = undefined;
+    server.view = view;
+    this.#install([...view.members, server], view.primary);
+  }
+
+  /** The server leaves in good order. A group without a majority cannot agree on that, and sees a silent member. */
+  depart(server: Server): void {
+    const { view } = server;
+    if (!view) return;
+    const agreed = server.hasMajority;
+    server.view = undefined;
+    // a silent member stays listed, also when it was restarted and no longer knows the view
+    const rest = view.members.filter(
+      (member) => member !== server && (member.view === view || member.silentSince !== undefined),
+    );
+    if (agreed && rest.length > 0) this.#install(rest, view.primary);
+    else this.fellSilent(server, view);
+  }
+
+  /** The server died, was paused or was cut off. The other members notice it after a while, and give up when they have no majority. */
+  fellSilent(server: Server, view: View): void {
+    server.silentSince ??= this.#time.now;
+    const since = server.silentSince;
+    const stillSilent = () => server.silentSince === since;
+    this.#time.after(this.#times.unreachable, () => {
+      if (!stillSilent()) return;
+      for (const member of view.members) this.#changed(member);
+      for (const member of view.members) this.#giveUpWithoutMajority(member);
+    });
+    this.#time.after(this.#times.expel, () => {
+      if (stillSilent()) this.#expel(server, view);
+    });
+  }
+
+  /** The server can talk again. If the others have expelled it, it finds out after `delusion` milliseconds and is in ERROR. */
+  spokeAgain(server: Server, delusion: number): void {
+    const { view, life } = server;
+    // a server outside every group stays silent to the members that still list it
+    if (!view) return this.#changed(server);
+    const newer = view.members.find((member) => member.view && member.view !== view)?.view;
+    if (newer && !newer.members.includes(server)) {
+      const findOut = () => {
+        if (server.life === life && server.view === view) this.fail(server, 'was expelled from the group');
+      };
+      if (delusion > 0) this.#time.after(delusion, findOut);
+      else findOut();
+    } else {
+      server.silentSince = undefined;
+      server.view = newer ?? view;
+      // the group repeats the transactions that it missed
+      const donor =
+        server.hasMajority && server.view?.members.find((member) => member !== server && isDonor(member));
+      if (donor) receiveFrom(donor, server);
+      this.#suspectAgain(server);
+    }
+    this.#changed(server);
+  }
+
+  /** The server leaves its group and is in ERROR. */
+  fail(server: Server, why: string): void {
+    if (server.state === 'RECOVERING') server.refusals += 1;
+    this.depart(server);
+    server.forget();
+    server.state = 'ERROR';
+    server.trouble = why;
+    this.#changed(server);
+  }
+
+  /** group_replication_unreachable_majority_timeout. */
+  #giveUpWithoutMajority(server: Server): void {
+    const { view, life } = server;
+    const stuck = () => server.process === 'running' && server.view !== undefined && !server.hasMajority;
+    if (!stuck()) return;
+    this.#time.after(this.#times.unreachableMajority, () => {
+      if (server.life !== life || server.view !== view || !stuck()) return;
+      this.fail(server, 'could not reach a majority of the group');
+      server.givenUp = view;
+      this.#changed(server);
+    });
+  }
+
+  /** With this server, the group may have a majority again. It can then expel the members that are still silent. */
+  #suspectAgain({ view }: Server): void {
+    const { unreachable, expel } = this.#times;
+    for (const member of view?.members ?? []) {
+      const since = member.silentSince;
+      if (!view || since === undefined || this.#time.now - since < unreachable) continue;
+      this.#time.after(expel - unreachable, () => {
+        if (member.silentSince === since) this.#expel(member, view);
+      });
+    }
+  }
+
+  #expel(server: Server, old: View): void {
+    const witness = old.members.find((member) => member.hasMajority && member.view?.members.includes(server));
+    if (!witness?.view) return;
+    const { members, primary } = witness.view;
+    this.#install(
+      members.filter((member) => member.talks && member.view === witness.view),
+      primary,
+    );
+  }
+
+  /**
+   * Makes a new view of exactly these members. If the old primary is not among them, the ONLINE member with the lowest version becomes the
+   * primary, and of those the one with the lowest uuid.
+   */
+  #install(members: readonly Server[], before: Server | undefined): void {
+    const [first] = members
+      .filter((member) => member.state === 'ONLINE')
+      .sort((a, b) => compareVersions(a.version, b.version) || (a.volume.uuid < b.volume.uuid ? -1 : 1));
+    const primary = before && members.includes(before) ? before : first;
+    this.#views += 1;
+    const [group] = members.find((member) => member.view)?.view?.id.split(':') ?? [];
+    const view: View = { id: `${group}:${this.#views}`, members, primary };
+    // A member that cannot listen learns of the view later. A member that was restarted is listed and knows of no group.
+    for (const member of members)
+      if (member.view && (member.listens || members.length === 1)) member.view = view;
+    // a new primary executes all that it has received before it takes writes
+    primary?.catchUp();
+    for (const member of members) this.#changed(member);
+  }
+}
+
+export const isDonor = (member: Server): boolean => member.talks && member.state === 'ONLINE';
+
+/** The server receives all transactions of the donor, and executes them unless it lags. */
+export function receiveFrom(donor: Server, server: Server): void {
+  server.volume.received = donor.transactions;
+  if (!server.lags) server.catchUp();
+}

@@ -1,0 +1,44 @@
+/** The operator's own calls to servers on this machine, where members differ by their ports and not by their addresses and names. */
+import { MysqlMembers } from '../../../mysql/client.ts';
+import type { Member, MemberReport, Members } from '../../../mysql/members.ts';
+import { HERE, type PortBook, type Ports } from './ports.ts';
+
+export function membersHere(book: PortBook): Members {
+  const ports = new WeakMap<Member, Ports>();
+  const here = (member: Member): Member => {
+    const found = { ...member, address: HERE, host: HERE };
+    ports.set(found, book.of(member.address));
+    return found;
+  };
+  const members = new MysqlMembers({
+    portOf: (member) => ports.get(member)?.sql ?? 0,
+    xcomPortOf: (member) => ports.get(member)?.group ?? 0,
+    deadline: DEADLINE,
+  });
+  /** The names of members by their uuid. The others still speak of one that is gone. */
+  const names = new Map<string, string>();
+  const named = (report: MemberReport): MemberReport =>
+    report.answered
+      ? {
+          ...report,
+          peers: report.peers.map((peer) => ({ ...peer, host: names.get(peer.uuid) ?? peer.host })),
+        }
+      : report;
+  return {
+    async report(all, access, signal) {
+      const reports = await members.report(all.map(here), access, signal);
+      for (const [index, report] of reports.entries())
+        if (report.answered) names.set(report.uuid, all[index]?.host ?? '');
+      return reports.map(named);
+    },
+    bootstrap: (member, ...rest) => members.bootstrap(here(member), ...rest),
+    join: (member, access, seeds, signal) => members.join(here(member), access, seeds.map(here), signal),
+    rebuild: (member, access, donor, signal) => members.rebuild(here(member), access, here(donor), signal),
+    leave: (member, ...rest) => members.leave(here(member), ...rest),
+    setPrimary: (via, ...rest) => members.setPrimary(here(via), ...rest),
+    setUsers: (primary, ...rest) => members.setUsers(here(primary), ...rest),
+  };
+}
+
+/** Milliseconds. All servers share this machine, so they may need longer than in a cluster. */
+const DEADLINE = 5_000;

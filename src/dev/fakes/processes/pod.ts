@@ -1,0 +1,317 @@
+/** One pod: its folder, its containers and its probe. */
+import type { ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, rmSync } from 'node:fs';
+import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
+import {
+  at,
+  type Ended,
+  type Environments,
+  type ExecOrder,
+  type ExecRun,
+  type JsonObject,
+  type MountedFiles,
+  nameOf,
+  namespaceOf,
+  objectsAt,
+  type Running,
+  textAt,
+  textsAt,
+} from '../kubernetes/index.ts';
+import { Container, killGroup, spawnGuarded } from './container.ts';
+import { Mount } from './mount.ts';
+import { HERE, type PortBook } from './ports.ts';
+import type { ProcessesOptions } from './runtime.ts';
+
+export interface PodOptions extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'env'> {
+  readonly pod: JsonObject;
+  readonly address: string;
+  readonly book: PortBook;
+  /** Folder of its claim, and the claim's uid. */
+  readonly data: string;
+  readonly volume: string;
+  readonly environments: Environments;
+  readonly files: () => MountedFiles;
+  /** Until then, another pod may still write to the volume. */
+  readonly isFree: Promise<unknown>;
+  readonly changed: () => void;
+  /** All processes have ended. */
+  readonly gone: () => void;
+}
+
+/** The variables by which scripts and programs find what a container finds in fixed places. */
+const PLACES: Readonly<Record<string, string>> = {
+  '/etc/mysql-operator': 'CONFIG',
+  '/etc/mysql-credentials': 'CREDENTIALS',
+  '/etc/mysql-tls': 'TLS',
+  '/etc/backup-keys': 'BACKUP_KEYS',
+  '/var/lib/mysql': 'VOLUME',
+  '/var/run/mysqld': 'RUN',
+  '/tmp': 'TMPDIR',
+};
+const PROGRAMS: Readonly<Record<string, string>> = {
+  '/app/backup.cjs': fileURLToPath(new URL('../../../../functions/backup/main.ts', import.meta.url)),
+};
+/** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
+const MEMORY = 512 * 2 ** 20;
+/** Characters of a log that are kept. */
+const LOG = 1_000_000;
+/** Milliseconds until a container that has ended is started again; doubled each time. */
+const [BACKOFF, LONGEST_BACKOFF] = [10_000, 300_000];
+
+export class PodProcesses implements Running {
+  readonly volume: string;
+  ready = false;
+  failure: string | undefined;
+  readonly ended: Ended[] | undefined;
+  readonly #options: PodOptions;
+  readonly #mounts = new Map<string, Mount>();
+  readonly #logs = new Map<string, string>();
+  readonly #leaving = new AbortController();
+  /** No container runs any more, and none will. */
+  readonly over: Promise<void>;
+  #isGone = false;
+  #cleared: Promise<void> | undefined;
+  #container: Container | undefined;
+  /** What `kubectl exec` runs here. */
+  readonly #execs = new Set<ChildProcess>();
+
+  constructor(options: PodOptions) {
+    this.#options = options;
+    this.volume = options.volume;
+    if (textAt(options.pod, 'spec', 'restartPolicy') === 'Never') this.ended = [];
+    this.refresh();
+    this.over = (this.ended ? this.#work(this.ended) : this.#serve()).catch((error: unknown) => {
+      if (this.#leaving.signal.aborted) return;
+      this.failure = String(error);
+      options.changed();
+    });
+  }
+
+  isOf(namespace: string, name: string): boolean {
+    return namespaceOf(this.#options.pod) === namespace && nameOf(this.#options.pod) === name;
+  }
+
+  logOf(container: string): string {
+    return this.#logs.get(container) ?? '';
+  }
+
+  /** Undefined: there is no such container, or it does not run. */
+  exec({ container: name, command, tty }: ExecOrder): ExecRun | undefined {
+    const containers = objectsAt(this.#options.pod, 'spec', 'containers');
+    const container = name ? containers.find((one) => textAt(one, 'name') === name) : containers[0];
+    if (!container || !this.#container?.running) return undefined;
+    // also as in --socket=/var/run/…
+    const [program = '', ...args] = command.map((part) =>
+      part.replace(/^(--[\w-]+=)?(\/.*)$/s, (_, option = '', path) => option + this.#here(container, path)),
+    );
+    const { mysqld } = this.#options.installation;
+    const beside = join(dirname(mysqld), program);
+    const whole = [!program.includes('/') && existsSync(beside) ? beside : program, ...args];
+    // `script` gives it a terminal
+    const quoted = whole.map((part) => `'${part.replaceAll("'", "'\\''")}'`).join(' ');
+    const env = { ...this.#environment(container), TERM: process.env.TERM };
+    const child = spawnGuarded(tty ? ['script', '-qec', quoted, '/dev/null'] : whole, env, { stdin: 'pipe' });
+    const { stdin, stdout, stderr } = child;
+    if (!stdin || !stdout || !stderr) throw new Error('a process without its streams');
+    this.#execs.add(child);
+    const ended = once(child, 'close').then(([code]) => {
+      this.#execs.delete(child);
+      return (code as number | null) ?? 137;
+    });
+    return { stdin, stdout, stderr, ended, kill: () => killGroup(child) };
+  }
+
+  refresh(): void {
+    for (const [volume, files] of Object.entries(this.#options.files())) {
+      const known = this.#mounts.get(volume) ?? new Mount(join(this.#options.folder, volume));
+      this.#mounts.set(volume, known);
+      known.update(
+        Object.fromEntries(
+          Object.entries(files).map(([name, content]) => [name, this.#localized(name, content)]),
+        ),
+      );
+    }
+  }
+
+  stop(): boolean {
+    if (!this.#leaving.signal.aborted) void this.end();
+    return this.#isGone;
+  }
+
+  vanish(): void {
+    this.#leaving.abort();
+    void this.#container?.kill().then(() => this.#clear());
+    if (!this.#container) void this.#clear();
+  }
+
+  /** As the kubelet ends a pod: the hook, then SIGTERM, and SIGKILL when its time is over. Without the hook, no other member takes anything over. */
+  async end({ hasHook = true, seconds = this.#grace } = {}): Promise<void> {
+    this.#leaving.abort();
+    const { pod } = this.#options;
+    const [container] = objectsAt(pod, 'spec', 'containers');
+    const running = this.#container;
+    if (running?.running) {
+      const hook = textsAt(container, 'lifecycle', 'preStop', 'exec', 'command');
+      if (hasHook && hook.length > 0) await this.#run(container ?? {}, hook).ended;
+      running.signal('SIGTERM');
+      await Promise.race([running.ended, pause(seconds * 1_000, undefined, { ref: false })]);
+      await running.kill();
+    }
+    await this.#clear();
+  }
+
+  get #grace(): number {
+    return Number(at(this.#options.pod, 'spec', 'terminationGracePeriodSeconds') ?? 30);
+  }
+
+  /** Once, whoever asks for it. */
+  #clear(): Promise<void> {
+    this.#cleared ??= this.#removeAll();
+    return this.#cleared;
+  }
+
+  async #removeAll(): Promise<void> {
+    await this.over;
+    for (const child of this.#execs) killGroup(child);
+    this.#isGone = true;
+    rmSync(this.#options.folder, { recursive: true, force: true });
+    this.#options.book.forget(this.#options.address);
+    this.#options.gone();
+    this.#options.changed();
+  }
+
+  /** Runs the container of a member again and again, until the pod leaves. */
+  async #serve(): Promise<void> {
+    const { signal } = this.#leaving;
+    const [container = {}] = objectsAt(this.#options.pod, 'spec', 'containers');
+    for (let backoff = BACKOFF; !signal.aborted; backoff = Math.min(2 * backoff, LONGEST_BACKOFF)) {
+      await this.#prepare();
+      if (signal.aborted) return;
+      const running = this.#run(container, textsAt(container, 'command'));
+      this.#container = running;
+      this.failure = undefined;
+      const probing = this.#probe(container, running);
+      const code = await running.ended;
+      await probing;
+      if (signal.aborted) return;
+      this.ready = false;
+      this.failure = (await this.#told()) || `it ended with ${code ?? 'a signal'}`;
+      this.#options.changed();
+      await pause(backoff, undefined, { signal, ref: false }).catch(() => undefined);
+    }
+  }
+
+  /** Runs the containers of a Job one after the other, until one fails. */
+  async #work(ended: Ended[]): Promise<void> {
+    const { pod, changed } = this.#options;
+    this.ready = true;
+    for (const container of [
+      ...objectsAt(pod, 'spec', 'initContainers'),
+      ...objectsAt(pod, 'spec', 'containers'),
+    ]) {
+      await this.#prepare();
+      if (this.#leaving.signal.aborted) return;
+      this.#container = this.#run(container, textsAt(container, 'command'));
+      const exitCode = (await this.#container.ended) ?? 137;
+      if (this.#leaving.signal.aborted) return;
+      ended.push({ exitCode, message: await this.#told(), at: Date.now() });
+      changed();
+      if (exitCode !== 0) return;
+    }
+  }
+
+  /** Often until the first yes, and then rarely. */
+  async #probe(container: JsonObject, running: Container): Promise<void> {
+    const periodOf = (probe: string) => Number(at(container, probe, 'periodSeconds') ?? 10) * 1_000;
+    const command = textsAt(container, 'readinessProbe', 'exec', 'command');
+    for (let wasReady = false; running.running; ) {
+      const isReady = (await this.#run(container, command).ended) === 0;
+      if (isReady !== this.ready && running.running) {
+        this.ready = isReady;
+        this.#options.changed();
+      }
+      wasReady ||= isReady;
+      const period = periodOf(wasReady ? 'readinessProbe' : 'startupProbe');
+      await Promise.race([running.ended, pause(period, undefined, { ref: false })]);
+    }
+  }
+
+  /** What the container finds when it starts. */
+  async #prepare(): Promise<void> {
+    const { folder, address, book, isFree } = this.#options;
+    await isFree;
+    if (!this.#container) await book.assign(address);
+    for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
+    await rm(join(folder, 'run', 'shared.cnf.new'), { force: true });
+    await mkdir(join(folder, 'cgroup'), { recursive: true });
+    await writeFile(join(folder, 'cgroup', 'memory.max'), `${MEMORY}`);
+    await writeFile(join(folder, 'termination-log'), '');
+  }
+
+  #told(): Promise<string> {
+    return readFile(join(this.#options.folder, 'termination-log'), 'utf8');
+  }
+
+  #run(container: JsonObject, command: readonly string[]): Container {
+    const name = textAt(container, 'name') ?? '';
+    const [program = '', ...args] = command;
+    return new Container({
+      command: [
+        program === 'node' ? process.execPath : program,
+        ...args.map((arg) => PROGRAMS[arg] ?? this.#here(container, arg)),
+      ],
+      env: this.#environment(container),
+      log: (text) => void this.#logs.set(name, ((this.#logs.get(name) ?? '') + text).slice(-LOG)),
+    });
+  }
+
+  #environment(container: JsonObject): NodeJS.ProcessEnv {
+    const { folder, address, book, environments, installation, resolve, env } = this.#options;
+    const ports = book.of(address);
+    const given = Object.entries(environments[textAt(container, 'name') ?? ''] ?? {});
+    const places = objectsAt(container, 'volumeMounts').flatMap((mount) => {
+      const path = textAt(mount, 'mountPath') ?? '';
+      const variable = PLACES[path];
+      return variable ? [[variable, this.#here(container, path)]] : [];
+    });
+    return {
+      PATH: process.env.PATH,
+      ...Object.fromEntries(given.map(([name, value]) => [name, resolve(value)])),
+      ...Object.fromEntries(places),
+      POD_IP: HERE,
+      HOST_NAME: HERE,
+      SQL_PORT: `${ports.sql}`,
+      XCOM_PORT: `${ports.group}`,
+      PROGRESS_HOST: HERE,
+      PROGRESS_PORT: `${ports.progress}`,
+      MYSQLD: installation.mysqld,
+      MYSQL: installation.mysql,
+      MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),
+      EXTRA_CONFIG: [...installation.options, `bind_address=${HERE}`].join('\n'),
+      CGROUP: join(folder, 'cgroup'),
+      TERMINATION_LOG: join(folder, 'termination-log'),
+      ...env(),
+    };
+  }
+
+  /** Where on this machine the path of a container is. */
+  #here(container: JsonObject, path: string): string {
+    const mount = objectsAt(container, 'volumeMounts').find((one) => {
+      const within = textAt(one, 'mountPath') ?? '';
+      return path === within || path.startsWith(`${within}/`);
+    });
+    if (!mount) return path;
+    const volume = textAt(mount, 'name') ?? '';
+    const folder = volume === 'data' ? this.#options.data : join(this.#options.folder, volume);
+    return folder + path.slice((textAt(mount, 'mountPath') ?? '').length);
+  }
+
+  /** The scripts post to the addresses in these files. */
+  #localized(name: string, content: Buffer): string | Buffer {
+    return name.endsWith('-url') ? this.#options.resolve(content.toString()) : content;
+  }
+}

@@ -1,0 +1,249 @@
+/** The whole loop on one machine. From the HTTP request on, the function runs as in production. */
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { API_VERSION, KIND, type MysqlRef, secretName } from '../../api/names.ts';
+import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { startArchive } from '../../backup/archiver/function.ts';
+import { startFunction } from '../../controller/function.ts';
+import { KubernetesClient } from '../../kubernetes/client.ts';
+import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
+import { sender } from '../../kubernetes/request.ts';
+import { readArchiveConfig, readConfig } from '../../runtime/config.ts';
+import { NUDGE } from '../../runtime/event/concern.ts';
+import { poster } from '../../runtime/event/post.ts';
+import { archiveOn } from '../fakes/archive.ts';
+import { Buckets } from '../fakes/backup/index.ts';
+import type { EmbeddedCluster } from '../fakes/cluster.ts';
+import { keepIn, type Restored, restoreFrom } from '../fakes/data-file.ts';
+import { EventSources } from '../fakes/event-sources.ts';
+import type { ForwardedEvent } from '../fakes/knative/index.ts';
+import {
+  conditionOf,
+  type JsonObject,
+  nameOf,
+  namespaceOf,
+  textAt,
+  textsAt,
+} from '../fakes/kubernetes/index.ts';
+import { resyncEvery } from '../fakes/resync-job.ts';
+import { serveCluster } from '../fakes/served.ts';
+import { lock } from './lock.ts';
+import { losable } from './losable.ts';
+import { InvalidOption, type StartOptions } from './options.ts';
+import { servePage } from './page/server.ts';
+import { realServers, type Servers } from './servers.ts';
+import { stepEnds } from './show/runs.ts';
+import type { Show } from './show/show.ts';
+import { writeOf } from './show/writes.ts';
+
+export interface Embedded extends AsyncDisposable {
+  readonly cluster: EmbeddedCluster;
+  /** Address of the function. */
+  readonly sink: string;
+  /** Address of the page that shows what happens. */
+  readonly page: string;
+  /** Path of the file. */
+  readonly kubeconfig: string;
+  readonly counts: { readonly events: number; readonly passes: number; readonly writes: number };
+  /** Resolves when every one of these Mysqls is Ready; gives the names of their ONLINE members. */
+  readonly ready: (mysqls: readonly JsonObject[]) => Promise<string[]>;
+}
+
+/** Milliseconds. */
+const RESYNC_EVERY = 60_000;
+
+/** Throws InvalidOption. */
+export async function startEmbedded(options: StartOptions, show: Show): Promise<Embedded> {
+  await using cleanup = new AsyncDisposableStack();
+  const counts = { events: 0, passes: 0, writes: 0 };
+  if (options.data) cleanup.defer(locked(options.data));
+  const buckets = new Buckets(options.buckets);
+  const servers = await realServers(options, buckets, show);
+  if (servers) cleanup.use(servers);
+  const served = await serveCluster({
+    speed: options.speed,
+    port: options.apiPort,
+    buckets,
+    ...(servers && {
+      processes: servers.processes,
+      logOf: (...container) => servers.processes.logOf(...container),
+      exec: (order) => servers.processes.exec(order),
+    }),
+    ...(options.data ? restored(options.data) : {}),
+  }).catch((cause: Error) => {
+    throw new InvalidOption(`--api-port ${options.apiPort}: ${cause.message}`, { cause });
+  });
+  const { cluster, api } = cleanup.use(served);
+  if (options.data) cleanup.defer(keepIn(options.data, cluster));
+
+  const clock = () => new Date();
+  const send = sender(await kubeconfigCredentials(api.kubeconfig));
+  // no image is pulled here: the Jobs need only its name
+  const config = readConfig({ PORT: `${options.port}`, OPERATOR_IMAGE: 'mysql-operator' }, undefined);
+  const server = await startFunction({
+    config,
+    progress: servers?.progress ?? (async (address) => cluster.jobs.percentAt(address)),
+    log: show.log,
+    clock,
+    host: '127.0.0.1',
+    members: servers?.members ?? cluster.members,
+    cluster: new KubernetesClient({
+      clock,
+      instance: 'local',
+      send: async (request, signal) => {
+        const answer = await send(request, signal);
+        const write = writeOf(request);
+        if (write) {
+          counts.writes += 1;
+          show.write(write);
+        }
+        return answer;
+      },
+    }),
+    onPass: (ref, pass) => {
+      counts.passes += 1;
+      show.pass(ref, pass);
+    },
+  }).catch((cause: Error) => {
+    throw new InvalidOption(`--port ${options.port}: ${cause.message}`, { cause });
+  });
+  cleanup.defer(async () => void (await server.close()));
+  const sink = `http://127.0.0.1:${server.port}/`;
+
+  const archive = await startArchive({
+    ...(servers
+      ? { members: servers.members, read: servers.read, open: (env) => buckets.open(env), env: {} }
+      : archiveOn(cluster)),
+    config: { ...readArchiveConfig({ NUDGE_URL: sink }, undefined), port: 0 },
+    log: show.log,
+    clock,
+    host: '127.0.0.1',
+    cluster: new KubernetesClient({ clock, instance: 'archive', send }),
+  });
+  cleanup.defer(async () => void (await archive.close()));
+  const archiveSink = `http://127.0.0.1:${archive.port}/`;
+  servers?.connect(cluster.api, { [config.nudgeUrl]: sink, [config.archiveUrl]: archiveSink });
+  const callArchive = poster({ sink: new URL(archiveSink), type: NUDGE, from: 'watch', clock, tries: 1 });
+
+  const sourceOptions = {
+    archive: async (ref: MysqlRef) => (await callArchive(ref, AbortSignal.timeout(60_000))) === undefined,
+    source: api.url,
+    sink,
+    onForwarded: (event: ForwardedEvent) => {
+      counts.events += 1;
+      show.event(event);
+    },
+    onNudged: (ref: MysqlRef, status: number) => show.nudge(ref, status),
+  };
+  const sources = cleanup.use(losable(() => new EventSources(cluster, sourceOptions).run()));
+  const page = await servePage({
+    cluster,
+    members: servers?.members ?? cluster.members,
+    show,
+    sink,
+    port: options.pagePort,
+    loseSource: (milliseconds) => sources.lose(milliseconds),
+  }).catch((cause: Error) => {
+    throw new InvalidOption(`--page-port ${options.pagePort}: ${cause.message}`, { cause });
+  });
+  cleanup.use(page);
+  cleanup.defer(showReadiness(cluster, show, servers));
+  cleanup.defer(showSteps(cluster, show));
+  if (!servers) cleanup.defer(use(cluster));
+  cleanup.defer(cluster.run());
+  const { kubeconfig } = api;
+  cleanup.defer(
+    resyncEvery({ kubeconfig, sink, archiveSink, every: RESYNC_EVERY, onEnd: (line) => show.resync(line) }),
+  );
+
+  const resources = cleanup.move();
+  return {
+    cluster,
+    sink,
+    page: page.url,
+    kubeconfig,
+    counts,
+    ready: (mysqls) => whenReady(cluster, mysqls),
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
+}
+
+function locked(file: string): () => void {
+  try {
+    return lock(file);
+  } catch (cause) {
+    throw new InvalidOption(`--data ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** The cluster that the file holds. Its kubeconfig is kept beside it, so that a shell that names it finds the cluster again. */
+function restored(file: string): Restored & { readonly kubeconfig: string } {
+  try {
+    return { ...restoreFrom(file), kubeconfig: resolve(`${file}.kubeconfig`) };
+  } catch (cause) {
+    throw new InvalidOption(`--data ${(cause as Error).message}`, { cause });
+  }
+}
+
+/** Applies the file and returns the Mysqls in it. Throws InvalidOption. */
+export function applyFile(cluster: EmbeddedCluster, file: string): JsonObject[] {
+  try {
+    return cluster.applyYaml(readFileSync(file, 'utf8')).filter((object) => object.kind === KIND);
+  } catch (cause) {
+    throw new InvalidOption(`--file ${file}: ${(cause as Error).message}`, { cause });
+  }
+}
+
+const isReady = (mysql: JsonObject | undefined): boolean =>
+  mysql !== undefined && conditionOf(mysql, 'Ready')?.status === 'True';
+
+/** Shows when a Mysql becomes Ready, and when it is no longer Ready. */
+function showReadiness({ api }: EmbeddedCluster, show: Show, servers: Servers | undefined): () => void {
+  return api.onChange(({ type, before, stored: { object, namespace, name } }) => {
+    if (object.kind !== KIND || type === 'DELETED' || isReady(before) === isReady(object)) return;
+    const message = textAt(conditionOf(object, 'Ready'), 'message') ?? '';
+    show.ready(`${namespace}/${name}`, isReady(object), message);
+    if (!servers || !isReady(object)) return;
+    const secret = api.find(api.kindOf('v1', 'Secret'), namespace, secretName(name));
+    const password = valueIn(secret as Secret | undefined, SECRET_KEY.root) ?? '';
+    void servers
+      .primaryPort({ namespace, name })
+      .then((port) => show.client(`${namespace}/${name}`, servers.client, port, password));
+  });
+}
+
+/** Shows how the containers of backup Jobs end. */
+function showSteps({ api, jobs }: EmbeddedCluster, show: Show): () => void {
+  return api.onChange(({ before, stored: { object } }) => {
+    if (object.kind !== 'Pod') return;
+    for (const end of stepEnds(object, before, (...container) => jobs.logOf(...container))) show.step(end);
+  });
+}
+
+/** Somebody uses the databases: each gets a transaction a second, so that there is something to lose and to restore. */
+function use({ api, model }: EmbeddedCluster): () => void {
+  const kind = api.kindOf(API_VERSION, KIND);
+  const timer = setInterval(() => {
+    for (const mysql of api.list(kind))
+      for (const server of model.clusterOf(namespaceOf(mysql), nameOf(mysql))) model.write(server, CLIENTS);
+  }, 1_000);
+  return () => clearInterval(timer);
+}
+
+/** The UUID in the GTIDs of their transactions. */
+const CLIENTS = 'c11e0000-0000-4000-8000-000000000000';
+
+function whenReady({ api }: EmbeddedCluster, mysqls: readonly JsonObject[]): Promise<string[]> {
+  const kind = api.kindOf(API_VERSION, KIND);
+  return new Promise((resolve) => {
+    const look = () => {
+      const live = mysqls.map((mysql) => api.find(kind, namespaceOf(mysql), nameOf(mysql)));
+      if (!live.every(isReady)) return;
+      stop();
+      resolve(live.flatMap((mysql) => textsAt(mysql, 'status', 'nodes')));
+    };
+    const stop = api.onChange(look);
+    look();
+  });
+}

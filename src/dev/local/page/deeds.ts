@@ -1,0 +1,82 @@
+/** What the buttons of the page do: what the README suggests, by the same requests that kubectl would send. */
+import { readFileSync } from 'node:fs';
+import type { Mysql } from '../../../api/mysql.ts';
+import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/names.ts';
+import type { EmbeddedCluster } from '../../fakes/cluster.ts';
+import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
+
+/** Takes what it does and says in a line what it has done. Throws an Error with the way out. */
+export type Deed = (ref: MysqlRef) => string | Promise<string>;
+
+const SAMPLES = new URL('../../../../crds/samples/', import.meta.url);
+const MOST = 9;
+/** Milliseconds. */
+const SOURCE_AWAY = 60_000;
+
+export function deedsOn(
+  cluster: EmbeddedCluster,
+  loseSource: (milliseconds: number) => Promise<void>,
+): Readonly<Record<string, Deed>> {
+  const { api } = cluster;
+  const kind = api.kindOf(API_VERSION, KIND);
+  const live = ({ namespace, name }: MysqlRef): Mysql => {
+    const found = api.find(kind, namespace, name);
+    if (!found) throw new Error(`there is no Mysql ${namespace}/${name} any more`);
+    return found as unknown as Mysql;
+  };
+  const change = ({ namespace, name }: MysqlRef, spec: JsonObject) =>
+    api.patch(kind, namespace, name, 'merge', { spec });
+  const resize = (ref: MysqlRef, by: number) => {
+    const size = Math.min(MOST, Math.max(0, live(ref).spec.size + by));
+    change(ref, { size });
+    return `kubectl scale mysql ${ref.name} --replicas ${size}`;
+  };
+  const sample = (file: string) => {
+    cluster.applyYaml(readFileSync(new URL(file, SAMPLES), 'utf8'));
+    return `kubectl apply -f crds/samples/${file}`;
+  };
+  return {
+    kill: (ref) => {
+      const primary = live(ref).status?.primary;
+      if (!primary) throw new Error('there is no primary to kill: wait until there is one');
+      api.delete(api.kindOf('v1', 'Pod'), ref.namespace, primary, { gracePeriodSeconds: 0 });
+      return `kubectl delete pod ${primary} --force`;
+    },
+    grow: (ref) => resize(ref, 1),
+    shrink: (ref) => resize(ref, -1),
+    configure: (ref) => {
+      const before = Number(live(ref).spec.config?.max_connections ?? 100);
+      const config = { max_connections: `${before + 1}` };
+      change(ref, { config });
+      return `kubectl patch mysql ${ref.name} --type merge -p '${JSON.stringify({ spec: { config } })}'`;
+    },
+    'lose-source': async () => {
+      await loseSource(SOURCE_AWAY);
+      return 'No change is told to the function for a minute. The next resync, or a nudge of a member, makes up for it.';
+    },
+    backup: (ref) => {
+      const { namespace, name } = ref;
+      if (!live(ref).spec.backup) {
+        if (name !== 'mysql-sample')
+          throw new Error(`give it a spec.backup first: docs/user/backup.md says how`);
+        return sample('mysql-backup.yaml');
+      }
+      const cronJob = api.find(api.kindOf('batch/v1', 'CronJob'), namespace, backupName(name));
+      const spec = (cronJob?.spec as JsonObject | undefined)?.jobTemplate as JsonObject | undefined;
+      if (!spec) throw new Error('its first backup is on the way');
+      const job = `${backupName(name)}-${Date.now().toString(36)}`;
+      const metadata = { ...(spec.metadata as JsonObject), name: job };
+      api.create(api.kindOf('batch/v1', 'Job'), namespace, { ...spec, metadata });
+      return `kubectl create job ${job} --from=cronjob/${backupName(name)}`;
+    },
+    restore: (ref) => {
+      const { status } = live(ref);
+      if (ref.name !== 'mysql-sample' || !status?.backup?.lastSuccessfulBackup)
+        throw new Error('there is no backup of mysql-sample yet: back it up first');
+      const copy = api.find(kind, ref.namespace, 'mysql-copy');
+      if (copy && textAt(copy, 'metadata', 'name'))
+        throw new Error('mysql-copy is there already: kubectl delete mysql mysql-copy');
+      return sample('mysql-restore.yaml');
+    },
+  };
+}

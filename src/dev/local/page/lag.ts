@@ -1,0 +1,34 @@
+/** How far members are behind their primary. The status of a Mysql does not tell it, because it changes all the time, so the servers are asked. */
+import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../../api/mysql.ts';
+import { certificateName, secretName } from '../../../api/names.ts';
+import type { Live } from '../../../kubernetes/cluster.ts';
+import { accessOf } from '../../../mysql/access.ts';
+import { count, parseGtidSet, subtract } from '../../../mysql/gtid.ts';
+import type { Members } from '../../../mysql/members.ts';
+import { memberOf } from '../../../mysql/pods.ts';
+import { type Api, nameOf, namespaceOf } from '../../fakes/kubernetes/index.ts';
+
+/** Transactions that the primary has and the member has not executed, by the name of the member. */
+export type Lag = Readonly<Record<string, number>>;
+
+export async function lagOf(api: Api, members: Members, mysql: Mysql, signal: AbortSignal): Promise<Lag> {
+  const { namespace, name } = mysql.metadata;
+  const secret = (of: string) => api.find(api.kindOf('v1', 'Secret'), namespace, of) as Secret | undefined;
+  const access = accessOf(secret(secretName(name)), secret(certificateName(name)));
+  if (!access) return {};
+  const known = new Set(mysql.status?.members?.map((member) => member.name));
+  const all = api
+    .list(api.kindOf('v1', 'Pod'), namespace)
+    .filter((pod) => namespaceOf(pod) === namespace && known.has(nameOf(pod)))
+    .flatMap((pod) => memberOf(mysql, pod as unknown as Live<Pod>) ?? []);
+  const reports = await members.report(all, access, signal);
+  const primary = reports.find((report) => report.answered && report.role === 'PRIMARY');
+  if (!primary?.answered) return {};
+  const executed = parseGtidSet(primary.executed);
+  return Object.fromEntries(
+    reports.flatMap((report) =>
+      report.answered ? [[report.name, count(subtract(executed, parseGtidSet(report.executed)))]] : [],
+    ),
+  );
+}

@@ -1,0 +1,201 @@
+/** The page of `npm start`: one file of HTML, what happens as server-sent events, and the buttons. It is there for people on this machine alone. */
+import { readFileSync } from 'node:fs';
+import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import type { Mysql } from '../../../api/mysql.ts';
+import { API_VERSION, KIND, refKey } from '../../../api/names.ts';
+import type { Members } from '../../../mysql/members.ts';
+import type { EmbeddedCluster } from '../../fakes/cluster.ts';
+import { conditionOf, isFromHere, textAt } from '../../fakes/kubernetes/index.ts';
+import type { Row, Show } from '../show/show.ts';
+import { deedsOn } from './deeds.ts';
+import { type Lag, lagOf } from './lag.ts';
+import { type Answered, followRequests } from './requests.ts';
+import { Sleep, WINDOW } from './sleep.ts';
+
+export interface PageOptions {
+  readonly cluster: EmbeddedCluster;
+  readonly members: Members;
+  readonly show: Show;
+  /** The address of the function. */
+  readonly sink: string;
+  readonly port: number;
+  readonly loseSource: (milliseconds: number) => Promise<void>;
+}
+
+export interface Page extends AsyncDisposable {
+  readonly url: string;
+}
+
+const HTML = new URL('index.html', import.meta.url);
+/** Where the first picture stands in the file. */
+const PLACE = '/* picture */';
+/** Milliseconds. */
+const [BURST, LAG_EVERY] = [150, 2_000];
+const MOST_ROWS = 200;
+
+const MEANING: Readonly<Record<number, string>> = {
+  204: 'done, or it goes on by itself',
+  400: 'malformed: do not send it again',
+  503: 'not now: send it again',
+};
+
+export async function servePage(options: PageOptions): Promise<Page> {
+  const { cluster, members, show, sink } = options;
+  const { api } = cluster;
+  const kind = api.kindOf(API_VERSION, KIND);
+  const sleep = new Sleep();
+  const rows: (Row & { readonly at: number })[] = [];
+  const lags = new Map<string, Lag>();
+  const watchers = new Set<ServerResponse>();
+  let sourceAwayUntil = 0;
+  const deeds = deedsOn(cluster, async (milliseconds) => {
+    sourceAwayUntil = Date.now() + milliseconds;
+    await options.loseSource(milliseconds);
+  });
+
+  const picture = () => {
+    const now = Date.now();
+    return {
+      now,
+      sink,
+      sourceAwayUntil,
+      window: WINDOW,
+      spells: sleep.spells(now),
+      rows,
+      mysqls: (api.list(kind) as unknown as Mysql[]).map((mysql) => {
+        const { metadata, spec, status } = mysql;
+        const condition = (type: string) => conditionOf(mysql as never, type);
+        const key = refKey(metadata);
+        return {
+          key,
+          size: spec.size,
+          state: textAt(condition('Ready'), 'reason') ?? 'New',
+          isReady: condition('Ready')?.status === 'True',
+          message: textAt(condition('Ready'), 'message') ?? 'The function has not seen it yet.',
+          protection: textAt(condition('Protected'), 'message'),
+          client: show.clients.get(key),
+          members: (status?.members ?? []).map((member) => ({
+            ...member,
+            lag: lags.get(key)?.[member.name],
+          })),
+        };
+      }),
+    };
+  };
+
+  let soon: NodeJS.Timeout | undefined;
+  const tell = () => {
+    soon ??= setTimeout(() => {
+      soon = undefined;
+      const data = `data: ${JSON.stringify(picture())}\n\n`;
+      for (const watcher of watchers) watcher.write(data);
+    }, BURST);
+  };
+  const add = (row: Row) => {
+    rows.unshift({ ...row, at: Date.now() });
+    rows.length = Math.min(rows.length, MOST_ROWS);
+    tell();
+  };
+  const told = ({ type, subject, status, milliseconds }: Answered): Row => ({
+    what: 'request',
+    colour: status === 204 ? 'dim' : 'red',
+    subject: inWords(type, subject),
+    text: `${status} after ${milliseconds} ms: ${MEANING[status] ?? 'no answer that the function gives'}`,
+  });
+
+  /** Nobody is asked while nobody looks. */
+  const lag = setInterval(async () => {
+    if (watchers.size === 0) return;
+    const signal = AbortSignal.timeout(LAG_EVERY);
+    for (const mysql of api.list(kind) as unknown as Mysql[]) {
+      const found = await lagOf(api, members, mysql, signal).catch((): Lag => ({}));
+      const key = refKey(mysql.metadata);
+      if (JSON.stringify(found) === JSON.stringify(lags.get(key))) continue;
+      lags.set(key, found);
+      tell();
+    }
+  }, LAG_EVERY);
+
+  const server = createServer((request, response) => {
+    answer(request, response).catch((error: Error) => {
+      const message = error.message.split('\n')[0];
+      if (!response.headersSent) response.writeHead(409, { 'content-type': 'text/plain; charset=utf-8' });
+      response.end(message);
+    });
+  });
+  const answer = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
+    const { pathname } = new URL(request.url ?? '/', 'http://localhost');
+    if (!isFromHere(request, true)) return void response.writeHead(403).end();
+    if (request.method === 'GET' && pathname === '/') {
+      const first = JSON.stringify(picture()).replaceAll('<', '\\u003c');
+      response.writeHead(200, {
+        'content-type': 'text/html; charset=utf-8',
+        'cache-control': 'no-store',
+        // no other page may show this one and lead a click to its buttons
+        'content-security-policy': "frame-ancestors 'none'",
+      });
+      response.end(readFileSync(HTML, 'utf8').replace(PLACE, () => first));
+    } else if (request.method === 'GET' && pathname === '/live') {
+      response.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store' });
+      watchers.add(response);
+      response.once('close', () => watchers.delete(response));
+      tell();
+    } else if (request.method === 'POST' && pathname === '/event') {
+      const headers = JSON.parse(await text(request)) as Record<string, string>;
+      const { status } = await fetch(sink, { method: 'POST', headers });
+      response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' });
+      response.end(`${status}: ${MEANING[status] ?? ''}`);
+    } else if (request.method === 'POST' && pathname.startsWith('/do/')) {
+      const wanted = pathname.slice(4);
+      const deed = Object.hasOwn(deeds, wanted) ? deeds[wanted] : undefined;
+      if (!deed) return void response.writeHead(404).end();
+      const [namespace = '', name = ''] = (await text(request)).split('/');
+      const done = await deed({ namespace, name });
+      add({ what: 'you', colour: 'bold', subject: `Mysql ${namespace}/${name}`, text: done });
+      response.writeHead(200, { 'content-type': 'text/plain; charset=utf-8' }).end(done);
+    } else {
+      response.writeHead(404).end();
+    }
+  };
+  await new Promise<void>((resolve, reject) => {
+    server.once('error', reject).listen(options.port, '127.0.0.1', resolve);
+  });
+
+  const stops = [
+    show.onRow((row) => {
+      // requests are shown with their answers, whoever has sent them
+      if (row.what !== 'nudge' && (row.what !== 'event' || row.colour === 'red')) add(row);
+    }),
+    api.onChange(tell),
+    followRequests(Number(new URL(sink).port), {
+      begun: () => {
+        sleep.begun(Date.now());
+        tell();
+      },
+      answered: (one) => {
+        sleep.answered(Date.now());
+        add(told(one));
+      },
+    }),
+  ];
+  return {
+    url: `http://127.0.0.1:${(server.address() as AddressInfo).port}/`,
+    async [Symbol.asyncDispose]() {
+      for (const stop of stops) stop();
+      clearInterval(lag);
+      clearTimeout(soon);
+      const closed = new Promise((resolve) => server.close(resolve));
+      server.closeAllConnections();
+      await closed;
+    },
+  };
+}
+
+/** `/apis/v1/namespaces/default/pods/db-0` is `pods default/db-0`. */
+function inWords(type: string, subject: string): string {
+  const [, namespace, resource, name] = /\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(subject) ?? [];
+  const about = name ? `${resource} ${namespace}/${name}` : subject;
+  return [type.split('.').at(-1), about].filter(Boolean).join(': ') || 'not a CloudEvent';
+}

@@ -1,0 +1,147 @@
+/** Real MySQL servers for `npm start`, and a real client's way to their primary. */
+import { mkdirSync, readdirSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { type MysqlRef, primaryServiceName, refKey } from '../../api/names.ts';
+import { readFrom } from '../../backup/archiver/function.ts';
+import type { Ports as ArchivePorts } from '../../backup/archiver/pass.ts';
+import { askAt, type Progress } from '../../controller/observe/progress.ts';
+import type { Members } from '../../mysql/members.ts';
+import type { Buckets } from '../fakes/backup/index.ts';
+import type { Api } from '../fakes/kubernetes/index.ts';
+import {
+  forward,
+  HERE,
+  type Installation,
+  installationIn,
+  membersHere,
+  Processes,
+  portsOf,
+  type ServicePort,
+} from '../fakes/processes/index.ts';
+import { serveStore } from '../fakes/store/index.ts';
+import { InvalidOption, type StartOptions } from './options.ts';
+import { isRunning } from './running.ts';
+import type { Show } from './show/show.ts';
+
+export interface Servers extends AsyncDisposable {
+  readonly version: string;
+  /** The client that belongs to them. */
+  readonly client: string;
+  readonly processes: Processes;
+  readonly members: Members;
+  readonly progress: Progress;
+  readonly read: ArchivePorts['read'];
+  /** From now on, pods find the Services of this cluster, and these addresses in place of the given names. */
+  connect(api: Api, names: Readonly<Record<string, string>>): void;
+  /** The local port that leads to the primary of a Mysql. */
+  primaryPort(ref: MysqlRef): Promise<number>;
+}
+
+/** A port of its own for the primary of each Mysql, from this one on. */
+const FIRST_PORT = 13_306;
+/** The paths of sockets begin with it, and may not be long. */
+const FOLDER = '/tmp/mysql-operator-';
+
+/** `data`: the file of the cluster. Then the volumes are kept beside it. */
+async function startServers(
+  installation: Installation,
+  buckets: Buckets,
+  data: string | undefined,
+): Promise<Servers> {
+  await using cleanup = new AsyncDisposableStack();
+  removeLeftovers();
+  const folder = `${FOLDER}${process.pid}`;
+  mkdirSync(folder, { recursive: true, mode: 0o700 });
+  cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
+  const store = cleanup.use(await serveStore({ buckets: (name) => buckets.find(name) }));
+  let [api, names]: [Api | undefined, Readonly<Record<string, string>>] = [undefined, {}];
+  const processes: Processes = cleanup.use(
+    new Processes({
+      installation,
+      folder,
+      volumes: data ? resolve(`${data}.volumes`) : join(folder, 'volumes'),
+      resolve: (text) => {
+        const known = names[text];
+        if (known) return known;
+        // the headless Service stands for all of its pods
+        return text.replace(/^([^.:]+)\.([^.:]+)\.svc:\d+$/, (whole, service, namespace) => {
+          const ports = api ? portsOf(api, processes.book, namespace, service) : [];
+          return ports.map((port) => `${HERE}:${port}`).join() || whole;
+        });
+      },
+      env: () => ({ STORE_ENDPOINT: store.url }),
+    }),
+  );
+  const ports = new Map<string, Promise<ServicePort>>();
+  const resources = cleanup.move();
+  return {
+    version: installation.version,
+    client: installation.mysql,
+    processes,
+    members: membersHere(processes.book),
+    progress: (address, signal) => askAt(HERE, processes.book.of(address).progress, signal),
+    read: (member, ...rest) =>
+      readFrom(() => processes.book.of(member.address).sql)({ ...member, address: HERE }, ...rest),
+    connect(served, known) {
+      [api, names] = [served, known];
+    },
+    async primaryPort(ref) {
+      if (!api) throw new Error('there is no cluster yet');
+      const key = refKey(ref);
+      const port =
+        ports.get(key) ??
+        forward(api, processes.book, ref.namespace, primaryServiceName(ref.name), FIRST_PORT + ports.size);
+      ports.set(key, port);
+      return (await port).port;
+    },
+    async [Symbol.asyncDispose]() {
+      for (const port of ports.values()) await (await port)[Symbol.asyncDispose]();
+      await resources.disposeAsync();
+    },
+  };
+}
+
+/** Removes what processes have left that were killed. */
+function removeLeftovers(): void {
+  for (const name of readdirSync('/tmp')) {
+    const path = join('/tmp', name);
+    const pid = path.startsWith(FOLDER) ? Number(path.slice(FOLDER.length)) : Number.NaN;
+    if (!Number.isInteger(pid) || isRunning(pid)) continue;
+    try {
+      rmSync(path, { recursive: true, force: true });
+    } catch {
+      // it belongs to another user
+    }
+  }
+}
+
+/** Undefined: the servers are modelled. Says why, and what to install. */
+export async function realServers(
+  options: StartOptions,
+  buckets: Buckets,
+  show: Show,
+): Promise<Servers | undefined> {
+  if (options.model) return undefined;
+  const installation = installationIn(options.mysqld);
+  if (!installation) {
+    if (options.mysqld !== undefined)
+      throw new InvalidOption(
+        `--mysqld ${options.mysqld}: there is no mysqld that runs, or no mysql beside it`,
+      );
+    show.say(`The MySQL servers are modelled. For real ones, install mysqld: ${INSTALL}`, { mysqld: null });
+    return undefined;
+  }
+  try {
+    const servers = await startServers(installation, buckets, options.data);
+    show.say(`Each member is a real MySQL ${servers.version}, whatever its image says.`, {
+      mysqld: servers.version,
+    });
+    return servers;
+  } catch (error) {
+    if (options.mysqld !== undefined) throw new InvalidOption(`--mysqld: ${(error as Error).message}`);
+    show.say(`The MySQL servers are modelled, because ${(error as Error).message}.`, { mysqld: null });
+    return undefined;
+  }
+}
+
+const INSTALL = 'apt install mysql-server, dnf install mysql-server, or brew install mysql';

@@ -1,0 +1,48 @@
+/** Describes for a person how the containers of backup Jobs have ended. */
+
+import { LABEL } from '../../../api/names.ts';
+import { parseOutcome } from '../../../backup/status/outcome.ts';
+import { at, type JsonObject, nameOf, namespaceOf, objectsAt, textAt } from '../../fakes/kubernetes/index.ts';
+
+export interface StepEnd {
+  /** `Pod default/mysql-sample-backup-29959440-x7k2p`. */
+  readonly subject: string;
+  readonly text: string;
+  readonly failed: boolean;
+}
+
+/** The containers that have ended since `before`. `logOf` gives the log of a container. */
+export function stepEnds(
+  pod: JsonObject,
+  before: JsonObject | undefined,
+  logOf: (namespace: string, pod: string, container: string) => string,
+): StepEnd[] {
+  if (textAt(pod, 'metadata', 'labels', LABEL.job) === undefined) return [];
+  const known = new Set(endedIn(before).map(({ name }) => name));
+  return endedIn(pod)
+    .filter(({ name }) => !known.has(name))
+    .map(({ name, state }) => {
+      const failed = at(state, 'terminated', 'exitCode') !== 0;
+      const words = wordsFor(textAt(state, 'terminated', 'message') ?? '');
+      // each line of a log begins with its time
+      const lastLine = logOf(namespaceOf(pod), nameOf(pod), String(name)).trim().split('\n').at(-1);
+      const text = words || lastLine?.replace(/^\S+ /, '') || 'done';
+      return { subject: `Pod ${namespaceOf(pod)}/${nameOf(pod)}`, text: `${String(name)}: ${text}`, failed };
+    });
+}
+
+const endedIn = (pod: JsonObject | undefined): JsonObject[] =>
+  ['initContainerStatuses', 'containerStatuses']
+    .flatMap((field) => objectsAt(pod, 'status', field))
+    .filter(({ state }) => at(state, 'terminated') !== undefined);
+
+function wordsFor(message: string): string {
+  const outcome = parseOutcome(message);
+  if (!outcome) return message;
+  if ('failed' in outcome) return `${outcome.failed.reason}: ${outcome.failed.message}`;
+  if ('verified' in outcome) return `backup ${outcome.verified.name} can be restored`;
+  if ('restored' in outcome) return outcome.restored.message;
+  const { name, seconds } = outcome.backup;
+  const warning = outcome.warning ? ` (${outcome.warning})` : '';
+  return `backup ${name} is complete, after ${seconds} s${warning}`;
+}

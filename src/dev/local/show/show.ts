@@ -1,0 +1,148 @@
+/** Prints one line for everything that happens: text for a person, or JSON. */
+import { styleText } from 'node:util';
+import { type MysqlRef, refKey } from '../../../api/names.ts';
+import type { Pass } from '../../../controller/pass.ts';
+import { createLog } from '../../../runtime/log.ts';
+import type { ForwardedEvent } from '../../fakes/knative/index.ts';
+import type { StepEnd } from './runs.ts';
+import type { Write } from './writes.ts';
+
+type Colour = 'green' | 'yellow' | 'red' | 'cyan' | 'dim' | 'bold';
+
+/** One thing that has happened. */
+export interface Row {
+  readonly what: string;
+  readonly colour: Colour;
+  readonly subject: string;
+  readonly text: string;
+}
+
+/** Wide enough for the longest name of the sample: `PodDisruptionBudget default/mysql-sample`. */
+const SUBJECT_WIDTH = 40;
+
+export class Show {
+  readonly #json: boolean;
+  readonly #print: (line: string) => void;
+  readonly #started = performance.now();
+  /** The last line for a pass over each Mysql. A pass that wrote nothing and would repeat that line is not shown. */
+  readonly #said = new Map<string, string>();
+  /** The command that leads to the primary, by Mysql. */
+  readonly clients = new Map<string, string>();
+  readonly #listeners = new Set<(row: Row) => void>();
+  #ended = false;
+  /** The log of the function. */
+  readonly log = createLog('warn', { write: (line) => this.#logged(line) });
+
+  constructor(json: boolean, print: (line: string) => void = console.log) {
+    this.#json = json;
+    this.#print = print;
+  }
+
+  /** Also tells the listener of every row, until the returned function is called. */
+  onRow(listener: (row: Row) => void): () => void {
+    this.#listeners.add(listener);
+    return () => void this.#listeners.delete(listener);
+  }
+
+  get seconds(): number {
+    return Math.round((performance.now() - this.#started) / 100) / 10;
+  }
+
+  /** Prints `text` for a person, or `facts` as JSON. */
+  say(text: string, facts: Readonly<Record<string, unknown>>): void {
+    if (this.#json) this.#line(facts);
+    else this.#print(text);
+  }
+
+  event({ kind, namespace, name, verb, status, tries }: ForwardedEvent): void {
+    const again = tries > 1 ? `, ${tries} tries` : '';
+    this.#row('event', 'dim', `${kind} ${namespace}/${name}`, `${verb} → ${status || 'no answer'}${again}`, {
+      event: verb,
+      kind,
+      namespace,
+      name,
+      status,
+      tries,
+    });
+  }
+
+  nudge(ref: MysqlRef, status: number): void {
+    const key = refKey(ref);
+    this.#row('nudge', 'dim', `Mysql ${key}`, `→ ${status || 'no answer'}`, { nudge: key, status });
+  }
+
+  resync(text: string): void {
+    this.#row('resync', 'dim', 'all', text, { resync: text });
+  }
+
+  write({ object, verb }: Write): void {
+    this.#row('write', 'cyan', object, verb, { write: verb, object });
+  }
+
+  pass(ref: MysqlRef, { state, message, writes, failure }: Pass): void {
+    const key = refKey(ref);
+    const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
+    const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;
+    if (writes === 0 && this.#said.get(key) === text) return;
+    this.#said.set(key, text);
+    this.#row('pass', colour, `Mysql ${key}`, text, {
+      pass: key,
+      state,
+      message,
+      writes,
+      ...(failure ? { failure: failure.message } : {}),
+    });
+  }
+
+  step({ subject, text, failed }: StepEnd): void {
+    this.#row('job', failed ? 'red' : 'green', subject, text, { job: subject, text, failed });
+  }
+
+  ready(key: string, ready: boolean, message: string): void {
+    const facts = { ready, mysql: key, message };
+    this.#row(ready ? 'ready' : 'wait', ready ? 'green' : 'yellow', `Mysql ${key}`, message, facts);
+  }
+
+  /** How a person gets to the primary. A password that the operator made needs no quotes. */
+  client(key: string, mysql: string, port: number, password: string): void {
+    const command = `${mysql} -h 127.0.0.1 -P ${port} -u root -p'${password.replaceAll("'", "'\\''")}'`;
+    if (this.clients.get(key) === command) return;
+    this.clients.set(key, command);
+    this.#row('client', 'bold', `Mysql ${key}`, command, { client: key, port, password });
+  }
+
+  /** The last line. Nothing is shown after it, although much still happens while everything ends. */
+  result(object: Readonly<Record<string, unknown>>): void {
+    this.#print(JSON.stringify(object));
+    this.#ended = true;
+  }
+
+  /**
+   * The answer to a rejected event has no body, so a person who posted it by hand sees the reason here. Failed passes are in the log too,
+   * but `pass` has shown them already. All other lines are faults of ours.
+   */
+  #logged(line: string): void {
+    const { level, msg, why } = JSON.parse(line) as Readonly<Record<string, unknown>>;
+    if (msg === 'request refused')
+      this.#row('event', 'red', 'malformed', `→ 400: ${why}`, { event: 'malformed', status: 400, why });
+    else if (level !== 'warn') this.#print(line.trimEnd());
+  }
+
+  #row(
+    what: string,
+    colour: Colour,
+    subject: string,
+    text: string,
+    facts: Readonly<Record<string, unknown>>,
+  ): void {
+    for (const listener of this.#listeners) listener({ what, colour, subject, text });
+    if (this.#json) return this.#line(facts);
+    if (this.#ended) return;
+    const time = `${this.seconds.toFixed(1)}s`.padStart(7);
+    this.#print(`${time}  ${styleText(colour, what.padEnd(6))} ${subject.padEnd(SUBJECT_WIDTH)} ${text}`);
+  }
+
+  #line(facts: Readonly<Record<string, unknown>>): void {
+    if (!this.#ended) this.#print(JSON.stringify({ seconds: this.seconds, ...facts }));
+  }
+}

@@ -1,0 +1,35 @@
+/** Describes a write to the API server for a person. */
+
+import { LABEL } from '../../../api/names.ts';
+import type { Request } from '../../../kubernetes/request.ts';
+import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
+
+export interface Write {
+  /** `Service default/mysql-sample-read`. */
+  readonly object: string;
+  /** `applied`, `status applied`, `created`, … */
+  readonly verb: string;
+}
+
+const VERBS = { POST: 'created', PATCH: 'patched', DELETE: 'deleted' } as const;
+const PATH =
+  /^\/apis?\/(?:[^/]+\/)?v[^/]+\/namespaces\/(?<namespace>[^/]+)\/(?<plural>[^/]+)(?:\/(?<named>[^/]+))?(?:\/(?<part>[^/]+))?$/;
+
+/** Undefined: the request is a read. */
+export function writeOf({ method, path, body, contentType }: Request): Write | undefined {
+  if (method === 'GET') return undefined;
+  const { namespace, plural = path, named, part } = PATH.exec(path)?.groups ?? {};
+  // the body of a deletion holds its options, not the object
+  const sent = method === 'DELETE' ? undefined : (body as JsonObject | undefined);
+  const kind = textAt(sent, 'kind') ?? plural;
+  if (kind === 'Event') {
+    const subject = `Event ${namespace}/${textAt(sent, 'regarding', 'name')}`;
+    return { object: subject, verb: `${textAt(sent, 'type')} ${textAt(sent, 'reason')}` };
+  }
+  const verb = contentType === 'application/apply-patch+yaml' ? 'applied' : VERBS[method];
+  const role = kind === 'Pod' ? textAt(sent, 'metadata', 'labels', LABEL.role) : undefined;
+  return {
+    object: `${kind} ${namespace}/${named ?? textAt(sent, 'metadata', 'name')}`,
+    verb: `${part ? `${part} ` : ''}${verb}${role ? `: ${role}` : ''}`,
+  };
+}

@@ -1,0 +1,27 @@
+/** A GTID set that grows by one transaction at a time. Logs hold them nearly in order, so each is next to the last ones. */
+import type { GtidSet } from '../gtid.ts';
+
+export class GrowingSet {
+  readonly #sources = new Map<string, [first: number, last: number][]>();
+
+  get set(): GtidSet {
+    return this.#sources;
+  }
+
+  add(source: string, number: number): void {
+    const intervals = this.#sources.get(source) ?? [];
+    if (intervals.length === 0) this.#sources.set(source, intervals);
+    let place = intervals.length;
+    while (number < (intervals[place - 1]?.[0] ?? 0)) place -= 1;
+    const [before, after] = [intervals[place - 1], intervals[place]];
+    if (before && number <= before[1]) return;
+    const follows = before?.[1] === number - 1;
+    const leads = after?.[0] === number + 1;
+    if (before && after && follows && leads) {
+      before[1] = after[1];
+      intervals.splice(place, 1);
+    } else if (before && follows) before[1] = number;
+    else if (after && leads) after[0] = number;
+    else intervals.splice(place, 0, [number, number]);
+  }
+}

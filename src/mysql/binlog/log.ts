@@ -1,0 +1,43 @@
+/** Reads the binary log of one member, as a replica does. */
+import { randomInt } from 'node:crypto';
+import { addAbortSignal, Duplex } from 'node:stream';
+import type { Connection } from 'mysql2/promise';
+import { connect, type Target } from '../connect.ts';
+import type { GtidSet } from '../gtid.ts';
+import { eventsIn } from './answers.ts';
+import { spokenOn } from './patience.ts';
+import { dumpRequest } from './request.ts';
+
+/** The server ends an earlier reader with the same id, so each takes another one. Members have small ones. */
+const SERVER_IDS = [2 ** 31, 2 ** 32] as const;
+/** Milliseconds. A server that looks for the first event reads a gigabyte of its log in a few seconds. */
+const SILENCE = 30_000;
+
+/**
+ * The events of all logs with transactions that `have` lacks, without those transactions that it has, up to the end that the log has now. The
+ * connection ends with the last event, or when no more of them are asked for.
+ */
+export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSignal): AsyncGenerator<Buffer> {
+  const server = await connect(target);
+  server.on('error', () => undefined);
+  const socket = socketOf(server);
+  try {
+    addAbortSignal(signal, socket);
+    // a reader that does not say that it knows checksums is refused. Before 8.0.26, servers know only the second name
+    await server.query("SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'");
+    // from here on, the driver sees nothing of what comes
+    socket.removeAllListeners('data');
+    socket.write(dumpRequest(have, randomInt(...SERVER_IDS)));
+    yield* eventsIn(spokenOn(socket, SILENCE));
+  } finally {
+    // the driver's own `destroy` only says goodbye, and a server that is busy sending does not listen
+    socket.destroy();
+  }
+}
+
+/** Below its promises, the driver has a connection with the encrypted socket. Its types do not tell. */
+function socketOf(server: Connection): Duplex {
+  const { stream } = (server as unknown as { connection: { stream: unknown } }).connection;
+  if (!(stream instanceof Duplex)) throw new Error('this version of mysql2 keeps its socket elsewhere');
+  return stream;
+}

@@ -1,8 +1,0 @@
-/** One look at one Mysql, from reading to writing, as the server and the log see it. */
-import type { State } from './resource/reasons.ts';
-import type { Pass as ServedPass } from './server/pass.ts';
-
-export interface Pass extends ServedPass {
-  /** `Gone`: there is no such Mysql, or it is being deleted; garbage collection does the rest. `Unknown`: it could not be read. */
-  readonly state: State | 'Gone' | 'Unknown';
-}

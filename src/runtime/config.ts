@@ -1,0 +1,293 @@
+/** Reads the environment variables, all in one place, and checks them before anything starts. */
+import { parseArgs } from 'node:util';
+import type { ApiAccess } from '../kubernetes/credentials.ts';
+
+/** What every function that takes events has. */
+interface ServingConfig extends ApiAccess {
+  readonly port: number;
+  readonly logLevel: string;
+  readonly replyBudget: number;
+  readonly passDeadline: number;
+  readonly drainDeadline: number;
+  readonly concurrency: number;
+  readonly lookAgainAfter: number;
+  readonly mostLooks: number;
+  readonly instance: string;
+}
+
+export interface Config extends ServingConfig {
+  /** Where members post their nudges. Each cluster's ConfigMap has it. */
+  readonly nudgeUrl: string;
+  /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
+  readonly archiveUrl: string;
+  /** The operator's own image, which the backup Jobs run; undefined: it is read from the pod of this process. */
+  readonly image: string | undefined;
+  readonly namespace: string;
+}
+
+export interface ArchiveConfig extends ServingConfig {
+  /** The address of the reconcile function. */
+  readonly nudgeUrl: URL;
+}
+
+export interface ResyncConfig extends ApiAccess {
+  readonly logLevel: string;
+  /** Where the events go. */
+  readonly sink: URL;
+  /** The address of the archive function. Undefined: there is none. */
+  readonly archiveSink: URL | undefined;
+  /** Further CloudEvents extensions for each event, as a SinkBinding of Knative sets them. */
+  readonly extensions: Readonly<Record<string, string>>;
+  readonly period: number;
+  readonly concurrency: number;
+  readonly deadline: number;
+}
+
+/** A variable or argument is not valid. The message names it and says which value would be valid. */
+export class InvalidConfig extends Error {
+  override readonly name = 'InvalidConfig';
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+interface NumberVariable {
+  readonly value: number;
+  readonly least: number;
+  readonly most: number;
+  readonly meaning: string;
+}
+
+/** The default, the bounds and the meaning of each variable. The help texts are made from these. */
+const FUNCTION_NUMBERS = {
+  PORT: { value: 8_080, least: 0, most: 65_535, meaning: 'TCP port to listen on; 0: any free one' },
+  REPLY_BUDGET_MS: {
+    value: 2_000,
+    least: 1,
+    most: 60_000,
+    meaning: 'after this time an event is answered 204, and its pass goes on',
+  },
+  PASS_DEADLINE_MS: {
+    value: 20_000,
+    least: 100,
+    most: 600_000,
+    meaning: 'a pass that takes longer is given up',
+  },
+  DRAIN_DEADLINE_MS: {
+    value: 25_000,
+    least: 0,
+    most: 600_000,
+    meaning: 'how long SIGTERM waits for running passes',
+  },
+  CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'Mysqls looked at side by side' },
+  LOOK_AGAIN_MS: {
+    value: 500,
+    least: 10,
+    most: 60_000,
+    meaning: 'pause before looking again while something is under way',
+  },
+  MOST_LOOKS: { value: 240, least: 0, most: 100_000, meaning: 'looks in a row without an event in between' },
+} as const satisfies Record<string, NumberVariable>;
+
+/** Differs in what a log takes: a sender waits until all of it is in the bucket, and each pass needs memory. */
+const ARCHIVE_NUMBERS = {
+  ...FUNCTION_NUMBERS,
+  REPLY_BUDGET_MS: {
+    value: 50_000,
+    least: 1,
+    most: 60_000,
+    meaning: 'after this time an event is answered 202, and its pass goes on',
+  },
+  PASS_DEADLINE_MS: { ...FUNCTION_NUMBERS.PASS_DEADLINE_MS, value: 600_000 },
+  DRAIN_DEADLINE_MS: { ...FUNCTION_NUMBERS.DRAIN_DEADLINE_MS, value: 50_000 },
+  CONCURRENCY: { ...FUNCTION_NUMBERS.CONCURRENCY, value: 4 },
+} as const satisfies Record<string, NumberVariable>;
+
+const RESYNC_NUMBERS = {
+  RESYNC_PERIOD_MINUTES: {
+    value: 5,
+    least: 1,
+    most: 60,
+    meaning: 'how often it is run: each run takes its share of the hour',
+  },
+  RESYNC_CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'events under way at once' },
+  RESYNC_DEADLINE_MS: {
+    value: 220_000,
+    least: 1_000,
+    most: 3_600_000,
+    meaning: 'a run that takes longer ends with what it has done',
+  },
+} as const satisfies Record<string, NumberVariable>;
+
+const LEVELS = ['fatal', 'error', 'warn', 'info', 'debug', 'trace', 'silent'];
+
+/** Throws InvalidConfig. `namespace` is the content of the service account's namespace file, when there is one. */
+export function readConfig(env: Environment, namespace: string | undefined): Config {
+  const service = env.K_SERVICE || OPERATOR;
+  return {
+    ...serving(env, FUNCTION_NUMBERS, service),
+    nudgeUrl: functionUrl(env, 'NUDGE_URL', service, namespace),
+    archiveUrl: functionUrl(env, 'ARCHIVE_URL', service + ARCHIVE, namespace),
+    image: env.OPERATOR_IMAGE || undefined,
+    namespace: namespace || OPERATOR,
+  };
+}
+
+/** Throws InvalidConfig. `namespace`: as above. */
+export function readArchiveConfig(env: Environment, namespace: string | undefined): ArchiveConfig {
+  const service = env.K_SERVICE || OPERATOR + ARCHIVE;
+  const nudgeUrl = functionUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
+  return { ...serving(env, ARCHIVE_NUMBERS, service), nudgeUrl: new URL(nudgeUrl) };
+}
+
+/** The name of the reconcile function, and of the namespace, unless somebody has chosen others. The archive function is named after it. */
+const OPERATOR = 'mysql-operator';
+const ARCHIVE = '-archive';
+
+/** Where a function takes events: what the variable says, or its Service. */
+function functionUrl(
+  env: Environment,
+  variable: string,
+  service: string,
+  namespace: string | undefined,
+): string {
+  const url = env[variable] || `http://${service}.${namespace || OPERATOR}.svc.cluster.local/`;
+  httpUrl(variable, url, ['http:'], 'an http:// address (the pods post without TLS)');
+  return url;
+}
+
+/** `instance`: the name of this process when the environment has none. */
+function serving(
+  env: Environment,
+  table: Readonly<Record<keyof typeof FUNCTION_NUMBERS, NumberVariable>>,
+  instance: string,
+): ServingConfig {
+  const number = numbersFrom(env, table);
+  return {
+    ...apiAccess(env),
+    port: number('PORT'),
+    logLevel: logLevel(env),
+    replyBudget: number('REPLY_BUDGET_MS'),
+    passDeadline: number('PASS_DEADLINE_MS'),
+    drainDeadline: number('DRAIN_DEADLINE_MS'),
+    concurrency: number('CONCURRENCY'),
+    lookAgainAfter: number('LOOK_AGAIN_MS'),
+    mostLooks: number('MOST_LOOKS'),
+    instance: env.HOSTNAME || instance,
+  };
+}
+
+/** Throws InvalidConfig. */
+export function readResyncConfig(env: Environment): ResyncConfig {
+  const number = numbersFrom(env, RESYNC_NUMBERS);
+  return {
+    ...apiAccess(env),
+    logLevel: logLevel(env),
+    sink: httpUrl('K_SINK', env.K_SINK ?? '', ['http:', 'https:'], "the function's address"),
+    archiveSink: env.ARCHIVE_SINK
+      ? httpUrl('ARCHIVE_SINK', env.ARCHIVE_SINK, ['http:', 'https:'], "the archive function's address")
+      : undefined,
+    extensions: overrides(env.K_CE_OVERRIDES || '{}'),
+    period: number('RESYNC_PERIOD_MINUTES'),
+    concurrency: number('RESYNC_CONCURRENCY'),
+    deadline: number('RESYNC_DEADLINE_MS'),
+  };
+}
+
+const apiAccess = (env: Environment): ApiAccess => ({
+  kubeconfig: env.KUBECONFIG || undefined,
+  apiHost: env.KUBERNETES_SERVICE_HOST || undefined,
+  apiPort: env.KUBERNETES_SERVICE_PORT || '443',
+  accountFolder: env.SERVICE_ACCOUNT_FOLDER || undefined,
+});
+
+const numbersFrom =
+  <Name extends string>(env: Environment, table: Readonly<Record<Name, NumberVariable>>) =>
+  (name: Name): number => {
+    const { value, least, most } = table[name];
+    const text = env[name];
+    if (!text?.trim()) return value;
+    const given = Number(text);
+    if (Number.isInteger(given) && given >= least && given <= most) return given;
+    throw new InvalidConfig(
+      `${name} must be a whole number from ${least} to ${most}, not ${JSON.stringify(text)}`,
+    );
+  };
+
+function logLevel(env: Environment): string {
+  const level = env.LOG_LEVEL || 'info';
+  if (LEVELS.includes(level)) return level;
+  throw new InvalidConfig(`LOG_LEVEL must be one of ${LEVELS.join(', ')}, not ${JSON.stringify(level)}`);
+}
+
+function httpUrl(name: string, text: string, protocols: readonly string[], meaning: string): URL {
+  const url = URL.parse(text);
+  if (url && protocols.includes(url.protocol)) return url;
+  throw new InvalidConfig(`${name} must be ${meaning}, not ${JSON.stringify(text)}`);
+}
+
+/** `{"extensions": {"name": "value"}}` (Knative's SinkBinding). */
+function overrides(text: string): Readonly<Record<string, string>> {
+  try {
+    const parsed: unknown = JSON.parse(text);
+    const extensions =
+      typeof parsed === 'object' && parsed && 'extensions' in parsed ? parsed.extensions : {};
+    return Object.fromEntries(Object.entries(extensions ?? {}).map(([key, value]) => [key, String(value)]));
+  } catch (cause) {
+    throw new InvalidConfig(
+      `K_CE_OVERRIDES must be JSON like {"extensions": {}}, not ${JSON.stringify(text)}`,
+      { cause },
+    );
+  }
+}
+
+/** The meaning ends in the default, in brackets. */
+export type Variable = readonly [name: string, meaning: string];
+
+export const help = (lines: readonly Variable[]): string =>
+  lines.map(([name, meaning]) => `  ${name.padEnd(22)} ${meaning}`).join('\n');
+const numberLines = (table: Readonly<Record<string, NumberVariable>>) =>
+  Object.entries(table).map(([name, { value, meaning }]): Variable => [name, `${meaning} (${value})`]);
+const COMMON = [
+  ['LOG_LEVEL', `the least that is logged: ${LEVELS.join(', ')} (info)`],
+  ['KUBECONFIG', 'outside a pod: how to reach the API server (~/.kube/config)'],
+  [
+    'SERVICE_ACCOUNT_FOLDER',
+    'in a pod: where its account is mounted (/var/run/secrets/kubernetes.io/serviceaccount)',
+  ],
+] as const;
+
+export const functionVariables = (): readonly Variable[] => [
+  ...numberLines(FUNCTION_NUMBERS),
+  ['OPERATOR_IMAGE', "the operator's own image, for the backup Jobs (that of this pod)"],
+  ['NUDGE_URL', 'where members post nudges (http://<K_SERVICE>.<namespace>.svc.cluster.local/)'],
+  ['ARCHIVE_URL', 'where they post that there is something to archive (http://<K_SERVICE>-archive.…)'],
+  ...COMMON,
+];
+
+export const archiveVariables = (): readonly Variable[] => [
+  ...numberLines(ARCHIVE_NUMBERS),
+  ['NUDGE_URL', 'the reconcile function (http://mysql-operator.<namespace>.svc.cluster.local/)'],
+  ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: a role for stores whose Mysqls name no credentials'],
+  ...COMMON,
+];
+
+export const resyncVariables = (): readonly Variable[] => [
+  ['K_SINK', 'where to post the events: the address of the function (required)'],
+  ['ARCHIVE_SINK', 'the address of the archive function (there is none)'],
+  ['K_CE_OVERRIDES', 'further CloudEvents extensions, as Knative sets it ({})'],
+  ...numberLines(RESYNC_NUMBERS),
+  ...COMMON,
+];
+
+/** The flags among `args`; throws InvalidConfig for an argument that is none of `flags`. */
+export function readFlags<Flag extends string>(
+  args: readonly string[],
+  flags: readonly Flag[],
+): ReadonlySet<string> {
+  try {
+    const options = Object.fromEntries(flags.map((flag) => [flag, { type: 'boolean' }] as const));
+    return new Set(Object.keys(parseArgs({ args: [...args], options }).values));
+  } catch (cause) {
+    const why = cause instanceof Error ? cause.message : String(cause);
+    throw new InvalidConfig(`${why} (--help lists what there is)`, { cause });
+  }
+}

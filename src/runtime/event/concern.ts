@@ -1,0 +1,70 @@
+/**
+ * Which Mysql does an event concern? The function takes only names from an event, checks that they are valid, and reads everything else
+ * live. It finds a pod's Mysql by the pod's name: that costs no read, and works for a pod that is already gone.
+ */
+import { API_VERSION, clusterOfJobPod, KIND, type MysqlRef, parsePodName } from '../../api/names.ts';
+
+/** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
+export interface Hint {
+  readonly type: string;
+  readonly subject: string | undefined;
+  /** This one and the next three are extensions that the ApiServerSource sets. */
+  readonly kind: string | undefined;
+  readonly apiversion: string | undefined;
+  readonly name: string | undefined;
+  readonly namespace: string | undefined;
+}
+
+export type Concern =
+  | { readonly is: 'mysql'; readonly ref: MysqlRef; readonly trigger: string }
+  /** A valid event that concerns no Mysql: it is about another kind, or about a pod that is not a member. */
+  | { readonly is: 'nobody'; readonly why: string }
+  | { readonly is: 'malformed'; readonly why: string };
+
+/** The operator's own event types. Their subject is `namespace/name` of a Mysql, and anyone may post them by hand. */
+export const NUDGE = 'com.example.mysql.nudge';
+export const RESYNC = 'com.example.mysql.resync';
+const ADAPTER = /^dev\.knative\.apiserver\.(ref|resource)\.(add|update|delete)$/;
+
+/** A namespace is one RFC 1123 label. An object's name may be several of them, joined by dots (Kubernetes API reference, Names). */
+const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
+const isLabel = (text: string): boolean => text.length <= 63 && LABEL.test(text);
+const isName = (text: string): boolean =>
+  text.length <= 253 && text.split('.').every((part) => LABEL.test(part));
+
+export function concernOf(hint: Hint): Concern {
+  if (hint.type === NUDGE || hint.type === RESYNC) return fromSubject(hint);
+  return ADAPTER.test(hint.type)
+    ? fromAdapter(hint)
+    : { is: 'nobody', why: `events of type ${hint.type} are not ours` };
+}
+
+function fromSubject({ type, subject }: Hint): Concern {
+  const [namespace = '', name = '', ...rest] = (subject ?? '').split('/');
+  if (rest.length > 0 || !isLabel(namespace) || !isName(name)) {
+    return {
+      is: 'malformed',
+      why: `ce-subject must be namespace/name of a Mysql, not ${JSON.stringify(subject ?? '')}`,
+    };
+  }
+  return { is: 'mysql', ref: { namespace, name }, trigger: type };
+}
+
+/** The extensions name the object. Where a sender left them out, the subject does: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`. */
+function fromAdapter(hint: Hint): Concern {
+  const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(hint.subject ?? '');
+  const kind = hint.kind ?? (path?.[3] === 'mysqls' ? KIND : path?.[3] === 'pods' ? 'Pod' : undefined);
+  const apiVersion = hint.apiversion ?? path?.[1];
+  const namespace = hint.namespace ?? path?.[2] ?? '';
+  const name = hint.name ?? path?.[4] ?? '';
+  if (kind === undefined || !isLabel(namespace) || !isName(name)) {
+    return { is: 'malformed', why: 'ce-kind, ce-namespace and ce-name (or ce-subject) must name an object' };
+  }
+  if (kind === KIND && apiVersion === API_VERSION)
+    return { is: 'mysql', ref: { namespace, name }, trigger: hint.type };
+  const isPod = kind === 'Pod' && apiVersion === 'v1';
+  const cluster = isPod ? (parsePodName(name)?.cluster ?? clusterOfJobPod(name)) : undefined;
+  return cluster
+    ? { is: 'mysql', ref: { namespace, name: cluster }, trigger: `${hint.type} Pod` }
+    : { is: 'nobody', why: `${kind} ${namespace}/${name} belongs to no Mysql` };
+}

@@ -1,0 +1,36 @@
+/** `npm run image`: builds dist/ and packs it as an image archive. */
+import { execFileSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { command, Misused, type Values } from '../command.ts';
+import { imageArchive } from './image-archive.ts';
+import { referenceTrouble } from './image-reference.ts';
+
+const HELP = `npm run image -- [options]
+
+Makes the function's image as an archive that docker load, podman load and ctr import take, and skopeo pushes. Builds dist/ first.
+
+  --tag NAME:TAG  with its registry (dev.local/mysql-operator:latest)
+  --output FILE   (dist/image.tar)
+  --help          this text`;
+
+const OPTIONS = {
+  tag: { type: 'string', default: 'dev.local/mysql-operator:latest' },
+  output: { type: 'string', default: 'dist/image.tar' },
+} as const;
+
+async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
+  const trouble = referenceTrouble(tag);
+  if (trouble) throw new Misused(`--tag ${tag}: ${trouble}`);
+  const root = fileURLToPath(new URL('../../..', import.meta.url));
+  execFileSync(process.execPath, [join(root, 'src/tools/build/main.ts')], { stdio: 'inherit' });
+  const { bytes, compressed } = await imageArchive(process.execPath, join(root, 'dist'), tag);
+  mkdirSync(dirname(output), { recursive: true });
+  writeFileSync(output, bytes);
+  const megabytes = (size: number) => `${(size / 1e6).toFixed(1)} MB`;
+  console.log(`${output}  ${tag}  ${megabytes(bytes.length)}, ${megabytes(compressed)} compressed`);
+  console.log(`load it with    docker load -i ${output}    or    kind load image-archive ${output}`);
+}
+
+await command({ help: HELP, options: OPTIONS, main });

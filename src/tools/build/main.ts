@@ -1,0 +1,28 @@
+/** `npm run build`: makes the bundles and their code caches in dist/, and checks that no bundle is too large. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { command } from '../command.ts';
+import { MOST_BYTES } from './bundle.ts';
+import { makePrograms } from './programs.ts';
+
+const HELP = `npm run build
+
+Bundles the functions and the program of backup Jobs into dist/ (one minified CommonJS file each; beside them what they load on demand,
+and the pod's scripts), and makes the functions' code caches.`;
+
+async function main(): Promise<void> {
+  const root = fileURLToPath(new URL('../../..', import.meta.url));
+  const dist = join(root, 'dist');
+  for (const { name, file, bytes } of await makePrograms(root, dist)) {
+    // a bundle that no warm-up loads has no code cache
+    const cache = statSync(`${file}.cache`, { throwIfNoEntry: false })?.size;
+    const kilobytes = (size: number) => `${Math.round(size / 1_000)} kB`;
+    console.log(
+      `${file.slice(root.length)}  ${kilobytes(bytes)}${cache ? `, code cache ${kilobytes(cache)}` : ''}`,
+    );
+    if (bytes > MOST_BYTES[name]) throw new Error(`${file} is larger than ${MOST_BYTES[name]} bytes`);
+  }
+}
+
+await command({ help: HELP, options: {}, main });

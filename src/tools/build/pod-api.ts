@@ -1,0 +1,35 @@
+/** Serves an embedded API server as pods know it: over TLS, with the files of a service account. */
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type Api, handlerFor } from '../../dev/fakes/kubernetes/index.ts';
+import { selfSigned } from './self-signed.ts';
+
+export interface PodApi extends AsyncDisposable {
+  /** What leads a process there. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+export async function servePodApi(api: Api): Promise<PodApi> {
+  const account = mkdtempSync(join(tmpdir(), 'account-'));
+  const { key, cert } = await selfSigned();
+  const server = createServer({ key, cert }, handlerFor(api)).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  writeFileSync(join(account, 'ca.crt'), cert);
+  writeFileSync(join(account, 'token'), 'token');
+  return {
+    env: {
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: `${(server.address() as AddressInfo).port}`,
+      SERVICE_ACCOUNT_FOLDER: account,
+    },
+    [Symbol.asyncDispose]: async () => {
+      server.close();
+      server.closeAllConnections();
+      rmSync(account, { recursive: true, force: true });
+    },
+  };
+}

@@ -1,0 +1,85 @@
+/**
+ * Makes the code cache of a bundle. The function runs once against an embedded API server over TLS, on the path that a cold start takes.
+ * When it ends, it writes down all code that V8 has compiled on the way.
+ */
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { request } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { EmbeddedCluster } from '../../dev/fakes/cluster.ts';
+import type { FunctionName } from './bundle.ts';
+import { servePodApi } from './pod-api.ts';
+
+/** Runs `folder`/NAME.cjs with `node`. Beside each bundle that it loads, it leaves a code cache. */
+export async function warmUp(node: string, folder: string, name: FunctionName): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const cluster = new EmbeddedCluster();
+  cluster.installCrd();
+  cluster.applyYaml(
+    '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: warm}, spec: {size: 1, image: "mysql:8.4"}}',
+  );
+  const api = cleanup.use(await servePodApi(cluster.api));
+  const sink = await freePort();
+  const env = {
+    PATH: process.env.PATH ?? '',
+    PORT: `${sink}`,
+    LOG_LEVEL: 'error',
+    K_SINK: `http://127.0.0.1:${sink}/`,
+    ...api.env,
+    WRITE_CODE_CACHE: 'yes',
+  };
+  const child = spawn(node, [join(folder, `${name}.cjs`)], { env, stdio: ['ignore', 'inherit', 'inherit'] });
+  cleanup.defer(() => void child.kill('SIGKILL'));
+  const ended = once(child, 'exit');
+  if (name !== 'resync') {
+    await listening(sink, child);
+    for (let pass = 0; pass < 3; pass += 1) {
+      await post(sink);
+      cluster.settle();
+    }
+    child.kill('SIGTERM');
+  }
+  await ended;
+}
+
+async function freePort(): Promise<number> {
+  const { createServer: plain } = await import('node:net');
+  const server = plain().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address() as AddressInfo;
+  server.close();
+  await once(server, 'close');
+  return port;
+}
+
+async function listening(port: number, child: ChildProcess): Promise<void> {
+  while (child.exitCode === null) {
+    const up = await new Promise<boolean>((resolve) => {
+      request({ port, host: '127.0.0.1', path: '/healthz' }, (response) =>
+        resolve(response.resume().statusCode === 200),
+      )
+        .on('error', () => resolve(false))
+        .end();
+    });
+    if (up) return;
+    await new Promise((resolve) => setTimeout(resolve, 20));
+  }
+  throw new Error(`the function ended with ${child.exitCode} before it listened`);
+}
+
+const post = (port: number): Promise<void> =>
+  new Promise((resolve, reject) => {
+    const headers = {
+      'ce-specversion': '1.0',
+      'ce-id': '1',
+      'ce-source': 'warm-up',
+      'ce-type': 'com.example.mysql.nudge',
+      'ce-subject': 'default/warm',
+    };
+    request({ port, host: '127.0.0.1', method: 'POST', headers }, (response) => {
+      response.resume().on('end', resolve);
+    })
+      .on('error', reject)
+      .end();
+  });

@@ -1,0 +1,25 @@
+/** The page with the environment variables of the functions. */
+import { archiveVariables, functionVariables, resyncVariables, type Variable } from '../../runtime/config.ts';
+import { capital, table } from './table.ts';
+
+const section = (object: string, variables: readonly Variable[]): string[] => [
+  `## ${object}`,
+  '',
+  ...table(
+    ['Variable', 'Meaning, and the default in brackets'],
+    variables.map(([name, meaning]) => [`\`${name}\``, capital(meaning).replaceAll('<', '\\<')]),
+  ),
+  '',
+];
+
+export const environment = (): string =>
+  [
+    '<!-- Generated from src/runtime/config.ts by `npm run generate`: do not edit. -->',
+    '# Environment variables',
+    '',
+    'You need none of them: the manifests set what has no default. To change one, set it on the container of the object, in a [copy of the overlay](../user/install.md).',
+    '',
+    ...section('Knative Service mysql-operator', functionVariables()),
+    ...section('Knative Service mysql-operator-archive', archiveVariables()),
+    ...section('CronJob mysql-operator-resync', resyncVariables()),
+  ].join('\n');

@@ -1,0 +1,74 @@
+/**
+ * `npm run generate`: makes the TypeScript types of the resource, the reference pages for users and the dashboard, each from where the code has
+ * its truth. With `-- --check` it only says whether all are current.
+ */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { compile, type JSONSchema } from 'json-schema-to-typescript';
+import { parse } from 'yaml';
+import { command } from '../command.ts';
+import { dashboard } from './dashboard.ts';
+import { environment } from './environment.ts';
+import { metrics } from './metrics.ts';
+import { type Node, reference } from './reference.ts';
+import { states } from './states.ts';
+
+const HELP = `npm run generate -- [options]
+
+Writes src/api/mysql.generated.ts and docs/reference/mysql.md from crds/mysql.yaml, the dashboard from its source, and the pages on
+states, environment variables and metrics from the code and from knative/monitoring.
+
+  --check   write nothing: the exit code tells whether they are current
+  --help    this text`;
+
+const at = (path: string): URL => new URL(`../../../${path}`, import.meta.url);
+const read = (path: string) => parse(readFileSync(at(path), 'utf8'), { merge: true });
+
+/** The schema as the type generator wants it: without Kubernetes' own keywords, and with unknown fields forbidden. */
+function toJsonSchema(node: unknown): unknown {
+  if (Array.isArray(node)) return node.map(toJsonSchema);
+  if (typeof node !== 'object' || node === null) return node;
+  const entries = Object.entries(node)
+    .filter(([key]) => !key.startsWith('x-kubernetes-') && key !== 'pattern')
+    .map(([key, value]) => [key, toJsonSchema(value)] as const);
+  const schema: Record<string, unknown> = Object.fromEntries(entries);
+  if (schema.type === 'object' && schema.properties && !('additionalProperties' in schema)) {
+    schema.additionalProperties = false;
+  }
+  return schema;
+}
+
+const types = (schema: Node | undefined, title: string): Promise<string> =>
+  compile(toJsonSchema(schema) as JSONSchema, title, {
+    bannerComment: '',
+    format: false,
+    ignoreMinAndMaxItems: true,
+  });
+
+async function main({ check = false }): Promise<number> {
+  const crd = read('crds/mysql.yaml');
+  const schema: Node = crd.spec.versions[0].schema.openAPIV3Schema;
+  const generated = {
+    'src/api/mysql.generated.ts': [
+      '// Generated from crds/mysql.yaml by `npm run generate`: do not edit.\n',
+      await types(schema.properties?.spec, 'MysqlSpec'),
+      await types(schema.properties?.status, 'MysqlStatus'),
+    ].join('\n'),
+    'docs/reference/mysql.md': reference(schema),
+    'docs/reference/states.md': states(),
+    'docs/reference/environment.md': environment(),
+    'docs/reference/metrics.md': metrics(
+      read('knative/monitoring/state-metrics.yaml'),
+      read('knative/monitoring/alerts.yaml'),
+    ),
+    'knative/monitoring/dashboard.json': `${JSON.stringify(dashboard, undefined, 2)}\n`,
+  };
+  if (!check) {
+    for (const [path, text] of Object.entries(generated)) writeFileSync(at(path), text);
+    return 0;
+  }
+  const old = Object.entries(generated).filter(([path, text]) => readFileSync(at(path), 'utf8') !== text);
+  for (const [path] of old) console.error(`${path} is not current: run npm run generate`);
+  return old.length === 0 ? 0 : 1;
+}
+
+await command({ help: HELP, options: { check: { type: 'boolean' } }, main });

@@ -1,0 +1,50 @@
+/** The page with every word by which a Mysql tells how it is. */
+import { CONDITIONS, EVENTS, STATES } from '../../api/reasons.ts';
+import { capital, table } from './table.ts';
+
+const code = (word: string): string => `\`${word}\``;
+const sentences = (words: Readonly<Record<string, string>>): string[][] =>
+  Object.entries(words).map(([word, meaning]) => [code(word), capital(meaning)]);
+
+export const states = (): string =>
+  [
+    '<!-- Generated from src/api/reasons.ts by `npm run generate`: do not edit. -->',
+    '# States, conditions and Events',
+    '',
+    'The words that people and scripts may rely on. What to do about each state: [Troubleshooting](../user/troubleshooting.md).',
+    '',
+    '## States',
+    '',
+    'The state is the reason of the condition Ready, and the column STATE of `kubectl get mysql`.',
+    '',
+    ...table(
+      ['State', 'Meaning'],
+      Object.entries(STATES).map(([state, meaning]) => [
+        `[${state}](../user/troubleshooting.md#${state.toLowerCase()})`,
+        capital(meaning),
+      ]),
+    ),
+    '',
+    '## Conditions',
+    '',
+    ...table(
+      ['Condition', 'True means'],
+      Object.entries(CONDITIONS).map(([type, { means }]) => [code(type), capital(means)]),
+    ),
+    '',
+    'The reason of a condition is a state, or one of these:',
+    '',
+    ...table(
+      ['Condition', 'Reason', 'Meaning'],
+      Object.entries(CONDITIONS).flatMap(([type, { reasons }]) =>
+        sentences(reasons).map((row) => [code(type), ...row]),
+      ),
+    ),
+    '',
+    '## Events',
+    '',
+    '`kubectl events --for mysql/NAME` shows those of the last hour. The reason is the new state, a reason of the condition Protected when something is wrong with the backups, or one of these:',
+    '',
+    ...table(['Reason', 'Meaning'], sentences(EVENTS)),
+    '',
+  ].join('\n');

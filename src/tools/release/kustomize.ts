@@ -1,0 +1,13 @@
+/** Renders a kustomization with kubectl, which brings kustomize. */
+import { execFileSync } from 'node:child_process';
+import { Misused } from '../command.ts';
+
+/** Throws Misused when there is no kubectl. */
+export function kustomize(folder: string): string {
+  try {
+    return execFileSync('kubectl', ['kustomize', folder], { encoding: 'utf8', maxBuffer: 64 << 20 });
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+    throw new Misused('kubectl is not on the PATH: it renders the manifests', { cause: error });
+  }
+}

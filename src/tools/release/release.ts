@@ -1,0 +1,109 @@
+/** Makes all that a release page has. */
+import { createHash } from 'node:crypto';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
+import { imageArchive } from '../build/image-archive.ts';
+import { referenceTrouble } from '../build/image-reference.ts';
+import { PROGRAM, pluginPackage } from '../build/plugin-package.ts';
+import { makePrograms } from '../build/programs.ts';
+import { tar } from '../build/tar.ts';
+import { Misused } from '../command.ts';
+import { chart } from './chart.ts';
+import { kustomize } from './kustomize.ts';
+import { sbom } from './sbom.ts';
+
+export interface ReleaseOptions {
+  readonly root: string;
+  /** A folder in which the programs of the image are made. */
+  readonly programs: string;
+  /** Name without a tag. */
+  readonly image: string;
+  readonly version: string;
+  /** What is in it goes first. */
+  readonly output: string;
+}
+
+/** The image as the manifests of this repository name it. */
+const UNRELEASED = 'dev.local/mysql-operator:latest';
+
+/** npm reads none above 2^53. */
+const NUMBER = '(0|[1-9]\\d{0,14})';
+const PRERELEASE = '(0|[1-9]\\d*|\\d*[a-zA-Z-][0-9a-zA-Z-]*)';
+/** What npm, Helm and registries all take: a Semantic Version without build metadata, because no tag has a +. */
+const VERSION = new RegExp(`^${NUMBER}\\.${NUMBER}\\.${NUMBER}(-${PRERELEASE}(\\.${PRERELEASE})*)?$`);
+
+export interface Released {
+  /** With tag and digest. */
+  readonly image: string;
+  /** All files that were bundled, as paths from the project's root. */
+  readonly inputs: readonly string[];
+}
+
+/** Throws Misused, and has touched nothing, when some tool would not take the image's name or the version. */
+export async function release(options: ReleaseOptions): Promise<Released> {
+  check(options);
+  const { root, programs, version, output } = options;
+  const rendered = (folder: string) => kustomize(join(root, folder));
+  const operator = rendered('knative');
+  const crd = rendered('crds');
+  const monitoring = rendered('knative/monitoring');
+  const bundles = await makePrograms(root, programs);
+  const tag = `${options.image}:${version}`;
+  const archive = await imageArchive(process.execPath, programs, tag);
+  // the tag is for people: whoever pulls goes by the digest
+  const image = `${tag}@${archive.digest}`;
+  const released = operator.replaceAll(UNRELEASED, image);
+  const plugin = await pluginPackage(root, version);
+  const inputs = [...bundles, plugin].flatMap((part) => part.inputs);
+  const sample = readFileSync(join(root, 'crds/samples/mysql-sample.yaml'), 'utf8');
+  const license = readFileSync(join(root, 'LICENSE'));
+  const files: Readonly<Record<string, string | Buffer>> = {
+    'mysql-operator-crd.yaml': `# Whoever deletes this deletes every Mysql.\n${crd}`,
+    'mysql-operator.yaml': `# mysql-operator ${version}. mysql-operator-crd.yaml comes first.\n${released}`,
+    'mysql-operator-monitoring.yaml': monitoring,
+    'mysql-operator-image.tar': archive.bytes,
+    [`mysql-operator-${version}.tgz`]: packed('mysql-operator', {
+      ...chart({ version, image, operator: released, crd, monitoring, sample }),
+      LICENSE: license,
+    }),
+    [PROGRAM]: plugin.program,
+    [`${PROGRAM}-${version}.tgz`]: packed('package', {
+      'package.json': plugin.manifest,
+      [PROGRAM]: plugin.program,
+      LICENSE: license,
+    }),
+    'mysql-operator.cdx.json': sbom({ root, version, inputs, node: process.execPath }),
+  };
+  const sums = Object.entries(files).map(([name, content]) => `${sha256(content)}  ${name}\n`);
+  rmSync(output, { recursive: true, force: true });
+  mkdirSync(output, { recursive: true });
+  for (const [name, content] of Object.entries({ ...files, SHA256SUMS: sums.join('') }))
+    writeFileSync(join(output, name), content, { mode: modeOf(name) });
+  return { image, inputs };
+}
+
+function check({ image, version }: ReleaseOptions): void {
+  if (!VERSION.test(version))
+    throw new Misused(`--version is like 1.2.3 or 1.2.3-rc.1, not ${JSON.stringify(version)}`);
+  if (/:[^/]*$/.test(image)) throw new Misused('--image has no tag: the version becomes the tag');
+  const trouble = referenceTrouble(`${image}:${version}`);
+  if (trouble) throw new Misused(`--image ${image}: ${trouble}`);
+}
+
+/** As helm and npm want their packages: all files in one folder. */
+const packed = (folder: string, files: Readonly<Record<string, string | Buffer>>): Buffer =>
+  gzipSync(
+    tar(
+      Object.entries(files).map(([name, content]) => ({
+        path: `${folder}/${name}`,
+        mode: modeOf(name),
+        type: 'file',
+        content: Buffer.from(content),
+      })),
+    ),
+  );
+
+const modeOf = (name: string): number => (name === PROGRAM ? 0o755 : 0o644);
+
+const sha256 = (content: string | Buffer): string => createHash('sha256').update(content).digest('hex');

@@ -1,0 +1,422 @@
+/** The API server itself checks a Mysql before the function hears of it. Runs on a real one with CONTRACT_KUBECONFIG. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { parse, parseAllDocuments } from 'yaml';
+import type { Mysql } from '../../src/api/mysql.ts';
+import { Permanent } from '../../src/errors.ts';
+import { FIXED } from '../../src/mysql/config.ts';
+import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+
+let api: Endpoint;
+before(async () => {
+  api = await anEndpoint();
+});
+after(() => api?.[Symbol.asyncDispose]());
+
+let count = 0;
+const freshName = (): string => {
+  count += 1;
+  return `m-${count}`;
+};
+const aMysql = (spec: Record<string, unknown> = {}, name = freshName()) => ({
+  apiVersion: 'example.com/v1alpha1',
+  kind: 'Mysql',
+  metadata: { name, annotations: {} },
+  spec: { size: 3, image: 'mysql:8.4', ...spec },
+});
+type Draft = ReturnType<typeof aMysql>;
+
+const collection = () => `/apis/example.com/v1alpha1/namespaces/${api.namespace}/mysqls`;
+const create = async (mysql: unknown) => {
+  const query = { fieldManager: 'kubectl', fieldValidation: 'Strict' };
+  return (await api.send({ method: 'POST', path: collection(), query, body: mysql })) as Mysql;
+};
+const change = async (mysql: Mysql | Draft, spec: unknown) => {
+  const path = `${collection()}/${mysql.metadata.name}`;
+  const contentType = 'application/merge-patch+json';
+  return (await api.send({ method: 'PATCH', path, body: { spec }, contentType })) as Mysql;
+};
+
+/** The API server refuses the order for good, in a message that has each of these words. */
+async function assertRefused(order: Promise<unknown>, ...words: RegExp[]) {
+  await assert.rejects(order, (error) => {
+    assert.ok(error instanceof Permanent, String(error));
+    for (const word of words) assert.match(error.message, word);
+    return true;
+  });
+}
+
+describe('a name', () => {
+  const wrong: [string, RegExp][] = [
+    ['m'.repeat(41), /at most 40 characters/],
+    ['m'.repeat(64), /at most 40 characters/],
+    ['1st', /must be a DNS-1035 label/],
+    ['a.b', /must be a DNS-1035 label/],
+  ];
+  for (const [name, word] of wrong) {
+    test(`${name} is refused, with the reason`, () => assertRefused(create(aMysql({}, name)), word));
+  }
+  for (const name of ['m'.repeat(40), 'a', 'orders-2']) {
+    test(`${name} is accepted`, async () => {
+      assert.equal((await create(aMysql({}, name))).metadata.name, name);
+    });
+  }
+});
+
+describe('a size', () => {
+  const wrong: [unknown, RegExp][] = [
+    [-1, /spec\.size: Invalid value: -1.*greater than or equal to 0/],
+    [10, /spec\.size: Invalid value: 10.*less than or equal to 9/],
+    [1_000, /less than or equal to 9/],
+    ['3', /spec\.size.*must be of type integer: "string"/],
+    [2.5, /spec\.size.*must be of type integer/],
+    [undefined, /spec\.size: Required value/],
+  ];
+  for (const [size, word] of wrong) {
+    test(`of ${JSON.stringify(size)} is refused`, () => assertRefused(create(aMysql({ size })), word));
+  }
+  for (const size of [0, 1, 2, 9]) {
+    test(`of ${size} is accepted`, async () =>
+      assert.equal((await create(aMysql({ size }))).spec.size, size));
+  }
+  test('above 9 is refused by the scale subresource too', async () => {
+    const { metadata } = await create(aMysql());
+    const path = `${collection()}/${metadata.name}/scale`;
+    const contentType = 'application/merge-patch+json';
+    const scale = (replicas: number) =>
+      api.send({ method: 'PATCH', path, body: { spec: { replicas } }, contentType });
+    await assertRefused(scale(10), /spec\.size.*less than or equal to 9/);
+    await scale(5);
+    const now = (await api.send({ method: 'GET', path: `${collection()}/${metadata.name}` })) as Mysql;
+    assert.equal(now.spec.size, 5);
+  });
+});
+
+describe('an image', () => {
+  test('is refused when it is empty or absent', async () => {
+    await assertRefused(create(aMysql({ image: '' })), /spec\.image.*at least 1 chars long/);
+    await assertRefused(create(aMysql({ image: undefined })), /spec\.image: Required value/);
+  });
+});
+
+describe('a Mysql', () => {
+  test('without a spec is refused', () =>
+    assertRefused(create({ ...aMysql(), spec: undefined }), /spec: Required value/));
+
+  test('with an unknown field is refused, or loses that field when the client is not strict', async () => {
+    await assertRefused(create(aMysql({ siez: 3 })), /unknown field "spec\.siez"/);
+    const mysql = aMysql({ siez: 3 });
+    const taken = (await api.send({ method: 'POST', path: collection(), body: mysql })) as Mysql;
+    assert.deepEqual(Object.keys(taken.spec).sort(), ['image', 'paused', 'size', 'storage']);
+  });
+});
+
+describe('the definition', () => {
+  test('has only words of the API, which a real API server insists on', () => {
+    // apiextensions.k8s.io/v1, JSONSchemaProps: what this schema uses of it
+    const words =
+      /^(type|format|description|default|enum|minimum|maximum|minLength|maxLength|minItems|maxItems|maxProperties|pattern|required|items|anyOf|properties|additionalProperties|x-kubernetes-.+)$/;
+    const unknown = (node: unknown): string[] => {
+      if (Array.isArray(node)) return node.flatMap(unknown);
+      if (typeof node !== 'object' || node === null) return [];
+      const { properties = {}, items, anyOf, additionalProperties, ...rest } = node as Record<string, object>;
+      return [
+        ...Object.keys(rest).filter((key) => !words.test(key)),
+        ...[...Object.values(properties), items, anyOf, additionalProperties].flatMap(unknown),
+      ];
+    };
+    const crd = parse(readFileSync(new URL('../../crds/mysql.yaml', import.meta.url), 'utf8'), {
+      merge: true,
+    });
+    assert.deepEqual(unknown(crd.spec.versions[0].schema.openAPIV3Schema), []);
+  });
+});
+
+describe('databases and users', () => {
+  const refused: [string, Record<string, unknown>, RegExp][] = [
+    ['a database with quotes', { databases: [{ name: 'the `best`' }] }, /a name of letters, digits/],
+    ['a database of the server', { databases: [{ name: 'MySQL' }] }, /belong to the server/],
+    ['a user called root', { users: [{ name: 'root' }] }, /root and names that begin with mysql belong/],
+    ['a user like the operator’s', { users: [{ name: 'mysql_operator' }] }, /belong to the server/],
+    ['a user whose Secret is another one', { users: [{ name: 'certificate' }] }, /are other Secrets/],
+    ['a user with capitals', { users: [{ name: 'App' }] }, /lower-case letters/],
+    ['the same user twice', { users: [{ name: 'app' }, { name: 'app' }] }, /Duplicate value/],
+    [
+      'a grant on mysql.*',
+      { users: [{ name: 'app', grants: [{ privileges: ['SELECT'], level: 'mysql.*' }] }] },
+      /holds everybody's passwords/,
+    ],
+    [
+      'a second root',
+      { users: [{ name: 'app', grants: [{ privileges: ['ALL'], level: '*.*' }] }] },
+      /would make a second root/,
+    ],
+    [
+      'a privilege with more behind it',
+      { users: [{ name: 'app', grants: [{ privileges: ['SELECT ON *.* TO x; --'], level: 'app.*' }] }] },
+      /privileges\[0\]/,
+    ],
+    ['501 users', { users: Array.from({ length: 501 }, (_, at) => ({ name: `u${at}` })) }, /at most 500/],
+  ];
+  for (const [what, spec, words] of refused) {
+    test(`${what} is refused`, () => assertRefused(create(aMysql(spec)), words));
+  }
+
+  test('are accepted, five hundred of them, too', async () => {
+    const users = Array.from({ length: 500 }, (_, at) => ({ name: `u${at}`, readWrite: ['my-shop'] }));
+    await create(aMysql({ databases: [{ name: 'my-shop', characterSet: 'utf8mb4' }], users }));
+  });
+});
+
+describe('backups and restores', () => {
+  const store = { bucket: 'backups' };
+  const refused: [string, Record<string, unknown>, RegExp][] = [
+    [
+      'a schedule of six fields',
+      { backup: { store, schedule: '0 0 3 * * *' } },
+      /a schedule has five fields/,
+    ],
+    ['an hour that no clock shows', { backup: { store, schedule: '0 24 * * *' } }, /hour 0-23/],
+    ['a trial with a schedule of four', { backup: { store, verify: '0 3 * *' } }, /five fields/],
+    ['a window without a unit', { backup: { store, retentionPolicy: '30' } }, /for example 30d, 4w or 6m/],
+    ['a store without a bucket', { backup: { store: {} } }, /store\.bucket: Required value/],
+    [
+      'a bucket with its scheme',
+      { backup: { store: { bucket: 's3://backups' } } },
+      /bucket is only the name/,
+    ],
+    [
+      'an endpoint with the bucket in it',
+      { backup: { store: { ...store, endpoint: 'https://s3.example.com/backups' } } },
+      /endpoint must be an address like/,
+    ],
+    [
+      'a region that names a host',
+      { backup: { store: { ...store, region: 'a.example/' } } },
+      /region is a name/,
+    ],
+    [
+      'such a region in a restore',
+      { restore: { store: { ...store, region: 'a.example/' } } },
+      /region is a name/,
+    ],
+    [
+      'a target without a zone',
+      { restore: { store, targetTime: '2026-12-17T14:03:00' } },
+      /targetTime must be a moment that exists, with its zone/,
+    ],
+    [
+      'a target in the month 13',
+      { restore: { store, targetTime: '2026-13-17T14:03:00Z' } },
+      /targetTime must be a moment that exists, with its zone/,
+    ],
+    [
+      'a target on February 31',
+      { restore: { store, targetTime: '2026-02-31T14:03:00Z' } },
+      /targetTime must be a moment that exists, with its zone/,
+    ],
+    [
+      'a set of transactions as the one to stop at',
+      { restore: { store, beforeGtid: '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-23' } },
+      /beforeGtid must be a single transaction/,
+    ],
+    [
+      'a restore with two ends',
+      { restore: { store, targetTime: '2026-12-17T14:03:00Z', backup: 'a' } },
+      /one of backup, targetTime and beforeGtid/,
+    ],
+    ['a restore from nowhere', { restore: { name: 'shop' } }, /spec\.restore\.store is needed/],
+    [
+      'a restore from two places',
+      { restore: { store, server: { host: 'old', credentialsSecret: 'old' } } },
+      /from a server or from a store/,
+    ],
+  ];
+  for (const [what, spec, words] of refused) {
+    test(`${what} is refused`, () => assertRefused(create(aMysql(spec)), words));
+  }
+
+  test('are accepted as people write them', async () => {
+    for (const schedule of ['0 3 * * *', '*/15 0-6 1,15 * MON-FRI', '5/10 23 ? jan-mar sun', '@daily'])
+      await create(aMysql({ backup: { store, schedule, retentionPolicy: '4w' } }));
+    const moments = ['2026-12-17T14:03:00Z', '2026-12-31T14:03:00.25+01:00', '2026-11-30T00:00:00Z'];
+    for (const targetTime of moments) await create(aMysql({ restore: { store, targetTime } }));
+  });
+
+  test('a restore cannot be asked of a Mysql that has data, and may be taken out of it', async () => {
+    const restore = { store };
+    const mysql = await create(aMysql({ restore }));
+    const bootstrap = { member: 'a-0', executed: '', at: '2026-12-17T14:03:00Z' };
+    const path = `${collection()}/${mysql.metadata.name}/status`;
+    const contentType = 'application/merge-patch+json';
+    await api.send({ method: 'PATCH', path, body: { status: { bootstrap } }, contentType });
+    await assertRefused(
+      change(mysql, { restore: { store, name: 'other' } }),
+      /spec\.restore is for a Mysql without data, and this one has some/,
+    );
+    await change(mysql, { size: 1 });
+    await change(mysql, { restore: null });
+    await assertRefused(change(mysql, { restore }), /without data/);
+  });
+});
+
+describe('storage', () => {
+  const withStorage = (storage: Record<string, unknown>) => create(aMysql({ storage }));
+
+  test('has defaults: 10Gi, and kept when the Mysql is deleted', async () => {
+    assert.deepEqual((await create(aMysql())).spec.storage, { size: '10Gi', whenDeleted: 'Retain' });
+  });
+  test('may grow but not shrink, compared as quantities', async () => {
+    const mysql = await withStorage({ size: '1Gi' });
+    await change(mysql, { storage: { size: '1024Mi' } });
+    await change(mysql, { storage: { size: '2Gi' } });
+    await assertRefused(
+      change(mysql, { storage: { size: '2047Mi' } }),
+      /spec\.storage\.size.*may not shrink/,
+    );
+    // nor when the default comes back
+    await change(mysql, { storage: { size: '11Gi' } });
+    await assertRefused(change(mysql, { storage: null }), /may not shrink/);
+  });
+  test('may shrink again when the growth was refused', async () => {
+    const mysql = await withStorage({ size: '2Gi' });
+    const condition = (reason: string) => ({
+      type: 'Degraded',
+      status: 'True',
+      reason,
+      message: '',
+      lastTransitionTime: '2026-01-02T03:04:05Z',
+    });
+    const tell = (reason: string) =>
+      api.send({
+        method: 'PATCH',
+        path: `${collection()}/${mysql.metadata.name}/status`,
+        body: { status: { conditions: [condition(reason)] } },
+        contentType: 'application/merge-patch+json',
+      });
+    await tell('Errant');
+    await assertRefused(change(mysql, { storage: { size: '1Gi' } }), /may not shrink/);
+    await tell('Refused');
+    await change(mysql, { storage: { size: '1Gi' } });
+  });
+  test('cannot move to another StorageClass', async () => {
+    const mysql = await withStorage({ storageClassName: 'fast' });
+    const word = /storageClassName cannot be changed/;
+    await assertRefused(change(mysql, { storage: { storageClassName: 'slow' } }), word);
+    await assertRefused(change(mysql, { storage: { storageClassName: null } }), word);
+    await assertRefused(change(await create(aMysql()), { storage: { storageClassName: 'fast' } }), word);
+  });
+  test('must be a quantity', () => assertRefused(withStorage({ size: 'big' }), /spec\.storage\.size/));
+  test('is either retained or deleted with the Mysql', () =>
+    assertRefused(withStorage({ whenDeleted: 'Perhaps' }), /supported values: "Retain", "Delete"/));
+});
+
+describe('a variable that is fixed when the data is made', () => {
+  test('is accepted in a new Mysql and never changed', async () => {
+    for (const name of FIXED) {
+      const word = /spec: Invalid value.*spec\.config cannot change .*fixed when the data is made/;
+      const mysql = await create(aMysql({ config: { [name]: '1', max_connections: '5' } }));
+      await assertRefused(change(mysql, { config: { [name]: '2' } }), word);
+      await assertRefused(change(mysql, { config: { [name]: null } }), word);
+      await assertRefused(change(mysql, { config: null }), word);
+      await change(mysql, { size: 5, config: { max_connections: '6' } });
+      await assertRefused(change(await create(aMysql()), { config: { [name]: '1' } }), word);
+    }
+  });
+});
+
+describe('a preferred primary', () => {
+  test('must be one of the members', async () => {
+    await assertRefused(create(aMysql({ primary: 3 })), /spec\.primary must be below spec\.size/);
+    const mysql = await create(aMysql({ primary: 2 }));
+    await assertRefused(change(mysql, { size: 2 }), /spec\.primary must be below spec\.size/);
+    // hibernation keeps the wish
+    assert.equal((await change(mysql, { size: 0 })).spec.primary, 2);
+  });
+});
+
+describe('the sample', () => {
+  for (const sample of ['mysql-sample', 'mysql-seed', 'mysql-backup', 'mysql-restore']) {
+    test(`${sample}.yaml is accepted unchanged`, async () => {
+      const text = readFileSync(new URL(`../../crds/samples/${sample}.yaml`, import.meta.url), 'utf8');
+      const wanted = parseAllDocuments(text).at(-1)?.toJS() as Mysql;
+      const made = await create({ ...wanted, metadata: { name: sample } });
+      assert.equal(made.spec.image, wanted.spec.image);
+      assert.equal(made.spec.size, 3);
+    });
+  }
+});
+
+describe('a Mysql with every field of the reference', () => {
+  test('is accepted and loses nothing', async () => {
+    const spec = {
+      size: 1,
+      image: 'mysql:8.4',
+      storage: { size: '20Gi', storageClassName: 'fast', whenDeleted: 'Delete' },
+      resources: { requests: { cpu: '500m', memory: '1Gi' }, limits: { memory: '2Gi' } },
+      config: { max_connections: '500' },
+      credentialsSecret: 'mine',
+      paused: true,
+      primary: 0,
+      podTemplate: {
+        labels: { team: 'shop' },
+        annotations: { note: 'x' },
+        nodeSelector: { disk: 'ssd' },
+        affinity: { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [] } },
+        tolerations: [{ key: 'db', operator: 'Exists' }],
+        topologySpreadConstraints: [
+          { maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'ScheduleAnyway', labelSelector: {} },
+        ],
+        priorityClassName: 'high',
+        imagePullSecrets: [{ name: 'registry' }],
+        serviceAccountName: 'db',
+      },
+    };
+    assert.deepEqual((await create(aMysql(spec))).spec, spec);
+  });
+});
+
+describe('kubectl', { skip: withoutKubectl() }, () => {
+  test('explains every field of the spec', async () => {
+    const { code, output } = await api.kubectl('explain', 'mysql.spec', '--recursive=false');
+    assert.equal(code, 0, output);
+    for (const field of ['size', 'image', 'storage', 'config', 'paused', 'podTemplate']) {
+      assert.match(output, new RegExp(`^ +${field}\\s+<`, 'm'), output);
+    }
+    const size = await api.kubectl('explain', 'mysql.spec.size');
+    assert.match(size.output, /Number of members, 0 to 9/);
+    assert.doesNotMatch(output, /<no description>|<empty>/);
+  });
+
+  test('shows the printer columns and applies the sample unchanged', async () => {
+    const file = new URL('../../crds/samples/mysql-seed.yaml', import.meta.url).pathname;
+    assert.match((await api.kubectl('apply', '-f', file)).output, /mysql\.example\.com\/mysql-seed/);
+    assert.match(
+      (await api.kubectl('apply', '-f', file)).output,
+      /mysql-seed unchanged|mysql-seed configured/,
+    );
+    const { output } = await api.kubectl('get', 'mysql', 'mysql-seed', '-o', 'wide');
+    assert.match(output, /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +IMAGE +AGE$/m);
+    assert.match(output, /^mysql-seed +3 +.*mysql:5\.7 /m);
+  });
+
+  test('prints a refusal as a sentence', async () => {
+    const { code, output } = await api.kubectl('scale', 'mysql', 'mysql-seed', '--replicas', '12');
+    assert.equal(code, 1);
+    assert.match(
+      output,
+      /spec\.size: Invalid value: 12: spec\.size in body should be less than or equal to 9/,
+    );
+  });
+});
+
+function withoutKubectl(): string | false {
+  try {
+    execFileSync('kubectl', ['version', '--client'], { stdio: 'ignore' });
+    return false;
+  } catch {
+    return 'there is no kubectl on the PATH';
+  }
+}

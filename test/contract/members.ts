@@ -1,0 +1,421 @@
+/**
+ * The behaviour of MySQL servers behind the `Members` port that the function relies on. The same tests run on the model of Group
+ * Replication and, where there is a mysqld, on real servers that the pods' own scripts start. So the model cannot promise too much.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Retryable } from '../../src/errors.ts';
+import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
+import { historyOf, newHistory } from '../../src/mysql/history.ts';
+import type { Member, MemberAnswer, MemberReport, WantedUsers } from '../../src/mysql/members.ts';
+import { GROUP_NAME, type Group } from './group.ts';
+
+const { signal } = new AbortController();
+
+/** `lacks`: why these servers cannot do something that came with a later version; false when they can. */
+export function membersKeepTheContract(
+  makeGroup: () => Promise<Group>,
+  lacks: (ability: string, since: string) => string | false = () => false,
+): void {
+  test('a server that never was in a group is OFFLINE, is empty and takes no writes', async () => {
+    await using group = await makeGroup();
+    const [a] = group.all;
+    const { uuid, version, trouble: _, ...rest } = await answer(group, a);
+    assert.match(uuid, /^[0-9a-f-]{36}$/);
+    assert.match(version, /^\d+\.\d+\.\d+/);
+    assert.deepEqual(rest, {
+      answered: true,
+      name: a.name,
+      state: 'OFFLINE',
+      role: undefined,
+      viewId: undefined,
+      peers: [],
+      executed: '',
+      received: '',
+      superReadOnly: true,
+      cloning: false,
+      halfCloned: false,
+      clonedAt: undefined,
+      refused: undefined,
+      users: undefined,
+    });
+    assert.equal(await group.write(a), false);
+  });
+
+  test('bootstrap starts a group of one that takes writes, and a second order changes nothing', async () => {
+    // The transactions have the group's name in their GTIDs.
+    await using group = await makeGroup();
+    const [a] = group.all;
+    await bootstrap(group);
+    assert.equal(await group.write(a), true);
+    const self = await answer(group, a);
+    assert.deepEqual(shape(self), ['ONLINE', 'PRIMARY', 'writable']);
+    assert.deepEqual(self.peers, [{ uuid: self.uuid, host: a.host, state: 'ONLINE', role: 'PRIMARY' }]);
+    assert.ok(self.viewId);
+    assert.match(self.executed, new RegExp(`^${GROUP_NAME}:1`));
+    // a pass that saw this member before it had a group may give the order: no error, and nothing to do
+    await group.members.bootstrap(a, group.access, { expected: '' }, signal);
+    assert.equal((await answer(group, a)).viewId, self.viewId);
+  });
+
+  test('bootstrap does nothing when the data is not what the decision saw', async () => {
+    await using group = await makeGroup();
+    const [a] = group.all;
+    await group.writeErrant(a);
+    await assert.rejects(group.members.bootstrap(a, group.access, { expected: '' }, signal), Retryable);
+    const self = await answer(group, a);
+    assert.equal(self.state, 'OFFLINE');
+    assert.equal(self.executed, `${self.uuid}:1`);
+    await group.members.bootstrap(a, group.access, { expected: self.executed }, signal);
+    await online(group, a);
+  });
+
+  test('a history begins with one mark, however often it is ordered, and every member gets it', async () => {
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    const history = newHistory(new Date(), EMPTY, 'a');
+    await group.members.bootstrap(a, group.access, { expected: '', history }, signal);
+    await online(group, a);
+    await group.members.leave(a, group.access, signal);
+    const { executed } = await group.until('it has left', 60, async () => {
+      const told = await answer(group, a);
+      return told.state === 'OFFLINE' && told.superReadOnly && told;
+    });
+    assert.equal(historyOf(parseGtidSet(executed)), history);
+    await group.members.bootstrap(a, group.access, { expected: executed, history }, signal);
+    await online(group, a);
+    await join(group, b, [a]);
+    for (const member of [a, b])
+      assert.equal(historyOf(parseGtidSet((await answer(group, member)).executed)), history);
+  });
+
+  test('join makes a read-only secondary with all data, and a second order changes nothing', async () => {
+    // All members see the same view then.
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await bootstrap(group);
+    for (let transaction = 0; transaction < 3; transaction += 1) await group.write(a);
+    await join(group, b, [a]);
+    await join(group, c, [a, b]);
+    await group.members.join(c, group.access, [a, b], signal);
+    const acknowledged = (await answer(group, a)).executed;
+    const view = ({ viewId, peers }: MemberAnswer) =>
+      [viewId, ...peers.map(({ uuid, state, role }) => `${uuid} ${state} ${role}`).sort()].join();
+    // the members hear of the last change at different times
+    const reports = await group.until('all see the same and have the same', 30, async () => {
+      const told = await answers(group);
+      return new Set(told.map(view)).size === 1 && told.every((one) => has(one, acknowledged)) && told;
+    });
+    assert.deepEqual(reports.map(shape), [
+      ['ONLINE', 'PRIMARY', 'writable'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+    ]);
+  });
+
+  test('databases and users are set on the primary, and every member tells of the last ones', {
+    skip: lacks('attributes of accounts', '8.0.21'),
+  }, async () => {
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    const wanted = (digest: string): WantedUsers => ({
+      databases: [{ name: 'shop', absent: false }],
+      users: [{ name: 'app', password: 'secret', grants: [], digest }],
+      digest,
+    });
+    await group.members.setUsers(a, group.access, wanted('one'), signal);
+    await join(group, b, [a]);
+    await group.members.setUsers(a, group.access, wanted('two'), signal);
+    await group.until('both have it', 30, async () =>
+      (await Promise.all([answer(group, a), answer(group, b)])).every(({ users }) => users?.digest === 'two'),
+    );
+    await assert.rejects(group.members.setUsers(b, group.access, wanted('three'), signal), Retryable);
+    assert.deepEqual((await answer(group, a)).users, { digest: 'two', refused: {} });
+  });
+
+  test('join fails for a member with an errant transaction, and its trouble says so', {
+    skip: lacks('table of its error log', '8.0.22'),
+  }, async () => {
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    await group.writeErrant(b);
+    // some servers refuse the order itself, others fail later
+    await retryable(group.members.join(b, group.access, [a], signal));
+    const { trouble, state } = await group.until('the refusal is told', 90, async () => {
+      const report = await answer(group, b);
+      return report.trouble !== '' && report.state !== 'RECOVERING' && report;
+    });
+    assert.notEqual(state, 'ONLINE');
+    assert.match(trouble, /transactions/);
+    // a real group lets it in for a moment
+    await group.until('it is no member', 30, async () => (await answer(group, a)).peers.length === 1);
+  });
+
+  test('a primary that dies is replaced by one with all acknowledged writes, and can join again', async () => {
+    // The old primary comes back OFFLINE.
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await three(group);
+    assert.equal(await group.write(a), true);
+    const acknowledged = (await answer(group, a)).executed;
+    await group.kill(a);
+    const heir = await group.until('another primary is elected', 60, async () => {
+      const reports = await Promise.all([answer(group, b), answer(group, c)]);
+      const found = reports.find((report) => shape(report).join() === 'ONLINE,PRIMARY,writable');
+      return found !== undefined && found.peers.length === 2 && found;
+    });
+    assert.ok(has(heir, acknowledged), heir.executed);
+    const back = await group.until('it answers again', 60, () => answerOrFalse(group, a));
+    assert.deepEqual(
+      [back.state, back.superReadOnly, back.peers, back.role],
+      ['OFFLINE', true, [], undefined],
+    );
+    assert.ok(heir.peers.every((peer) => peer.uuid !== back.uuid));
+    await join(group, a, [b, c]);
+    assert.equal((await answer(group, a)).role, 'SECONDARY');
+  });
+
+  test('a secondary that is silent becomes UNREACHABLE to the others at most, and is then expelled', async () => {
+    await using group = await makeGroup();
+    const [a, , c] = group.all;
+    await three(group);
+    const { uuid } = await answer(group, c);
+    await group.pause(c);
+    const [silent] = await group.members.report([c], group.access, signal);
+    assert.equal(silent?.answered, false);
+    const states = new Set<string>();
+    await group.until('it is expelled', 60, async () => {
+      const peer = (await answer(group, a)).peers.find((one) => one.uuid === uuid);
+      if (peer) states.add(peer.state);
+      return peer === undefined && true;
+    });
+    // we look only now and then, and may miss one of these states
+    assert.deepEqual([...states.difference(new Set(['ONLINE', 'UNREACHABLE']))], []);
+    assert.equal(await group.write(a), true);
+  });
+
+  test('a primary that was paused acknowledges nothing when it wakes, and finds out that it is replaced', async () => {
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await three(group);
+    const old = await answer(group, a);
+    await group.pause(a);
+    await group.until('another primary is elected', 60, async () => {
+      const { peers } = await answer(group, b);
+      return peers.length === 2 && peers.some(({ role, uuid }) => role === 'PRIMARY' && uuid !== old.uuid);
+    });
+    const before = await answer(group, b);
+    await group.resume(a);
+    assert.equal(await group.write(a), false);
+    await group.until('it has found out', 60, async () => {
+      const told = await answerOrFalse(group, a);
+      if (!told) return false;
+      return told.superReadOnly && (told.state === 'ERROR' || told.role === 'SECONDARY');
+    });
+    await join(group, a, [b, c]);
+    const after = await answer(group, a);
+    assert.ok(has(after, before.executed));
+    assert.equal(after.role, 'SECONDARY');
+  });
+
+  test('without a majority nothing is acknowledged', async () => {
+    // The survivor gives up in the end. It can join again when the others are back.
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await three(group);
+    await group.pause(b);
+    await group.pause(c);
+    const alone = await group.until('they are UNREACHABLE', 60, async () => {
+      const report = await answer(group, a);
+      return report.peers.filter(({ state }) => state === 'UNREACHABLE').length === 2 && report;
+    });
+    assert.equal(alone.peers.length, 3);
+    assert.equal(await group.write(a), false);
+    const end = await group.until('it gives up, and takes no writes', 60, async () => {
+      const report = await answer(group, a);
+      // an answer takes several statements: the first one with ERROR may have seen the server still writable
+      return report.state === 'ERROR' && report.superReadOnly && report;
+    });
+    assert.deepEqual(end.peers.map(({ uuid, state, role }) => [uuid === end.uuid, state, role]).sort(), [
+      [false, 'UNREACHABLE', 'SECONDARY'],
+      [false, 'UNREACHABLE', 'SECONDARY'],
+      [true, 'ERROR', undefined],
+    ]);
+
+    // The others do not know that: they expel it once they hear each other again. One of them may still count the other as lost, too, and expel both
+    await group.resume(b);
+    await group.resume(c);
+    const left = await group.until('they go on without it', 90, async () => {
+      const reports = await Promise.all([b, c].map((member) => answerOrFalse(group, member)));
+      const inGroup = [b, c].filter((_, index) => reports[index] && reports[index].state === 'ONLINE');
+      const agreed = reports.every(
+        (report) => report && (report.state === 'ERROR' || report.peers.length === inGroup.length),
+      );
+      return agreed && inGroup.length > 0 && inGroup;
+    });
+    for (const member of group.all) if (!left.includes(member)) await join(group, member, left);
+    assert.equal((await answer(group, a)).peers.length, 3);
+  });
+
+  test('a group of one is halted by a joiner that dies before a view shows it, until its server is started anew', {
+    skip: lacks('sign of a halted group', '8.1.0'),
+  }, async () => {
+    // Until then its member says that all is well. It keeps every acknowledged transaction.
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    assert.equal(await group.write(a), true);
+    const before = await answer(group, a);
+    await group.killWhileJoining(b, a, () => group.members.join(b, group.access, [a], signal));
+    const halted = await answer(group, a);
+    assert.deepEqual([...shape(halted), halted.peers], ['ONLINE', 'PRIMARY', 'writable', before.peers]);
+    assert.equal(await group.write(a), false);
+    const anew = await group.until('it is started anew', 60, async () => {
+      const told = await answerOrFalse(group, a);
+      return told && told.state === 'OFFLINE' && told;
+    });
+    assert.equal(anew.executed, before.executed);
+    await group.members.bootstrap(a, group.access, { expected: anew.executed }, signal);
+    await online(group, a);
+    await join(group, b, [a]);
+  });
+
+  test('setPrimary makes the named member the primary, also when ordered twice, but never a stranger', {
+    skip: lacks('order for a switchover', '8.0.13'),
+  }, async () => {
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await three(group);
+    const { uuid } = await answer(group, b);
+    for (const _ of [1, 2]) await group.members.setPrimary(c, group.access, uuid, signal);
+    await group.until('it is the primary', 30, async () => (await answer(group, a)).role === 'SECONDARY');
+    assert.deepEqual((await answers(group)).map(shape), [
+      ['ONLINE', 'SECONDARY', 'read-only'],
+      ['ONLINE', 'PRIMARY', 'writable'],
+      ['ONLINE', 'SECONDARY', 'read-only'],
+    ]);
+    const stranger = '11111111-2222-4333-8444-555555555555';
+    await assert.rejects(group.members.setPrimary(a, group.access, stranger, signal), Retryable);
+  });
+
+  test('leave makes a member OFFLINE and read-only, and the others elect a primary at once', async () => {
+    // A second order changes nothing.
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await three(group);
+    for (const _ of [1, 2]) await group.members.leave(a, group.access, signal);
+    const { executed } = await group.until('it has left', 60, async () => {
+      const report = await answer(group, a);
+      return report.state === 'OFFLINE' && report;
+    });
+    const self = await answer(group, a);
+    assert.deepEqual([self.superReadOnly, self.role], [true, undefined]);
+    assert.equal(self.executed, executed);
+    const { peers } = await answer(group, b);
+    assert.equal(peers.length, 2);
+    assert.equal(peers.filter(({ role }) => role === 'PRIMARY').length, 1);
+  });
+
+  test('rebuild gives a member all data of the donor', { skip: lacks('clone', '8.0.17') }, async () => {
+    // The errant transactions are gone. The member is OFFLINE at first, then it may join.
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    assert.equal(await group.write(a), true);
+    await group.writeErrant(b);
+    const { uuid } = await answer(group, b);
+    await group.members.rebuild(b, group.access, a, signal);
+    const cloned = await group.until('it has the data of the donor', 120, async () => {
+      const report = await answerOrFalse(group, b);
+      return report && report.executed !== '' && !report.executed.includes(uuid) && report;
+    });
+    assert.deepEqual([cloned.state, cloned.superReadOnly, cloned.cloning], ['OFFLINE', true, false]);
+    assert.equal(cloned.uuid, uuid);
+    await join(group, b, [a]);
+  });
+
+  test('a clone that was interrupted has to be repeated', { skip: lacks('clone', '8.0.17') }, async () => {
+    // No clone is reported as running, and nothing that the member holds counts.
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    assert.equal(await group.write(a), true);
+    await group.writeErrant(b);
+    const rebuild = () => group.members.rebuild(b, group.access, a, signal);
+    await group.killWhileCloning(b, rebuild);
+    const { state, cloning, halfCloned } = await answer(group, b);
+    assert.deepEqual([state, cloning, halfCloned], ['OFFLINE', false, true]);
+
+    await rebuild();
+    await group.until('it has the data of the donor', 120, async () => {
+      const told = await answerOrFalse(group, b);
+      return told && told.clonedAt !== undefined && !told.halfCloned;
+    });
+    await join(group, b, [a]);
+  });
+}
+
+const report = async (group: Group, member: Member): Promise<MemberReport> =>
+  (await group.members.report([member], group.access, signal))[0] ?? assert.fail();
+
+/** The answer of a member that runs. On a busy machine a single request may fail. */
+const answer = (group: Group, member: Member): Promise<MemberAnswer> =>
+  group.until(`${member.name} answers`, 30, () => answerOrFalse(group, member));
+
+async function answerOrFalse(group: Group, member: Member): Promise<MemberAnswer | false> {
+  const told = await report(group, member);
+  return told.answered && told;
+}
+
+const answers = (group: Group): Promise<MemberAnswer[]> =>
+  Promise.all(group.all.map((member) => answer(group, member)));
+
+const shape = ({ state, role, superReadOnly }: MemberAnswer) => [
+  state,
+  role,
+  superReadOnly ? 'read-only' : 'writable',
+];
+
+const has = ({ executed }: MemberAnswer, set: string): boolean =>
+  contains(parseGtidSet(executed), parseGtidSet(set));
+
+const online = (group: Group, member: Member): Promise<MemberAnswer> =>
+  group.until(`${member.name} is ONLINE`, 120, async () => {
+    const told = await answerOrFalse(group, member);
+    return told && told.state === 'ONLINE' && told;
+  });
+
+async function bootstrap(group: Group): Promise<void> {
+  const [a] = group.all;
+  await group.members.bootstrap(a, group.access, { expected: '' }, signal);
+  await group.until('it takes writes', 30, async () => {
+    const told = await answerOrFalse(group, a);
+    return told && told.state === 'ONLINE' && !told.superReadOnly;
+  });
+}
+
+async function join(group: Group, member: Member, seeds: readonly Member[]): Promise<void> {
+  // as passes do, repeat the order until the member is ONLINE
+  await group.until(`${member.name} is ONLINE`, 120, async () => {
+    const told = await answerOrFalse(group, member);
+    if (!told) return false;
+    if (told.state === 'ONLINE') return true;
+    if (told.state !== 'RECOVERING') await retryable(group.members.join(member, group.access, seeds, signal));
+    return false;
+  });
+}
+
+const retryable = (order: Promise<void>): Promise<void> =>
+  order.catch((error: unknown) => {
+    if (!(error instanceof Retryable)) throw error;
+  });
+
+/** The first is the primary. */
+async function three(group: Group): Promise<void> {
+  const [a, b, c] = group.all;
+  await bootstrap(group);
+  await join(group, b, [a]);
+  await join(group, c, [a]);
+}

@@ -1,0 +1,163 @@
+/** While clients write and primaries are killed, every moment can be brought back, to the row. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { ANNOTATION } from '../../../src/api/names.ts';
+import { parseRecord } from '../../../src/backup/status/record.ts';
+import { spreadOf } from '../../support/spread.ts';
+import { eventually, kubectl } from '../support/kubectl.ts';
+import { primaryOf, signal } from '../support/members.ts';
+import { NAMESPACE, suite } from '../support/names.ts';
+import { s3In } from '../support/s3.ts';
+import { realMysql } from '../support/samples.ts';
+import { type Story, story } from '../support/story.ts';
+import { workloadOn } from '../support/workload.ts';
+import { type Row, writersOn } from './writers.ts';
+
+/** In each, a primary is killed at a random moment, and a random moment is brought back. */
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const skip = suite().s3Image ? undefined : 'there is no S3 server: say --s3-image';
+
+describe('the archive', { concurrency: 1 }, () => {
+  story(
+    'archive: any moment can be brought back, whatever happened to the primary',
+    async (at) => {
+      const store = await s3In(at);
+      await at.apply(realMysql('busy', { backup: { store } }));
+      await at.until('busy', 'Healthy', 240);
+      const application = await workloadOn(at, 'busy');
+      await application.sql('CREATE TABLE app.moments (id INT PRIMARY KEY)');
+      await eventually('the first backup is made at once', 240, async () => {
+        const { status } = await at.get('mysql', 'busy');
+        return status.backup?.lastSuccessfulBackup;
+      });
+      const writers = await writersOn(at, 'client-busy', 'busy');
+      const lag = lagOf(at, 'busy');
+      console.log('round  killed after  brought back      rows then  missing  too many  Healthy after');
+      for (let round = 1; round <= ROUNDS; round += 1) {
+        const begun = Date.now();
+        await pause(1_000 + Math.random() * 15_000);
+        const killed = Date.now();
+        await signal(at, await primaryOf(at, 'busy'), 'KILL');
+        await pause(5_000 + Math.random() * 15_000);
+        // microseconds
+        const moment = Math.round((begun + Math.random() * (Date.now() - begun)) * 1_000);
+        await eventually('the archive has gone past that moment', 180, async () => {
+          const last = (await recordOf(at, 'busy'))?.last ?? '';
+          return Date.parse(last) * 1_000 > moment + 1_000_000;
+        });
+        const name = `back-${round}`;
+        const restoring = Date.now();
+        const found = await rowsAt(at, name, { store, name: 'busy', targetTime: timeOf(moment) });
+        const { acknowledged, missing, tooMany } = compare(await writers.rows(), found, moment);
+        const seconds = (milliseconds: number) => `${(milliseconds / 1_000).toFixed(1)} s`;
+        console.log(
+          [
+            `${round}`.padStart(5),
+            seconds(killed - begun).padStart(12),
+            seconds(moment / 1_000 - begun).padStart(12),
+            `${acknowledged}`.padStart(13),
+            `${missing.length}`.padStart(7),
+            `${tooMany.length}`.padStart(8),
+            seconds(Date.now() - restoring).padStart(13),
+          ].join('  '),
+        );
+        assert.deepEqual([missing, tooMany], [[], []], `round ${round}, ${timeOf(moment)}`);
+        await at.until('busy', 'Healthy', 240);
+      }
+      await writers.stop();
+      const { median, p95, most } = spreadOf(await lag.stop());
+      console.log(
+        `recovery point: p50 ${median.toFixed(0)} s, p95 ${p95.toFixed(0)} s, max ${most.toFixed(0)} s`,
+      );
+      await eventually('the archive function has no pod while nobody writes', 240, async () => {
+        const pods = await kubectl('get', 'pods', '-n', NAMESPACE, '-l', ARCHIVE_PODS, '-o', 'name');
+        return pods.trim() === '';
+      });
+    },
+    { minutes: 10 + 4 * ROUNDS, skip },
+  );
+
+  story(
+    'dropped: a table that was dropped is back as it was just before',
+    async (at) => {
+      const store = await s3In(at);
+      await at.apply(realMysql('shop', { size: 1, backup: { store } }));
+      await at.until('shop', 'Healthy', 240);
+      const application = await workloadOn(at, 'shop');
+      await eventually('the first backup is made at once', 240, async () => {
+        const { status } = await at.get('mysql', 'shop');
+        return status.backup?.lastSuccessfulBackup;
+      });
+      await application.sql('CREATE TABLE app.orders (id INT PRIMARY KEY)');
+      await application.sql('INSERT INTO app.orders VALUES (1), (2)');
+      const before = await application.sql('SELECT @@global.gtid_executed');
+      await application.sql('DROP TABLE app.orders');
+      const beforeGtid = (
+        await application.sql(`SELECT GTID_SUBTRACT(@@global.gtid_executed, '${oneLine(before)}')`)
+      ).trim();
+      await eventually('the archive has it', 180, async () => {
+        const gtids = (await recordOf(at, 'shop'))?.gtids ?? '';
+        return (await application.sql(`SELECT GTID_SUBSET('${beforeGtid}', '${gtids}')`)).trim() === '1';
+      });
+      await at.apply(realMysql('again', { size: 1, restore: { store, name: 'shop', beforeGtid } }));
+      await at.until('again', 'Healthy', 300);
+      const again = await workloadOn(at, 'again');
+      assert.equal((await again.sql('SELECT GROUP_CONCAT(id) FROM app.orders')).trim(), '1,2');
+    },
+    { minutes: 15, skip },
+  );
+});
+
+const ARCHIVE_PODS = 'serving.knative.dev/service=mysql-operator-archive';
+const oneLine = (text: string): string => text.replaceAll(/\\n|\s/g, '');
+
+/** RFC 3339 with microseconds. */
+const timeOf = (microseconds: number): string =>
+  `${new Date(Math.floor(microseconds / 1_000_000) * 1_000).toISOString().slice(0, 19)}.${`${microseconds % 1_000_000}`.padStart(6, '0')}Z`;
+
+async function recordOf(at: Story, name: string) {
+  const cronJob = await at.get('cronjob', `${name}-backup`);
+  return parseRecord(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
+}
+
+/** How many seconds the newest commit in the bucket is old, seen every two seconds. */
+function lagOf(at: Story, name: string) {
+  const seen: number[] = [];
+  let isOver = false;
+  const following = (async () => {
+    while (!isOver) {
+      const last = Date.parse((await recordOf(at, name))?.last ?? '');
+      if (last) seen.push((Date.now() - last) / 1_000);
+      await pause(2_000);
+    }
+  })();
+  return {
+    stop: async () => {
+      isOver = true;
+      await following;
+      return seen;
+    },
+  };
+}
+
+/** The rows of a new Mysql that is restored and deleted again. */
+async function rowsAt(at: Story, name: string, restore: object): Promise<ReadonlySet<number>> {
+  await at.apply(realMysql(name, { size: 1, storage: { size: '1Gi', whenDeleted: 'Delete' }, restore }));
+  await at.until(name, 'Healthy', 300);
+  const restored = await workloadOn(at, name);
+  const ids = await restored.sql('SELECT id FROM app.moments');
+  await at.kubectl('delete', `mysql/${name}`, `pod/client-${name}`, '--wait=false');
+  return new Set(ids.split('\n').filter(Boolean).map(Number));
+}
+
+function compare(rows: readonly Row[], found: ReadonlySet<number>, moment: number) {
+  const then = rows.filter(({ acknowledged = Number.POSITIVE_INFINITY }) => acknowledged <= moment);
+  return {
+    acknowledged: then.length,
+    /** Acknowledged by then, and not there. */
+    missing: then.filter(({ id }) => !found.has(id)),
+    /** Sent after it, and there all the same. */
+    tooMany: rows.filter(({ id, sent }) => sent > moment && found.has(id)),
+  };
+}

@@ -1,0 +1,72 @@
+/** Backups are made while the operator sleeps, are tried, and bring everything back when the cluster and its namespace are gone. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { eventually, kubectl } from '../support/kubectl.ts';
+import { assertSameRows, podsOf } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { atZero } from '../support/operator.ts';
+import { credentials, s3In } from '../support/s3.ts';
+import { realMysql } from '../support/samples.ts';
+import { freshNamespace, type Story, story } from '../support/story.ts';
+import { workloadOn } from '../support/workload.ts';
+
+const skip = suite().s3Image ? undefined : 'there is no S3 server: say --s3-image';
+const CHECKSUMS = 'CHECKSUM TABLE app.rows_, app.texts';
+
+describe('backups', { concurrency: 1 }, () => {
+  story(
+    'backup: to a bucket, tried there, and restored after the namespace of the cluster was deleted',
+    async (at) => {
+      const store = await s3In(at);
+      const old = await freshNamespace();
+      await old.apply(credentials);
+      await old.apply(realMysql('shop', { backup: { store, retentionPolicy: '30d' } }));
+      await old.until('shop', 'Healthy', 240);
+      const application = await workloadOn(old, 'shop');
+      await application.sql('CREATE TABLE app.texts (id INT AUTO_INCREMENT PRIMARY KEY, text MEDIUMTEXT)');
+      await application.sql("INSERT INTO app.texts (text) VALUES (REPEAT('x', 1000000)), ('ä€😀')");
+      await application.start();
+      const { lost } = await application.stop();
+      assert.deepEqual(lost, []);
+      const sums = await application.sql(CHECKSUMS);
+
+      await atZero();
+      await run(old, 'shop', 'backup');
+      const { status } = await protectedOne(old, 'shop', 'Fresh');
+      assert.ok(status.backup.lastSuccessfulBackup.bytes > 0);
+      await run(old, 'shop', 'verify');
+      await eventually('the status tells of the trial', 60, async () => {
+        const { backup } = (await old.get('mysql', 'shop')).status;
+        return backup.lastVerified?.name === backup.lastSuccessfulBackup.name;
+      });
+      await eventually('no scratch volume is left', 60, async () => {
+        const claims = await old.list('persistentvolumeclaim');
+        return claims.every(({ metadata }) => metadata.name.startsWith('data-shop-'));
+      });
+      await kubectl('delete', 'namespace', old.namespace);
+
+      const restore = { store, namespace: old.namespace, name: 'shop' };
+      await at.apply(realMysql('anew', { restore }));
+      await at.until('anew', 'Restoring', 60);
+      await at.until('anew', 'Healthy', 300);
+      const again = await workloadOn(at, 'anew');
+      assert.equal(await again.sql(CHECKSUMS), sums);
+      await assertSameRows(at, podsOf('anew', 3));
+    },
+    { minutes: 20, skip },
+  );
+});
+
+/** As a person does it, from the CronJob. */
+async function run(at: Story, name: string, kind: 'backup' | 'verify'): Promise<void> {
+  const job = `${name}-${kind}-now`;
+  await at.kubectl('create', 'job', job, `--from=cronjob/${name}-${kind}`);
+  await at.kubectl('wait', `job/${job}`, '--for=condition=Complete', '--timeout=240s');
+}
+
+const protectedOne = (at: Story, name: string, reason: string) =>
+  eventually(`${name} says ${reason}`, 60, async () => {
+    const mysql = await at.get('mysql', name);
+    const { conditions } = mysql.status;
+    return conditions.some((one: { reason: string }) => one.reason === reason) && mysql;
+  });

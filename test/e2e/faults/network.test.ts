@@ -1,0 +1,70 @@
+/** A member that runs but that no other pod can reach. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { eventually } from '../support/kubectl.ts';
+import { assertSameRows, podsOf, primaryOf, restarts, writable } from '../support/members.ts';
+import { asleep } from '../support/operator.ts';
+import { realMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+import { cut, heal } from '../support/tools.ts';
+import { workloadOn } from '../support/workload.ts';
+
+const PODS = podsOf('m', 3);
+
+describe('network', { concurrency: 1 }, () => {
+  story(
+    'cut-primary: a primary that is cut off fences itself while the others go on, and comes back as a secondary',
+    async (at) => {
+      await at.apply(realMysql('m'));
+      await at.until('m', 'Healthy', 240);
+      const application = await workloadOn(at, 'm');
+      await asleep();
+      const primary = await primaryOf(at, 'm');
+      await application.start();
+      await cut.run(`${at.namespace}/${primary}`);
+      const heir = await eventually('another member is the primary', 60, async () => {
+        const now = await primaryOf(at, 'm');
+        return now !== primary && now;
+      });
+      // kubectl exec still works, because it goes through the kubelet
+      await eventually('the old primary takes no writes any more', 60, async () => {
+        const now = await writable(at, PODS);
+        return now.length === 1 && now[0] === heir;
+      });
+      await heal.run(`${at.namespace}/${primary}`);
+      await at.until('m', 'Healthy', 180);
+      const outcome = await application.stop();
+      assert.deepEqual(outcome.lost, []);
+      assert.deepEqual(await writable(at, PODS), [await primaryOf(at, 'm')]);
+      await assertSameRows(at, PODS);
+      assert.equal(await restarts(at), 0);
+    },
+    { skip: cut.missing ?? heal.missing },
+  );
+
+  story(
+    'cut-secondary: a secondary that is cut off does not disturb the others',
+    async (at) => {
+      await at.apply(realMysql('m'));
+      await at.until('m', 'Healthy', 240);
+      const application = await workloadOn(at, 'm');
+      const primary = await primaryOf(at, 'm');
+      const secondary = PODS.findLast((pod) => pod !== primary) ?? '';
+      await asleep();
+      await application.start();
+      await cut.run(`${at.namespace}/${secondary}`);
+      await eventually(
+        'it left',
+        90,
+        async () => !(await at.get('mysql', 'm')).status.nodes.includes(secondary),
+      );
+      await heal.run(`${at.namespace}/${secondary}`);
+      await at.until('m', 'Healthy', 180);
+      const outcome = await application.stop();
+      assert.deepEqual(outcome.lost, []);
+      assert.equal(await primaryOf(at, 'm'), primary);
+      await assertSameRows(at, PODS);
+    },
+    { skip: cut.missing ?? heal.missing },
+  );
+});

@@ -1,0 +1,85 @@
+/** All members fail at once, or most of them. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { kubectl } from '../support/kubectl.ts';
+import { assertSameRows, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
+import { NAMESPACE } from '../support/names.ts';
+import { asleep, functionPods, resyncNow } from '../support/operator.ts';
+import { realMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+import { workloadOn } from '../support/workload.ts';
+
+const PODS = podsOf('m', 3);
+
+describe('outage', { concurrency: 1 }, () => {
+  story(
+    'kill-all: a cluster whose members and function are all killed comes back with every acknowledged row, also when m-2 was the primary',
+    async (at) => {
+      await at.apply(realMysql('m', { primary: 2 }));
+      await at.until('m', 'Healthy', 300);
+      assert.equal(await primaryOf(at, 'm'), 'm-2');
+      const application = await workloadOn(at, 'm');
+      await asleep();
+      await application.start();
+      await Promise.all(PODS.map((pod) => signal(at, pod, 'KILL')));
+      for (const pod of await functionPods())
+        await kubectl('delete', '-n', NAMESPACE, pod, '--grace-period=0', '--force');
+      await at.until('m', 'Healthy', 240);
+      const outcome = await application.stop();
+      assert.deepEqual(outcome.lost, []);
+      await assertSameRows(at, PODS);
+      assert.equal(await restarts(at), 0);
+    },
+  );
+
+  story(
+    'two-gone: a cluster that lost two of three members names them and waits, and goes on when the loss is accepted',
+    async (at) => {
+      await at.apply(realMysql('m'));
+      await at.until('m', 'Healthy', 240);
+      const application = await workloadOn(at, 'm');
+      await application.sql('INSERT INTO app.rows_ VALUES (1)');
+      const survivor = await primaryOf(at, 'm');
+      const gone = PODS.filter((pod) => pod !== survivor);
+      // as when two nodes never come back: no new pod can be scheduled
+      await at.apply(
+        realMysql('m', {
+          podTemplate: { nodeSelector: { 'mysql-operator-test': 'no-such-node' } },
+          paused: true,
+        }),
+      );
+      await kubectl(
+        '-n',
+        at.namespace,
+        'patch',
+        'statefulset',
+        'm',
+        '--type=json',
+        '-p',
+        JSON.stringify([
+          {
+            op: 'add',
+            path: '/spec/template/spec/nodeSelector',
+            value: { 'mysql-operator-test': 'no-such-node' },
+          },
+        ]),
+      );
+      // kill the servers first, as when a node dies. A pod that is deleted, even by force, has time to leave the group
+      await Promise.all(gone.map((pod) => signal(at, pod, 'KILL')));
+      await kubectl('-n', at.namespace, 'delete', 'pod', ...gone, '--grace-period=0', '--force');
+      await at.apply(
+        realMysql('m', { podTemplate: { nodeSelector: { 'mysql-operator-test': 'no-such-node' } } }),
+      );
+      await resyncNow();
+      // the survivor leaves the group after 20 s without a majority, and after 30 s the message tells the way out
+      const waiting = await at.until('m', 'FullOutage', 120, /accept-data-loss/);
+      const message = waiting.status?.conditions?.find((one) => one.type === 'Ready')?.message ?? '';
+      for (const pod of gone) assert.ok(message.includes(pod), message);
+      await at.kubectl('annotate', 'mysql', 'm', `mysql.example.com/accept-data-loss=${gone.join(',')}`);
+      await at.until('m', 'WaitingForPods', 240);
+      assert.equal((await application.sql('SELECT id FROM app.rows_')).trim(), '1');
+      const { metadata } = await at.get('mysql', 'm');
+      assert.equal(metadata.annotations['mysql.example.com/accept-data-loss'], undefined);
+    },
+  );
+});

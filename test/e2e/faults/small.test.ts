@@ -1,0 +1,53 @@
+/** Members with the least memory that the operator accepts. */
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { LEAST_MEMORY } from '../../../src/controller/desired/memory.ts';
+import { assertSameRows, inMember, local, podsOf, restarts } from '../support/members.ts';
+import { realMysql } from '../support/samples.ts';
+import { type Story, story } from '../support/story.ts';
+import { workloadOn } from '../support/workload.ts';
+
+const PODS = podsOf('m', 3);
+const withMemory = (memory: string) => realMysql('m', { resources: { limits: { memory } } });
+
+describe('small members', { concurrency: 1 }, () => {
+  story(
+    `small: three members with ${LEAST_MEMORY} each take writes while one of them is cloned, and none is killed; with less, no pod is made`,
+    async (at) => {
+      await at.apply(withMemory('512Mi'));
+      await at.until('m', 'Invalid', 60, new RegExp(`spec.resources.limits.memory.*${LEAST_MEMORY}`));
+      assert.deepEqual(await at.list('pod'), []);
+
+      await at.apply(withMemory(LEAST_MEMORY));
+      await at.until('m', 'Healthy', 240);
+      const application = await workloadOn(at, 'm');
+      await application.start();
+      // 16 MB, which the group keeps in its cache, too
+      await application.sql('CREATE TABLE app.padding (id INT AUTO_INCREMENT PRIMARY KEY, text MEDIUMTEXT)');
+      await application.sql("INSERT INTO app.padding (text) VALUES (REPEAT('x', 1000000))");
+      for (let doubled = 0; doubled < 4; doubled += 1)
+        await application.sql('INSERT INTO app.padding (text) SELECT text FROM app.padding');
+      await local(
+        at,
+        'm-2',
+        'STOP GROUP_REPLICATION; SET GLOBAL super_read_only = OFF; CREATE DATABASE strayed; SET GLOBAL super_read_only = ON',
+      );
+      await at.until('m', 'Errant', 120, /m-2 holds/);
+      await at.kubectl('annotate', 'mysql', 'm', 'mysql.example.com/rebuild=m-2');
+      await at.until('m', 'Healthy', 300);
+      const { lost, acknowledged } = await application.stop();
+      assert.ok(acknowledged > 50, `${acknowledged} rows`);
+      assert.deepEqual(lost, []);
+      await assertSameRows(at, PODS);
+      assert.equal(await restarts(at), 0);
+      assert.deepEqual(await Promise.all(PODS.map((pod) => kills(at, pod))), ['0', '0', '0']);
+    },
+    { minutes: 15 },
+  );
+});
+
+/** How many of the pod's processes the kernel has killed for their memory. */
+const kills = async (at: Story, pod: string): Promise<string> =>
+  (
+    await inMember(at, pod, '. /etc/mysql-operator/env.sh; . /etc/mysql-operator/memory.sh; memory_kills')
+  ).trim();

@@ -1,0 +1,59 @@
+/** Clients that write without a pause, and note for each row when it was sent and when it was acknowledged. */
+import { eventually } from '../support/kubectl.ts';
+import type { Story } from '../support/story.ts';
+
+/** Microseconds since 1970, by the clock of the node that all pods share. */
+export interface Row {
+  readonly id: number;
+  readonly sent: number;
+  /** Undefined: the outcome is not known. The row may be there, or come to be there. */
+  readonly acknowledged: number | undefined;
+}
+
+export interface Writers {
+  /** All rows so far. */
+  rows(): Promise<readonly Row[]>;
+  stop(): Promise<void>;
+}
+
+/** $1: host, $2: number of this writer. It keeps its connection, and starts no process for a row. After an error it goes on with a new row. */
+const WRITER = `
+trap '' PIPE
+connect() {
+  coproc CLIENT { mysql --no-defaults --unbuffered --connect-timeout=1 -h "$host" -uroot -p"$(</etc/mysql-credentials/root-password)" -N 2>/dev/null; }
+  client=$CLIENT_PID; exec 8<&"\${CLIENT[0]}" 9>&"\${CLIENT[1]}"
+}
+disconnect() { kill "$client"; wait "$client"; client=''; } 2>/dev/null
+ask() { [ -n "$client" ] || connect; echo "$1" >&9 && read -r -t 3 answer <&8; } 2>/dev/null
+host=$1 client='' id=$(($2 * 100000000))
+exec 7<> <(:)
+while [ -e /tmp/writing ]; do
+  id=$((id + 1)) sent=\${EPOCHREALTIME/./}
+  if ask "INSERT INTO app.moments VALUES ($id); SELECT $id;"; then echo "$id $sent \${EPOCHREALTIME/./}"
+  else echo "$id $sent"; disconnect; read -r -t 0.2 -u 7 _; fi
+  read -r -t 0.01 -u 7 _
+done >"/tmp/rows-$2"
+disconnect`;
+
+/** `client`: a pod with the credentials (workload.ts). The rows are those of the table app.moments. */
+export async function writersOn(at: Story, client: string, host: string, writers = 3): Promise<Writers> {
+  const inClient = (script: string, ...args: readonly string[]) =>
+    at.kubectl('exec', client, '--', 'bash', '-c', script, 'bash', ...args);
+  const rows = async () =>
+    (await inClient('cat /tmp/rows-*'))
+      .split('\n')
+      // the last line of a writer may be half written
+      .filter((line) => /^\d{9} \d{16}( \d{16})?$/.test(line))
+      .map((line): Row => {
+        const [id = 0, sent = 0, acknowledged] = line.split(' ').map(Number);
+        return { id, sent, acknowledged };
+      });
+  await inClient(
+    `: >/tmp/writing; for i in $(seq "$3"); do (bash -c "$1" bash "$2" "$i") </dev/null >/dev/null 2>&1 & done`,
+    WRITER,
+    host,
+    `${writers}`,
+  );
+  await eventually('rows are acknowledged', 60, async () => (await rows()).some((row) => row.acknowledged));
+  return { rows, stop: async () => void (await inClient('rm /tmp/writing')) };
+}

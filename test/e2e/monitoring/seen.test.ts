@@ -1,0 +1,147 @@
+/** What a real Prometheus sees of the operator and of its clusters, although the operator sleeps. */
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { eventually, kubectl } from '../support/kubectl.ts';
+import { NAMESPACE, suite } from '../support/names.ts';
+import { asleep, install, ready, resyncNow, staysAsleep } from '../support/operator.ts';
+import { lightMysql, realMysql } from '../support/samples.ts';
+import { freshNamespace, type Story } from '../support/story.ts';
+import { onNode } from '../support/tools.ts';
+import { draw } from './picture.ts';
+import { manifests, type Prometheus, startPrometheus } from './prometheus.ts';
+import { measuredVolumes } from './volumes.ts';
+
+const MINUTES = Number(process.env.ROUNDS ?? 1);
+/** In a short run, all waiting times of the alerts are shorter, too. */
+const PATIENCE = Math.min(1, MINUTES / 10);
+const MINUTE = 60_000;
+
+const inOperator = (...args: readonly string[]) => kubectl('-n', NAMESPACE, ...args);
+const turnMetrics = (protocol: string) => {
+  const patch = JSON.stringify({ data: { 'metrics-protocol': protocol } });
+  return kubectl(
+    'patch',
+    'configmap',
+    'config-observability',
+    '-n',
+    'knative-eventing',
+    '--type=merge',
+    '-p',
+    patch,
+  );
+};
+
+describe('Prometheus', { concurrency: 1 }, () => {
+  const from = Date.now() / 1_000;
+  let at: Story;
+  let prometheus: Prometheus;
+
+  before(async () => {
+    await turnMetrics('prometheus');
+    at = await freshNamespace();
+    prometheus = await startPrometheus(at, PATIENCE);
+  });
+  after(async () => {
+    await turnMetrics('none');
+    // the story of the lost image leaves a function that cannot start
+    await install(suite().overlay);
+    await kubectl('delete', 'clusterrolebinding,clusterrole,storageclass', '-l', 'mysql-operator-test');
+    await inOperator('delete', 'service', '-l', 'mysql-operator-test');
+    await at.kubectl('delete', 'mysql,pod,pvc', '--all', '--wait=false');
+    await kubectl('delete', 'persistentvolume', '-l', 'mysql-operator-test', '--wait=false');
+  });
+
+  test('has a sample of everything that the alerts and the dashboard ask for', {
+    timeout: 10 * MINUTE,
+  }, async () => {
+    const storage = { size: '1Gi', ...(await measuredVolumes(3)) };
+    const backup = { store: { bucket: 'backups', region: 'nowhere' }, schedule: '0 3 * * *' };
+    await at.apply(realMysql('shop', { storage }), lightMysql('asleep', { size: 0, backup }));
+    await at.until('shop', 'Healthy', 300);
+    await resyncNow();
+    const { rules, dashboard } = await manifests();
+    const texts = [...rules.map(({ expr }) => expr), JSON.stringify(dashboard.panels)];
+    const names = new Set(
+      texts.flatMap((text) => text.match(/\b(mysql_cluster|kube|kubelet|http_client)_\w+/g) ?? []),
+    );
+    assert.ok(names.size > 10);
+    await eventually('each of them has a sample', 120, async () => {
+      const absent: string[] = [];
+      for (const name of names) if ((await prometheus.now(name)).length === 0) absent.push(name);
+      if (absent.length > 0) throw new Error(`there are no samples of ${absent.join(', ')}`);
+      return true;
+    });
+  });
+
+  test('sees a new primary when the old one is killed', { timeout: 10 * MINUTE }, async () => {
+    const primary = () =>
+      prometheus
+        .now(`mysql_cluster_member_info{namespace="${at.namespace}", name="shop", role="PRIMARY"}`)
+        .then((found) => found.map(({ metric }) => metric.member).join());
+    const before = await eventually('there is one primary', 60, primary);
+    await at.kubectl('delete', 'pod', before, '--grace-period=0', '--force');
+    await eventually('another one is the primary', 120, async () => {
+      const now = await primary();
+      return now !== '' && now !== before;
+    });
+    await at.until('shop', 'Healthy', 300);
+  });
+
+  test(`wakes nothing while it scrapes everything, for ${MINUTES} min`, {
+    timeout: (MINUTES + 5) * MINUTE,
+  }, async () => {
+    await asleep();
+    await staysAsleep(MINUTES * 60);
+    const { dashboard } = await manifests();
+    const variables = { namespace: at.namespace, name: 'shop' };
+    const picture = await draw(dashboard.panels, prometheus, { from, to: Date.now() / 1_000 }, variables);
+    const file = join(suite().dumps, '../dashboard.svg');
+    writeFileSync(file, picture.replaceAll(at.namespace, 'web'));
+    console.log(`the dashboard as a picture: ${file}`);
+  });
+
+  test('raises the alarm when the image of the function is gone, although Knative calls it ready', {
+    timeout: 40 * MINUTE,
+    skip: onNode.missing ?? false,
+  }, async () => {
+    const lost = `${suite().image}-lost`;
+    const images = (...args: readonly string[]) => onNode.run('ctr', '-n', 'k8s.io', 'images', ...args);
+    await images('tag', suite().image, lost);
+    const patch = (kind: string, path: string, value: unknown) =>
+      inOperator('patch', kind, `--type=json`, '-p', JSON.stringify([{ op: 'replace', path, value }]));
+    await patch('ksvc/mysql-operator', '/spec/template/spec/containers/0/image', lost);
+    await ready('ksvc', 120);
+    await asleep();
+    const firing = async () =>
+      (await prometheus.now('ALERTS{alertstate="firing"}')).map(({ metric }) => metric.alertname);
+    // a resync each minute, as it has to succeed more often than the alert is patient
+    await patch('cronjob/mysql-operator-resync', '/spec/schedule', '* * * * *');
+    await patch('cronjob/mysql-operator-resync', '/spec/suspend', false);
+    await eventually(
+      'no alert that the resync fails',
+      180,
+      async () => !(await firing()).includes('MysqlResyncFailing'),
+    );
+    await asleep();
+
+    await images('rm', lost);
+    await at.apply(lightMysql('missed'));
+    await eventually('the alert', (20 * PATIENCE + 5) * 60, async () =>
+      (await firing()).includes('MysqlResyncFailing'),
+    );
+    assert.match(
+      await inOperator(
+        'get',
+        'ksvc',
+        'mysql-operator',
+        '-o',
+        'jsonpath={.status.conditions[?(@.type=="Ready")].status}',
+      ),
+      /True/,
+    );
+    assert.equal(await at.get('statefulset', 'missed'), undefined);
+    console.log(`firing: ${(await firing()).join(', ')}`);
+  });
+});

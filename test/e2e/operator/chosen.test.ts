@@ -1,0 +1,57 @@
+/** The overlay that gives the operator its rights in chosen namespaces alone. */
+import assert from 'node:assert/strict';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, describe } from 'node:test';
+import { parse } from 'yaml';
+import { eventually, kubectl } from '../support/kubectl.ts';
+import { suite } from '../support/names.ts';
+import { install, resyncNow } from '../support/operator.ts';
+import { lightMysql } from '../support/samples.ts';
+import { freshNamespace, story } from '../support/story.ts';
+
+const OVERLAY = 'knative/overlays/chosen-namespaces';
+/** Without these two, the function has rights in chosen namespaces only. */
+const EVERYWHERE = ['mysql-operator', 'mysql-operator-archive'];
+
+/** A copy of the overlay, as somebody makes it who has another image and another namespace. */
+function overlayFor(namespace: string): string {
+  const folder = join(suite().overlay, '../chosen');
+  mkdirSync(folder, { recursive: true });
+  const { images } = parse(readFileSync(join(suite().overlay, 'kustomization.yaml'), 'utf8'));
+  const own = { ...parse(readFileSync(`${OVERLAY}/kustomization.yaml`, 'utf8')), images };
+  own.resources = ['../../../knative/base', 'bindings.yaml'];
+  writeFileSync(join(folder, 'kustomization.yaml'), JSON.stringify(own));
+  const bindings = readFileSync(`${OVERLAY}/bindings.yaml`, 'utf8');
+  writeFileSync(
+    join(folder, 'bindings.yaml'),
+    bindings.replaceAll('namespace: web', `namespace: ${namespace}`),
+  );
+  return folder;
+}
+
+describe('an operator with rights in chosen namespaces', { concurrency: 1 }, () => {
+  after(() => install(suite().overlay));
+
+  story('serves them, and leaves a Mysql elsewhere waiting without failing itself', async (at) => {
+    const elsewhere = await freshNamespace();
+    await install(overlayFor(at.namespace));
+    await kubectl('delete', 'clusterrolebinding', ...EVERYWHERE);
+    const account = '--as=system:serviceaccount:mysql-operator:mysql-operator';
+    const mayRead = ({ namespace }: { namespace: string }) =>
+      kubectl('auth', 'can-i', 'get', 'secrets', '-n', namespace, account).then(
+        () => true,
+        () => false,
+      );
+    await eventually('the rights are those of the overlay', 30, async () => {
+      return (await mayRead(at)) && !(await mayRead(elsewhere));
+    });
+    await elsewhere.apply(lightMysql('foreign'));
+    await at.apply(lightMysql('ours'));
+    await at.until('ours', 'WaitingForPods', 60);
+    await resyncNow();
+    await at.kubectl('scale', 'mysql', 'ours', '--replicas=2');
+    await at.until('ours', 'WaitingForPods', 60);
+    assert.equal(await elsewhere.get('statefulset', 'foreign'), undefined);
+  });
+});

@@ -1,0 +1,46 @@
+/** A hundred Mysqls at once. */
+import assert from 'node:assert/strict';
+import type { Mysql } from '../../../src/api/mysql.ts';
+import { eventually } from '../support/kubectl.ts';
+import { atZero } from '../support/operator.ts';
+import { lightMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+
+const COUNT = 100;
+
+story(
+  `${COUNT} Mysqls that are applied at once all converge, without needless writes`,
+  async (at) => {
+    const names = Array.from({ length: COUNT }, (_, index) => `many-${index}`);
+    await atZero();
+    const started = performance.now();
+    const seconds = () => Math.round((performance.now() - started) / 100) / 10;
+    await at.apply(...names.map((name) => lightMysql(name)));
+    const applied = seconds();
+    await eventually('all have told their state', 300, async () => {
+      const all = (await at.list('mysql')) as Mysql[];
+      const told = all.filter(({ status, metadata }) => {
+        const ready = status?.conditions?.find(({ type }) => type === 'Ready');
+        return (
+          ready?.reason === 'WaitingForPods' &&
+          /many-\d+-0/.test(ready.message) &&
+          status?.observedGeneration === metadata.generation
+        );
+      });
+      return told.length === COUNT;
+    });
+    const converged = seconds();
+    await atZero(300);
+    const passes = at.passes();
+    const writes = passes.reduce((sum, pass) => sum + (pass.writes ?? 0), 0);
+    console.log(
+      `${COUNT} Mysqls: applied in ${applied} s, converged after ${converged} s, ${passes.length} passes, ${writes} writes, ` +
+        `${passes.filter((pass) => pass.failure).length} tried again`,
+    );
+    assert.equal((await at.list('statefulset')).length, COUNT);
+    assert.equal((await at.list('service')).length, 3 * COUNT);
+    // 8 objects, 2 statuses, 2 Events, and some more for writes that were tried again
+    assert.ok(writes <= 16 * COUNT, `${writes} writes`);
+  },
+  { minutes: 15 },
+);

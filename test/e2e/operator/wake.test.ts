@@ -1,0 +1,142 @@
+/** The function sleeps until something happens: what wakes it, what does not, and what a resync finds. */
+import assert from 'node:assert/strict';
+import { eventually, kubectl } from '../support/kubectl.ts';
+import { NAMESPACE, suite } from '../support/names.ts';
+import { asleep, atZero, functionPods, resyncNow, scaleAdapter, staysAsleep } from '../support/operator.ts';
+import { lightMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+
+/** Seconds: several times the window, and longer than any pause between looks. */
+const QUIET = 90;
+
+story(
+  'an event wakes the function from zero; it goes back to zero and stays there beside its clusters',
+  async (at) => {
+    await atZero();
+    await at.apply(lightMysql('a'), lightMysql('b'));
+    await at.until('a', 'WaitingForPods', 60);
+    await at.until('b', 'WaitingForPods', 60);
+    // the log is collected a moment later
+    const first = await eventually('the first pass is in the log', 60, async () => at.passes()[0]);
+    assert.match(first.trigger, /^dev\.knative\.apiserver\.ref\.add/);
+    await asleep();
+    const settled = await at.get('mysql', 'a');
+    const passes = at.passes().length;
+    await staysAsleep(QUIET);
+    assert.equal((await at.get('mysql', 'a')).metadata.resourceVersion, settled.metadata.resourceVersion);
+    assert.equal(at.passes().length, passes);
+  },
+);
+
+story('events about a converged cluster cause no write', async (at) => {
+  await at.apply(lightMysql('same'));
+  await at.until('same', 'WaitingForPods', 60);
+  await eventually('a pass that found nothing to do', 60, async () => at.passes().at(-1)?.writes === 0);
+  const before = await at.get('mysql', 'same');
+  const passes = at.passes().length;
+  for (let round = 0; round < 5; round += 1) {
+    await at.kubectl('annotate', 'pod', 'same-0', `round=${round}`, '--overwrite');
+  }
+  await eventually('they were looked at', 60, async () => at.passes().length > passes);
+  await atZero();
+  const after = at.passes().slice(passes);
+  assert.deepEqual(
+    after.map(({ writes }) => writes),
+    after.map(() => 0),
+  );
+  assert.equal((await at.get('mysql', 'same')).metadata.resourceVersion, before.metadata.resourceVersion);
+});
+
+story('without the event source the function sees nothing, and one resync makes up for it', async (at) => {
+  await at.apply(lightMysql('changed', { size: 2 }), lightMysql('deleted'));
+  await at.until('changed', 'WaitingForPods', 60);
+  await at.until('deleted', 'WaitingForPods', 60);
+  await asleep();
+  await scaleAdapter(0);
+  try {
+    const passes = at.passes().length;
+    await at.apply(lightMysql('made'));
+    await at.kubectl('scale', 'mysql', 'changed', '--replicas=1');
+    await at.kubectl('delete', 'mysql', 'deleted');
+    await staysAsleep(20);
+    assert.equal(await at.get('statefulset', 'made'), undefined);
+    // garbage collection needs no operator
+    assert.equal(await at.get('statefulset', 'deleted'), undefined);
+    await resyncNow();
+    await at.until('made', 'WaitingForPods', 60);
+    await eventually(
+      'one replica',
+      60,
+      async () => (await at.get('statefulset', 'changed')).spec.replicas === 1,
+    );
+    await atZero();
+    const triggers = new Set(
+      at
+        .passes()
+        .slice(passes)
+        .map(({ trigger }) => trigger),
+    );
+    assert.deepEqual(
+      [...triggers].filter((trigger) => trigger.startsWith('dev.knative')),
+      [],
+    );
+    assert.ok(triggers.has('com.example.mysql.resync'), [...triggers].join());
+  } finally {
+    await scaleAdapter(1);
+  }
+});
+
+story('the CronJob runs by itself and has a look taken at a Mysql that waits', async (at) => {
+  await at.apply(lightMysql('waits'));
+  await at.until('waits', 'WaitingForPods', 60);
+  const cronJob = (spec: object) =>
+    kubectl(
+      'patch',
+      'cronjob',
+      '-n',
+      NAMESPACE,
+      'mysql-operator-resync',
+      '--type=merge',
+      '-p',
+      JSON.stringify({ spec }),
+    );
+  await cronJob({ suspend: false, schedule: '* * * * *' });
+  try {
+    await eventually('a pass that the resync asked for', 150, async () =>
+      at.passes().some(({ trigger }) => trigger === 'com.example.mysql.resync'),
+    );
+  } finally {
+    await cronJob({ suspend: true, schedule: '*/5 * * * *' });
+  }
+});
+
+story('an event that a stranger posts is a hint like any other', async (at) => {
+  await at.apply(lightMysql('hinted'));
+  await at.until('hinted', 'WaitingForPods', 60);
+  await atZero();
+  const passes = at.passes().length;
+  const headers = {
+    'ce-specversion': '1.0',
+    'ce-id': '1',
+    'ce-source': 'me',
+    'ce-type': 'com.example.mysql.nudge',
+    'ce-subject': `${at.namespace}/hinted`,
+  };
+  const script = `fetch("http://mysql-operator.${NAMESPACE}.svc.cluster.local/", ${JSON.stringify({ method: 'POST', headers })})
+    .then((answer) => process.exit(answer.status === 204 ? 0 : 1))`;
+  await at.kubectl(
+    'run',
+    'poster',
+    `--image=${suite().image}`,
+    '--restart=Never',
+    '--command',
+    '--',
+    'node',
+    '-e',
+    script,
+  );
+  await at.kubectl('wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s', 'pod/poster');
+  await eventually('it was looked at', 30, async () => at.passes().length > passes);
+  assert.equal(at.passes()[passes]?.trigger, 'com.example.mysql.nudge');
+  assert.ok((await functionPods()).length > 0);
+});

@@ -1,0 +1,55 @@
+/** A real S3 server in a story's namespace: versitygw over a folder of its pod, where a bucket is a folder. */
+import { suite } from './names.ts';
+import type { Story } from './story.ts';
+
+const KEY = { AWS_ACCESS_KEY_ID: 'backup', AWS_SECRET_ACCESS_KEY: 'a-secret-of-the-test' };
+const BUCKET = 'backups';
+
+/** The Secret with the credentials. Each namespace with a Mysql that uses the store needs it. */
+export const credentials = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData: KEY };
+
+/** Starts the server and returns the `store` for specs. */
+export async function s3In(at: Story): Promise<object> {
+  const labels = { role: 's3' };
+  const data = { name: 'data', mountPath: '/data' };
+  await at.apply(
+    credentials,
+    {
+      apiVersion: 'v1',
+      kind: 'Service',
+      metadata: { name: 's3' },
+      spec: { selector: labels, ports: [{ port: 7070 }] },
+    },
+    {
+      apiVersion: 'v1',
+      kind: 'Pod',
+      metadata: { name: 's3', labels },
+      spec: {
+        terminationGracePeriodSeconds: 0,
+        automountServiceAccountToken: false,
+        initContainers: [
+          {
+            name: 'bucket',
+            image: suite().mysqlImage,
+            command: ['mkdir', '-m', '777', `/data/${BUCKET}`],
+            volumeMounts: [data],
+          },
+        ],
+        containers: [
+          {
+            name: 's3',
+            image: suite().s3Image,
+            args: [
+              ...['--access', KEY.AWS_ACCESS_KEY_ID, '--secret', KEY.AWS_SECRET_ACCESS_KEY],
+              ...['--port', ':7070', 'posix', '/data'],
+            ],
+            volumeMounts: [data],
+          },
+        ],
+        volumes: [{ name: 'data', emptyDir: {} }],
+      },
+    },
+  );
+  await at.kubectl('wait', '--for=condition=Ready', 'pod/s3', '--timeout=60s');
+  return { bucket: BUCKET, endpoint: `http://s3.${at.namespace}.svc:7070`, credentialsSecret: 's3' };
+}

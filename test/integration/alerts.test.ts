@@ -1,0 +1,249 @@
+/** The alerts, as Prometheus itself evaluates them: each one fires in its case, and in no other. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { parse } from 'yaml';
+
+const run = promisify(execFile);
+const PROMTOOL = process.env.PROMTOOL ?? 'promtool';
+const withoutPromtool = await run(PROMTOOL, ['--version']).then(
+  () => false as const,
+  () => 'there is no promtool on the PATH: it comes with Prometheus',
+);
+const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+
+interface Rule {
+  readonly alert: string;
+  readonly expr: string;
+  readonly annotations: { readonly runbook_url: string };
+}
+const { spec } = parse(read('knative/monitoring/alerts.yaml')) as {
+  readonly spec: { readonly groups: readonly { readonly rules: readonly Rule[] }[] };
+};
+const rules = spec.groups.flatMap((group) => group.rules);
+
+/** Values at each minute in the notation of promtool. All cases are looked at after three hours; the clock of promtool begins at 0. */
+type Series = Readonly<Record<string, string>>;
+const MINUTES = 3 * 60;
+const always = (value: number): string => `${value}x${MINUTES}`;
+/** The age of a condition in minutes at the end. */
+const since = (minutes: number): string => always((MINUTES - minutes) * 60);
+
+const SHOP = 'namespace="web", name="shop"';
+const condition = (type: string, status: string) =>
+  `mysql_cluster_condition_since{${SHOP}, type="${type}", status="${status}"}`;
+const RESYNC = 'namespace="mysql-operator", cronjob="mysql-operator-resync"';
+
+const answers = (code: number) =>
+  `http_client_request_duration_seconds_count{server_address="mysql-operator.mysql-operator.svc.cluster.local", http_response_status_code="${code}"}`;
+
+/** A volume of 100 bytes. */
+const volume = (claim: string, available: string): Series => ({
+  [`kubelet_volume_stats_capacity_bytes{namespace="web", persistentvolumeclaim="${claim}"}`]: always(100),
+  [`kubelet_volume_stats_available_bytes{namespace="web", persistentvolumeclaim="${claim}"}`]: available,
+});
+
+/** An hour of all this is what a healthy cluster looks like. */
+const HEALTHY: Series = {
+  [`mysql_cluster_size{${SHOP}}`]: always(3),
+  [`mysql_cluster_paused{${SHOP}}`]: always(0),
+  [`mysql_cluster_created{${SHOP}}`]: always(0),
+  [`mysql_cluster_generation{${SHOP}}`]: always(4),
+  [`mysql_cluster_observed_generation{${SHOP}}`]: always(4),
+  [`mysql_cluster_backup_info{${SHOP}, bucket="backups"}`]: always(1),
+  [condition('Ready', 'True')]: since(60),
+  [condition('Available', 'True')]: since(60),
+  [condition('Protected', 'True')]: since(60),
+  'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(3),
+  [`kube_cronjob_info{${RESYNC}}`]: always(1),
+  [`kube_cronjob_created{${RESYNC}}`]: always(0),
+  [answers(204)]: `0+10x${MINUTES}`,
+  // five minutes ago, at each moment
+  [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: `-300+60x${MINUTES}`,
+  'kube_pod_container_info{namespace="web", pod="shop-0", container="mysqld"}': always(1),
+  ...volume('data-shop-0', always(50)),
+};
+/** HEALTHY with other series; undefined takes one away. */
+const but = (changes: Readonly<Record<string, string | undefined>>): Series =>
+  Object.fromEntries(
+    Object.entries({ ...HEALTHY, ...changes }).filter(
+      (entry): entry is [string, string] => entry[1] !== undefined,
+    ),
+  );
+const turned = (type: string, minutes: number) => ({
+  [condition(type, 'True')]: undefined,
+  [condition(type, 'False')]: since(minutes),
+});
+/** Nothing until the last minutes, and then this. */
+const lately = (minutes: number, value: number): string => `_x${MINUTES - minutes} ${value}x${minutes}`;
+
+const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
+  ['a healthy cluster', HEALTHY, []],
+  ['a cluster that takes no writes', but(turned('Available', 10)), ['MysqlUnavailable']],
+  [
+    'a cluster without a ready pod, although the status says that all is well: the operator is gone, too',
+    but({ 'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(0) }),
+    ['MysqlUnavailable'],
+  ],
+  [
+    'a cluster that hibernates',
+    but({ ...turned('Available', 600), [`mysql_cluster_size{${SHOP}}`]: always(0) }),
+    [],
+  ],
+  [
+    'a cluster that has slept for hours and wakes',
+    but({
+      [condition('Available', 'True')]: undefined,
+      [condition('Available', 'False')]: lately(2, (MINUTES - 600) * 60),
+    }),
+    [],
+  ],
+  [
+    'a new cluster',
+    but({ ...turned('Available', 5), ...turned('Ready', 5), [`mysql_cluster_created{${SHOP}}`]: since(5) }),
+    [],
+  ],
+  ['a cluster that lacks a member for half an hour', but(turned('Ready', 30)), ['MysqlNotReady']],
+  ['a cluster that lacks a member for a moment', but(turned('Ready', 5)), []],
+  [
+    'a cluster that was paused an hour ago',
+    but({ ...turned('Ready', 60), [`mysql_cluster_paused{${SHOP}}`]: `0x${MINUTES - 60} 1x60` }),
+    [],
+  ],
+  [
+    'a change that nobody has looked at',
+    but({ [`mysql_cluster_generation{${SHOP}}`]: always(5) }),
+    ['MysqlSpecNotSeen'],
+  ],
+  [
+    'a Mysql that nobody has ever looked at',
+    but({ [`mysql_cluster_observed_generation{${SHOP}}`]: undefined }),
+    ['MysqlSpecNotSeen'],
+  ],
+  ['backups that fail for hours', but(turned('Protected', 120)), ['MysqlBackupsNotCurrent']],
+  [
+    'a cluster that is to have no backups',
+    but({ ...turned('Protected', 120), [`mysql_cluster_backup_info{${SHOP}, bucket="backups"}`]: undefined }),
+    [],
+  ],
+  [
+    'a resync that fails for half an hour',
+    but({ [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: since(30) }),
+    ['MysqlResyncFailing'],
+  ],
+  [
+    'a resync that has never succeeded',
+    but({
+      [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: undefined,
+      [`kube_cronjob_created{${RESYNC}}`]: since(30),
+    }),
+    ['MysqlResyncFailing'],
+  ],
+  [
+    'an operator that was installed a moment ago',
+    but({
+      [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: undefined,
+      [`kube_cronjob_created{${RESYNC}}`]: since(5),
+    }),
+    [],
+  ],
+  [
+    'a function that cannot answer the only event for hours',
+    but({ [answers(204)]: always(100), [answers(504)]: lately(20, 1) }),
+    ['MysqlEventsRefused'],
+  ],
+  ['a function that refuses one event among others', but({ [answers(503)]: lately(20, 1) }), []],
+  ['a volume that is nearly full', but(volume('data-shop-0', always(5))), ['MysqlVolumeFilling']],
+  [
+    'metrics that have just come back, after a restart',
+    {
+      ...Object.fromEntries(
+        Object.entries(HEALTHY).map(([series, values]) => [series, lately(3, Number.parseInt(values, 10))]),
+      ),
+      [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: lately(3, (MINUTES - 5) * 60),
+    },
+    [],
+  ],
+  ['no metrics at all', {}, ['MysqlMetricsAbsent']],
+  [
+    'members without metrics of their Mysql: kube-state-metrics lacks our configuration',
+    Object.fromEntries(Object.entries(HEALTHY).filter(([series]) => !series.startsWith('mysql_cluster_'))),
+    ['MysqlMetricsAbsent'],
+  ],
+  [
+    'an operator without any Mysql, beside the members of another one',
+    {
+      ...Object.fromEntries(
+        Object.entries(HEALTHY).filter(
+          ([series]) => !/^(mysql_cluster|kube_(pod|statefulset))_/.test(series),
+        ),
+      ),
+      'kube_pod_container_info{namespace="web", pod="moco-0", container="mysqld"}': always(1),
+      'kube_pod_container_info{namespace="web", pod="moco-0", container="agent"}': always(1),
+    },
+    [],
+  ],
+  ['a full volume of somebody else', but(volume('data-kafka-0', always(5))), []],
+  [
+    'a new member whose clone fills half of its volume',
+    but(volume('data-shop-1', `_x90 100-5x10 50x80`)),
+    [],
+  ],
+];
+
+describe('the alerts', () => {
+  test('have a section each that says what to do', () => {
+    const page = read('docs/user/monitoring.md').toLowerCase();
+    for (const { alert, annotations } of rules) {
+      assert.ok(annotations.runbook_url.endsWith(`#${alert.toLowerCase()}`), alert);
+      assert.ok(page.includes(`## ${alert.toLowerCase()}\n`), alert);
+    }
+    const tested = new Set(['MysqlPausedLong', ...CASES.flatMap(([, , fires]) => fires)]);
+    assert.deepEqual([...tested].sort(), rules.map(({ alert }) => alert).sort());
+  });
+
+  test('name only series that state-metrics.yaml makes', () => {
+    const { spec: states } = parse(read('knative/monitoring/state-metrics.yaml'));
+    const made = states.resources[0].metrics.map(({ name }: { name: string }) => `mysql_cluster_${name}`);
+    const named = rules.flatMap(({ expr }) => expr.match(/mysql_cluster_\w+/g) ?? []);
+    for (const name of named) assert.ok(made.includes(name), name);
+  });
+
+  test('fire in their case, and in no other', { skip: withoutPromtool }, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'alerts-'));
+    // a day takes promtool longer than all the others together
+    const paused = { [`mysql_cluster_paused{${SHOP}}`]: `1x${25 * 60}` };
+    const all = [
+      ...CASES,
+      ['a cluster that is paused for a day', paused, ['MysqlPausedLong', 'MysqlMetricsAbsent']] as const,
+    ];
+    const tests = all.map(([name, series, fires]) => ({
+      name,
+      interval: '1m',
+      input_series: Object.entries(series).map(([one, values]) => ({ series: one, values })),
+      promql_expr_test: [
+        {
+          expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+          eval_time: `${series === paused ? 25 * 60 : MINUTES}m`,
+          exp_samples: fires.map((alertname) => ({ labels: `{alertname="${alertname}"}`, value: 1 })),
+        },
+      ],
+    }));
+    // both formats are YAML, of which JSON is a part
+    writeFileSync(join(folder, 'rules.yaml'), JSON.stringify(spec));
+    const whole = { rule_files: ['rules.yaml'], evaluation_interval: '1m', tests };
+    writeFileSync(join(folder, 'tests.yaml'), JSON.stringify(whole));
+    try {
+      await run(PROMTOOL, ['test', 'rules', join(folder, 'tests.yaml')]);
+    } catch (error) {
+      const { stdout, stderr } = error as { stdout: string; stderr: string };
+      assert.fail(stdout + stderr);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+});

@@ -1,0 +1,123 @@
+/**
+ * The commands of all pages, typed as a reader does, on the cluster of `npm start` with modelled servers. A block that cannot run there says so
+ * behind its fence: ```console not run: needs Knative
+ */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import manifest from '../../package.json' with { type: 'json' };
+import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { type Embedded, startEmbedded } from '../../src/dev/local/embedded.ts';
+import { parseOptions } from '../../src/dev/local/options.ts';
+import { Show } from '../../src/dev/local/show/show.ts';
+import { applyMysql, deleteObject, editObject } from '../support/hands.ts';
+import { pages, ROOT, type Section, sectionsOf } from '../support/pages.ts';
+import { aReader, SHOP, type Trouble, type World } from './reader.ts';
+
+test('every npm command of the pages is there', () => {
+  const named = pages.flatMap(({ text }) =>
+    Array.from(text.matchAll(/npm run ([\w:]+)/g), ([, name = '']) => name),
+  );
+  assert.ok(named.length > 10);
+  for (const name of named) assert.ok(name in manifest.scripts, name);
+});
+
+const change =
+  (spec: object) =>
+  ({ cluster, shop }: World): void =>
+    editObject(cluster, API_VERSION, KIND, shop, { spec: { ...spec } });
+const freezeTwo = ({ cluster: { model }, server }: World): void => {
+  for (const ordinal of [1, 2]) model.pause(server(ordinal));
+};
+
+const TROUBLES: Readonly<Record<string, Trouble>> = {
+  QuorumLost: {
+    begins: freezeTwo,
+    ends: ({ cluster: { model }, server }) => {
+      for (const ordinal of [1, 2]) model.resume(server(ordinal));
+    },
+  },
+  'Accept the loss of members': { begins: freezeTwo, state: 'QuorumLost', leadsTo: 'Joining' },
+  FullOutage: {
+    begins: ({ cluster: { model }, server }) => {
+      for (const ordinal of [0, 1, 2]) model.kill(server(ordinal));
+      model.hang(server(1));
+    },
+    ends: ({ cluster: { model }, server }) => model.hang(server(1), false),
+  },
+  WaitingForPods: { begins: change({ image: 'bad:1' }) },
+  Errant: {
+    begins: ({ cluster: { model }, server }) => {
+      model.writeErrant(server(2));
+      model.kill(server(2));
+    },
+  },
+  Invalid: { begins: change({ config: { server_id: '7' } }) },
+  NameConflict: {
+    begins: ({ cluster, shop }) => {
+      deleteObject(cluster, API_VERSION, KIND, shop);
+      cluster.settle();
+      const metadata = { name: 'shop-read', namespace: shop.namespace };
+      const service = { apiVersion: 'v1', kind: 'Service', metadata, spec: { ports: [{ port: 80 }] } };
+      cluster.applyYaml(JSON.stringify(service));
+      applyMysql(cluster, shop, SHOP.spec);
+    },
+  },
+  Hibernated: { begins: change({ size: 0 }) },
+  Paused: { begins: change({ paused: true }) },
+};
+
+test('every trouble is the subject of a section', () => {
+  const headings = pages.flatMap(sectionsOf).map(({ heading }) => heading);
+  for (const trouble of Object.keys(TROUBLES)) assert.ok(headings.includes(trouble), trouble);
+});
+
+const withoutKubectl = await promisify(execFile)('kubectl', ['version', '--client']).then(
+  () => false as const,
+  () => 'there is no kubectl on the PATH',
+);
+
+describe('the commands of', { skip: withoutKubectl }, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'commands-'));
+  const shown: string[] = [];
+  let embedded: Embedded;
+  before(async () => {
+    const options = ['--model', '--no-sample', '--speed', '20', '--port', '0', '--page-port', '0'];
+    embedded = await startEmbedded(parseOptions(options), new Show(false, (line) => shown.push(line)));
+    embedded.cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: mysql-operator } }');
+    const plugin = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'src/plugin/main.ts')}' "$@"\n`;
+    writeFileSync(join(folder, 'kubectl-mysql'), plugin, { mode: 0o755 });
+  });
+  after(async () => {
+    await embedded?.[Symbol.asyncDispose]();
+    rmSync(folder, { recursive: true });
+  });
+
+  const hasCommands = ({ steps }: Section) => steps.some((step) => typeof step === 'string');
+  for (const page of pages) {
+    const sections = sectionsOf(page);
+    if (!sections.some(hasCommands)) continue;
+    test(page.page, async (whole) => {
+      const read = await aReader(embedded, folder, page.page, TROUBLES);
+      let skip: string | false = false;
+      for (const section of sections) {
+        if (!hasCommands(section)) {
+          await read(section);
+          continue;
+        }
+        await whole.test(section.heading, { skip }, async (context) => {
+          shown.length = 0;
+          await read(section).catch((error: unknown) => {
+            skip = 'a section before it has failed';
+            context.diagnostic(shown.slice(-30).join('\n'));
+            throw error;
+          });
+        });
+      }
+    });
+  }
+});

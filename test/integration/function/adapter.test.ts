@@ -1,0 +1,82 @@
+/** The function gets requests that were captured from Knative's real adapter. */
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { nudge, type Sent } from './server.ts';
+import { aWorld, mysqlYaml, type World } from './world.ts';
+
+const FOLDER = new URL('../../support/fixtures/adapter/', import.meta.url);
+const captured = readdirSync(FOLDER)
+  .sort()
+  .map((file) => ({
+    name: file.replace('.json', ''),
+    sent: JSON.parse(readFileSync(new URL(file, FOLDER), 'utf8')) as Sent,
+  }));
+const ofKind = (kind: string) => captured.filter(({ sent }) => sent.headers?.['Ce-Kind'] === kind);
+
+let world: World;
+before(async () => {
+  world = await aWorld();
+});
+after(() => world[Symbol.asyncDispose]());
+
+/** Sends one request; gives the passes and the writes that follow. */
+async function effectOf(sent: Sent) {
+  const before = { passes: world.passes.length, requests: world.requests.length };
+  const { status, body } = await world.post(sent);
+  return {
+    answer: `${status}${body}`,
+    passes: world.passes.slice(before.passes).map(({ key, pass }) => `${key} ${pass.state}`),
+    writes: world.requests.slice(before.requests).filter(({ method }) => method !== 'GET').length,
+  };
+}
+
+test('the captured requests cover both modes, both kinds and all verbs', () => {
+  const types = new Set(
+    captured.map(({ sent }) => `${sent.headers?.['Ce-Kind']} ${sent.headers?.['Ce-Type']}`),
+  );
+  assert.equal(captured.length, 26);
+  assert.equal(types.size, 12);
+});
+
+describe('a request of the adapter for a Mysql that does not exist', () => {
+  for (const { name, sent } of ofKind('Mysql')) {
+    test(`leads to one pass and no write: ${name}`, async () => {
+      assert.deepEqual(await effectOf(sent), { answer: '204', passes: ['default/fx Gone'], writes: 0 });
+    });
+  }
+});
+
+test('one event for a new Mysql is enough to make it Healthy', async () => {
+  world.cluster.applyYaml(mysqlYaml('fx'));
+  const [add] = ofKind('Mysql');
+  assert.equal((await world.post(add?.sent ?? assert.fail())).status, 204);
+  await world.until('default/fx', 'Healthy');
+  // more events until a pass finds nothing to do and nothing to wait for
+  const quiet = () => world.passes.at(-1)?.pass;
+  while (quiet()?.again || quiet()?.writes !== 0) await world.post(nudge('default/fx'));
+});
+
+describe('a request of the adapter for a Healthy Mysql', () => {
+  for (const { name, sent } of ofKind('Mysql')) {
+    test(`leads to one pass and no write, although its body is old: ${name}`, async () => {
+      assert.deepEqual(await effectOf(sent), { answer: '204', passes: ['default/fx Healthy'], writes: 0 });
+    });
+  }
+
+  test('leads to one pass when it is about one of the pods', async () => {
+    const [pod] = ofKind('Pod');
+    const headers = { ...pod?.sent.headers, 'Ce-Name': 'fx-1' };
+    assert.deepEqual(await effectOf({ ...pod?.sent, headers }), {
+      answer: '204',
+      passes: ['default/fx Healthy'],
+      writes: 0,
+    });
+  });
+
+  for (const { name, sent } of ofKind('Pod')) {
+    test(`leads to no pass when it is about a pod of no Mysql: ${name}`, async () => {
+      assert.deepEqual(await effectOf(sent), { answer: '204', passes: [], writes: 0 });
+    });
+  }
+});

@@ -1,0 +1,351 @@
+/** The delivery contract: how the function answers on the wire. */
+import assert from 'node:assert/strict';
+import { connect } from 'node:net';
+import { describe, test } from 'node:test';
+import { setImmediate as turn } from 'node:timers/promises';
+import { gzipSync } from 'node:zlib';
+import { refKey } from '../../../src/api/names.ts';
+import { Permanent, Retryable } from '../../../src/errors.ts';
+import { type Answer, aServer, nudge, settled } from './server.ts';
+
+const MIB = 1_024 * 1_024;
+const structured = (subject: string) =>
+  JSON.stringify({ specversion: '1.0', id: '1', source: 'me', type: 'com.example.mysql.nudge', subject });
+const assertAnswer = (answer: Answer, status: number) => {
+  assert.equal(answer.status, status);
+  assert.equal(answer.body, '');
+};
+
+/** A server that records its passes. */
+async function aRecorder() {
+  const looked: string[] = [];
+  const server = await aServer(async (ref) => {
+    looked.push(refKey(ref));
+    return settled;
+  });
+  return { looked, server, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
+}
+
+describe('events', () => {
+  test('an event in binary mode is answered 204 without a body once its pass has ended', async () => {
+    await using recorder = await aRecorder();
+    assertAnswer(await recorder.server.post(nudge('shop/orders')), 204);
+    assert.deepEqual(recorder.looked, ['shop/orders']);
+  });
+
+  test('an event in structured mode is taken too, also when it is compressed, and on every path', async () => {
+    await using recorder = await aRecorder();
+    const headers = { 'content-type': 'application/cloudevents+json; charset=UTF-8' };
+    assertAnswer(await recorder.server.post({ headers, body: structured('shop/a') }), 204);
+    const zipped = {
+      headers: { ...headers, 'content-encoding': 'gzip' },
+      body: gzipSync(structured('shop/b')),
+    };
+    assertAnswer(await recorder.server.post({ ...zipped, path: '/any/path?x=1' }), 204);
+    assert.deepEqual(recorder.looked, ['shop/a', 'shop/b']);
+  });
+
+  test('an event that concerns no Mysql is answered 204 without a pass', async () => {
+    await using recorder = await aRecorder();
+    assertAnswer(await recorder.server.post(nudge('x', { 'ce-type': 'com.github.push' })), 204);
+    assert.deepEqual(recorder.looked, []);
+  });
+
+  test('an event may hold an object of the largest size that etcd takes', async () => {
+    await using recorder = await aRecorder();
+    assertAnswer(
+      await recorder.server.post({ ...nudge('shop/orders'), body: Buffer.alloc(1.5 * MIB, 'a') }),
+      204,
+    );
+  });
+});
+
+describe('a request that is rejected for good', () => {
+  const event = nudge('shop/orders').headers ?? {};
+  const batch = { ...event, 'content-type': 'application/cloudevents-batch+json' };
+  const json = { 'content-type': 'application/cloudevents+json' };
+  const cases: Record<string, Parameters<Awaited<ReturnType<typeof aServer>>['post']>[0]> = {
+    'no CloudEvent': { body: '{}' },
+    'an empty request': {},
+    'a missing attribute': { headers: { ...event, 'ce-id': '' } },
+    'a subject that names no Mysql': nudge('nothing'),
+    'a subject that leaves its namespace': nudge('shop/../kube-system'),
+    'a batch': { headers: batch, body: `[${structured('shop/a')}]` },
+    'a structured event that is not JSON': { headers: json, body: '{' },
+    'a structured event that is a list': { headers: json, body: `[${structured('shop/a')}]` },
+    'an oversized request': { headers: event, body: Buffer.alloc(3 * MIB + 1) },
+    'a small request that unpacks to an oversized one': {
+      headers: { ...event, 'content-encoding': 'gzip' },
+      body: gzipSync(Buffer.alloc(64 * MIB)),
+    },
+    'an unknown encoding': { headers: { ...event, 'content-encoding': 'rot13' }, body: 'x' },
+    'a body without the encoding that its header names': {
+      headers: { ...event, 'content-encoding': 'gzip' },
+      body: 'x',
+    },
+    'a path that is not UTF-8': { ...nudge('shop/orders'), path: '/%E0%A4%A' },
+  };
+  for (const [what, sent] of Object.entries(cases)) {
+    test(`is answered 400 without a body, and the reason is in the log: ${what}`, async () => {
+      await using recorder = await aRecorder();
+      assertAnswer(await recorder.server.post(sent), 400);
+      assert.deepEqual(recorder.looked, []);
+      const [line] = recorder.server.log;
+      assert.equal(line?.level, 'warn');
+      assert.ok(typeof line?.why === 'string' && line.why.length > 0);
+    });
+  }
+
+  for (const [what, text] of [
+    ['something else than HTTP', 'hello\r\n\r\n'],
+    ['headers without end', `POST / HTTP/1.1\r\nHost: a\r\nX: ${'x'.repeat(64 * 1_024)}\r\n\r\n`],
+  ] as const) {
+    test(`is answered 400 without a body: ${what}`, async () => {
+      await using recorder = await aRecorder();
+      const socket = connect(recorder.server.port, '127.0.0.1');
+      socket.end(text);
+      const answer = (await socket.toArray()).join('');
+      assert.match(answer, /^HTTP\/1\.1 400 Bad Request\r\n(?:[^\r]+\r\n)+\r\n$/);
+    });
+  }
+});
+
+describe('the server', () => {
+  test('answers the probes GET /healthz and GET / with 200 without a body', async () => {
+    await using recorder = await aRecorder();
+    for (const path of ['/healthz', '/'])
+      assertAnswer(await recorder.server.post({ method: 'GET', path }), 200);
+  });
+
+  test('answers every other method or path with 405', async () => {
+    await using recorder = await aRecorder();
+    for (const method of ['PUT', 'DELETE', 'PATCH', 'OPTIONS', 'TRACE']) {
+      assertAnswer(await recorder.server.post({ ...nudge('shop/orders'), method }), 405);
+    }
+    assertAnswer(await recorder.server.post({ method: 'GET', path: '/metrics' }), 405);
+    assert.deepEqual(recorder.looked, []);
+  });
+});
+
+describe('how a pass ends', () => {
+  const failing = (error: Error) => async () => {
+    throw error;
+  };
+
+  test('a temporary failure is answered 503 with Retry-After, also when the pass could not begin', async () => {
+    const failure = new Retryable('conflict');
+    for (const reconcile of [async () => ({ ...settled, failure }), failing(failure)]) {
+      await using server = await aServer(reconcile);
+      const answer = await server.post(nudge('shop/orders'));
+      assertAnswer(answer, 503);
+      assert.equal(answer.headers['retry-after'], '1');
+      assert.equal(server.log[0]?.failure, 'conflict');
+    }
+  });
+
+  test('a permanent failure is answered 204, because the same event again would not help', async () => {
+    const failure = new Permanent('exceeded quota');
+    for (const reconcile of [async () => ({ ...settled, failure }), failing(failure)]) {
+      await using server = await aServer(reconcile);
+      assertAnswer(await server.post(nudge('shop/orders')), 204);
+      assert.equal(server.log[0]?.failure, 'exceeded quota');
+    }
+  });
+
+  test('an unexpected error is answered 503, never 500, and the log has its stack', async () => {
+    await using server = await aServer(failing(new TypeError('x is not a function')));
+    assertAnswer(await server.post(nudge('shop/orders')), 503);
+    assert.match(JSON.stringify(server.log[0]?.err), /TypeError.*delivery\.test\.ts/);
+  });
+
+  test('every pass is one line in the log: cluster, uid, trigger, state, writes, milliseconds', async () => {
+    await using server = await aServer(async () => ({ ...settled, writes: 3, message: 'all well' }));
+    await server.post(nudge('shop/orders'));
+    const [line, ...others] = server.log;
+    assert.deepEqual(others, []);
+    const { cluster, uid, trigger, state, writes, msg } = line ?? {};
+    assert.deepEqual(
+      { cluster, uid, trigger, state, writes, msg },
+      {
+        cluster: 'shop/orders',
+        uid: 'u',
+        trigger: 'com.example.mysql.nudge',
+        state: 'Healthy',
+        writes: 3,
+        msg: 'all well',
+      },
+    );
+    assert.equal(typeof line?.ms, 'number');
+  });
+
+  test('the line has the id of the trace that Knative sent with the event', async () => {
+    await using server = await aServer(async () => settled);
+    const trace = '0af7651916cd43dd8448eb211c80319c';
+    const { headers, ...rest } = nudge('shop/orders');
+    await server.post({ ...rest, headers: { ...headers, traceparent: `00-${trace}-b7ad6b7169203331-01` } });
+    await server.post({ ...rest, headers: { ...headers, traceparent: 'no trace' } });
+    assert.deepEqual(
+      server.log.map(({ trace_id }) => trace_id),
+      [trace, undefined],
+    );
+  });
+
+  test('a pass has a deadline; after it, the event is answered 503', async () => {
+    const reconcile = (_ref: unknown, signal: AbortSignal) =>
+      new Promise<never>((_resolve, reject) => {
+        signal.addEventListener('abort', () =>
+          reject(new Retryable('deadline exceeded', { cause: signal.reason })),
+        );
+      });
+    await using server = await aServer(reconcile, { passDeadline: 20, mostLooks: 0 });
+    assertAnswer(await server.post(nudge('shop/orders')), 503);
+  });
+});
+
+describe('a function that promises to be finished', () => {
+  test('answers 204 only when nothing is left to do', async () => {
+    const more = { ...settled, again: true };
+    const refused = { ...settled, failure: new Permanent('the bucket is gone') };
+    for (const [pass, status] of [
+      [settled, 204],
+      [more, 202],
+      [refused, 503],
+    ] as const) {
+      await using server = await aServer(async () => pass, { promise: 'finished' });
+      const answer = await server.post(nudge('shop/orders'));
+      assertAnswer(answer, status);
+      assert.equal(answer.headers['retry-after'], status === 503 ? '1' : undefined);
+    }
+  });
+
+  test('answers 202 after the reply budget, and the pass goes on', async () => {
+    const passes = held();
+    await using server = await aServer(passes.reconcile, { promise: 'finished', replyBudget: 10 });
+    assertAnswer(await server.post(nudge('shop/orders')), 202);
+    assert.equal(server.log.length, 0);
+    passes.end('shop/orders');
+    assert.equal(await server.close(), true);
+    assert.equal(server.log.length, 1);
+  });
+});
+
+/** Passes that end when the test says so. */
+function held() {
+  const begun: string[] = [];
+  const running = new Map<string, () => void>();
+  return {
+    /** In the order in which they began. */
+    begun,
+    end: (key: string) => running.get(key)?.(),
+    reconcile: async (ref: Parameters<typeof refKey>[0]) => {
+      const key = refKey(ref);
+      assert.ok(!running.has(key), `two passes over ${key} at once`);
+      begun.push(key);
+      await new Promise<void>((resolve) => running.set(key, resolve));
+      running.delete(key);
+      return settled;
+    },
+    untilBegun: async (key: string, times = 1) => {
+      while (begun.filter((one) => one === key).length < times) await turn();
+    },
+  };
+}
+
+describe('many events', () => {
+  test('twenty events at once for one Mysql are two passes, one after the other', async () => {
+    const passes = held();
+    await using server = await aServer(passes.reconcile);
+    // all on one connection: when the marker has arrived, so have the events before it
+    const socket = connect(server.port, '127.0.0.1');
+    for (const subject of [...Array(20).fill('shop/orders'), 'shop/marker']) {
+      const headers = Object.entries(nudge(subject).headers ?? {}).map(
+        ([name, value]) => `${name}: ${value}\r\n`,
+      );
+      socket.write(`POST / HTTP/1.1\r\nHost: a\r\n${headers.join('')}\r\n`);
+    }
+    await passes.untilBegun('shop/marker');
+    assert.deepEqual(passes.begun, ['shop/orders', 'shop/marker']);
+    passes.end('shop/marker');
+    passes.end('shop/orders');
+    await passes.untilBegun('shop/orders', 2);
+    passes.end('shop/orders');
+    let answers = '';
+    for await (const chunk of socket) {
+      answers += chunk;
+      if (answers.match(/HTTP\/1\.1 204 No Content/g)?.length === 21) break;
+    }
+    assert.deepEqual(passes.begun, ['shop/orders', 'shop/marker', 'shop/orders']);
+  });
+
+  test('a cluster that hangs does not hold up the others', async () => {
+    const hanging = Promise.withResolvers<void>();
+    await using server = await aServer(async ({ name }) => {
+      if (name === 'hangs') await hanging.promise;
+      return settled;
+    });
+    const slow = server.post(nudge('shop/hangs'));
+    for (const name of ['a', 'b', 'c']) assertAnswer(await server.post(nudge(`shop/${name}`)), 204);
+    hanging.resolve();
+    assertAnswer(await slow, 204);
+  });
+});
+
+describe('the reply budget', () => {
+  test('an event is answered 204 when its pass takes longer, and the pass goes on', async () => {
+    const passes = held();
+    await using server = await aServer(passes.reconcile, { replyBudget: 20 });
+    assertAnswer(await server.post(nudge('shop/orders')), 204);
+    assert.equal(server.log.length, 0);
+    passes.end('shop/orders');
+    while (server.log.length === 0) await turn();
+    assert.equal(server.log[0]?.state, 'Healthy');
+  });
+});
+
+describe('a server that ends', () => {
+  test('finishes the running pass and answers its event, and takes no new one', async () => {
+    const passes = held();
+    const server = await aServer(passes.reconcile);
+    const answer = server.post(nudge('shop/orders'));
+    await passes.untilBegun('shop/orders');
+    const closed = server.close();
+    await assert.rejects(server.post(nudge('shop/other')), /ECONNREFUSED/);
+    passes.end('shop/orders');
+    assertAnswer(await answer, 204);
+    assert.equal(await closed, true);
+  });
+
+  test('waits for a pass whose event was answered already', async () => {
+    const passes = held();
+    const server = await aServer(passes.reconcile, { replyBudget: 1 });
+    await server.post(nudge('shop/orders'));
+    let ended = false;
+    const closed = server.close().then((drained) => {
+      ended = true;
+      return drained;
+    });
+    await turn();
+    assert.equal(ended, false);
+    passes.end('shop/orders');
+    assert.equal(await closed, true);
+  });
+
+  test('does not wait for a pass beyond the drain deadline', async () => {
+    const passes = held();
+    const server = await aServer(passes.reconcile, { replyBudget: 1, drainDeadline: 10 });
+    await server.post(nudge('shop/orders'));
+    assert.equal(await server.close(), false);
+    passes.end('shop/orders');
+  });
+
+  test('does not wait for a client that never ends its request', async () => {
+    const server = await aServer(async () => settled, { drainDeadline: 10 });
+    const socket = connect(server.port, '127.0.0.1');
+    socket.on('error', () => undefined);
+    await new Promise<void>((resolve) =>
+      socket.write('POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 10\r\n\r\nhalf', () => resolve()),
+    );
+    await server.close();
+    socket.destroy();
+  });
+});

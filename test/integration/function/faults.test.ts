@@ -1,0 +1,92 @@
+/** Requests to the API server fail while a Mysql is made. The function answers as promised, and at the end every object exists once. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { type Interception, serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { objectsIn } from '../../support/stage.ts';
+import { nudge } from './server.ts';
+import { aWorld, mysqlYaml, type World } from './world.ts';
+
+/** Posts events until a pass finds nothing to do. Every answer must be 204 or 503, without a body. */
+async function untilQuiet(world: World): Promise<void> {
+  for (let sent = 0; sent < 1_000; sent += 1) {
+    const since = world.passes.length;
+    const { status, body } = await world.post(nudge('default/orders'));
+    assert.ok(status === 204 || status === 503, `${status}`);
+    assert.equal(body, '');
+    const last = world.passes.at(-1)?.pass;
+    if (status === 204 && last?.state === 'Healthy' && last.writes === 0 && !last.again) return;
+    // After three failures in a row, the function waits for the next event
+    if (status === 204 && last?.again)
+      await Promise.race([world.until('default/orders', 'Healthy', since), pause(1_000)]);
+  }
+  assert.fail('it does not become quiet');
+}
+
+async function undisturbed(): Promise<string[]> {
+  await using world = await aWorld();
+  world.cluster.applyYaml(mysqlYaml('orders'));
+  await untilQuiet(world);
+  return objectsIn(world.cluster);
+}
+
+const failures: Record<string, Interception> = {
+  '409': { status: 409, body: { message: 'conflict' } },
+  '429': { status: 429, body: { message: 'later' }, headers: { 'retry-after': '0' } },
+  '500': { status: 500, body: { message: 'etcdserver: request timed out' } },
+  '503': { status: 503 },
+  'a dropped connection': 'drop',
+};
+
+describe('a Mysql becomes Healthy although every third request to the API server fails', async () => {
+  const expected = await undisturbed();
+  for (const [what, failure] of Object.entries(failures)) {
+    test(`with ${what}`, async () => {
+      let count = 0;
+      await using world = await aWorld({
+        intercept: () => {
+          count += 1;
+          return count % 3 === 0 && count < 150 ? failure : undefined;
+        },
+      });
+      world.cluster.applyYaml(mysqlYaml('orders'));
+      await untilQuiet(world);
+      assert.deepEqual(objectsIn(world.cluster), expected);
+      assert.equal(expected.filter((name) => name.startsWith('Pod ')).length, 3);
+    });
+  }
+});
+
+test('events are answered 503 while the API server is gone, and are taken again afterwards', async () => {
+  await using world = await aWorld();
+  world.cluster.applyYaml(mysqlYaml('orders'));
+  await untilQuiet(world);
+  await world.api.close();
+  const answer = await world.post(nudge('default/orders'));
+  assert.deepEqual([answer.status, answer.body], [503, '']);
+  assert.equal(answer.headers['retry-after'], '1');
+  const back = await serveApi(world.cluster.api, { port: world.api.port });
+  try {
+    assert.equal((await world.post(nudge('default/orders'))).status, 204);
+  } finally {
+    await back.close();
+  }
+});
+
+test('a write that a quota forbids is told in the status of the Mysql, and its event is answered 204', async () => {
+  await using world = await aWorld({
+    intercept: ({ method, path }) =>
+      method !== 'GET' && path.includes('/poddisruptionbudgets')
+        ? { status: 403, body: { message: 'exceeded quota: budgets' } }
+        : undefined,
+  });
+  world.cluster.applyYaml(mysqlYaml('orders'));
+  assert.equal((await world.post(nudge('default/orders'))).status, 204);
+  await world.until('default/orders', 'Healthy');
+  const mysql = world.cluster.api.get(
+    world.cluster.api.kindOf('example.com/v1alpha1', 'Mysql'),
+    'default',
+    'orders',
+  );
+  assert.match(JSON.stringify(mysql.status), /exceeded quota: budgets/);
+});

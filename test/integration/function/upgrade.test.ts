@@ -1,0 +1,186 @@
+/** This operator and the next one, which writes the pod template in another way: only what the owner asks for restarts a database. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { after, describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import type { reconcile } from '../../../src/controller/reconcile.ts';
+import { doubtAbout } from '../../../src/controller/resync/settled.ts';
+import { Summaries } from '../../../src/controller/resync/summary.ts';
+import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { Copy } from '../../simulation/mutants/mutate.ts';
+import { deleteObject, editObject } from '../../support/hands.ts';
+import { aSettledStage, REF, type Stage, signal } from '../../support/stage.ts';
+
+const copy = new Copy(fileURLToPath(new URL('../../..', import.meta.url)));
+copy.remove({
+  name: 'next',
+  against: '',
+  file: 'src/controller/desired/pod-template.ts',
+  find: 'const GRACE_SECONDS = 120;',
+  replace: 'const GRACE_SECONDS = 121;',
+  killers: [],
+});
+const next: typeof reconcile = (await import(join(copy.folder, 'src/controller/reconcile.ts'))).reconcile;
+after(() => copy[Symbol.dispose]());
+
+async function upgraded(stage: Stage): Promise<string> {
+  for (let passes = 0; passes < 300; passes += 1) {
+    const pass = await next(REF, stage.ports, signal());
+    stage.cluster.settle();
+    if (!pass.again && pass.writes === 0) return pass.state;
+    stage.advance(500);
+  }
+  throw new Error('it does not settle');
+}
+
+const podsOf = (stage: Stage) =>
+  [0, 1, 2, 3, 4].flatMap((ordinal) => stage.live('Pod', `db-${ordinal}`) ?? []);
+const uidsOf = (stage: Stage): string[] => podsOf(stage).map(({ metadata }) => metadata.uid);
+const imagesOf = (stage: Stage) => new Set(podsOf(stage).map(({ spec }) => spec.containers[0].image));
+const editSet = (stage: Stage, template: JsonObject) =>
+  editObject(stage.cluster, 'apps/v1', 'StatefulSet', REF, { spec: { template } });
+const editImage = (stage: Stage, image: string) => {
+  const [container] = stage.live('StatefulSet').spec.template.spec.containers;
+  editSet(stage, { spec: { containers: [{ ...container, image }] } });
+  stage.cluster.settle();
+};
+const restart = (stage: Stage) => {
+  const annotations = { 'kubectl.kubernetes.io/restartedAt': stage.ports.clock().toISOString() };
+  editSet(stage, { metadata: { annotations } });
+  stage.cluster.settle();
+};
+/** Why the resync would wake the function two minutes later. */
+function doubt(stage: Stage): string | undefined {
+  stage.advance(120_000);
+  const summaries = new Summaries();
+  for (const pod of podsOf(stage)) summaries.addPod(pod);
+  summaries.addStatefulSet(stage.live('StatefulSet'));
+  return doubtAbout(stage.live('Mysql'), summaries.get(`${REF.namespace}/${REF.name}`), stage.ports.clock());
+}
+
+describe('an upgrade of the operator', () => {
+  test('replaces no pod, there and back, and the resync lets the function sleep', async () => {
+    await using stage = await aSettledStage();
+    const before = uidsOf(stage);
+    for (let times = 0; times < 2; times += 1) {
+      assert.equal(await upgraded(stage), 'Healthy');
+      assert.equal(stage.live('StatefulSet').spec.template.spec.terminationGracePeriodSeconds, 121);
+      assert.equal(doubt(stage), undefined);
+      await stage.settled();
+    }
+    assert.deepEqual(uidsOf(stage), before);
+  });
+
+  test('gives a pod the new template when it restarts anyway', async () => {
+    await using stage = await aSettledStage();
+    await upgraded(stage);
+    deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-2' });
+    stage.advance(1_000);
+    await upgraded(stage);
+    assert.deepEqual(
+      podsOf(stage).map(({ spec }) => spec.terminationGracePeriodSeconds),
+      [120, 120, 121],
+    );
+  });
+
+  test('replaces no pod while all of them start, as after a reboot of the nodes', async () => {
+    await using stage = await aSettledStage();
+    for (const name of ['db-0', 'db-1', 'db-2'])
+      deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name }, 0);
+    stage.advance(0);
+    stage.advance(200);
+    const before = uidsOf(stage);
+    assert.equal(before.length, 3);
+    await upgraded(stage);
+    assert.deepEqual(uidsOf(stage), before);
+  });
+
+  test('replaces no pod while the cluster wakes from hibernation', async () => {
+    await using stage = await aSettledStage();
+    stage.apply({ size: 0 });
+    await stage.settled();
+    stage.apply({ size: 3 });
+    for (let passes = 0; uidsOf(stage).length < 3; passes += 1) {
+      assert.ok(passes < 20);
+      await stage.pass();
+      stage.advance(300);
+    }
+    const before = uidsOf(stage);
+    await upgraded(stage);
+    assert.deepEqual(uidsOf(stage), before);
+  });
+
+  test('waits with the new template until the controller has looked at the last one', async () => {
+    await using stage = await aSettledStage();
+    const before = uidsOf(stage);
+    const { generation } = stage.live('StatefulSet').metadata;
+    stage.intercept = ({ method, path }) =>
+      method === 'GET' && path.includes('/statefulsets/db')
+        ? {
+            status: 200,
+            body: {
+              ...stage.live('StatefulSet'),
+              metadata: { ...stage.live('StatefulSet').metadata, generation: generation + 1 },
+            },
+          }
+        : undefined;
+    await next(REF, stage.ports, signal());
+    assert.equal(stage.live('StatefulSet').spec.template.spec.terminationGracePeriodSeconds, 120);
+    stage.intercept = undefined;
+    await upgraded(stage);
+    assert.deepEqual(uidsOf(stage), before);
+  });
+
+  test('does not keep a later change, or a restart that somebody asks for, from any pod', async () => {
+    await using stage = await aSettledStage();
+    await upgraded(stage);
+    const before = uidsOf(stage);
+    stage.apply({ image: 'mysql:8.4.9' });
+    await upgraded(stage);
+    assert.deepEqual(imagesOf(stage), new Set(['mysql:8.4.9']));
+    await stage.settled();
+    const changed = uidsOf(stage);
+    assert.ok(before.every((uid) => !changed.includes(uid)));
+    restart(stage);
+    assert.equal(doubt(stage), 'a pod is outdated');
+    await stage.settled();
+    assert.ok(uidsOf(stage).every((uid) => !changed.includes(uid)));
+    assert.equal(doubt(stage), undefined);
+  });
+
+  test('in the middle of a rollout replaces each pod once', async () => {
+    for (let passes = 0; passes < 40; passes += 8) {
+      await using stage = await aSettledStage();
+      const seen = new Set(uidsOf(stage));
+      stage.apply({ image: 'mysql:8.4.9' });
+      for (let pass = 0; pass < passes; pass += 1) {
+        await stage.pass();
+        stage.advance(300);
+        for (const uid of uidsOf(stage)) seen.add(uid);
+      }
+      await upgraded(stage);
+      for (const uid of uidsOf(stage)) seen.add(uid);
+      assert.deepEqual([passes, seen.size, ...imagesOf(stage)], [passes, 6, 'mysql:8.4.9']);
+      assert.equal(doubt(stage), undefined);
+    }
+  });
+});
+
+describe('a pod that was made while somebody had edited the StatefulSet', () => {
+  for (const [when, settle] of [
+    ['', (stage: Stage) => stage.settled()],
+    [', also when the operator is upgraded then', upgraded],
+  ] as const)
+    test(`gets the image of the spec again${when}`, async () => {
+      await using stage = await aSettledStage();
+      stage.apply({ paused: true });
+      await stage.settled();
+      editImage(stage, 'mysql:8.4-debug');
+      deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-2' });
+      for (let seconds = 0; seconds < 60; seconds += 1) stage.advance(1_000);
+      assert.ok(imagesOf(stage).has('mysql:8.4-debug'));
+      stage.apply({ paused: false });
+      await settle(stage);
+      assert.deepEqual(imagesOf(stage), new Set(['mysql:8.4']));
+    });
+});

@@ -1,0 +1,75 @@
+/** The function as in production, on an embedded cluster in real time. Its passes and its requests to the API server are recorded. */
+
+import { refKey } from '../../../src/api/names.ts';
+import { startFunction } from '../../../src/controller/function.ts';
+import type { Pass } from '../../../src/controller/pass.ts';
+import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { type ServedCluster, serveCluster } from '../../../src/dev/fakes/served.ts';
+import { readConfig } from '../../../src/runtime/config.ts';
+import { createLog } from '../../../src/runtime/log.ts';
+import { type Answer, type Sent, send } from './server.ts';
+
+export interface World extends ServedCluster {
+  readonly post: (sent: Sent) => Promise<Answer>;
+  /** All requests to the API server, in order. */
+  readonly requests: { readonly method: string; readonly path: string }[];
+  readonly passes: { readonly key: string; readonly pass: Pass }[];
+  /** Resolves once a pass over the Mysql has ended in this state. The first `since` passes do not count. */
+  readonly until: (key: string, state: Pass['state'], since?: number) => Promise<void>;
+}
+
+/** Modelled servers are this many times as quick as real ones. */
+const SPEED = 100;
+
+export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {}): Promise<World> {
+  await using cleanup = new AsyncDisposableStack();
+  const requests: World['requests'] = [];
+  const served = await serveCluster({
+    speed: SPEED,
+    intercept: (request) => {
+      requests.push(request);
+      return intercept?.(request);
+    },
+  });
+  cleanup.use(served);
+  const { cluster, client } = served;
+  cleanup.defer(cluster.run());
+
+  const passes: World['passes'] = [];
+  const watchers = new Set<() => void>();
+  const server = await startFunction({
+    config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20' }, undefined),
+    cluster: client,
+    members: cluster.members,
+    log: createLog('silent'),
+    host: '127.0.0.1',
+    onPass: (ref, pass) => {
+      passes.push({ key: refKey(ref), pass });
+      for (const watcher of watchers) watcher();
+    },
+  });
+  cleanup.defer(async () => void (await server.close()));
+
+  const until: World['until'] = (key, state, since = 0) =>
+    new Promise((resolve) => {
+      const watcher = () => {
+        if (!passes.slice(since).some((one) => one.key === key && one.pass.state === state)) return;
+        watchers.delete(watcher);
+        resolve();
+      };
+      watchers.add(watcher);
+      watcher();
+    });
+  const resources = cleanup.move();
+  return {
+    ...served,
+    requests,
+    passes,
+    until,
+    post: (sent) => send(server.port, sent),
+    [Symbol.asyncDispose]: () => resources.disposeAsync(),
+  };
+}
+
+export const mysqlYaml = (name: string, spec = '{ size: 3, image: "mysql:8.4" }'): string =>
+  `{ apiVersion: example.com/v1alpha1, kind: Mysql, metadata: { name: ${name}, namespace: default }, spec: ${spec} }`;

@@ -1,0 +1,204 @@
+/** The bundles, with their code caches. */
+import assert from 'node:assert/strict';
+import { execFile, execFileSync, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import type { AddressInfo, Server } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { type Connection, createServer } from 'mysql2';
+import { type Bundled, FUNCTIONS, MOST_BYTES, PROGRAMS } from '../../src/tools/build/bundle.ts';
+import { makePrograms } from '../../src/tools/build/programs.ts';
+import { BackupBench, onlyMember } from '../support/backup-job.ts';
+import { nodeOptions } from '../support/node-options.ts';
+import { scriptedServer } from '../support/scripted-server.ts';
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+const dist = mkdtempSync(join(tmpdir(), 'dist-'));
+let bundles: readonly Bundled[];
+before(async () => {
+  // the build needs no program of this machine but Node
+  const { PATH } = process.env;
+  process.env.PATH = '/nowhere';
+  bundles = await makePrograms(root, dist);
+  process.env.PATH = PATH;
+});
+after(() => rmSync(dist, { recursive: true }));
+
+for (const name of FUNCTIONS) {
+  describe(`the bundle of ${name}`, () => {
+    const file = join(dist, `${name}.cjs`);
+    const cache = join(dist, `${name}.bundle.cjs.cache`);
+    // with the options of the manifests: some of V8's make a code cache useless
+    const help = () =>
+      spawnSync(process.execPath, [file, '--help'], {
+        encoding: 'utf8',
+        env: { NODE_OPTIONS: nodeOptions(name) },
+      });
+
+    test('starts with its code cache', () => {
+      const { status, stdout } = help();
+      assert.equal(status, 0);
+      assert.doesNotMatch(stdout, /code cache/);
+      assert.match(stdout, /Environment:/);
+    });
+
+    test('starts without a code cache too, and with one of another V8', () => {
+      // The log tells of the cache of another V8.
+      const own = readFileSync(cache);
+      try {
+        const foreign = Buffer.from(own);
+        // the first words are V8's magic number and version
+        foreign.fill(0x5a, 0, 8);
+        writeFileSync(cache, foreign);
+        const { status, stdout } = help();
+        assert.equal(status, 0);
+        assert.match(stdout, /"msg":"the code cache is of another Node: starting without it"/);
+        rmSync(cache);
+        assert.equal(help().status, 0);
+      } finally {
+        writeFileSync(cache, own);
+      }
+    });
+  });
+}
+
+describe('the bundles', () => {
+  test('hold nothing of the embedded cluster, of tests, of tools or of the docs', () => {
+    for (const [index, name] of PROGRAMS.entries()) {
+      const inputs = bundles[index]?.inputs ?? assert.fail();
+      assert.ok(inputs.includes(`functions/${name}/main.ts`));
+      assert.deepEqual(
+        inputs.filter((path) =>
+          /src\/(local|fakes|testing|resource\/reasons)|test|fast-check|@bufbuild|yaml/.test(path),
+        ),
+        [],
+      );
+    }
+  });
+
+  test('are no larger than they may be', () => {
+    const most: Readonly<Record<string, number>> = MOST_BYTES;
+    assert.deepEqual(bundles.map(({ name }) => name).sort(), Object.keys(most).sort());
+    assert.deepEqual(
+      bundles.filter(({ name, bytes }) => bytes > MOST_BYTES[name]),
+      [],
+    );
+  });
+
+  test('hold no tables or certificates that nothing asks for', () => {
+    // The programs do not hold the modules that are loaded on demand.
+    for (const { name, inputs } of bundles) {
+      const left = inputs.filter((path) =>
+        /node_modules\/(iconv-lite\/encodings\/(.*-generated|tables)|mime-db|aws-ssl-profiles)\b/.test(path),
+      );
+      assert.deepEqual(left, [], name);
+    }
+    const inPrograms = bundles.slice(0, PROGRAMS.length).flatMap(({ inputs }) => inputs);
+    assert.deepEqual(
+      inPrograms.filter((path) => /node_modules\/(mysql2|@kubernetes|@peculiar)\//.test(path)),
+      [],
+    );
+  });
+
+  test('of modules that are loaded on demand work, and those that a new Mysql needs have a code cache', () => {
+    const loaded = (name: string, expression: string) =>
+      execFileSync(
+        process.execPath,
+        ['-p', `const loaded = require(${JSON.stringify(join(dist, `${name}.cjs`))}); ${expression}`],
+        { encoding: 'utf8', env: { NODE_OPTIONS: nodeOptions('reconcile') } },
+      );
+    assert.equal(loaded('mysql2', 'typeof loaded.createConnection'), 'function\n');
+    assert.equal(loaded('kubeconfig', 'typeof new loaded.KubeConfig().loadFromDefault'), 'function\n');
+    for (const name of ['mysql2', 'x509'])
+      assert.ok(statSync(join(dist, `${name}.bundle.cjs.cache`)).size > 100_000, name);
+  });
+});
+
+test('the bundle of backup asks members, and brings data to the store and back', async () => {
+  await using bench = await BackupBench.create();
+  await using server = await scriptedServer('9.7.4', onlyMember);
+  bench.write('credentials/operator-password', 'secret');
+  bench.write('copy/shop/orders.ibd', 'rows');
+  const backup = (command: string) =>
+    promisify(execFile)(process.execPath, [join(dist, 'backup.cjs'), command], {
+      env: { ...bench.env, DONORS: `127.0.0.1:${server.port}` },
+    });
+  await backup('check');
+  assert.equal(bench.read('job/donors'), `db-0:${server.port}\n`);
+  await backup('upload');
+  bench.write('copy/shop/orders.ibd', '');
+  await backup('fetch');
+  assert.equal(bench.read('copy/shop/orders.ibd'), 'rows');
+});
+
+describe('the bundled driver', () => {
+  test('reads a server’s greeting, its text and its refusals', async () => {
+    const server = createServer((connection: Greeting) => {
+      // the client may end at once
+      connection.on('error', () => undefined);
+      // each command counts its packets from 0
+      const anew = () => {
+        connection.sequenceId = 0;
+      };
+      connection.serverHandshake({
+        protocolVersion: 10,
+        serverVersion: '9.7.4',
+        connectionId: 1,
+        statusFlags: 2,
+        characterSet: 255,
+        capabilityFlags: 0xffffff,
+        authCallback: (_: unknown, welcome: (refusal: null) => void) => {
+          welcome(null);
+          anew();
+        },
+      });
+      connection.on('query', (sql: string) => {
+        if (sql.startsWith('SELECT'))
+          connection.writeTextResult([{ told: 'ñ 𝄞' }], [textColumn('told')] as never);
+        else connection.writeError({ code: 1290, message: 'ñ: --super-read-only' });
+        anew();
+      });
+    }) as unknown as Greeter;
+    server.listen(0, '127.0.0.1');
+    await once(server._server, 'listening');
+    const { port } = server._server.address() as AddressInfo;
+    const client = `const { createConnection } = require(${JSON.stringify(join(dist, 'mysql2.cjs'))});
+    const connection = createConnection({ host: '127.0.0.1', port: ${port}, user: 'u', password: '' }).promise();
+    (async () => {
+      const [[row]] = await connection.query('SELECT 1');
+      const refusal = await connection.query('INSERT').catch((error) => error);
+      console.log(JSON.stringify([row.told, refusal.errno, refusal.sqlMessage]));
+      connection.destroy();
+    })();`;
+    const { stdout } = await promisify(execFile)(process.execPath, ['-e', client], { timeout: 20_000 });
+    server._server.close();
+    assert.deepEqual(JSON.parse(stdout), ['ñ 𝄞', 1290, 'ñ: --super-read-only']);
+  });
+});
+
+/** The driver's own server, with the members that its types leave out. */
+interface Greeter {
+  readonly _server: Server;
+  listen(port: number, host: string): void;
+}
+type Greeting = Connection & { sequenceId: number };
+
+/** A column of text in utf8mb4, as a result names it. */
+const textColumn = (name: string) => ({
+  catalog: 'def',
+  schema: '',
+  table: '',
+  orgTable: '',
+  name,
+  orgName: name,
+  characterSet: 255,
+  columnLength: 100,
+  columnType: 253,
+  type: 253,
+  flags: 0,
+  decimals: 0,
+});

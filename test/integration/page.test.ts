@@ -1,0 +1,95 @@
+/** The page of `npm start`, as a person uses it in a browser. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { type Browser, chromium, type Page } from 'playwright-core';
+
+const MAIN = new URL('../../src/dev/local/main.ts', import.meta.url).pathname;
+const PLACES = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/google-chrome'];
+const executablePath = PLACES.find((path) => path && existsSync(path));
+
+describe('the page of npm start', {
+  skip: executablePath ? false : 'there is no Chromium: name one in CHROMIUM',
+}, () => {
+  const child = spawn(process.execPath, [
+    MAIN,
+    '--model',
+    '--speed',
+    '10',
+    '--port',
+    '0',
+    '--page-port',
+    '0',
+  ]);
+  let [url, output] = ['', ''];
+  let browser: Browser;
+  let page: Page;
+  /** What the page itself complains about. */
+  const errors: string[] = [];
+  before(async () => {
+    for await (const chunk of child.stdout.iterator({ destroyOnReturn: false })) {
+      output += chunk;
+      url = /See it live\s+(\S+)/.exec(output)?.[1] ?? '';
+      if (url) break;
+    }
+    child.stdout.resume();
+    browser = await chromium.launch({ ...(executablePath && { executablePath }) });
+    page = await browser.newPage();
+    page.on('pageerror', (error) => errors.push(String(error)));
+    await page.goto(url);
+  });
+  after(async () => {
+    await browser?.close();
+    child.kill('SIGINT');
+    await once(child, 'exit');
+  });
+
+  const card = () => page.getByRole('region', { name: 'default/mysql-sample' });
+  const press = (name: string) => page.getByRole('button', { name }).first().press('Enter');
+
+  test('shows the members, and what happens when the primary is killed', async () => {
+    await card().getByText('Healthy', { exact: true }).waitFor();
+    await card().getByText('mysql-sample-0 accepts writes').waitFor();
+    await press('Kill the primary');
+    await page.getByText('Done: kubectl delete pod mysql-sample-0 --force').waitFor();
+    await card()
+      .getByText(/3 members are ONLINE; mysql-sample-[12] accepts writes/)
+      .waitFor();
+    await page.getByRole('list', { name: 'What happens' }).getByText('patched: primary').first().waitFor();
+  });
+
+  test('says why something cannot be done', async () => {
+    await press('Restore a copy');
+    await page.getByText('Not done: there is no backup of mysql-sample yet: back it up first').waitFor();
+  });
+
+  test('backs up, and restores a copy beside it', async () => {
+    await press('Back up');
+    await card()
+      .getByText(/The last good backup is of/)
+      .waitFor({ timeout: 120_000 });
+    await press('Restore a copy');
+    const copy = page.getByRole('region', { name: 'default/mysql-copy' });
+    await copy.getByText('Healthy', { exact: true }).waitFor({ timeout: 120_000 });
+  });
+
+  test('posts an event, and gives the command that does the same', async () => {
+    await page.getByLabel('Mysql, as namespace/name').fill('default/another');
+    await press('Post');
+    await page.getByText('204: done').first().waitFor();
+    await page.getByText("-H 'ce-subject: default/another'").waitFor();
+  });
+
+  test('has no errors, and fits a phone', async () => {
+    await page.setViewportSize({ width: 360, height: 800 });
+    assert.equal(await page.evaluate('document.documentElement.scrollWidth'), 360);
+    assert.deepEqual(errors, []);
+  });
+
+  test('takes no orders from other sites', async () => {
+    const order = { method: 'POST', body: 'default/mysql-sample', headers: { origin: 'http://example.com' } };
+    assert.equal((await fetch(`${url}do/kill`, order)).status, 403);
+  });
+});

@@ -1,0 +1,261 @@
+/** `kubectl mysql` as a person uses it: the bundled file on the PATH, and an API server. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { type AddressInfo, createServer, type Socket } from 'node:net';
+import { tmpdir } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { gunzipSync } from 'node:zlib';
+import { ANNOTATION, API_VERSION } from '../../src/api/names.ts';
+import { archive } from '../../src/backup/archiver/pass.ts';
+import { formatRecord } from '../../src/backup/status/record.ts';
+import { reconcile } from '../../src/controller/reconcile.ts';
+import { archiveOn } from '../../src/dev/fakes/archive.ts';
+import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { applyMysql, editObject } from '../support/hands.ts';
+import { aSettledStage, REF, type Stage, signal } from '../support/stage.ts';
+
+const run = promisify(execFile);
+const root = new URL('../..', import.meta.url).pathname;
+const withoutKubectl = await run('kubectl', ['version', '--client']).then(
+  () => false as const,
+  () => 'there is no kubectl on the PATH',
+);
+
+describe('kubectl mysql', { skip: withoutKubectl }, () => {
+  const folder = mkdtempSync(join(tmpdir(), 'plugin-'));
+  let stage: Stage;
+  let api: Awaited<ReturnType<typeof serveApi>>;
+  let answer: (path: string) => Interception | undefined = () => undefined;
+  before(async () => {
+    await run(process.execPath, [join(root, 'src/tools/build/plugin.ts')]);
+    stage = await aSettledStage({ users: [{ name: 'app' }] });
+    api = await serveApi(stage.cluster.api, { intercept: ({ path }) => answer(path) });
+  });
+  after(async () => {
+    await api?.close();
+    await stage?.[Symbol.asyncDispose]();
+    rmSync(folder, { recursive: true });
+  });
+
+  const type = async (command: string, ...args: readonly string[]) => {
+    const PATH = [join(root, 'dist/plugin'), process.env.PATH].join(delimiter);
+    const env = { ...process.env, PATH, KUBECONFIG: api.kubeconfig, NO_COLOR: '1' };
+    return run(command, args, { env, cwd: folder }).then(
+      ({ stdout }) => ({ code: 0, output: stdout }),
+      ({ code, stdout, stderr }) => ({ code, output: stdout + stderr }),
+    );
+  };
+  const mysql = (...args: readonly string[]) => type('kubectl', 'mysql', ...args);
+  /** Resolves when the API is asked for this the next time. */
+  const asked = (path: RegExp) =>
+    new Promise<void>((resolve) => {
+      answer = (each) => {
+        if (path.test(each)) resolve();
+        return undefined;
+      };
+    });
+  const forbidden = (resource: string) => (path: string) =>
+    path.endsWith(`/${resource}`)
+      ? {
+          status: 403,
+          body: {
+            apiVersion: 'v1',
+            kind: 'Status',
+            status: 'Failure',
+            reason: 'Forbidden',
+            message: `${resource} is forbidden: User "eve" cannot list resource "${resource}" in API group "" in the namespace "default"`,
+          },
+        }
+      : undefined;
+
+  test('tells how a Mysql is, and what to type now', async () => {
+    const { output } = await mysql('status', 'db');
+    assert.match(output, /^db {2}Healthy\n3 members are ONLINE/);
+    assert.match(output, /^db-0 +primary +ONLINE/m);
+    assert.match(output, /Secret db-app\./);
+    assert.match(output, /Next: {2}kubectl mysql connect db\n$/);
+    const [first] = JSON.parse((await mysql('status', '-o', 'json')).output);
+    assert.deepEqual([first.name, first.state, first.next], ['db', 'Healthy', 'kubectl mysql connect db']);
+    assert.match(output, /^There are no backups/m);
+  });
+
+  test('shows this namespace, or with -A all, and its commands lead to the same place', async () => {
+    stage.cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: web } }');
+    applyMysql(stage.cluster, { namespace: 'web', name: 'blog' }, { size: 1, image: 'mysql:8.4' });
+    assert.doesNotMatch((await mysql('status')).output, /NAMESPACE|blog/);
+    assert.match((await mysql('status', '-A')).output, /^NAMESPACE[\s\S]*^web +blog/m);
+    const all = JSON.parse((await mysql('status', '-A', '-o', 'json')).output);
+    assert.deepEqual(
+      all.map(({ next }: { next: string }) => next),
+      ['kubectl mysql connect db -n default', 'kubectl mysql check -n web'],
+    );
+    const there = ['-n', 'default', '--context', 'embedded'];
+    const { output } = await mysql('status', 'db', ...there);
+    assert.match(output, /Next: {2}kubectl mysql connect db -n default --context=embedded\n$/);
+  });
+
+  test('gives a pipe everything, and ends when its reader has enough', async () => {
+    const one = stage.live('Mysql');
+    const list = { apiVersion: API_VERSION, kind: 'MysqlList', metadata: { resourceVersion: '1' } };
+    const items = Array.from({ length: 500 }, (_, index) => ({
+      ...one,
+      metadata: { ...one.metadata, name: `db-${index}` },
+    }));
+    answer = (path) => (path.endsWith('/mysqls') ? { status: 200, body: { ...list, items } } : undefined);
+    const whole = await type('sh', '-c', 'kubectl mysql status -o json | cat');
+    const head = await type('sh', '-c', 'kubectl mysql status -o json 2>&1 | head -n 1');
+    answer = () => undefined;
+    assert.equal(JSON.parse(whole.output).length, items.length);
+    assert.equal(head.output, '[\n');
+  });
+
+  test('does not wait for a login that hangs', async () => {
+    const server = createServer().listen(0, '127.0.0.1');
+    await once(server, 'listening');
+    const { port } = server.address() as AddressInfo;
+    const login = {
+      apiVersion: 'client.authentication.k8s.io/v1',
+      command: process.execPath,
+      args: ['-e', `require('node:net').connect(${port}, '127.0.0.1')`],
+      interactiveMode: 'Never',
+    };
+    // kubectl logs in only where it is safe
+    const config = readFileSync(api.kubeconfig, 'utf8')
+      .replace('http:', 'https:')
+      .replace('user: {}', `user: { exec: ${JSON.stringify(login)} }`);
+    writeFileSync(join(folder, 'login.yaml'), config);
+    const began = once(server, 'connection') as Promise<[Socket]>;
+    const { code, output } = await mysql('status', '--kubeconfig=login.yaml');
+    const [socket] = await began;
+    assert.equal(socket.readyState, 'open', 'it still hangs');
+    assert.deepEqual([code, /^no answer within/.test(output)], [1, true], output);
+    socket.destroy();
+    server.close();
+  });
+
+  test('shows the rest when a right is missing, and names the right', async () => {
+    answer = forbidden('events');
+    const { code, output } = await mysql('status', 'db');
+    answer = () => undefined;
+    assert.equal(code, 0);
+    assert.match(output, /No Events: you may not list resource events/);
+    assert.match(output, /^db-0 +primary/m);
+  });
+
+  test('names what is wrong, with the way out', async () => {
+    for (const [args, words] of [
+      [['status', 'nobody'], /"nobody" not found/],
+      [['backup', 'db'], /db has no spec\.backup: kubectl explain/],
+      [['backup', 'nobody'], /"nobody" not found/],
+      [['report', 'nobody'], /"nobody" not found/],
+      [['primary', 'db', 'other-1'], /as in kubectl mysql primary/],
+      [['frobnicate'], /--help lists them/],
+      [['status', '--colour'], /--help lists what there is/],
+    ] as const) {
+      const { code, output } = await mysql(...args);
+      assert.equal(code, 1, args.join(' '));
+      assert.match(output, words);
+      assert.doesNotMatch(output, /\n {4}at /);
+    }
+  });
+
+  test('packs a report that holds no value of a Secret', async () => {
+    assert.match((await mysql('report')).output, /\.tar\.gz has objects/);
+    const [file = '', ...others] = readdirSync(folder).filter((name) => name.endsWith('.gz'));
+    assert.deepEqual(others, []);
+    const content = gunzipSync(readFileSync(join(folder, file))).toString();
+    assert.match(content, /kind: Mysql/);
+    const { api: live } = stage.cluster;
+    const values = live
+      .list(live.kindOf('v1', 'Secret'))
+      .flatMap(({ data }) => Object.entries(data as Readonly<Record<string, string>>))
+      .filter(([key]) => /password|\.key$|uri$/.test(key))
+      .map(([, value]) => value);
+    assert.ok(values.length > 3);
+    for (const value of values) {
+      assert.ok(!content.includes(value));
+      assert.ok(!content.includes(Buffer.from(value, 'base64').toString()));
+    }
+  });
+
+  test('says what kubectl answers when it is no JSON', async () => {
+    writeFileSync(join(folder, 'kubectl'), '#!/bin/sh\necho Welcome\n', { mode: 0o755 });
+    const { code, output } = await type('sh', '-c', 'PATH=$PWD:$PATH; kubectl-mysql status');
+    rmSync(join(folder, 'kubectl'));
+    assert.deepEqual([code, output], [1, 'kubectl get mysql gave no JSON, but: Welcome\n']);
+  });
+
+  test('restores when the last writes are in the bucket, and waits until the new Mysql serves', async () => {
+    const { cluster, ports } = stage;
+    Object.assign(ports, { ownImage: async () => 'operator:1' });
+    const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
+    cluster.applyYaml(
+      JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
+    );
+    stage.apply({ backup: { store: { bucket: 'backups', credentialsSecret: 's3' } } });
+    await stage.settled();
+    await archive(REF, { ...archiveOn(cluster), ...ports, nudge: async () => undefined }, signal());
+    const conditionsOf = (name: string): Readonly<Record<string, string>> =>
+      Object.fromEntries(
+        (stage.live('Mysql', name)?.status?.conditions ?? []).map(
+          ({ type: condition, status, reason }: Record<string, string>) => [condition, `${status} ${reason}`],
+        ),
+      );
+    const until = async (name: string, condition: string, wanted: string) => {
+      for (let passes = 0; conditionsOf(name)[condition] !== wanted; passes += 1) {
+        assert.ok(passes < 200, JSON.stringify(conditionsOf(name)));
+        stage.advance(500);
+        await reconcile({ ...REF, name }, ports, signal());
+        cluster.settle();
+      }
+    };
+    await until('db', 'Protected', 'True Fresh');
+
+    const looks = /cronjobs\/db-backup$|mysqls\/copy$/;
+    const isLooking = asked(looks);
+    const restored = mysql('restore', 'db', 'copy');
+    await Promise.race([isLooking, restored]);
+    await Promise.race([asked(looks), restored]);
+    assert.equal(stage.live('Mysql', 'copy'), undefined);
+    const now = new Date(Date.now() + 60_000).toISOString();
+    const record = formatRecord({ history: '', since: '', last: now, gtids: '', at: now });
+    const annotations = { [ANNOTATION.archived]: record };
+    editObject(cluster, 'batch/v1', 'CronJob', { ...REF, name: 'db-backup' }, { metadata: { annotations } });
+    await Promise.race([asked(/mysqls\/copy$/), restored]);
+
+    await until('copy', 'Degraded', 'True FullOutage');
+    for (const _ of ['sees it', 'waits on']) await Promise.race([asked(/mysqls\/copy$/), restored]);
+    await until('copy', 'Ready', 'True Healthy');
+    const { code, output } = await restored;
+    assert.deepEqual([code, output], [0, 'copy has the data. Look at them: kubectl mysql connect copy\n']);
+  });
+
+  test('says a cause once, and leads to the log of the member that does not answer', async () => {
+    const { model } = stage.cluster;
+    for (const ordinal of [0, 1, 2]) model.kill(stage.server(ordinal));
+    model.hang(stage.server(1));
+    await stage.settled();
+    const { output } = await mysql('status', 'db');
+    assert.match(output, /^db {2}FullOutage/);
+    const [, cause = ''] = output.split('\n');
+    assert.match(cause, /db-1 does not answer/);
+    assert.equal(output.split(cause).length, 2, output);
+    assert.match(output, /^db-1 .*Unanswering +8\.4\.0$/m);
+    assert.match(output, /Next: {2}kubectl logs db-1 -c mysqld\n$/);
+    model.hang(stage.server(1), false);
+    await stage.settled();
+  });
+
+  test('names the danger of a command behind it, and the namespace before that', async () => {
+    const { model } = stage.cluster;
+    model.writeErrant(stage.server(2));
+    model.kill(stage.server(2));
+    await stage.settled();
+    const { output } = await mysql('status', 'db', '-n', 'default');
+    assert.match(output, /rebuild=db-2 -n default {4}# gives up what only db-2 has\n$/);
+  });
+});

@@ -1,0 +1,159 @@
+/** Somebody who follows a page on the cluster of `npm start`: applies its Mysqls and types its commands, one section after the other. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { Mysql } from '../../src/api/mysql.ts';
+import { API_VERSION, KIND, type MysqlRef, podName } from '../../src/api/names.ts';
+import type { State } from '../../src/api/reasons.ts';
+import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { at, conditionOf, nameOf } from '../../src/dev/fakes/kubernetes/index.ts';
+import type { Server } from '../../src/dev/fakes/mysql/index.ts';
+import type { Embedded } from '../../src/dev/local/embedded.ts';
+import { NUDGE } from '../../src/runtime/event/concern.ts';
+import { poster } from '../../src/runtime/event/post.ts';
+import type { Section } from '../support/pages.ts';
+
+/** What the reader has before the page says anything. */
+export const SHOP = {
+  apiVersion: API_VERSION,
+  kind: KIND,
+  metadata: { name: 'shop' },
+  spec: { size: 3, image: 'mysql:9.7' },
+} as Mysql;
+
+export interface World {
+  readonly cluster: EmbeddedCluster;
+  readonly shop: MysqlRef;
+  readonly server: (ordinal: number) => Server;
+}
+
+/** What a section is about: its commands have to lead out of it. */
+export interface Trouble {
+  readonly begins: (world: World) => void;
+  /** By which the reader knows it. Default: the heading. */
+  readonly state?: State;
+  /** What helps beside the commands. */
+  readonly ends?: (world: World) => void;
+  /** Default: Healthy. */
+  readonly leadsTo?: State;
+}
+
+/** Milliseconds. */
+const DEADLINE = 60_000;
+/** The one that the pages restore; the tests take that of a backup. */
+const MOMENT = '2026-12-17T14:02:59Z';
+/** Takes out a setting that the operator refuses. */
+const EDITOR = 'sed -i /server_id/d';
+
+/** Follows section after section, in a namespace of their own. `folder`: for files, and where the plugin is. `troubles`: by heading. */
+export async function aReader(
+  { cluster, sink, kubeconfig }: Embedded,
+  folder: string,
+  page: string,
+  troubles: Readonly<Record<string, Trouble>>,
+) {
+  const namespace = page.toLowerCase().replaceAll(/\W/g, '-');
+  const KUBECONFIG = join(folder, namespace);
+  const own = readFileSync(kubeconfig, 'utf8').replace('namespace: default', `namespace: ${namespace}`);
+  writeFileSync(KUBECONFIG, own);
+  const env = { ...process.env, EDITOR, KUBECONFIG, PATH: [folder, process.env.PATH].join(delimiter) };
+  const type = (script: string) =>
+    promisify(execFile)('bash', ['-c', `set -eo pipefail\n${script}`], {
+      cwd: folder,
+      env,
+      timeout: DEADLINE,
+    });
+  await type(`kubectl create namespace ${namespace}`);
+
+  const { api, model } = cluster;
+  const shop = { namespace, name: 'shop' };
+  const server = (ordinal: number) =>
+    model.server(namespace, podName(shop.name, ordinal)) ?? assert.fail(`there is no server ${ordinal}`);
+  const mysqls = () => api.list(api.kindOf(API_VERSION, KIND), namespace);
+  const jobs = () => api.list(api.kindOf('batch/v1', 'Job'), namespace);
+
+  /** What the reader would see, for the error of a test. */
+  const seen = () =>
+    [
+      ...mysqls().map((mysql) => `${nameOf(mysql)}: ${JSON.stringify(at(mysql, 'status', 'conditions'))}`),
+      ...jobs().map((job) => `${nameOf(job)}: ${JSON.stringify(at(job, 'status'))}`),
+    ].join('\n');
+
+  const until = (what: string, holds: () => boolean) =>
+    new Promise<void>((resolve, reject) => {
+      const end = (settle: () => void) => {
+        stop();
+        clearTimeout(deadline);
+        settle();
+      };
+      const look = () => void (holds() && end(resolve));
+      const stop = api.onChange(look);
+      const deadline = setTimeout(
+        () => end(() => reject(new Error(`never came: ${what}\n${seen()}`))),
+        DEADLINE,
+      );
+      look();
+    });
+  const rest = () =>
+    until('nothing is under way', () =>
+      [
+        ...mysqls().map(
+          (mysql) =>
+            at(mysql, 'status', 'observedGeneration') === at(mysql, 'metadata', 'generation') &&
+            conditionOf(mysql, 'Progressing')?.status === 'False',
+        ),
+        ...jobs().map((job) => (conditionOf(job, 'Complete') ?? conditionOf(job, 'Failed')) !== undefined),
+      ].every(Boolean),
+    );
+  const isProtected = () => mysqls().some((mysql) => conditionOf(mysql, 'Protected')?.status === 'True');
+  const reaches = (state: string) =>
+    until(state, () =>
+      mysqls().some((mysql) => nameOf(mysql) === shop.name && conditionOf(mysql, 'Ready')?.reason === state),
+    );
+  /** As the resync does within minutes. */
+  const nudge = poster({ sink: new URL(sink), type: NUDGE, from: 'test', clock: () => new Date() });
+
+  /** The manifests that the reader has at hand. */
+  const manifests = new Map([[shop.name, SHOP]]);
+  const apply = async () => {
+    const documents = Array.from(manifests.values(), (mysql) => JSON.stringify(mysql));
+    writeFileSync(join(folder, 'mysqls.json'), documents.join('\n'));
+    await type('kubectl apply -f mysqls.json');
+    await rest();
+  };
+
+  return async ({ heading, steps }: Section): Promise<void> => {
+    const trouble = troubles[heading];
+    let isPrepared = false;
+    for (const step of steps) {
+      if (typeof step !== 'string') {
+        manifests.set(step.metadata.name, step);
+        isPrepared = false;
+        continue;
+      }
+      if (!isPrepared) {
+        await apply();
+        trouble?.begins({ cluster, shop, server });
+        if (trouble) await reaches(trouble.state ?? heading);
+      }
+      isPrepared = true;
+      if (!trouble) await rest();
+      // the first backup is followed by another one when the archive began after it, and no restore reaches a moment between the two
+      if (step.includes(MOMENT)) await until('the data are protected', isProtected);
+      const backup = at(mysqls()[0], 'status', 'backup', 'lastSuccessfulBackup', 'time');
+      await type(
+        step
+          .replaceAll('http://127.0.0.1:8080/', sink)
+          .replaceAll(MOMENT, String(backup))
+          // a reader ends it
+          .replaceAll('--watch', '--watch=false'),
+      );
+    }
+    if (!trouble) return;
+    trouble.ends?.({ cluster, shop, server });
+    await nudge(shop, AbortSignal.timeout(DEADLINE));
+    await reaches(trouble.leadsTo ?? 'Healthy');
+  };
+}

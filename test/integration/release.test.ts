@@ -1,0 +1,341 @@
+/** What `npm run release` writes, as the tools of users take it. One release serves all tests here. */
+import assert from 'node:assert/strict';
+import { execFile, execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import { parseAllDocuments } from 'yaml';
+import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { PROGRAMS } from '../../src/tools/build/bundle.ts';
+import { type Released, release } from '../../src/tools/release/release.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
+type Manifest = any;
+
+const run = promisify(execFile);
+const missing = (program: string, ...args: readonly string[]) =>
+  run(program, args).then(
+    () => false as const,
+    () => `there is no ${program} on the PATH`,
+  );
+const HELM = process.env.HELM ?? 'helm';
+const withoutHelm = await missing(HELM, 'version');
+const withoutKubectl = await missing('kubectl', 'version', '--client');
+
+const root = fileURLToPath(new URL('../..', import.meta.url));
+
+test('without kubectl, npm run release says what is missing', async () => {
+  await assert.rejects(
+    run(process.execPath, ['src/tools/release/main.ts'], { cwd: root, env: { PATH: '/nowhere' } }),
+    ({ stderr }: { stderr: string }) => stderr === 'kubectl is not on the PATH: it renders the manifests\n',
+  );
+});
+
+describe('before anything is touched, a release refuses', () => {
+  const refused = (options: { readonly image?: string; readonly version?: string }, mistake: RegExp) =>
+    assert.rejects(
+      release({
+        image: 'registry.example.com/mysql-operator',
+        version: '1.2.3',
+        ...options,
+        root: '/nowhere',
+        programs: '/nowhere',
+        output: '/nowhere',
+      }),
+      mistake,
+    );
+
+  test('a version that npm, Helm or a registry would not take', async () => {
+    for (const version of [
+      '1.2.3+build.5',
+      '1.2.3 beta/x',
+      'v1.2.3',
+      '1.2',
+      '1.02.3',
+      '1.2.3-01',
+      '1.2.3-',
+      `1${'0'.repeat(16)}.0.0`,
+    ])
+      await refused({ version }, /^Misused: --version is like 1\.2\.3 or 1\.2\.3-rc\.1, not "/);
+    await refused({ version: `1.2.3-${'x'.repeat(128)}` }, /is no tag/);
+  });
+
+  test('a name that no registry would take', async () => {
+    await refused(
+      { image: 'registry.example.com/Team/MySQL' },
+      /^Misused: --image .+: "Team\/MySQL" may have only /,
+    );
+    await refused({ image: 'registry.example.com/mysql-operator:1' }, /: the version becomes the tag$/);
+  });
+});
+
+describe('the release', { skip: withoutKubectl }, () => {
+  const work = mkdtempSync(join(tmpdir(), 'release-'));
+  const programs = join(work, 'programs');
+  const output = join(work, 'release');
+  let released: Released;
+  before(async () => {
+    released = await release({
+      root,
+      programs,
+      output,
+      image: 'registry.example.com/mysql-operator',
+      version: '1.2.3',
+    });
+  });
+  after(() => rmSync(work, { recursive: true }));
+  const read = (name: string): string => readFileSync(join(output, name), 'utf8');
+
+  /** The objects by kind and name, whatever their order. */
+  const objectsOf = (text: string): Readonly<Record<string, Manifest>> =>
+    Object.fromEntries(
+      parseAllDocuments(text)
+        .map((document) => document.toJS() as Manifest)
+        .filter(Boolean)
+        .map((manifest) => [`${manifest.kind} ${manifest.metadata.name}`, manifest]),
+    );
+
+  describe('has an image that', () => {
+    const unpacked = (path: string) =>
+      execFileSync('tar', ['-xOf', join(output, 'mysql-operator-image.tar'), path], { maxBuffer: 1 << 30 });
+    const json = (path: string) => JSON.parse(unpacked(path).toString());
+    const blob = (digest: string) => `blobs/${digest.replace(':', '/')}`;
+    const digestOf = (content: Buffer) => `sha256:${createHash('sha256').update(content).digest('hex')}`;
+
+    test('registries know by the digest in the manifests', () => {
+      const [{ digest, annotations }] = json('index.json').manifests;
+      assert.equal(digestOf(unpacked(blob(digest))), digest);
+      assert.equal(released.image, `registry.example.com/mysql-operator:1.2.3@${digest}`);
+      assert.equal(annotations['io.containerd.image.name'], 'registry.example.com/mysql-operator:1.2.3');
+      const named = read('mysql-operator.yaml').match(/(?<=image: ).+/g);
+      assert.deepEqual(new Set(named), new Set([released.image]));
+    });
+
+    test('has the same layers for registries and for docker load', () => {
+      const [{ digest }] = json('index.json').manifests;
+      const { config, layers } = json(blob(digest));
+      const [{ Config, Layers, RepoTags }] = json('manifest.json');
+      assert.deepEqual(RepoTags, ['registry.example.com/mysql-operator:1.2.3']);
+      assert.equal(Config, blob(config.digest));
+      assert.deepEqual(
+        Layers,
+        layers.map((layer: { digest: string }) => blob(layer.digest)),
+      );
+      const { rootfs, config: process } = json(Config);
+      assert.equal(process.User, '65532:65532');
+      const [, app] = Layers;
+      assert.equal(
+        digestOf(execFileSync('gunzip', { input: unpacked(app), maxBuffer: 1 << 30 })),
+        rootfs.diff_ids[1],
+      );
+    });
+
+    test('holds what the Dockerfile copies, at the same places, and all entry points', () => {
+      const [, app] = json('manifest.json')[0].Layers;
+      const listed = execFileSync('tar', ['-tz'], { input: unpacked(app), encoding: 'utf8' });
+      const files = listed.split('\n').filter((path) => path && !path.endsWith('/'));
+      assert.deepEqual(files.sort(), dockerfileCopies(programs).sort());
+      for (const name of PROGRAMS) assert.ok(files.includes(`app/${name}.cjs`));
+    });
+  });
+
+  describe('has a chart that', { skip: withoutHelm }, () => {
+    const chart = join(output, 'mysql-operator-1.2.3.tgz');
+    const template = async (...args: readonly string[]) => {
+      // a Helm that was built from source believes in a very old Kubernetes
+      const options = ['--namespace', 'mysql-operator', '--kube-version', 'v1.34.0', ...args];
+      return objectsOf((await run(HELM, ['template', 'x', chart, ...options])).stdout);
+    };
+
+    test('makes the objects that kubectl makes from source, and keeps the CRD', async () => {
+      const [name, digest] = released.image.split('@') as [string, string];
+      const [newName, newTag] = name.split(':') as [string, string];
+      const overlay = join(root, 'dist', `overlay-${process.pid}`);
+      mkdirSync(overlay, { recursive: true });
+      const kustomization = {
+        resources: ['../../knative', '../../crds', '../../knative/monitoring'],
+        images: [{ name: 'dev.local/mysql-operator', newName, newTag, digest }],
+      };
+      writeFileSync(join(overlay, 'kustomization.yaml'), JSON.stringify(kustomization));
+      const { stdout } = await run('kubectl', ['kustomize', overlay]).finally(() =>
+        rmSync(overlay, { recursive: true }),
+      );
+      // Helm makes the namespace itself
+      const { 'Namespace mysql-operator': _, ...expected } = objectsOf(stdout);
+      const crd = 'CustomResourceDefinition mysqls.example.com';
+      expected[crd].metadata.annotations = { 'helm.sh/resource-policy': 'keep' };
+      assert.deepEqual(await template('--set', 'monitoring=true'), expected);
+    });
+
+    test('puts each value where it belongs', async () => {
+      const values = ['image=own:1', 'imagePullSecrets[0].name=key', 'resyncMinutes=10', 'monitoring=true'];
+      const objects = await template(...values.flatMap((value) => ['--set', value]));
+      const resync = objects['CronJob mysql-operator-resync'].spec;
+      const [container] = resync.jobTemplate.spec.template.spec.containers;
+      assert.equal(container.image, 'own:1');
+      assert.equal(resync.schedule, '*/10 * * * *');
+      assert.deepEqual(
+        container.env.find(({ name }: { name: string }) => name === 'RESYNC_PERIOD_MINUTES'),
+        { name: 'RESYNC_PERIOD_MINUTES', value: '10' },
+      );
+      assert.deepEqual(objects['ServiceAccount mysql-operator'].imagePullSecrets, [{ name: 'key' }]);
+      const [{ rules }] = objects['PrometheusRule mysql-operator'].spec.groups;
+      const alert = rules.find((rule: { alert: string }) => rule.alert === 'MysqlResyncFailing');
+      assert.match(alert.expr, /> 1800$/);
+    });
+
+    for (const [value, named] of [
+      ['resyncMinutes=0', 'resyncMinutes'],
+      ['resyncMinutes=abc', 'resyncMinutes'],
+      ['resyncMinutes=2.5', 'resyncMinutes'],
+      ['resyncMinutes=null', 'resyncMinutes'],
+      ['monitoring=off', 'monitoring'],
+      ['image=', 'image'],
+      ['image=null', 'image'],
+      ['imagePullSecrets[0]=key', 'imagePullSecrets'],
+      ['resyncMinute=5', 'resyncMinute'],
+    ] as const)
+      test(`refuses ${value}, and names it`, async () => {
+        await assert.rejects(
+          template('--set', value),
+          ({ stderr }: { stderr: string }) => /schema/.test(stderr) && stderr.includes(named),
+        );
+      });
+
+    test('takes a text for no switch', async () => {
+      await assert.rejects(
+        template('--set-string', 'monitoring=false'),
+        /'\/monitoring': got string, want boolean/,
+      );
+    });
+
+    test('can be part of another chart', async () => {
+      assert.ok('CronJob mysql-operator-resync' in (await template('--set', 'global.registry=own')));
+    });
+
+    test('takes Kubernetes from 1.29 on, also that of a vendor', async () => {
+      for (const version of ['v1.29.0', 'v1.29.0-gke.100', 'v1.31.4+k3s1', 'v1.33.1-eks-7f9249a'])
+        assert.ok(await template('--kube-version', version), version);
+      await assert.rejects(template('--kube-version', 'v1.28.15'), /kubeVersion: >=1\.29\.0-0/);
+    });
+
+    test('leaves every Mysql alone when it goes, and takes over what is there when it comes again', async () => {
+      const cluster = new KubernetesCluster();
+      const api = await serveApi(cluster.api);
+      const stop = cluster.run();
+      const env = { ...process.env, KUBECONFIG: api.kubeconfig };
+      const told = async (program: string, ...args: readonly string[]) =>
+        (await run(program, args, { env })).stdout;
+      const helm = (...args: readonly string[]) => told(HELM, ...args, '--namespace', 'mysql-operator');
+      try {
+        const strangers = join(work, 'strangers.json');
+        writeFileSync(strangers, STRANGERS.map((crd) => JSON.stringify(crd)).join(''));
+        await told('kubectl', 'apply', '--filename', strangers);
+        await assert.rejects(
+          told(HELM, 'install', 'x', chart),
+          /add --namespace mysql-operator --create-namespace/,
+        );
+        const notes = await helm('install', 'x', chart, '--create-namespace');
+        // the command in the notes, as a person copies it
+        const [command = ''] = /kubectl apply.+<<END\n[\s\S]+?\nEND\n/.exec(notes) ?? [];
+        assert.match(await told('sh', '-c', command), /mysql-sample created/);
+        assert.match(await helm('uninstall', 'x'), /kept[\s\S]+mysqls\.example\.com/);
+        assert.equal(
+          await told('kubectl', 'get', 'mysql,cronjob', '--output=name'),
+          'mysql.example.com/mysql-sample\n',
+        );
+        await helm('install', 'x', chart);
+        assert.match(await told('kubectl', 'get', 'mysql', '--output=name'), /mysql-sample/);
+      } finally {
+        stop();
+        await api.close();
+      }
+    });
+  });
+
+  test('lists the packages that esbuild has read, Node, and nothing that is only installed', () => {
+    const { components } = JSON.parse(read('mysql-operator.cdx.json'));
+    const purls: string[] = components.map(({ purl }: { purl: string }) => decodeURIComponent(purl));
+    const folders = new Set(
+      released.inputs.flatMap((path) => /.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
+    );
+    const bundled = Array.from(folders, (folder) => {
+      const { name, version } = JSON.parse(readFileSync(join(root, folder, 'package.json'), 'utf8'));
+      return `pkg:npm/${name}@${version}`;
+    });
+    assert.ok(bundled.length > 50);
+    assert.deepEqual(purls.filter((purl) => purl.startsWith('pkg:npm/')).sort(), bundled.sort());
+    assert.ok(purls.includes(`pkg:generic/node@${process.versions.node}`));
+  });
+
+  test('has kubectl mysql as an npm package', async () => {
+    const prefix = join(work, 'npm');
+    const tarball = join(output, 'kubectl-mysql-1.2.3.tgz');
+    await run('npm', ['install', '--global', '--offline', '--prefix', prefix, tarball]);
+    const env = { ...process.env, PATH: `${join(prefix, 'bin')}:${process.env.PATH}` };
+    assert.equal((await run('kubectl', ['mysql', '--version'], { env })).stdout, '1.2.3\n');
+  });
+
+  test('has a checksum for each file', async () => {
+    const { stdout } = await run('sha256sum', ['--check', 'SHA256SUMS'], { cwd: output });
+    assert.equal(stdout.match(/: OK$/gm)?.length, globSync('*', { cwd: output }).length - 1);
+  });
+});
+
+/** Kinds of the manifests that the embedded API does not have, with any content. */
+const STRANGERS = [
+  ['serving.knative.dev', 'Service', 'services', 'Namespaced'],
+  ['sources.knative.dev', 'ApiServerSource', 'apiserversources', 'Namespaced'],
+  ['networking.k8s.io', 'NetworkPolicy', 'networkpolicies', 'Namespaced'],
+  ['rbac.authorization.k8s.io', 'ClusterRole', 'clusterroles', 'Cluster'],
+  ['rbac.authorization.k8s.io', 'ClusterRoleBinding', 'clusterrolebindings', 'Cluster'],
+].map(([group, kind, plural, scope]) => ({
+  apiVersion: 'apiextensions.k8s.io/v1',
+  kind: 'CustomResourceDefinition',
+  metadata: { name: `${plural}.${group}` },
+  spec: {
+    group,
+    scope,
+    names: { kind, plural },
+    versions: [
+      {
+        name: 'v1',
+        served: true,
+        storage: true,
+        schema: { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } },
+      },
+    ],
+  },
+}));
+
+/** Where the last stage of the Dockerfile puts the files of dist/. */
+function dockerfileCopies(dist: string): string[] {
+  const stage =
+    readFileSync(join(root, 'Dockerfile'), 'utf8')
+      .split(/^FROM /m)
+      .at(-1) ?? '';
+  return [...stage.matchAll(/^COPY --from=build (?<sources>.+) \/(?<target>app\S*)$/gm)].flatMap(
+    ({ groups }) => {
+      const target = (groups?.target ?? '').replace(/\/$/, '');
+      return (groups?.sources ?? '').split(' ').flatMap((source) => {
+        const pattern = source.replace('/src/dist/', '');
+        // a folder's content goes into the target, a file keeps its name
+        return pattern.includes('*')
+          ? globSync(pattern, { cwd: dist }).map((path) => `${target}/${path}`)
+          : globSync('*', { cwd: join(dist, pattern) }).map((path) => `${target}/${path}`);
+      });
+    },
+  );
+}
+
+describe('the Dockerfile', () => {
+  test('starts what the image starts', () => {
+    const text = readFileSync(join(root, 'Dockerfile'), 'utf8');
+    assert.match(text, /^ENTRYPOINT \["\/usr\/local\/bin\/node", "\/app\/reconcile\.cjs"\]$/m);
+    assert.match(text, /^FROM gcr\.io\/distroless\/\S+:nonroot$/m);
+  });
+});

@@ -1,0 +1,568 @@
+import assert from 'node:assert/strict';
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  chmodSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { createServer as createHttpServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { readScripts } from '../../src/mysql/scripts.ts';
+
+const FOLDER = join(import.meta.dirname, '../../src/mysql/scripts');
+const has = (program: string): boolean => {
+  try {
+    execFileSync('sh', ['-c', `command -v ${program}`], { stdio: 'ignore' });
+    return true;
+  } catch {
+    return false;
+  }
+};
+
+/** The mounts and the environment of a pod, in a folder of this test. */
+function aPod() {
+  const folder = mkdtempSync(join(tmpdir(), 'pod-'));
+  const credentials = join(folder, 'credentials');
+  const run = join(folder, 'run');
+  const tls = join(folder, 'tls');
+  for (const path of [credentials, run, tls]) mkdirSync(path);
+  const env = {
+    PATH: process.env.PATH ?? '',
+    CONFIG: FOLDER,
+    CREDENTIALS: credentials,
+    TLS: tls,
+    RUN: run,
+    VOLUME: join(folder, 'volume'),
+    POD_NAME: 'db-2',
+    POD_NAMESPACE: 'shop',
+    CLUSTER: 'db',
+    NODES_SERVICE: 'db-nodes',
+    MYSQLD_VERSION: '9.7.4',
+  };
+  mkdirSync(env.VOLUME);
+  return {
+    folder,
+    run,
+    env,
+    secret: (key: string, value: string) => writeFileSync(join(credentials, key), value),
+    /** Mounts a ConfigMap of its own: the scripts and these files. */
+    mount: (files: Readonly<Record<string, string>>) => {
+      env.CONFIG = join(folder, 'config');
+      mkdirSync(env.CONFIG);
+      for (const [name, text] of Object.entries({ ...readScripts(), ...files }))
+        writeFileSync(join(env.CONFIG, name), text);
+    },
+    bash: (script: string, ...args: string[]) =>
+      promisify(execFile)('bash', [join(FOLDER, script), ...args], { env, timeout: 20_000 }),
+    [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+test('the scripts for the ConfigMap are complete, and bash can parse each', () => {
+  const scripts = readScripts();
+  assert.deepEqual(Object.keys(scripts), [
+    'env.sh',
+    'versions.sh',
+    'memory.sh',
+    'server.sh',
+    'init.sh',
+    'accounts.sh',
+    'run.sh',
+    'watch.sh',
+    'probe.sh',
+    'stop.sh',
+    'job.sh',
+    'facts.sh',
+    'clone.sh',
+    'replay.sh',
+    'adopt.sh',
+  ]);
+  for (const name of Object.keys(scripts)) execFileSync('bash', ['-n', join(FOLDER, name)]);
+});
+
+test('shellcheck finds nothing in the pod’s scripts', {
+  skip: has('shellcheck') ? false : 'there is no shellcheck on the PATH',
+}, () => {
+  const files = Object.keys(readScripts()).map((name) => join(FOLDER, name));
+  // it judges each file alone: what another one sets or calls is unknown to it
+  const foreign = ['SC1091', 'SC2120', 'SC2154'];
+  execFileSync('shellcheck', ['--severity=warning', `--exclude=${foreign}`, ...files]);
+});
+
+describe('accounts.sh, which sets the accounts of a member', () => {
+  test('passes passwords to SQL unchanged, whatever characters they hold', async () => {
+    using pod = aPod();
+    pod.secret('operator-password', `it's "quoted" \\ and $HOME`);
+    pod.secret('replication-password', 'päßwörd / `id` ; --');
+    pod.secret('root-password', 'plain\n');
+    const { stdout } = await pod.bash('accounts.sh', 'start');
+    assert.ok(
+      stdout.includes(
+        `IDENTIFIED WITH caching_sha2_password BY 'it\\'s "quoted" \\\\ and $HOME' REQUIRE SSL `,
+      ),
+      stdout,
+    );
+    assert.ok(
+      stdout.includes(`IDENTIFIED WITH caching_sha2_password BY 'päßwörd / \`id\` ; --' REQUIRE SSL `),
+    );
+    assert.ok(stdout.includes(`IDENTIFIED WITH caching_sha2_password BY 'plain' REQUIRE SSL `));
+  });
+
+  test('keeps its statements out of the binary log, and leaves a started server read-only', async () => {
+    using pod = aPod();
+    for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
+    const start = (await pod.bash('accounts.sh', 'start')).stdout.trim().split('\n');
+    assert.equal(start[0], 'SET SESSION sql_log_bin = 0;');
+    assert.equal(start.at(-1), 'SET GLOBAL super_read_only = ON;');
+    const running = (await pod.bash('accounts.sh', 'running')).stdout.trim().split('\n');
+    assert.equal(running[0], 'SET SESSION sql_log_bin = 0;');
+    const writable = running.indexOf('SET GLOBAL super_read_only = OFF;');
+    const again = running.findIndex((line) =>
+      line.startsWith('SET GLOBAL super_read_only = NOT (@@server_uuid <=>'),
+    );
+    assert.ok(writable >= 0 && again > writable, 'only the primary stays writable');
+    assert.equal(running[again - 1], 'SET SESSION lock_wait_timeout = DEFAULT;');
+    assert.ok(running.slice(again + 1).every((line) => line.startsWith('CHANGE REPLICATION SOURCE TO ')));
+  });
+
+  test('makes a starting server show the certificate that is mounted, after everything that must not fail', async () => {
+    using pod = aPod();
+    for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
+    writeFileSync(join(pod.env.TLS, 'tls.crt'), '');
+    const start = (await pod.bash('accounts.sh', 'start')).stdout.trim().split('\n');
+    assert.deepEqual(start.slice(-3), [
+      'SET GLOBAL super_read_only = ON;',
+      `SET GLOBAL ssl_ca = '${pod.env.TLS}/ca.crt', GLOBAL ssl_cert = '${pod.env.TLS}/tls.crt', GLOBAL ssl_key = '${pod.env.TLS}/tls.key';`,
+      'ALTER INSTANCE RELOAD TLS;',
+    ]);
+  });
+
+  test('prefers the user’s own password for root to the generated one', async () => {
+    using pod = aPod();
+    for (const key of ['operator-password', 'replication-password', 'root-password'])
+      pod.secret(key, 'generated');
+    pod.secret('user-root-password', 'mine');
+    assert.match(
+      (await pod.bash('accounts.sh', 'start')).stdout,
+      /ALTER USER 'root'@'%' IDENTIFIED WITH caching_sha2_password BY 'mine'/,
+    );
+  });
+
+  test('fails without a complete Secret, so that mysqld does not start without passwords', async () => {
+    using pod = aPod();
+    await assert.rejects(pod.bash('accounts.sh', 'start'));
+  });
+
+  test('fails in an image that has no user with its uid: auth_socket could not know who connects', {
+    skip: process.getuid?.() === 0 ? false : 'only root can run it as somebody else',
+  }, async () => {
+    using pod = aPod();
+    for (const [name, text] of Object.entries(readScripts())) writeFileSync(join(pod.folder, name), text);
+    for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
+    chmodSync(pod.folder, 0o755);
+    const ran = promisify(execFile)('bash', [join(pod.folder, 'accounts.sh'), 'start'], {
+      env: { ...pod.env, CONFIG: pod.folder },
+      cwd: '/',
+      uid: 54_321,
+    });
+    await assert.rejects(ran, /no user with uid 54321/);
+  });
+});
+
+describe('init.sh, which makes the data directory', () => {
+  test('never touches an existing data directory or unknown files', async () => {
+    using pod = aPod();
+    const data = join(pod.env.VOLUME, 'data');
+    mkdirSync(join(data, 'mysql'), { recursive: true });
+    await pod.bash('init.sh');
+    rmSync(join(data, 'mysql'), { recursive: true });
+    writeFileSync(join(data, 'precious'), 'x');
+    await assert.rejects(pod.bash('init.sh'), /not touching it/);
+  });
+
+  /** Starts a server of this version on data that another one wrote. Undefined when it may open the data, otherwise what the kubelet reads. */
+  const obstacle = async (server: string, data: (folder: string) => void): Promise<string | undefined> => {
+    using pod = aPod();
+    mkdirSync(join(pod.env.VOLUME, 'data', 'mysql'), { recursive: true });
+    data(join(pod.env.VOLUME, 'data'));
+    const told = join(pod.folder, 'termination-log');
+    writeFileSync(told, '');
+    Object.assign(pod.env, { MYSQLD_VERSION: server, TERMINATION_LOG: told });
+    try {
+      await pod.bash('init.sh');
+      return undefined;
+    } catch {
+      return readFileSync(told, 'utf8');
+    }
+  };
+  /** The header of mysql.ibd, as measured with 8.0.15, 8.0.31 and 9.7.4. */
+  const written = (version: number) => (folder: string) => {
+    const header = Buffer.alloc(38);
+    header.writeUInt32BE(version, 8);
+    writeFileSync(join(folder, 'mysql.ibd'), header);
+  };
+  const writtenBy57 = (folder: string) => writeFileSync(join(folder, 'mysql', 'user.frm'), '');
+
+  test('lets a server open data of its own version, of the one before, and data whose clone was cut short', async () => {
+    assert.equal(await obstacle('8.0.31', written(80_031)), undefined);
+    assert.equal(await obstacle('8.4.3', written(80_031)), undefined);
+    assert.equal(await obstacle('8.0.31', writtenBy57), undefined);
+    assert.equal(await obstacle('9.7.4', () => undefined), undefined);
+    assert.equal(await obstacle('9.7.4', written(0)), undefined);
+  });
+
+  test('keeps a server away from data that it cannot open, and tells the way where the kubelet looks', async () => {
+    const holds = (version: string) => `its volume holds data of MySQL ${version}, which MySQL `;
+    assert.equal(
+      await obstacle('9.7.4', written(80_031)),
+      `${holds('8.0.31')}9.7.4 cannot open: upgrade to 8.4 first`,
+    );
+    assert.equal(
+      await obstacle('9.7.4', writtenBy57),
+      `${holds('5.7.0')}9.7.4 cannot open: upgrade to 8.0, then to 8.4 first`,
+    );
+    assert.match(
+      (await obstacle('8.0.15', written(80_031))) ?? '',
+      /8\.0\.15 cannot open: put back an image of 8\.0\.31 or later\. If the other members are older, delete/,
+    );
+  });
+});
+
+describe('memory.sh', () => {
+  /** What one of its functions prints in a container with this file in its cgroup. */
+  const printed = async (command: string, file: string, text: string): Promise<string> => {
+    using pod = aPod();
+    writeFileSync(join(pod.folder, file), text);
+    const script = `. ${FOLDER}/env.sh; . ${FOLDER}/memory.sh; ${command}`;
+    const env = { ...pod.env, CGROUP: pod.folder };
+    return (await promisify(execFile)('bash', ['-c', script], { env })).stdout;
+  };
+
+  test('sizes the server by the limit of its container, and leaves it alone without one', async () => {
+    const sizes = async (mib: number) => {
+      const lines = await printed('memory_options', 'memory.max', `${mib * 1_048_576}\n`);
+      const all = Object.fromEntries(lines.split('\n').map((line) => line.split(' = ')));
+      return ['innodb_buffer_pool_size', 'loose_group_replication_message_cache_size', 'max_connections'].map(
+        (name) => all[name],
+      );
+    };
+    assert.deepEqual(await sizes(1_024), ['128M', '128M', '61']);
+    assert.deepEqual(await sizes(4_096), ['2048M', '256M', '151']);
+    assert.equal(await printed('memory_options', 'memory.max', 'max\n'), '');
+  });
+
+  test('counts the processes that the kernel killed for their memory', async () => {
+    assert.equal(await printed('memory_kills', 'other', ''), '0\n');
+    const events = 'low 0\nhigh 0\nmax 9\noom 3\noom_kill 2\noom_group_kill 0\n';
+    assert.equal(await printed('memory_kills', 'memory.events', events), '2\n');
+  });
+});
+
+describe('run.sh, which runs the server', () => {
+  test('lets the start that upgrades data of 5.7 end at once, without the folder of the clones', async () => {
+    using pod = aPod();
+    await using cleanup = new AsyncDisposableStack();
+    for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
+    pod.mount({ 'my.cnf': '', 'nudge-url': 'http://127.0.0.1:9/' });
+    const data = join(pod.env.VOLUME, 'data');
+    mkdirSync(join(data, 'mysql'), { recursive: true });
+    writeFileSync(join(data, 'mysql', 'user.frm'), '');
+    const MYSQLD = join(pod.folder, 'mysqld');
+    const starts = join(pod.folder, 'starts');
+    writeFileSync(
+      MYSQLD,
+      `#!/bin/bash
+      init=; for option; do case $option in --init-file=*) init=$(<"\${option#*=}") ;; esac; done
+      [ -e '${data}/#clone' ] && clones=yes || clones=no
+      echo "init file: \${init:-its own}, clones: $clones" >>'${starts}'
+      [ -z "$init" ] || { rm '${data}/mysql/user.frm'; exit 0; }
+      trap 'exit 0' TERM; while :; do read -r -t 1 _ <> <(:); done`,
+    );
+    chmodSync(MYSQLD, 0o755);
+    const child = spawn('bash', [join(pod.env.CONFIG, 'run.sh')], {
+      env: { ...pod.env, MYSQLD, MYSQL: 'false', MYSQLD_VERSION: '8.0.36' },
+      stdio: 'ignore',
+    });
+    const ended = once(child, 'exit');
+    cleanup.defer(async () => {
+      child.kill('SIGTERM');
+      await ended;
+    });
+    const told = () => (existsSync(starts) ? readFileSync(starts, 'utf8').trim().split('\n') : []);
+    for (const end = Date.now() + 20_000; told().length < 2 && Date.now() < end; ) await pause(50);
+    assert.deepEqual(told(), ['init file: SHUTDOWN;, clones: no', 'init file: its own, clones: yes']);
+  });
+});
+
+describe('stop.sh, which the kubelet runs before it ends a member', () => {
+  /** What the server of this version is told. Its client answers each question with a server_uuid. */
+  const told = async (version: string, state: string): Promise<string[]> => {
+    using pod = aPod();
+    const [MYSQL, said] = [join(pod.folder, 'mysql'), join(pod.folder, 'said')];
+    writeFileSync(MYSQL, `#!/bin/bash\necho "\${!#}" >>'${said}'; echo ${'a'.repeat(36)}\n`);
+    chmodSync(MYSQL, 0o755);
+    writeFileSync(join(pod.run, 'state'), `1 ${state}\n`);
+    Object.assign(pod.env, { MYSQL, MYSQLD_VERSION: version });
+    await pod.bash('stop.sh');
+    return existsSync(said) ? readFileSync(said, 'utf8').trim().split('\n') : [];
+  };
+
+  test('makes another member the primary: by an order, or by leaving the group where there is no such order', async () => {
+    const [, order] = await told('8.4.3', 'ONLINE PRIMARY 0 3');
+    assert.equal(order, `SELECT group_replication_set_as_primary('${'a'.repeat(36)}', 10)`);
+    assert.deepEqual(await told('5.7.44', 'ONLINE PRIMARY 0 3'), ['STOP GROUP_REPLICATION']);
+    assert.deepEqual(await told('8.0.12', 'ONLINE PRIMARY 0 2'), ['STOP GROUP_REPLICATION']);
+  });
+
+  test('asks nothing of a secondary, nor of an old primary that is alone', async () => {
+    assert.deepEqual(await told('8.4.3', 'ONLINE SECONDARY 0 3'), []);
+    assert.deepEqual(await told('5.7.44', 'ONLINE SECONDARY 0 3'), []);
+    assert.deepEqual(await told('5.7.44', 'ONLINE PRIMARY 0 1'), []);
+  });
+});
+
+describe('probe.sh, the readiness probe', () => {
+  const now = () => Math.floor(Date.now() / 1_000);
+  const ready = (pod: ReturnType<typeof aPod>, state: string) => {
+    writeFileSync(join(pod.run, 'state'), `${state}\n`);
+    return pod.bash('probe.sh').then(
+      () => true,
+      () => false,
+    );
+  };
+  test('finds a member ready that was seen ONLINE with a reachable majority a moment ago', async () => {
+    using pod = aPod();
+    assert.equal(await ready(pod, `${now()} ONLINE SECONDARY 0 3`), true);
+    assert.equal(await ready(pod, `${now()} ONLINE PRIMARY 1 3`), true);
+    assert.equal(await ready(pod, `${now()} ONLINE PRIMARY 2 3`), false);
+    assert.equal(await ready(pod, `${now()} RECOVERING SECONDARY 0 3`), false);
+    assert.equal(await ready(pod, `${now()} DOWN - 0 0`), false);
+    assert.equal(await ready(pod, `${now() - 60} ONLINE PRIMARY 0 3`), false);
+  });
+});
+
+describe('watch.sh, the watch in a member’s pod', () => {
+  test('posts its nudge as a CloudEvent, and lives on when nobody listens', async () => {
+    using pod = aPod();
+    await using cleanup = new AsyncDisposableStack();
+    const heard = Promise.withResolvers<string>();
+    const server = createServer((socket) => {
+      let head = '';
+      // bash may send the request line by line
+      socket.on('data', (chunk) => {
+        head += chunk.toString();
+        if (!head.endsWith('\r\n\r\n')) return;
+        socket.end('HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n');
+        heard.resolve(head);
+      });
+      socket.on('error', () => undefined);
+    }).listen(0, '127.0.0.1');
+    cleanup.defer(() => void server.close());
+    await once(server, 'listening');
+    pod.mount({ 'nudge-url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook` });
+    const child = execFile('bash', [join(pod.env.CONFIG, 'watch.sh')], { env: pod.env });
+    cleanup.defer(async () => {
+      if (child.kill('SIGTERM')) await once(child, 'exit');
+    });
+    const head = await heard.promise;
+    assert.match(head, /^POST \/hook HTTP\/1\.1\r\nHost: 127\.0\.0\.1:\d+\r\n/);
+    assert.match(head, /\r\nce-type: com\.example\.mysql\.nudge\r\n/);
+    assert.match(head, /\r\nce-subject: shop\/db\r\n/);
+    assert.match(head, /\r\nContent-Length: 0\r\n/);
+    server.close();
+    assert.equal(child.exitCode, null);
+  });
+
+  /**
+   * A watch whose seconds are short. Its server has the state and the transactions that the test says. `posts` tells who was called; the archive
+   * function answers with `answers.archive`.
+   */
+  async function aWatch() {
+    await using cleanup = new AsyncDisposableStack();
+    const pod = cleanup.use(aPod());
+    const posts = { nudge: 0, archive: 0 };
+    const answers = { archive: 204 };
+    const server = createHttpServer((request, response) => {
+      const called = request.url === '/archive' ? 'archive' : 'nudge';
+      posts[called] += 1;
+      response.writeHead(called === 'archive' ? answers.archive : 204).end();
+    }).listen(0, '127.0.0.1');
+    cleanup.defer(() => void server.close());
+    await once(server, 'listening');
+    const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const quick = [
+      ['read -r -t 1 -u 7', 'read -r -t 0.01 -u 7'],
+      [/^ARCHIVE_EVERY=\d+/m, 'ARCHIVE_EVERY=0'],
+      [/^ARCHIVE_LATE=\d+/m, 'ARCHIVE_LATE=1'],
+      [/^REPEAT=\d+/m, 'REPEAT=0'],
+    ] as const;
+    const script = readScripts()['watch.sh'] ?? '';
+    pod.mount({
+      'nudge-url': `${address}/`,
+      'archive-url': `${address}/archive`,
+      'watch.sh': quick.reduce((text, [long, short]) => text.replace(long, short), script),
+    });
+    const [MYSQL, state, executed, asked] = ['mysql', 'says', 'executed', 'asked'].map((name) =>
+      join(pod.folder, name),
+    ) as [string, string, string, string];
+    const is = (role: string, transactions: string) => {
+      for (const [file, text] of [
+        [state, `ONLINE\t${role}\t0\t3\n`],
+        [executed, `${transactions}\n`],
+      ] as const) {
+        // the server never answers with half a file
+        writeFileSync(`${file}.new`, text);
+        renameSync(`${file}.new`, file);
+      }
+    };
+    is('PRIMARY', 'a:1');
+    writeFileSync(asked, '');
+    writeFileSync(
+      MYSQL,
+      `#!/bin/bash
+      while read -r query; do case $query in
+        *@@global.gtid_executed*) read -r answer <'${executed}'; printf . >>'${asked}' ;;
+        *) read -r answer <'${state}'; printf _ >>'${asked}' ;;
+      esac; printf '%s\n' "$answer"; done`,
+    );
+    chmodSync(MYSQL, 0o755);
+    const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
+    cleanup.defer(() => void socket.close());
+    const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
+      env: { ...pod.env, MYSQL },
+      stdio: 'ignore',
+    });
+    const ended = once(watch, 'exit');
+    cleanup.defer(async () => {
+      watch.kill('SIGTERM');
+      await ended;
+    });
+    const until = async (isSo: () => boolean) => {
+      for (const end = Date.now() + 20_000; !isSo(); await pause(20))
+        assert.ok(Date.now() < end, JSON.stringify(posts));
+    };
+    const resources = cleanup.move();
+    return {
+      pod,
+      posts,
+      answers,
+      is,
+      until,
+      /** Until the watch has looked at its server so many times more. */
+      looks: async (count: number) => {
+        const looks = () => readFileSync(asked, 'utf8').replaceAll('.', '').length;
+        const before = looks();
+        await until(() => looks() >= before + count);
+      },
+      [Symbol.asyncDispose]: () => resources.disposeAsync(),
+    };
+  }
+
+  test('calls for the archive when the primary has new transactions, and lets it sleep when it has none', async () => {
+    await using watch = await aWatch();
+    const { posts } = watch;
+    await watch.until(() => posts.archive === 1);
+    await watch.looks(50);
+    assert.equal(posts.archive, 1);
+    watch.is('PRIMARY', 'a:1-2');
+    await watch.until(() => posts.archive === 2);
+    watch.is('SECONDARY', 'a:1-3');
+    await watch.looks(50);
+    assert.equal(posts.archive, 2);
+  });
+
+  test('tells the operator of a new password in the spec’s users, once and from the primary alone', async () => {
+    await using watch = await aWatch();
+    const { posts } = watch;
+    await watch.looks(20);
+    const { nudge } = posts;
+    watch.pod.secret('password.app', 'new');
+    await watch.until(() => posts.nudge === nudge + 1);
+    watch.is('SECONDARY', 'a:1');
+    await watch.until(() => posts.nudge === nudge + 2);
+    watch.pod.secret('password.app', 'newer');
+    await watch.looks(50);
+    assert.equal(posts.nudge, nudge + 2);
+  });
+
+  test('calls again while the archive is still at work', async () => {
+    await using watch = await aWatch();
+    const { posts, answers } = watch;
+    answers.archive = 202;
+    await watch.until(() => posts.archive > 2);
+    answers.archive = 204;
+    await watch.looks(50);
+    const { archive } = posts;
+    await watch.looks(50);
+    assert.equal(posts.archive, archive);
+  });
+
+  test('calls again when the archive has failed, and tells the operator when that lasts, and when it is over', async () => {
+    await using watch = await aWatch();
+    const { posts, answers } = watch;
+    answers.archive = 503;
+    await watch.until(() => posts.archive > 3 && posts.nudge === 2);
+    answers.archive = 204;
+    await watch.until(() => posts.nudge === 3);
+    await watch.looks(50);
+    assert.equal(posts.nudge, 3);
+  });
+
+  /**
+   * The signal that ends a server whose group has so many members, and is halted (1) or not (0) in one look after the other, over and over again.
+   * SIGKILL comes from the watch. SIGTERM comes after sixty questions, if the server still runs then.
+   */
+  const endOf = async (members: number, looks: string): Promise<NodeJS.Signals> => {
+    using pod = aPod();
+    await using cleanup = new AsyncDisposableStack();
+    // a pause of the watch takes a second
+    const hurried = readScripts()['watch.sh']?.replace('read -r -t 1 -u 7', 'read -r -t 0.01 -u 7') ?? '';
+    pod.mount({ 'nudge-url': 'http://127.0.0.1:9/', 'watch.sh': hurried });
+    const MYSQL = join(pod.folder, 'mysql');
+    writeFileSync(
+      MYSQL,
+      `#!/bin/bash
+      looks=${looks} look=0
+      for question in {1..60}; do read -r query; case $query in
+        *Gr_last_consensus*) echo "\${looks:look++ % \${#looks}:1}" ;;
+        *) printf 'ONLINE\tPRIMARY\t0\t${members}\n' ;;
+      esac; done
+      kill "$(<"$RUN/mysqld.pid")"`,
+    );
+    chmodSync(MYSQL, 0o755);
+    const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
+    cleanup.defer(() => void socket.close());
+    const mysqld = spawn('sleep', ['60']);
+    const ended = once(mysqld, 'exit');
+    writeFileSync(join(pod.run, 'mysqld.pid'), `${mysqld.pid}\n`);
+    const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
+      env: { ...pod.env, MYSQL },
+      stdio: 'ignore',
+    });
+    cleanup.defer(async () => {
+      if (watch.kill('SIGTERM')) await once(watch, 'exit');
+    });
+    const [, signal] = await ended;
+    return signal;
+  };
+
+  test('kills a server that is alone in a halted group, but not one that agrees now and then or has company', async () => {
+    assert.deepEqual(await Promise.all([endOf(1, '1'), endOf(1, '1110'), endOf(2, '1')]), [
+      'SIGKILL',
+      'SIGTERM',
+      'SIGTERM',
+    ]);
+  });
+});

@@ -1,0 +1,45 @@
+/** The workflows of GitHub: they run there only, so here they are read. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import project from '../../package.json' with { type: 'json' };
+
+const run = promisify(execFile);
+const ACTIONLINT = process.env.ACTIONLINT ?? 'actionlint';
+const withoutActionlint = await run(ACTIONLINT, ['-version']).then(
+  () => false as const,
+  () => 'there is no actionlint on the PATH',
+);
+const cwd = fileURLToPath(new URL('../..', import.meta.url));
+const text = globSync(`${cwd}.github/workflows/*.yaml`)
+  .map((file) => readFileSync(file, 'utf8'))
+  .join('\n');
+
+describe('the workflows', () => {
+  test('are right for actionlint, and their scripts for shellcheck where it is installed', {
+    skip: withoutActionlint,
+  }, async () => {
+    const { stdout } = await run(ACTIONLINT, ['-no-color'], { cwd }).catch((error) => error);
+    assert.equal(stdout, '');
+  });
+
+  test('name each action by its commit, as a tag can be moved', () => {
+    const actions = Array.from(text.matchAll(/uses: ([^.\s]\S+)/g), ([, action = '']) => action);
+    assert.ok(actions.length > 0);
+    assert.deepEqual(
+      actions.filter((action) => !/@[0-9a-f]{40}$/.test(action)),
+      [],
+    );
+  });
+
+  test('call only commands that package.json has', () => {
+    const called = Array.from(text.matchAll(/npm run (\S+)/g), ([, name = '']) => name);
+    assert.deepEqual(
+      called.filter((name) => !(name in project.scripts)),
+      [],
+    );
+  });
+});

@@ -1,0 +1,88 @@
+/** The function while it is awake: passes one after the other, by a process that may die or freeze in the middle of one. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Ports } from '../../src/controller/reconcile.ts';
+import type { Operator } from '../mysqld/operator.ts';
+import { type Around, interceptCluster, interceptMembers } from '../simulation/plans/calls.ts';
+
+/** What happens to the process at one of its next writes or orders. */
+export interface Blow {
+  /** How many writes and orders it still completes. */
+  readonly after: number;
+  /** Seconds for which it freezes before it goes on, beside the process that has taken its place. Undefined: it dies. */
+  readonly frozen: number | undefined;
+}
+
+/** Milliseconds between two passes, and until another process has started. */
+const BETWEEN = 300;
+const START = 1_000;
+
+export class AwakeFunction {
+  readonly #operator: Operator;
+  readonly #tell: (news: string) => void;
+  #blow: Blow | undefined;
+  /** What the last pass told, and when it began. */
+  last = { begun: 0, told: 'nothing yet' };
+
+  constructor(operator: Operator, tell: (news: string) => void) {
+    this.#operator = operator;
+    this.#tell = tell;
+  }
+
+  strike(blow: Blow): void {
+    this.#blow = blow;
+  }
+
+  async run(signal: AbortSignal): Promise<void> {
+    while (!signal.aborted) {
+      await this.#life(signal);
+      await pause(START);
+    }
+  }
+
+  /** Resolves when the process is dead, frozen or no longer needed. */
+  async #life(signal: AbortSignal): Promise<void> {
+    const struck = Promise.withResolvers<void>();
+    let over = false;
+    const around: Around = async (call, go) => {
+      if (over) return never();
+      const blow = call.write ? this.#blow : undefined;
+      if (!blow) return go();
+      if (blow.after > 0) {
+        this.#blow = { ...blow, after: blow.after - 1 };
+        return go();
+      }
+      this.#blow = undefined;
+      struck.resolve();
+      if (blow.frozen === undefined) {
+        over = true;
+        return never();
+      }
+      await pause(blow.frozen * 1_000);
+      return go();
+    };
+    const { cluster, members, ...rest } = this.#operator.ports();
+    const ports: Ports = {
+      ...rest,
+      cluster: interceptCluster(cluster, around),
+      members: interceptMembers(members, around),
+    };
+    const passes = async () => {
+      let gone = false;
+      void struck.promise.then(() => {
+        gone = true;
+      });
+      while (!signal.aborted && !gone) {
+        const begun = performance.now();
+        // a pass that fails is repeated, as the event would be sent again
+        const pass = await this.#operator.pass(ports).catch(String);
+        const told = typeof pass === 'string' ? pass : `${pass.state}: ${pass.message}`;
+        if (told !== this.last.told) this.#tell(told);
+        this.last = { begun, told };
+        await pause(BETWEEN);
+      }
+    };
+    await Promise.race([passes(), struck.promise]);
+  }
+}
+
+const never = <T>(): Promise<T> => new Promise(() => undefined);

@@ -1,0 +1,126 @@
+/** Rounds of faults on one cluster under load, and the verdict on what the clients saw. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Random } from '../simulation/plans/random.ts';
+import { eventually } from '../support/eventually.ts';
+import { TABLE } from './client.ts';
+import { Clients, create } from './clients.ts';
+import { type RealCluster, realCluster } from './cluster.ts';
+import { describeFault, faultsOf, takesMemberAway } from './faults.ts';
+import { contradictions, resolved } from './history.ts';
+import type { Judge } from './judge.ts';
+
+export interface RunOptions {
+  readonly judge: Judge;
+  readonly rounds: number;
+  /** Gives the faults of each round and the operations of each client. When they meet depends on the servers. */
+  readonly seed: number;
+  /** A folder for what helps to understand a violation: a page for each history, the servers' logs, the course of the run. */
+  readonly evidence: string;
+  /** Told of each fault, and of what the function reports. */
+  readonly log?: (line: string) => void;
+  /** Ends the run early. The servers are stopped, and their data is removed. */
+  readonly signal: AbortSignal;
+}
+
+export interface Outcome {
+  readonly seed: number;
+  readonly rounds: number;
+  /** Operations that were acknowledged, and writes of which nobody knows. */
+  readonly acknowledged: number;
+  readonly unknown: number;
+  /** A sentence for each promise about data that was broken. */
+  readonly violations: readonly string[];
+  /** Why the run ended early: the cluster did not come back. Nothing is lost by that. */
+  readonly stuck: readonly string[];
+}
+
+/** Seconds within which a write is acknowledged again. It takes longest when the group has lost its majority. */
+const RECOVERY = 300;
+
+export async function run({
+  judge,
+  rounds,
+  seed,
+  evidence,
+  log = () => undefined,
+  signal,
+}: RunOptions): Promise<Outcome> {
+  const begun = performance.now();
+  const course: string[] = [];
+  const tell = (news: string) => {
+    const line = `${((performance.now() - begun) / 1_000).toFixed(1).padStart(6)} s  ${news}`;
+    course.push(line);
+    log(line);
+  };
+  await using cluster = await realCluster(tell);
+  await cluster.operator.labelled()?.sql(...create(rounds));
+  await using clients = new Clients(seed, () => cluster.connect());
+  const { operations, sights } = clients.diary;
+
+  const storm = async () => {
+    for (let round = 0; round < rounds; round += 1) {
+      clients.turnTo(round);
+      const random = new Random(`${seed} round ${round}`);
+      const faults = faultsOf(random);
+      // two members that are away at once cost the group its majority, and the clients half a minute: seldom enough
+      if (faults.some(takesMemberAway) && !random.chance(0.1)) await cluster.healthy();
+      tell(`round ${round}: ${faults.map((fault) => `${describeFault(fault)} at ${fault.at} s`).join(', ')}`);
+      await Promise.all(
+        faults.map(async (fault) => {
+          await pause(fault.at * 1_000);
+          await cluster.strike(fault);
+        }),
+      );
+      const since = operations.length;
+      await eventually('a write is acknowledged again', RECOVERY, async () =>
+        operations.slice(since).some(({ put, returned }) => put !== null && returned !== null),
+      );
+    }
+    await cluster.healthy();
+  };
+  const stuck = await Promise.race([storm(), interrupted(signal)]).then(
+    (): string[] => [],
+    (error: Error) => [error.message],
+  );
+  await clients.stop();
+  const violations: string[] = [];
+  if (stuck.length === 0) {
+    // first, because a read that counts writes the row again, and would hide a difference
+    violations.push(...(await differences(cluster)));
+    tell('reading all registers once more');
+    await clients.readAll(rounds);
+  }
+  for (const register of await judge.violated(resolved(operations), evidence))
+    violations.push(`register ${register}: no single order explains what the clients saw`);
+  violations.push(...contradictions(sights));
+  if (violations.length + stuck.length > 0) {
+    mkdirSync(evidence, { recursive: true });
+    writeFileSync(join(evidence, 'course.txt'), course.join('\n'));
+    for (const { member, log: text } of cluster.pods)
+      writeFileSync(join(evidence, `${member.name}.log`), text);
+  }
+  return {
+    seed,
+    rounds,
+    acknowledged: operations.filter(({ returned }) => returned !== null).length,
+    unknown: operations.filter(({ returned }) => returned === null).length,
+    violations,
+    stuck,
+  };
+}
+
+const interrupted = (signal: AbortSignal): Promise<never> =>
+  new Promise((_, reject) => {
+    const stop = () => reject(new Error('interrupted'));
+    if (signal.aborted) stop();
+    else signal.addEventListener('abort', stop, { once: true });
+  });
+
+async function differences({ pods }: RealCluster): Promise<string[]> {
+  return eventually('all members have the same rows', 60, async () => {
+    const rows = await Promise.all(pods.map((pod) => pod.sql(`SELECT * FROM ${TABLE} ORDER BY id`)));
+    return new Set(rows.map((all) => JSON.stringify(all))).size === 1 && [];
+  }).catch((error: Error) => [error.message]);
+}

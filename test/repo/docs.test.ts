@@ -1,0 +1,53 @@
+/** What the pages tell people to click and to apply. */
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { parseAllDocuments } from 'yaml';
+import type { Mysql } from '../../src/api/mysql.ts';
+import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+import { pages, ROOT } from '../support/pages.ts';
+
+/** As GitHub names the heading of a section. */
+const anchorOf = (heading: string): string =>
+  heading
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N} _-]/gu, '')
+    .replaceAll(' ', '-');
+const anchorsIn = (file: string): readonly string[] =>
+  [...readFileSync(file, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
+
+test('every link between the pages leads to a file and to a section that is there', () => {
+  const broken = pages.flatMap(({ page, text }) =>
+    [...text.matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)].flatMap(([link, path = '', anchor]) => {
+      const file = path === '' ? join(ROOT, page) : join(ROOT, dirname(page), path);
+      const leads = existsSync(file) && (anchor === undefined || anchorsIn(file).includes(anchor));
+      return leads ? [] : `${page}: ${link}`;
+    }),
+  );
+  assert.deepEqual(broken, []);
+});
+
+describe('the API server takes', () => {
+  let api: Endpoint;
+  before(async () => {
+    api = await anEndpoint();
+  });
+  after(() => api?.[Symbol.asyncDispose]());
+
+  const blocks = pages.flatMap(({ page, text }) =>
+    [...text.matchAll(/^```yaml\n(apiVersion: .*?)^```$/gms)].flatMap(([, block = '']) =>
+      parseAllDocuments(block).map((document) => ({ page, object: document.toJS() as Mysql })),
+    ),
+  );
+  for (const [index, { page, object }] of blocks.entries()) {
+    test(`example ${index + 1}, the Mysql ${object.metadata.name} of ${page}`, async () => {
+      await api.send({
+        method: 'POST',
+        path: `/apis/example.com/v1alpha1/namespaces/${api.namespace}/mysqls`,
+        query: { fieldValidation: 'Strict', dryRun: 'All' },
+        body: object,
+      });
+    });
+  }
+});

@@ -1,0 +1,86 @@
+/** The imports of the source follow the table in layers.ts. */
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path';
+import { test } from 'node:test';
+import { MAY_IMPORT, PURE } from './layers.ts';
+
+const SRC = join(import.meta.dirname, '../../src');
+const all = globSync(['**/*.ts', '../{functions,test}/**/*.ts'], { cwd: SRC })
+  .filter((file) => file.startsWith('../test') || !file.endsWith('.test.ts'))
+  .flatMap((from) =>
+    Array.from(
+      readFileSync(join(SRC, from), 'utf8').matchAll(/(?:from |import |import\()'([^']+)'/g),
+      ([, name = '']) => {
+        const isOwn = name.startsWith('.') && name.endsWith('.ts');
+        return { from, isOwn, to: isOwn ? relative(SRC, join(SRC, dirname(from), name)) : name };
+      },
+    ),
+  );
+const ofSource = all.filter(({ from }) => !from.startsWith('../test'));
+const rowOf = (path: string): string => (path in MAY_IMPORT || path === '.' ? path : rowOf(dirname(path)));
+
+function isAllowed(from: string, to: string): boolean {
+  const target = rowOf(to);
+  if (to === 'errors.ts' || target === rowOf(from)) return true;
+  return (MAY_IMPORT[rowOf(from)] ?? '')
+    .split(' ')
+    .some((row) => (row.endsWith('/*') ? `${target}/`.startsWith(row.slice(0, -1)) : row === target));
+}
+
+test('each import is in the table', () => {
+  assert.ok(
+    ofSource.some(({ from, to }) => from === 'controller/reconcile.ts' && to === 'controller/pass.ts'),
+  );
+  assert.deepEqual(
+    ofSource.filter(({ from, to, isOwn }) => isOwn && !isAllowed(from, to)),
+    [],
+  );
+});
+
+test('the table refuses an import that goes up, to a fake, or to a folder that it does not know', () => {
+  for (const to of ['controller/facts/a.ts', 'dev/fakes/a.ts', '../test/support/a.ts', 'new/a.ts'])
+    assert.equal(isAllowed('backup/archiver/a.ts', to), false, to);
+});
+
+test('no folder imports itself by way of others', () => {
+  const edges = Map.groupBy(
+    all.filter(({ isOwn }) => isOwn),
+    ({ from }) => dirname(from),
+  );
+  const done = new Set<string>();
+  const visit = (folder: string, path: readonly string[]) => {
+    assert.ok(!path.includes(folder), [...path, folder].join(' → '));
+    if (done.has(folder)) return;
+    for (const { to } of edges.get(folder) ?? [])
+      if (dirname(to) !== folder) visit(dirname(to), [...path, folder]);
+    done.add(folder);
+  };
+  for (const folder of edges.keys()) visit(folder, []);
+});
+
+test('what decides does no I/O', () => {
+  const io = /^node:(fs|https?|net|child_process)/;
+  assert.deepEqual(
+    ofSource.filter(({ from, to }) => PURE.includes(rowOf(from)) && io.test(to)),
+    [],
+  );
+});
+
+test('the way into a fake is its index.ts', () => {
+  const past = ofSource.filter(({ from, to }) => {
+    const [fake] = /^dev\/fakes\/\w+\//.exec(to) ?? [];
+    return (
+      fake && existsSync(join(SRC, fake, 'index.ts')) && !from.startsWith(fake) && to !== `${fake}index.ts`
+    );
+  });
+  assert.deepEqual(past, []);
+});
+
+test('functions/ has only entry points, crds/ and knative/ no code', () => {
+  const files = globSync('../{functions,crds,knative}/**/*.{ts,js,cjs}', { cwd: SRC });
+  assert.deepEqual(
+    files.filter((file) => !/^..\/functions\/\w+\/main\.ts$/.test(file)),
+    [],
+  );
+});

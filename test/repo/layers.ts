@@ -1,0 +1,41 @@
+/**
+ * Who may import whom, by folder of `src`. A row covers the folders below it that have no row of their own, and `x/*` is `x` with all rows below
+ * it. Everybody may import `errors.ts`. Tests may import anything.
+ */
+export const MAY_IMPORT: Readonly<Record<string, string>> = {
+  api: '',
+  kubernetes: 'api',
+  mysql: 'api',
+  runtime: 'api kubernetes',
+
+  'backup/store': '',
+  'backup/status': 'api mysql',
+  'backup/repository': 'api mysql backup/store',
+  'backup/job': 'api backup/store backup/status backup/repository',
+  'backup/full': 'api mysql backup/store backup/status backup/repository backup/job',
+  'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',
+  'backup/archiver': 'api kubernetes mysql runtime backup/store backup/status backup/repository',
+
+  'controller/desired': 'api kubernetes mysql backup/status backup/repository',
+  'controller/observe': 'api kubernetes mysql controller/desired',
+  'controller/facts': 'api kubernetes mysql backup/status controller/desired controller/observe',
+  'controller/actions': 'api kubernetes mysql',
+  'controller/decide': 'api kubernetes mysql controller/desired controller/facts controller/actions',
+  'controller/apply': 'api mysql controller/observe controller/actions controller/decide',
+  'controller/report': 'api kubernetes controller/facts controller/decide',
+  'controller/resync': 'api kubernetes runtime',
+  controller: 'api kubernetes mysql runtime controller/*',
+
+  plugin: 'api backup/status',
+  '../functions': 'api kubernetes mysql runtime backup/* controller/*',
+
+  // never in the image
+  'dev/fakes/kubernetes': 'kubernetes',
+  'dev/fakes/store': '',
+  'dev/fakes': 'api kubernetes mysql runtime backup/* dev/fakes/*',
+  'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/fakes/*',
+  tools: 'api runtime dev/fakes/*',
+};
+
+/** These use no files, network or processes. */
+export const PURE = ['controller/desired', 'controller/facts', 'controller/decide', 'controller/report'];

@@ -1,0 +1,154 @@
+/** Values that stand both in the manifests and in the code that they deploy must agree. */
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { parse, parseAllDocuments } from 'yaml';
+import { readArchiveConfig, readConfig, readResyncConfig } from '../../src/runtime/config.ts';
+
+// biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
+type Manifest = any;
+
+const root = new URL('../..', import.meta.url).pathname;
+const read = (file: string): string => readFileSync(`${root}${file}`, 'utf8');
+const all: Manifest[] = globSync('knative/base/*.yaml', { cwd: root }).flatMap((file) =>
+  parseAllDocuments(read(file)).map((document) => document.toJS()),
+);
+const one = (kind: string, name?: string): Manifest =>
+  all.find((manifest) => manifest.kind === kind && (!name || manifest.metadata.name === name)) ??
+  assert.fail(`${kind} ${name}`);
+
+const service = one('Service', 'mysql-operator');
+const archive = one('Service', 'mysql-operator-archive');
+const source = one('ApiServerSource');
+const cronJob = one('CronJob');
+const job = cronJob.spec.jobTemplate.spec;
+const container = service.spec.template.spec.containers[0];
+const resyncContainer = job.template.spec.containers[0];
+const archiveContainer = archive.spec.template.spec.containers[0];
+const addressOf = ({ metadata }: Manifest) =>
+  `http://${metadata.name}.${metadata.namespace}.svc.cluster.local/`;
+const address = addressOf(service);
+
+/** Seconds without a request after which Knative ends the pod. */
+const windowOf = ({ annotations }: Manifest): number =>
+  Number.parseInt(annotations['autoscaling.knative.dev/window'], 10);
+
+const resourcesOf = (folder: string): string[] => parse(read(`${folder}/kustomization.yaml`)).resources;
+
+describe('the kustomization', () => {
+  test('installs every file of the base', () => {
+    const files = globSync('*.yaml', { cwd: `${root}knative/base` });
+    assert.deepEqual([...resourcesOf('knative/base'), 'kustomization.yaml'].sort(), files.sort());
+  });
+
+  test('leaves the CRD alone, and with it every Mysql when it is deleted', () => {
+    assert.deepEqual(resourcesOf('knative'), ['base']);
+    assert.deepEqual(resourcesOf('knative/overlays/example'), ['../../base']);
+    assert.deepEqual(resourcesOf('knative/overlays/chosen-namespaces'), ['../../base', 'bindings.yaml']);
+  });
+});
+
+describe('the source, the resync and the members', () => {
+  test('post to the address where the function is', () => {
+    assert.equal(readConfig({}, undefined).nudgeUrl, address);
+    assert.equal(
+      readConfig({ K_SERVICE: service.metadata.name }, service.metadata.namespace).nudgeUrl,
+      address,
+    );
+    const sink = (wanted: string) =>
+      resyncContainer.env.find(({ name }: { name: string }) => name === wanted).value;
+    assert.deepEqual([sink('K_SINK'), sink('ARCHIVE_SINK')], [address, addressOf(archive)]);
+    assert.equal(readConfig({}, undefined).archiveUrl, addressOf(archive));
+    assert.equal(readArchiveConfig({}, undefined).nudgeUrl.href, address);
+    const { ref } = source.spec.sink;
+    assert.deepEqual(
+      [ref.kind, ref.name, ref.namespace],
+      ['Service', service.metadata.name, service.metadata.namespace],
+    );
+  });
+});
+
+describe('each function', () => {
+  for (const [name, { spec }, config] of [
+    ['reconcile', service, readConfig({}, undefined)],
+    ['archive', archive, readArchiveConfig({}, undefined)],
+  ] as const)
+    test(`listens where Knative expects it, and has time to drain before Knative ends it: ${name}`, () => {
+      const { metadata, spec: pod } = spec.template;
+      assert.equal(pod.containers[0].ports[0].containerPort, config.port);
+      assert.ok(pod.timeoutSeconds * 1_000 > config.drainDeadline);
+      assert.ok(pod.timeoutSeconds * 1_000 > config.replyBudget);
+      assert.ok(windowOf(metadata) * 1_000 > 10 * config.lookAgainAfter);
+    });
+
+  test('that archives stays up from one call of a busy primary to the next', () => {
+    const [, pause] = /^ARCHIVE_EVERY=(\d+)/m.exec(read('src/mysql/scripts/watch.sh')) ?? [];
+    assert.ok(windowOf(archive.spec.template.metadata) > Number(pause));
+  });
+});
+
+describe('the resync', () => {
+  test('runs as often as its configuration says, and ends before its Job is ended', () => {
+    const config = readResyncConfig(
+      Object.fromEntries(
+        resyncContainer.env.map(({ name, value }: { name: string; value: string }) => [name, value]),
+      ),
+    );
+    assert.equal(cronJob.spec.schedule, `*/${config.period} * * * *`);
+    assert.ok(job.activeDeadlineSeconds * 1_000 > config.deadline);
+    assert.ok(job.activeDeadlineSeconds < config.period * 60);
+    assert.equal(cronJob.spec.concurrencyPolicy, 'Forbid');
+  });
+});
+
+describe('all functions', () => {
+  test('meet the restricted profile and have no CPU limit', () => {
+    // There is a limit for memory only: they may boot as quickly as the node lets them.
+    for (const { securityContext, resources, image } of [container, archiveContainer, resyncContainer]) {
+      assert.deepEqual(securityContext, {
+        allowPrivilegeEscalation: false,
+        readOnlyRootFilesystem: true,
+        runAsNonRoot: true,
+        capabilities: { drop: ['ALL'] },
+        seccompProfile: { type: 'RuntimeDefault' },
+      });
+      assert.deepEqual(Object.keys(resources.limits), ['memory']);
+      assert.deepEqual(Object.keys(resources.requests).sort(), ['cpu', 'memory']);
+      assert.equal(image, container.image);
+    }
+  });
+
+  test('have a heap that is smaller than the container', () => {
+    for (const { env, resources } of [container, archiveContainer, resyncContainer]) {
+      const options = env.find(({ name }: { name: string }) => name === 'NODE_OPTIONS').value;
+      const heap = Number(/--max-old-space-size=(\d+)/.exec(options)?.[1]);
+      const limit = Number(/^(\d+)Mi$/.exec(resources.limits.memory)?.[1]);
+      // measured: an empty Node server is 44 MiB, a fifth of it heap
+      assert.ok(heap + 44 <= limit, `${heap} of ${limit}`);
+    }
+  });
+});
+
+describe('the Knative Services', () => {
+  test('let the first event in at once', () => {
+    for (const { metadata, spec } of [service, archive].map((one) => one.spec.template)) {
+      assert.deepEqual(spec.containers[0].readinessProbe, { httpGet: { path: '/healthz' } });
+      assert.equal(spec.containers[0].startupProbe, undefined);
+      assert.equal(spec.containerConcurrency, 0);
+      assert.equal(metadata.annotations['autoscaling.knative.dev/min-scale'], '0');
+    }
+  });
+});
+
+describe('the ServiceAccounts', () => {
+  test('are exactly those that are used', () => {
+    const there = all.filter(({ kind }) => kind === 'ServiceAccount').map(({ metadata }) => metadata.name);
+    const used = [
+      service.spec.template.spec.serviceAccountName,
+      archive.spec.template.spec.serviceAccountName,
+      job.template.spec.serviceAccountName,
+      source.spec.serviceAccountName,
+    ];
+    assert.deepEqual(used.sort(), there.sort());
+  });
+});

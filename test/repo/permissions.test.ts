@@ -1,0 +1,223 @@
+/** The roles in knative/base allow exactly the requests that are really sent: nothing is missing or superfluous. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseAllDocuments } from 'yaml';
+import { PROGRESS_PORT } from '../../src/api/names.ts';
+import { podTemplate } from '../../src/controller/desired/pod-template.ts';
+import { newPassword } from '../../src/controller/function.ts';
+import { reconcile } from '../../src/controller/reconcile.ts';
+import { resync } from '../../src/controller/resync/resync.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
+import { mysqlYaml } from '../integration/function/world.ts';
+import { ArchiveBench } from '../support/archive-bench.ts';
+import { samePair } from '../support/pair.ts';
+import { aMysql } from '../support/settings.ts';
+
+interface Manifest {
+  readonly kind: string;
+  readonly rules?: readonly {
+    readonly apiGroups: readonly string[];
+    readonly resources: readonly string[];
+    readonly verbs: readonly string[];
+  }[];
+  readonly spec?: { readonly resources?: readonly { readonly apiVersion: string; readonly kind: string }[] };
+}
+
+const manifests = (file: string): Manifest[] =>
+  parseAllDocuments(readFileSync(new URL(`../../knative/base/${file}`, import.meta.url), 'utf8')).map(
+    (document) => document.toJS() as Manifest,
+  );
+
+/** `group/resource verb` for each thing that the roles of a file allow. */
+const allowed = (file: string): string[] =>
+  manifests(file)
+    .flatMap(({ rules = [] }) => rules)
+    .flatMap(({ apiGroups, resources, verbs }) =>
+      apiGroups.flatMap((group) =>
+        resources.flatMap((resource) => verbs.map((verb) => `${group}/${resource} ${verb}`)),
+      ),
+    )
+    .sort();
+
+const PATH =
+  /^\/apis?\/(?:(?<group>[^/]+)\/)?v\w+(?:\/namespaces\/[^/]+)?\/(?<resource>[^/]+)(?:\/(?<name>[^/]+))?(?<sub>\/\w+)?$/;
+
+/** What the API server's authorizer is asked for one request (Kubernetes: authorization, request verbs). */
+function needed({ method, path, body }: Request): string[] {
+  const { group = '', resource, name, sub = '' } = PATH.exec(path)?.groups ?? {};
+  const what = `${group}/${resource}${sub}`;
+  switch (method) {
+    case 'GET':
+      return [`${what} ${name ? 'get' : 'list'}`];
+    case 'POST':
+      return [`${what} create`];
+    case 'DELETE':
+      return [`${what} delete`];
+    case 'PATCH': {
+      const { metadata } = body as { readonly metadata?: { readonly uid?: string } };
+      // an apply of something that is not there yet needs create too
+      return metadata?.uid ? [`${what} patch`] : [`${what} patch`, `${what} create`];
+    }
+    default:
+      return method satisfies never;
+  }
+}
+
+let cluster: EmbeddedCluster;
+let api: ApiServer;
+before(async () => {
+  cluster = new EmbeddedCluster({ speed: 200 });
+  cluster.installCrd();
+  api = await serveApi(cluster.api);
+});
+after(() => api.close());
+
+const clock = () => new Date();
+
+/** A client of the API server and the permissions that it needed so far. */
+function aClient() {
+  const used = new Set<string>();
+  const plain = sender({ server: new URL(api.url), options: async () => ({}) });
+  const send: Send = (request, signal) => {
+    for (const one of needed(request)) used.add(one);
+    return plain(request, signal);
+  };
+  return { used, client: new KubernetesClient({ send, clock, instance: 'test' }) };
+}
+
+describe('the role of the function', () => {
+  test('allows exactly what the function does in the life of a cluster', async () => {
+    const { used, client } = aClient();
+    const settings = {
+      nudgeUrl: 'http://function/',
+      archiveUrl: 'http://archive/',
+      scripts: {},
+      newPassword,
+    };
+    const signal = AbortSignal.timeout(60_000);
+    const ports = { cluster: client, members: cluster.members, clock, issue: samePair, settings };
+    const pass = async (name: string) => {
+      const ref = { namespace: 'default', name };
+      const done = await reconcile(ref, { ...ports, ownImage: async () => 'operator:1' }, signal);
+      cluster.settle();
+      return done;
+    };
+    const converge = async (name = 'a') => {
+      for (;;) {
+        const { state, again } = await pass(name);
+        if (state === 'Healthy' && !again) return;
+        signal.throwIfAborted();
+        await pause(5);
+      }
+    };
+    const change = async (spec: string) => {
+      cluster.applyYaml(mysqlYaml('a', spec));
+      cluster.settle();
+      await converge();
+    };
+    await change('{ size: 3, image: "mysql:8.4" }');
+    // a rollout deletes pods, a larger volume is a patch of each claim
+    await change('{ size: 3, image: "mysql:9.0", storage: { size: 20Gi } }');
+    const merge = (apiVersion: string, kind: string, name: string, body: JsonObject) =>
+      cluster.api.patch(cluster.api.kindOf(apiVersion, kind), 'default', name, 'merge', body, {
+        manager: 'kubectl',
+      });
+    // an annotation that has done its work is removed
+    merge('example.com/v1alpha1', 'Mysql', 'a', {
+      metadata: { annotations: { 'mysql.example.com/rebuild': 'a-0' } },
+    });
+    // a key that a Secret lost is filled in
+    merge('v1', 'Secret', 'a-credentials', { data: { 'root-password': null } });
+    // the Events of a StatefulSet tell why a pod cannot be created
+    cluster.api.delete(cluster.api.kindOf('v1', 'Pod'), 'default', 'a-2', { gracePeriodSeconds: 0 });
+    await converge();
+    // CronJobs come, are changed and go with spec.backup
+    const backup = '{ store: { bucket: backups }';
+    await change(`{ size: 3, image: "mysql:9.0", storage: { size: 20Gi }, backup: ${backup} } }`);
+    await change(
+      `{ size: 3, image: "mysql:9.0", storage: { size: 20Gi }, backup: ${backup}, schedule: "@daily" } }`,
+    );
+    await change('{ size: 3, image: "mysql:9.0", storage: { size: 20Gi } }');
+    // a restore whose spec changes after its Job was made
+    cluster.applyYaml(
+      '{ apiVersion: v1, kind: Secret, metadata: { name: old }, stringData: { username: me, password: x } }',
+    );
+    for (const host of ['nobody.default.svc', 'a.default.svc']) {
+      const restore = `{ server: { host: ${host}, credentialsSecret: old } }`;
+      cluster.applyYaml(mysqlYaml('c', `{ size: 1, image: "mysql:9.0", restore: ${restore} }`));
+      await pass('c');
+      await pass('c');
+    }
+    await converge('c');
+    assert.deepEqual([...used].sort(), allowed('function-rbac.yaml'));
+  });
+});
+
+describe('the role of the archive function', () => {
+  test('allows what a pass reads, and the record', async () => {
+    await using bench = await ArchiveBench.create();
+    // what the reconcile function sends when it is nudged is not asked here
+    bench.losesNudges = true;
+    const { requests } = bench.stage;
+    requests.length = 0;
+    await bench.pass();
+    // a patch of a live object: the client sends no other kind of it here
+    const body = { metadata: { uid: 'live' } };
+    const used = new Set(requests.flatMap((sent) => needed({ ...(sent as Request), body })));
+    assert.deepEqual([...used].sort(), allowed('archive-rbac.yaml'));
+  });
+});
+
+describe('the role of the resync', () => {
+  test('allows lists, and nothing else', async () => {
+    const { used, client } = aClient();
+    cluster.applyYaml(mysqlYaml('b'));
+    const options = { period: 5, concurrency: 1, all: true, onUndelivered: () => assert.fail() };
+    const post = async () => undefined;
+    await resync({ ...options, cluster: client, clock, post }, AbortSignal.timeout(10_000));
+    assert.deepEqual([...used].sort(), allowed('resync-rbac.yaml'));
+  });
+});
+
+describe('the role of the source', () => {
+  test('allows a watch on the kinds that it forwards, and nothing else', () => {
+    const [source] = manifests('source.yaml');
+    const verbs = ['get', 'list', 'watch'];
+    const kinds = source?.spec?.resources ?? assert.fail();
+    const wanted = kinds.flatMap(({ apiVersion, kind }) => {
+      const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
+      return verbs.map((verb) => `${group}/${kind.toLowerCase()}s ${verb}`);
+    });
+    assert.deepEqual(allowed('source-rbac.yaml'), wanted.sort());
+  });
+});
+
+const page = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
+
+test('docs/security.md tells every right, and no other', () => {
+  const told = Array.from(
+    page.matchAll(/^\| `(mysql-operator[\w-]*)` \| `([\w/]+)`(?: of ([\w.]+))? \| ([\w, ]+) \|/gm),
+    ([, role, resource, group = '', verbs = '']) =>
+      verbs.split(', ').map((verb) => `${role} ${group}/${resource} ${verb}`),
+  ).flat();
+  const files = { '': 'function', '-archive': 'archive', '-resync': 'resync', '-source': 'source' };
+  const granted = Object.entries(files).flatMap(([suffix, file]) =>
+    allowed(`${file}-rbac.yaml`).map((right) => `mysql-operator${suffix} ${right}`),
+  );
+  assert.deepEqual(told.sort(), granted.sort());
+});
+
+test('docs/security.md tells every port that a pod listens on, and those of the API server, the gateway and the store', () => {
+  const [, table = ''] = page.split('\n## Who talks to whom\n');
+  const told = Array.from(table.matchAll(/^\|[^|]+\|[^|]+\| ([\d, ]+) \|/gm), ([, ports = '']) =>
+    ports.split(', ').map(Number),
+  ).flat();
+  const members = podTemplate(aMysql()).spec?.containers.flatMap(({ ports = [] }) => ports) ?? [];
+  const listening = [...members.map(({ containerPort }) => containerPort), PROGRESS_PORT];
+  assert.deepEqual(new Set(told), new Set([...listening, 80, 443]));
+});

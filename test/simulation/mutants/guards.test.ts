@@ -1,0 +1,30 @@
+/** The list of guards stays true: each quoted line is still in the source, and without it the source is still a program. */
+import assert from 'node:assert/strict';
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { stripTypeScriptTypes } from 'node:module';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { guards } from './guards.ts';
+import { PLANS, without } from './mutate.ts';
+
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+
+describe('the list of guards', () => {
+  for (const guard of guards) {
+    test(`quotes ${guard.name} as it is in the source`, () => {
+      const source = readFileSync(join(ROOT, guard.file), 'utf8');
+      const mutated = without(guard, source);
+      assert.notEqual(mutated, source);
+      if (guard.file.endsWith('.ts')) stripTypeScriptTypes(mutated);
+      for (const killer of guard.killers)
+        assert.ok(killer.startsWith(PLANS) || existsSync(join(ROOT, killer)), `there is no ${killer}`);
+    });
+  }
+
+  test('has a name of its own for each guard', () => {
+    assert.equal(new Set(guards.map(({ name }) => name)).size, guards.length);
+    assert.ok(guards.length >= 25);
+    assert.ok(globSync('src/**/*.ts', { cwd: ROOT }).length > 0);
+  });
+});

@@ -1,0 +1,88 @@
+/** The checks at the end of every plan: its end state, and all changes until then. */
+
+import { parsePodName } from '../../../src/api/names.ts';
+import {
+  at,
+  type Change,
+  isObject,
+  type JsonObject,
+  textAt,
+} from '../../../src/dev/fakes/kubernetes/index.ts';
+import { differences, type EndState, endState, isOfJob, timeless } from './mask.ts';
+import type { Workload } from './workloads.ts';
+import type { World } from './world.ts';
+
+/** How often each object was created and deleted. Pods are counted by Mysql: which of them is replaced depends on the primary. */
+export type Counts = Readonly<Record<string, number>>;
+
+export interface Baseline {
+  readonly end: EndState;
+  readonly counts: Counts;
+}
+
+export function countsOf({ past }: World): Counts {
+  const counts: Record<string, number> = {};
+  for (const { type, stored } of past.changes) {
+    // a Job tries again when a pod is lost
+    if (type === 'MODIFIED' || stored.resource === 'events.' || isOfJob(stored.object)) continue;
+    const [plural = ''] = stored.resource.split('.');
+    const name = plural === 'pods' ? (parsePodName(stored.name)?.cluster ?? stored.name) : stored.name;
+    const key = `${type.toLowerCase()} ${plural} ${stored.namespace}/${timeless(name)}`;
+    counts[key] = (counts[key] ?? 0) + 1;
+  }
+  return counts;
+}
+
+/** Everything that is wrong at the end of a run. */
+export function faultsOf(world: World, workload: Workload, baseline: Baseline): string[] {
+  const { cluster } = world;
+  return [
+    ...world.violations,
+    ...cluster.model.violations,
+    ...world.mysqls().flatMap((mysql) => {
+      const namespace = textAt(mysql, 'metadata', 'namespace') ?? '';
+      const name = textAt(mysql, 'metadata', 'name') ?? '';
+      const lost = cluster.model.lostWrites(namespace, name);
+      return lost ? [`acknowledged writes of ${namespace}/${name} are lost: ${lost}`] : [];
+    }),
+    ...world.past.changes.flatMap((change) => forbidden(change, workload)),
+    ...unequal(baseline.end, endState(world)),
+    ...tooOften(baseline.counts, countsOf(world)),
+  ];
+}
+
+/** Changes that must never happen: a volume claim is deleted that nobody asked to delete, or a password is replaced. */
+export function forbidden(
+  { type, stored, before }: Change,
+  { deletesVolumes }: Pick<Workload, 'deletesVolumes'>,
+): string[] {
+  const isVolume = stored.resource === 'persistentvolumeclaims.' && !isOfJob(stored.object);
+  if (type === 'DELETED' && isVolume && !deletesVolumes)
+    return [`the volume claim ${stored.name} was deleted`];
+  if (type !== 'MODIFIED' || stored.resource !== 'secrets.') return [];
+  const data = at(stored.object, 'data');
+  return Object.entries((before?.data ?? {}) as JsonObject).flatMap(([key, value]) =>
+    isObject(data) && data[key] === value ? [] : [`${key} in Secret ${stored.name} was replaced`],
+  );
+}
+
+/**
+ * A workload may want more members for a while. Their volumes are kept once they exist. A run whose function misses that while never makes
+ * them, and this is right too.
+ */
+function unequal(expected: EndState, found: EndState): string[] {
+  return differences(expected, found).filter((difference) => !isSpareVolume(difference, expected));
+}
+
+function isSpareVolume(difference: string, expected: EndState): boolean {
+  const [, namespace, cluster, ordinal] =
+    /^PersistentVolumeClaim ([^/]+)\/data-(.+)-(\d+): .* → nothing$/.exec(difference) ?? [];
+  const size = at(expected[`Mysql ${namespace}/${cluster}`], 'spec', 'size');
+  return ordinal !== undefined && Number(ordinal) >= Number(size ?? 0);
+}
+
+/** Fewer than in the undisturbed run is right: the function may miss a step in between. */
+const tooOften = (expected: Counts, found: Counts): string[] =>
+  Object.entries(found).flatMap(([what, count]) =>
+    count > (expected[what] ?? 0) ? [`${what}: ${count} times, not ${expected[what] ?? 0}`] : [],
+  );

@@ -1,0 +1,69 @@
+/** Watches all Mysqls from outside: finds changes that must never happen, and tells whether a Mysql is as its spec says. */
+
+import { API_VERSION, KIND, LABEL, type MysqlRef, podName, refKey } from '../../../src/api/names.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { forbidden } from '../plans/oracles.ts';
+import { stateOf } from './turns.ts';
+
+export class Auditor {
+  readonly #cluster: EmbeddedCluster;
+  readonly #violations = new Set<string>();
+
+  constructor(cluster: EmbeddedCluster) {
+    this.#cluster = cluster;
+    cluster.api.onChange((change) => {
+      for (const violation of forbidden(change, { deletesVolumes: false }))
+        this.#violations.add(`${change.stored.namespace}: ${violation}`);
+    });
+  }
+
+  /** Things that happened and must never happen, each listed once. */
+  get violations(): readonly string[] {
+    return [...this.#violations, ...this.#cluster.model.violations];
+  }
+
+  /** Why the Mysql is not yet as its spec says; '': it is. Adds lost acknowledged writes to the violations. */
+  unrest(ref: MysqlRef): string {
+    const { api, model } = this.#cluster;
+    const mysql = api.find(api.kindOf(API_VERSION, KIND), ref.namespace, ref.name);
+    if (!mysql) return 'it is not there';
+    const size = Number(at(mysql, 'spec', 'size'));
+    const wanted = size === 0 ? 'Hibernated' : 'Healthy';
+    const state = stateOf(mysql);
+    if (state !== wanted) return `its state is ${state ?? 'about an earlier spec'}: ${messageOf(mysql)}`;
+    const servers = model.clusterOf(ref.namespace, ref.name);
+    const online = servers.filter((server) => server.state === 'ONLINE' && server.hasMajority);
+    if (servers.length !== size || online.length !== size)
+      return `${online.length} of ${servers.length} servers are ONLINE, ${size} are wanted`;
+    const pods = servers.map(({ pod }) => api.find(api.kindOf('v1', 'Pod'), ref.namespace, pod));
+    const images = pods.map((pod) => at(pod, 'spec', 'containers')).map(imageOf);
+    const image = textAt(mysql, 'spec', 'image');
+    if (images.some((one) => one !== image)) return `its pods have ${images.join(', ')}, not ${image}`;
+    const primaries = servers.filter((server) => server.role === 'PRIMARY').map(({ pod }) => pod);
+    const labelled = pods
+      .filter((pod) => textAt(pod, 'metadata', 'labels', LABEL.role) === 'primary')
+      .map((pod) => textAt(pod, 'metadata', 'name'));
+    if (primaries.join() !== labelled.join())
+      return `${labelled.join() || 'nobody'} is labelled primary, ${primaries.join() || 'nobody'} is it`;
+    const preferred = at(mysql, 'spec', 'primary');
+    if (typeof preferred === 'number' && size > 0 && primaries[0] !== podName(ref.name, preferred))
+      return `${primaries[0]} is the primary, ${podName(ref.name, preferred)} is wanted`;
+    const lost = model.lostWrites(ref.namespace, ref.name);
+    if (lost) this.#violations.add(`acknowledged writes of ${refKey(ref)} are lost: ${lost}`);
+    return '';
+  }
+}
+
+const imageOf = (containers: unknown): string | undefined =>
+  (containers as JsonObject[] | undefined)?.map((one) => String(one.image))[0];
+
+function messageOf(mysql: JsonObject): string {
+  const conditions = (at(mysql, 'status', 'conditions') ?? []) as JsonObject[];
+  return (
+    textAt(
+      conditions.find(({ type }) => type === 'Ready'),
+      'message',
+    ) ?? ''
+  );
+}

@@ -1,0 +1,74 @@
+/** The `Members` port over a pipe: the function in one process calls the modelled servers in another. */
+import type { ChildProcess } from 'node:child_process';
+import { Permanent, Retryable } from '../../../src/errors.ts';
+import type { MemberReport, Members } from '../../../src/mysql/members.ts';
+
+type Verb = keyof Members;
+
+export interface Call {
+  readonly call: number;
+  readonly verb: Verb;
+  readonly args: readonly unknown[];
+}
+
+export interface Reply {
+  readonly call: number;
+  readonly result?: unknown;
+  readonly failure?: { readonly retryable: boolean; readonly message: string };
+}
+
+/** The side of the function. */
+export class DistantMembers implements Members {
+  readonly #waiting = new Map<
+    number,
+    { resolve: (result: unknown) => void; reject: (error: Error) => void }
+  >();
+  readonly #send: (call: Call) => void;
+  #calls = 0;
+
+  constructor(send: (call: Call) => void) {
+    this.#send = send;
+  }
+
+  take({ call, result, failure }: Reply): void {
+    const waiting = this.#waiting.get(call);
+    this.#waiting.delete(call);
+    if (!failure) waiting?.resolve(result);
+    else waiting?.reject(new (failure.retryable ? Retryable : Permanent)(failure.message));
+  }
+
+  report: Members['report'] = (...args) => this.#ask('report', args) as Promise<MemberReport[]>;
+  bootstrap: Members['bootstrap'] = async (...args) => void (await this.#ask('bootstrap', args));
+  join: Members['join'] = async (...args) => void (await this.#ask('join', args));
+  rebuild: Members['rebuild'] = async (...args) => void (await this.#ask('rebuild', args));
+  leave: Members['leave'] = async (...args) => void (await this.#ask('leave', args));
+  setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
+  setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));
+
+  /** The last argument of every verb is the signal. It stays here: a call that was sent is not called off. */
+  #ask(verb: Verb, args: readonly unknown[]): Promise<unknown> {
+    this.#calls += 1;
+    const call = this.#calls;
+    return new Promise((resolve, reject) => {
+      this.#waiting.set(call, { resolve, reject });
+      this.#send({ call, verb, args: args.slice(0, -1) });
+    });
+  }
+}
+
+/** The side of the modelled servers. */
+export async function answer(
+  members: Members,
+  { call, verb, args }: Call,
+  child: ChildProcess,
+): Promise<void> {
+  const act = members[verb] as (...args: unknown[]) => Promise<unknown>;
+  const reply = await act.apply(members, [...args, new AbortController().signal]).then(
+    (result): Reply => ({ call, result }),
+    (error: Error): Reply => ({
+      call,
+      failure: { retryable: error instanceof Retryable, message: error.message },
+    }),
+  );
+  if (child.connected) child.send(reply);
+}

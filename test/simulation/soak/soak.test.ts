@@ -1,0 +1,68 @@
+/** The soak itself: it comes to its end, and it finds the faults that it is made for. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { applyMysql } from '../../support/hands.ts';
+import { Auditor } from './auditor.ts';
+import { slopeOf } from './slope.ts';
+import { type SoakOptions, soak } from './soak.ts';
+
+const options: SoakOptions = {
+  minutes: 0.1,
+  mysqls: 6,
+  seed: 1,
+  patience: 60,
+  rest: 1,
+  progress: () => undefined,
+};
+
+test('a soak of a few Mysqls for a few seconds ends with all of them at rest', {
+  timeout: 180_000,
+}, async () => {
+  const report = await soak({ ...options, minutes: 0.3 });
+  const { missed, violations, handles } = report;
+  assert.deepEqual({ missed, violations }, { missed: [], violations: [] });
+  assert.ok(report.turns > 5);
+  assert.equal(report.convergence?.count, report.turns);
+  assert.ok((handles.end['file descriptors'] ?? 0) > 0);
+});
+
+test('a soak reports a function that is gone, and every Mysql that does not come to rest', {
+  timeout: 180_000,
+}, async () => {
+  const report = await soak({ ...options, mysqls: 3, patience: 3, onMade: (process) => process.kill() });
+  assert.equal(report.ok, false);
+  assert.ok(report.missed.some((line) => /the function's process ended with SIGKILL/.test(line)));
+  assert.ok(report.missed.some((line) => /^soak-\d\/m-\d after ".*", 3 s: its state is/.test(line)));
+});
+
+test('the auditor reports a volume claim that nobody asked to delete, and why a Mysql is not at rest', () => {
+  const cluster = new EmbeddedCluster();
+  cluster.installCrd();
+  const auditor = new Auditor(cluster);
+  const ref = { namespace: 'default', name: 'm' };
+  assert.equal(auditor.unrest(ref), 'it is not there');
+  applyMysql(cluster, ref, { size: 1, image: 'mysql:8.4' });
+  assert.match(auditor.unrest(ref), /^its state is about an earlier spec/);
+  const { api } = cluster;
+  const claims = api.kindOf('v1', 'PersistentVolumeClaim');
+  api.create(claims, 'default', {
+    metadata: { name: 'data-m-0' },
+    spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+  });
+  assert.deepEqual(auditor.violations, []);
+  api.delete(claims, 'default', 'data-m-0', {});
+  assert.deepEqual(auditor.violations, ['default: the volume claim data-m-0 was deleted']);
+});
+
+test('the slope is that of the line through the points', () => {
+  assert.equal(
+    slopeOf([
+      [0, 1],
+      [1, 3],
+      [2, 5],
+    ]),
+    2,
+  );
+  assert.equal(slopeOf([[0, 1]]), Number.NaN);
+});

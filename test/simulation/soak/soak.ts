@@ -1,0 +1,260 @@
+/**
+ * Many Mysqls and one long-lived function, with random changes, lost events and failing requests all the time. Reports the Mysqls that did
+ * not come to rest in time, everything that must never happen and did, and whether the function's process grows.
+ */
+import { setTimeout as pause } from 'node:timers/promises';
+import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
+import { groupName } from '../../../src/controller/desired/secret.ts';
+import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
+import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
+import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { resyncEvery } from '../../../src/dev/fakes/resync-job.ts';
+import { serveCluster } from '../../../src/dev/fakes/served.ts';
+import { NUDGE } from '../../../src/runtime/event/concern.ts';
+import { poster } from '../../../src/runtime/event/post.ts';
+import { applyMysql, primaryOf } from '../../support/hands.ts';
+import { type Spread, spreadOf } from '../../support/spread.ts';
+import { Random } from '../plans/random.ts';
+import { Auditor } from './auditor.ts';
+import type { Measured } from './function.ts';
+import { type FunctionProcess, startProcess } from './process.ts';
+import { slopeOf } from './slope.ts';
+import { chosen } from './turns.ts';
+
+export interface SoakOptions {
+  readonly minutes: number;
+  readonly mysqls: number;
+  readonly seed: number;
+  /** Seconds that a Mysql may take to come to rest after the last act of a turn. */
+  readonly patience: number;
+  /** Seconds after the last act. Then the function must write nothing more: its writes are counted for as long again. */
+  readonly rest: number;
+  readonly progress: (text: string) => void;
+  /** Called once all Mysqls are made: tests of the soak break something then. */
+  readonly onMade?: (process: FunctionProcess) => void;
+}
+
+export interface SoakReport {
+  readonly seed: number;
+  readonly mysqls: number;
+  readonly turns: number;
+  readonly byTurn: Readonly<Record<string, number>>;
+  /** Seconds from the last act of a turn until the Mysql is at rest. */
+  readonly convergence: Spread | undefined;
+  readonly missed: readonly string[];
+  readonly violations: readonly string[];
+  /** Writes of the function while everything was at rest. */
+  readonly restlessWrites: number;
+  readonly events: { readonly sent: number; readonly lost: number };
+  readonly requests: { readonly all: number; readonly writes: number; readonly failed: number };
+  readonly memory: {
+    readonly rssMiB: { readonly begin: number; readonly end: number; readonly most: number };
+    readonly heapMiB: { readonly begin: number; readonly end: number };
+    /** MiB in an hour, by least squares over all samples. */
+    readonly rssSlope: number;
+    readonly heapSlope: number;
+  };
+  readonly handles: { readonly begin: Measured['handles']; readonly end: Measured['handles'] };
+  readonly ok: boolean;
+}
+
+/** Modelled servers are this many times as quick as real ones. */
+const SPEED = 10;
+/** Milliseconds. */
+const RESYNC_EVERY = 20_000;
+const TURN_EVERY = 250;
+const LOOK_EVERY = 200;
+const SAMPLE_EVERY = 5_000;
+/** Shares of all events, and of all requests of the function. */
+const LOST = 0.02;
+const FAILED = 0.005;
+/** Turns under way at once, as a share of all Mysqls. */
+const BUSY = 0.25;
+/** So many more handles than at the beginning are no leak: keep-alive connections come and go. */
+const SPARE_HANDLES = 32;
+const NAMESPACES = 4;
+
+const SPEC: JsonObject = { size: 3, image: 'mysql:8.4' };
+
+export async function soak(options: SoakOptions): Promise<SoakReport> {
+  const { mysqls, patience, rest, progress } = options;
+  await using cleanup = new AsyncDisposableStack();
+  const random = new Random(options.seed);
+  const refs = Array.from(
+    { length: mysqls },
+    (_, index): MysqlRef => ({
+      namespace: `soak-${index % NAMESPACES}`,
+      name: `m-${index}`,
+    }),
+  );
+  let faults = false;
+  const counts = { requests: 0, writes: 0, failed: 0, sent: 0, lost: 0 };
+  const intercept = ({ method }: { readonly method: string }): Interception | undefined => {
+    counts.requests += 1;
+    if (method !== 'GET') counts.writes += 1;
+    if (!faults || !random.chance(FAILED)) return undefined;
+    counts.failed += 1;
+    const status = random.pick([0, 409, 429, 500, 503]);
+    return status === 0 ? 'drop' : { status };
+  };
+  const { cluster, api } = cleanup.use(await serveCluster({ speed: SPEED, intercept }));
+  const auditor = new Auditor(cluster);
+  for (const name of new Set(refs.map(({ namespace }) => namespace)))
+    cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
+  cleanup.defer(cluster.run());
+  const server = cleanup.use(await startProcess(api.url, cluster.members));
+
+  const post = async ({ headers, body }: AdapterRequest): Promise<number> => {
+    counts.sent += 1;
+    if (faults && random.chance(LOST)) {
+      counts.lost += 1;
+      return 204;
+    }
+    return fetch(server.sink, { method: 'POST', headers: { ...headers }, ...(body ? { body } : {}) }).then(
+      async (response) => {
+        await response.arrayBuffer();
+        return response.status;
+      },
+      () => 0,
+    );
+  };
+  const postByHand = poster({
+    sink: new URL(server.sink),
+    type: NUDGE,
+    from: 'soak',
+    clock: () => new Date(),
+  });
+  cleanup.defer(new EventSources(cluster, { source: api.url, sink: server.sink, post }).run());
+  const { kubeconfig } = api;
+  cleanup.defer(resyncEvery({ kubeconfig, sink: server.sink, every: RESYNC_EVERY, onEnd: () => undefined }));
+
+  const missed: string[] = [];
+  /** Seconds until the Mysql was at rest. Undefined: it took too long, and is in `missed` now. */
+  const untilAtRest = async (
+    ref: MysqlRef,
+    after: string,
+    also = () => true,
+  ): Promise<number | undefined> => {
+    const begun = performance.now();
+    for (;;) {
+      const seconds = (performance.now() - begun) / 1_000;
+      const unrest = auditor.unrest(ref) || (also() ? '' : 'something else is not as it was');
+      if (!unrest) return seconds;
+      if (seconds > patience) {
+        missed.push(`${refKey(ref)} after "${after}", ${patience} s: ${unrest}`);
+        return undefined;
+      }
+      await pause(LOOK_EVERY);
+    }
+  };
+
+  progress(`making ${mysqls} Mysqls`);
+  for (const ref of refs) applyMysql(cluster, ref, SPEC);
+  await Promise.all(refs.map((ref) => untilAtRest(ref, 'created')));
+  await pause(rest * 1_000);
+  const begin = await server.measure();
+  options.onMade?.(server);
+
+  progress(`${options.minutes} minutes of turns`);
+  faults = true;
+  const started = performance.now();
+  const elapsed = () => (performance.now() - started) / 60_000;
+  const samples: { readonly hours: number; readonly measured: Measured }[] = [];
+  const sampling = setInterval(() => {
+    const hours = elapsed() / 60;
+    server.measure().then(
+      (measured) => samples.push({ hours, measured }),
+      (error: Error) => {
+        if (!missed.includes(error.message)) missed.push(error.message);
+      },
+    );
+  }, SAMPLE_EVERY);
+  cleanup.defer(() => clearInterval(sampling));
+
+  const kind = cluster.api.kindOf(API_VERSION, KIND);
+  const byTurn: Record<string, number> = {};
+  const took: number[] = [];
+  const busy = new Map<string, Promise<void>>();
+  const takeTurn = async (ref: MysqlRef): Promise<void> => {
+    const turn = chosen(random);
+    byTurn[turn.name] = (byTurn[turn.name] ?? 0) + 1;
+    const spec = at(cluster.api.find(kind, ref.namespace, ref.name), 'spec') as JsonObject;
+    const also = await turn.act({
+      cluster,
+      ref,
+      spec,
+      random,
+      pause: (milliseconds) => pause(milliseconds),
+      hint: () => void postByHand(ref, AbortSignal.timeout(patience * 1_000)),
+      eventually: async (condition) => {
+        const end = performance.now() + patience * 1_000;
+        while (!condition() && performance.now() < end) await pause(LOOK_EVERY);
+        return condition();
+      },
+    });
+    const seconds = await untilAtRest(ref, turn.name, also ?? undefined);
+    if (seconds !== undefined) took.push(seconds);
+  };
+  let told = 0;
+  while (elapsed() < options.minutes) {
+    const ref = random.pick(refs);
+    const key = refKey(ref);
+    if (!busy.has(key) && busy.size < mysqls * BUSY)
+      busy.set(
+        key,
+        takeTurn(ref).finally(() => busy.delete(key)),
+      );
+    const writer = random.pick(refs);
+    const primary = primaryOf(cluster, writer);
+    if (primary) cluster.model.write(primary, groupName(writer.namespace, writer.name));
+    if (Math.floor(elapsed()) > told) {
+      told = Math.floor(elapsed());
+      progress(
+        `minute ${told}: ${took.length} turns ended, ${busy.size} under way, ${missed.length} missed, ${samples.at(-1)?.measured.rss ?? '?'} MiB`,
+      );
+    }
+    await pause(TURN_EVERY);
+  }
+  await Promise.all(busy.values());
+  clearInterval(sampling);
+  faults = false;
+
+  progress('at rest');
+  await Promise.all(refs.map((ref) => untilAtRest(ref, 'the end')));
+  await pause(rest * 1_000);
+  const before = counts.writes;
+  await pause(rest * 1_000);
+  const restlessWrites = counts.writes - before;
+  const end = await server.measure().catch(() => undefined);
+  const sum = (handles: Measured['handles']) => Object.values(handles).reduce((all, one) => all + one, 0);
+  const { violations } = auditor;
+  return {
+    seed: options.seed,
+    mysqls,
+    turns: took.length,
+    byTurn,
+    convergence: took.length > 0 ? spreadOf(took) : undefined,
+    missed,
+    violations,
+    restlessWrites,
+    events: { sent: counts.sent, lost: counts.lost },
+    requests: { all: counts.requests, writes: counts.writes, failed: counts.failed },
+    memory: {
+      rssMiB: {
+        begin: begin.rss,
+        end: end?.rss ?? Number.NaN,
+        most: Math.max(begin.rss, ...samples.map(({ measured }) => measured.rss)),
+      },
+      heapMiB: { begin: begin.heap, end: end?.heap ?? Number.NaN },
+      rssSlope: slopeOf(samples.map(({ hours, measured }) => [hours, measured.rss])),
+      heapSlope: slopeOf(samples.map(({ hours, measured }) => [hours, measured.heap])),
+    },
+    handles: { begin: begin.handles, end: end?.handles ?? {} },
+    ok:
+      missed.length === 0 &&
+      violations.length === 0 &&
+      restlessWrites === 0 &&
+      end !== undefined &&
+      sum(end.handles) <= sum(begin.handles) + SPARE_HANDLES,
+  };
+}

@@ -1,0 +1,166 @@
+/**
+ * The archive function and members that are modelled, with a store that fails on order. A line of a modelled log is a transaction: its GTID, and the time
+ * of its commit.
+ */
+import assert from 'node:assert/strict';
+import { text } from 'node:stream/consumers';
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { refKey } from '../../src/api/names.ts';
+import { timestamp } from '../../src/api/timestamp.ts';
+import type { Log } from '../../src/backup/archiver/log.ts';
+import { Catalogue } from '../../src/backup/repository/catalogue.ts';
+import type { Key } from '../../src/backup/repository/encryption.ts';
+import type { Piece } from '../../src/backup/repository/index-file.ts';
+import { newName } from '../../src/backup/repository/names.ts';
+import { fromStored } from '../../src/backup/repository/piece.ts';
+import { chainFrom } from '../../src/backup/restore/chain.ts';
+import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
+import { logOf } from '../../src/dev/fakes/archive.ts';
+import type { Server } from '../../src/dev/fakes/mysql/index.ts';
+import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
+import { contains, EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../src/mysql/gtid.ts';
+import type { Member } from '../../src/mysql/members.ts';
+import { ArchiveStage } from './archive-stage.ts';
+import { primaryOf } from './hands.ts';
+import { aStage, REF, type Stage, signal } from './stage.ts';
+
+const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
+
+/** The data of the group: GTIDs, and when each was committed, in microseconds since 1970. */
+type Data = ReadonlyMap<string, number>;
+
+export interface Copy {
+  readonly executed: GtidSet;
+  readonly data: Data;
+  /** As the manifest of a backup tells it. */
+  readonly time: string;
+}
+
+export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
+  readonly fake: FakeStore;
+  /** Members whose logs were read, in order. */
+  readonly asked: string[] = [];
+  /** Bytes of each transaction, by its own account. */
+  transaction = 100;
+  /** Called before a log is read. */
+  onRead = (): void => undefined;
+  #data = new Map<string, number>();
+  #commits = 0;
+
+  private constructor(stage: Stage, fake: FakeStore) {
+    super(stage, fake.env, {
+      members: stage.ports.members,
+      read: (member, _access, have, limit) => this.#logOf(member, have, limit),
+    });
+    this.fake = fake;
+  }
+
+  static async create(
+    spec: Partial<MysqlSpec> = {},
+    backup: Partial<MysqlSpec['backup']> = {},
+  ): Promise<ArchiveBench> {
+    const bench = new ArchiveBench(await aStage(), await serveStore());
+    await bench.begin(spec, backup);
+    return bench;
+  }
+
+  /** The primary commits so many transactions, and gives them the numbers that are free, as a real one does. */
+  write(times = 1): void {
+    const primary = primaryOf(this.stage.cluster, REF) ?? assert.fail('nobody takes a write');
+    for (let time = 0; time < times; time += 1) {
+      const last = primary.transactions.get(GROUP)?.at(-1)?.[1] ?? 0;
+      const gtid = `${GROUP}:${last + 1}`;
+      this.#commits += 1;
+      this.#data.set(gtid, +this.stage.ports.clock() * 1_000 + this.#commits);
+      for (const { volume, lags } of primary.view?.members ?? []) {
+        volume.received = union(volume.received, parseGtidSet(gtid));
+        if (!lags) volume.executed = union(volume.executed, volume.received);
+      }
+    }
+  }
+
+  get servers(): readonly Server[] {
+    return this.stage.cluster.model.clusterOf(REF.namespace, REF.name);
+  }
+
+  /** The data that the group has now. `time`: a whole second, and later than all of them. */
+  copy(): Copy {
+    return {
+      executed: union(...this.servers.map(({ volume }) => volume.executed)),
+      data: new Map(this.#data),
+      time: timestamp(new Date(this.stage.ports.clock().getTime() + 1_000)),
+    };
+  }
+
+  /** A copy that is in the bucket as a backup. */
+  async backup(): Promise<Copy> {
+    const copy = this.copy();
+    const backups = new Catalogue(this.store, REF);
+    const name = newName(this.stage.ports.clock());
+    await this.store.put(backups.key(name, 'data'), Buffer.of(1), signal());
+    await backups.complete(
+      {
+        format: 1,
+        name,
+        cluster: refKey(REF),
+        server: '8.4.0',
+        time: copy.time,
+        started: copy.time,
+        seconds: 0,
+        gtidExecuted: formatGtidSet(copy.executed),
+        fixed: {},
+        dataBytes: 1,
+        bytes: 1,
+        objects: [{ key: 'data', bytes: 1, sha256: '0'.repeat(64) }],
+      },
+      signal(),
+    );
+    return copy;
+  }
+
+  /** All volumes go back to that state, as after a snapshot of them was put back. */
+  goBack({ executed, data }: Copy): void {
+    this.#data = new Map(data);
+    for (const { volume } of this.servers) Object.assign(volume, { executed, received: EMPTY });
+  }
+
+  /** What a restore makes of that copy and the log that leads on from it. Fails when something in between is missing. */
+  async restored({ executed, data, time }: Copy, key?: Key): Promise<Data> {
+    const backup = { gtidExecuted: formatGtidSet(executed), time };
+    const { pieces, end } = chainFrom(backup, { pieces: await this.pieces() }, EVERYTHING);
+    if (end.is === 'gap') assert.ok(end.isKnown, end.why);
+    const restored = new Map(data);
+    const isThere = (gtid: string) => contains(executed, parseGtidSet(gtid)) || restored.has(gtid);
+    for (const piece of pieces)
+      for (const [gtid, committedAt] of await this.#linesOf(piece, key))
+        if (!isThere(gtid)) restored.set(gtid, committedAt);
+    return restored;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.fake.close();
+    await this.stage[Symbol.asyncDispose]();
+  }
+
+  async #linesOf(piece: Piece, key: Key | undefined): Promise<readonly (readonly [string, number])[]> {
+    const stored = this.store.get(this.log.key(piece), signal());
+    const lines = await text(fromStored(stored, { key: '', ...piece }, key));
+    return lines
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => line.split(' '))
+      .map(([gtid = '', time]) => [gtid, Number(time)] as const);
+  }
+
+  #logOf(member: Member, have: GtidSet, limit: number): Log {
+    this.asked.push(member.name);
+    const { model } = this.stage.cluster;
+    const committedAt = (gtid: string) => (this.#data.get(gtid) ?? 0) / 1_000;
+    const log = logOf(member, model, { have, limit, committedAt, each: this.transaction });
+    const chunks = async function* (onRead: () => void) {
+      onRead();
+      yield* log.chunks();
+    };
+    return { ...log, chunks: () => chunks(this.onRead) };
+  }
+}

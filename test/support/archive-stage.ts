@@ -1,0 +1,88 @@
+/** Passes of the archive function over one Mysql on an embedded cluster. The store may be a real one, and so may the members. */
+
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
+import { archive, type Ports } from '../../src/backup/archiver/pass.ts';
+import type { Piece } from '../../src/backup/repository/index-file.ts';
+import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
+import { type ArchiveRecord, parseRecord } from '../../src/backup/status/record.ts';
+import { storeFrom } from '../../src/backup/store/from-env.ts';
+import type { Store } from '../../src/backup/store/store.ts';
+import type { Pass } from '../../src/runtime/server/pass.ts';
+import { REF, type Stage, signal } from './stage.ts';
+
+type StoreEnv = Readonly<Record<string, string>>;
+
+export class ArchiveStage {
+  readonly stage: Stage;
+  /** Mysqls for which the reconcile function was nudged. */
+  readonly nudged: string[] = [];
+  /** No nudge arrives. */
+  losesNudges = false;
+  readonly #env: StoreEnv;
+  readonly #logs: Pick<Ports, 'members' | 'read'>;
+
+  /** `env`: leads a client to the store. */
+  constructor(stage: Stage, env: StoreEnv, logs: Pick<Ports, 'members' | 'read'>) {
+    this.stage = stage;
+    this.#env = env;
+    this.#logs = logs;
+  }
+
+  /** Makes a Mysql with backups, and waits until it is settled. Nothing is archived by then. */
+  async begin(spec: Partial<MysqlSpec> = {}, backup: Partial<MysqlSpec['backup']> = {}): Promise<void> {
+    const { STORE_BUCKET: bucket = '', STORE_ENDPOINT: endpoint = '' } = this.#env;
+    // without it, there is no CronJob that could bear the record
+    Object.assign(this.stage.ports, { ownImage: async () => 'operator:1' });
+    this.allow();
+    this.stage.apply({
+      backup: { store: { bucket, endpoint, credentialsSecret: 's3' }, ...backup },
+      ...spec,
+    });
+    await this.stage.settled();
+  }
+
+  /** Gives the archive function credentials that the store takes. */
+  allow(): void {
+    const { AWS_ACCESS_KEY_ID = '', AWS_SECRET_ACCESS_KEY = '' } = this.#env;
+    this.secret('s3', { AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY });
+  }
+
+  secret(name: string, stringData: Readonly<Record<string, string>>): void {
+    const { namespace } = REF;
+    this.stage.cluster.applyYaml(
+      JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { namespace, name }, stringData }),
+    );
+  }
+
+  pass(): Promise<Pass> {
+    const { cluster, clock } = this.stage.ports;
+    const nudge = async () => {
+      this.nudged.push(refKey(REF));
+      if (!this.losesNudges) await this.stage.pass();
+      return undefined;
+    };
+    const env = { STORE_RETRY_SECONDS: '0' };
+    return archive(REF, { cluster, clock, env, nudge, ...this.#logs }, signal());
+  }
+
+  get record(): ArchiveRecord | undefined {
+    const { api } = this.stage.cluster;
+    const cronJob = api.find(api.kindOf('batch/v1', 'CronJob'), REF.namespace, backupName(REF.name));
+    const { annotations = {} } = (cronJob?.metadata ?? {}) as { annotations?: Record<string, string> };
+    return parseRecord(annotations[ANNOTATION.archived]);
+  }
+
+  get store(): Store {
+    return storeFrom(this.#env);
+  }
+
+  get log(): LogCatalogue {
+    return new LogCatalogue(this.store, REF);
+  }
+
+  /** All pieces of the history that the record tells of. */
+  pieces(): Promise<readonly Piece[]> {
+    return Array.fromAsync(this.log.pieces(this.record?.history ?? '', new Date(0), signal()));
+  }
+}

@@ -1,0 +1,100 @@
+/** A Job of the program `backup` in this process: a volume in a temporary folder, and a store that fails on order. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import type { Job } from '../../src/backup/job/job.ts';
+import { readSettings } from '../../src/backup/job/settings.ts';
+import { storeFrom } from '../../src/backup/store/from-env.ts';
+import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
+import { type TemporaryFolder, temporaryFolder } from './folder.ts';
+import { SCRIPTED_UUID } from './scripted-server.ts';
+
+export const FACTS = {
+  VERSION: '9.7.4',
+  GTID_EXECUTED: 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa:1-9',
+  STARTED: '2026-12-17T03:00:00Z',
+  TIME: '2026-12-17T03:00:41Z',
+  VAR_lower_case_table_names: '0',
+  VAR_innodb_page_size: '16384',
+} as const;
+
+/** All runs of it share the volume and the store. */
+export class BackupBench implements AsyncDisposable {
+  readonly fake: FakeStore;
+  readonly #folder: TemporaryFolder = temporaryFolder();
+  /** What the log of the pods has. */
+  readonly said: string[] = [];
+  now = new Date('2026-12-17T03:01:01Z');
+
+  private constructor(fake: FakeStore) {
+    this.fake = fake;
+    mkdirSync(join(this.#folder.path, 'copy'));
+    this.tell({});
+  }
+
+  static async create(): Promise<BackupBench> {
+    return new BackupBench(await serveStore());
+  }
+
+  path(name: string): string {
+    return join(this.#folder.path, name);
+  }
+
+  write(name: string, content: string | Uint8Array): void {
+    mkdirSync(dirname(this.path(name)), { recursive: true });
+    writeFileSync(this.path(name), content);
+  }
+
+  read(name: string): string {
+    return readFileSync(this.path(name), 'utf8');
+  }
+
+  /** What the script before this program has found out about a server. */
+  tell(facts: Partial<Record<keyof typeof FACTS, string>>): void {
+    const lines = Object.entries({ ...FACTS, ...facts }).map(([key, value]) => `${key}=${value}\n`);
+    this.write('job/facts', lines.join(''));
+  }
+
+  /** `STORE_RETRY_SECONDS`: a store that fails is given up at once. */
+  get env(): Readonly<Record<string, string>> {
+    return {
+      ...this.fake.env,
+      STORE_RETRY_SECONDS: '0',
+      CLUSTER_NAMESPACE: 'shop',
+      CLUSTER_NAME: 'db',
+      VOLUME: this.#folder.path,
+      CREDENTIALS: this.path('credentials'),
+      BACKUP_KEYS: this.path('keys'),
+      TERMINATION_LOG: this.path('termination-log'),
+      PATIENCE_SECONDS: '0',
+      PROGRESS_PORT: '0',
+      PROGRESS_HOST: '127.0.0.1',
+    };
+  }
+
+  job(env: Readonly<Record<string, string>> = {}, signal: AbortSignal = new AbortController().signal): Job {
+    const all = { ...this.env, ...env };
+    return {
+      settings: readSettings(all),
+      store: storeFrom(all),
+      clock: () => this.now,
+      say: (text) => void this.said.push(text),
+      signal,
+    };
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.fake.close();
+    this.#folder[Symbol.dispose]();
+  }
+}
+
+/** For `scriptedServer`: the answers of a server that is alone in its group. */
+export function onlyMember(
+  statement: string,
+  state = 'ONLINE',
+): Readonly<Record<string, string>> | undefined {
+  if (statement.includes(' AS host')) return { id: SCRIPTED_UUID, host: 'db-0', state, role: 'PRIMARY' };
+  if (statement.includes(' AS view')) return { view: 'group:1' };
+  if (statement.includes(' AS clones')) return { clones: '0' };
+  return undefined;
+}

@@ -1,0 +1,66 @@
+/** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/binlog.test.ts has the logs of real ones. */
+import { crc32 } from 'node:zlib';
+import { BEGINS, HEADER, MAGIC } from '../../src/mysql/binlog/events.ts';
+import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
+
+export const SOURCE = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
+/** 2026-12-18T05:21:00Z in microseconds. */
+export const WRITTEN_AT = Date.UTC(2026, 11, 18, 5, 21) * 1_000;
+/** Bytes behind each event. */
+const CHECKSUM = 4;
+
+/** Without a tag. `rows`: bytes of data that it writes. */
+export type Written = Partial<Transaction> & { readonly number: number; readonly rows?: number };
+
+/** The events of one transaction. */
+export function transactionOf({
+  source = SOURCE,
+  number,
+  committedAt = WRITTEN_AT + number,
+  origin = 1,
+  rows = 10,
+}: Written): Buffer {
+  const rest = Buffer.concat([
+    eventOf(WRITE_ROWS, Buffer.alloc(rows, number), origin),
+    eventOf(COMMIT, Buffer.alloc(8), origin),
+  ]);
+  const gtid = Buffer.alloc(57);
+  gtid.write(source.replaceAll('-', ''), 1, 'hex');
+  gtid.writeBigUInt64LE(BigInt(number), 17);
+  gtid.writeUInt8(2, 25);
+  gtid.writeUInt32LE(committedAt % 2 ** 32, 42);
+  gtid.writeUIntLE(Math.floor(committedAt / 2 ** 32), 46, 3);
+  // the length of the transaction: 253, and three bytes
+  gtid.writeUInt8(253, 49);
+  gtid.writeUIntLE(HEADER + gtid.length + CHECKSUM + rest.length, 50, 3);
+  gtid.writeUInt32LE(90704, 53);
+  return Buffer.concat([eventOf(BEGINS.transaction, gtid, origin), rest]);
+}
+
+/** What a log begins with. */
+export const formatOf = (version = '9.7.4'): Buffer => {
+  const body = Buffer.alloc(2 + 50 + 4 + 1 + 42 + 1);
+  body.writeUInt16LE(4, 0);
+  body.write(version, 2, 'latin1');
+  body.writeUInt8(19, 56);
+  body.writeUInt8(1, body.length - 1);
+  return eventOf(BEGINS.format, body);
+};
+
+export const PREVIOUS_GTIDS: Buffer = eventOf(BEGINS.previousGtids, Buffer.alloc(8));
+
+export const binlogOf = (...transactions: readonly Written[]): Buffer =>
+  Buffer.concat([MAGIC, formatOf(), PREVIOUS_GTIDS, ...transactions.map(transactionOf)]);
+
+const WRITE_ROWS = 30;
+const COMMIT = 16;
+
+export function eventOf(type: number, body: Buffer, origin = 1): Buffer {
+  const event = Buffer.alloc(HEADER + body.length + CHECKSUM);
+  event.writeUInt8(type, 4);
+  event.writeUInt32LE(origin, 5);
+  event.writeUInt32LE(event.length, 9);
+  body.copy(event, HEADER);
+  event.writeUInt32LE(crc32(event.subarray(0, -CHECKSUM)), event.length - CHECKSUM);
+  return event;
+}

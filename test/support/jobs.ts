@@ -1,0 +1,51 @@
+/** Test data: pods of backup Jobs that have ended. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { ANNOTATION, LABEL } from '../../src/api/names.ts';
+import type { Outcome } from '../../src/backup/status/outcome.ts';
+import type { Live } from '../../src/kubernetes/cluster.ts';
+import { secondsAgo } from './cluster.ts';
+
+interface Ended {
+  readonly job: 'backup' | 'verify' | 'restore';
+  /** Seconds ago. */
+  readonly ended: number;
+  readonly outcome?: Outcome;
+  readonly message?: string;
+  readonly exitCode?: number;
+  readonly reason?: string;
+  /** Uid of its Job. */
+  readonly owner?: string;
+  /** Where it worked, when its pod tells. */
+  readonly place?: string;
+}
+
+export function aRun({ job, ended, outcome, message, exitCode, reason, owner, place }: Ended): Live<Pod> {
+  const code = exitCode ?? (outcome && 'failed' in outcome ? 1 : 0);
+  const name = `db-${job}-${ended}`;
+  const terminated = {
+    exitCode: code,
+    finishedAt: secondsAgo(ended),
+    message: outcome ? JSON.stringify(outcome) : (message ?? ''),
+    ...(reason ? { reason } : {}),
+  };
+  const status = { name: 'upload', image: '', imageID: '', ready: false, restartCount: 0 };
+  return {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: {
+      namespace: 'shop',
+      name,
+      uid: `${name}-uid`,
+      resourceVersion: '1',
+      labels: { [LABEL.job]: job },
+      ...(place ? { annotations: { [ANNOTATION.place]: place } } : {}),
+      ownerReferences: [
+        { apiVersion: 'batch/v1', kind: 'Job', name, uid: owner ?? `${name}-job`, controller: true },
+      ],
+    },
+    status: {
+      phase: code === 0 ? 'Succeeded' : 'Failed',
+      containerStatuses: [{ ...status, state: { terminated } }],
+    },
+  };
+}

@@ -1,0 +1,27 @@
+/** Test data: a Mysql as the API server returns it, and the settings of a function. */
+
+import type { Mysql, MysqlSpec } from '../../src/api/mysql.ts';
+import type { DesiredSettings } from '../../src/controller/desired/settings.ts';
+
+export const aMysql = (spec: Partial<MysqlSpec> = {}): Mysql => ({
+  apiVersion: 'example.com/v1alpha1',
+  kind: 'Mysql',
+  metadata: { namespace: 'shop', name: 'db', uid: 'mysql-uid', resourceVersion: '7', generation: 1 },
+  spec: { size: 3, image: 'mysql:8.4', ...spec },
+});
+
+/** Every password is different: `password-1`, `password-2`, … or with the values of `next`. */
+export const someSettings = (next: () => unknown = counter()): DesiredSettings => ({
+  nudgeUrl: 'http://operator.system.svc.cluster.local/',
+  archiveUrl: 'http://operator-archive.system.svc.cluster.local/',
+  scripts: { 'run.sh': '#!/bin/bash\n' },
+  newPassword: () => `password-${next()}`,
+});
+
+function counter(): () => number {
+  let count = 0;
+  return () => {
+    count += 1;
+    return count;
+  };
+}

@@ -1,0 +1,134 @@
+/**
+ * Passes over one Mysql on an embedded cluster, without the function's own server. The test moves the time. Requests to the API server go
+ * over HTTP and are recorded; the members are modelled.
+ */
+
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { API_VERSION, podName } from '../../src/api/names.ts';
+import type { Pass } from '../../src/controller/pass.ts';
+import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
+import type { Server } from '../../src/dev/fakes/mysql/index.ts';
+import { serveCluster } from '../../src/dev/fakes/served.ts';
+import { applyMysql } from './hands.ts';
+import { samePair } from './pair.ts';
+import { someSettings } from './settings.ts';
+
+export const REF = { namespace: 'default', name: 'db' };
+export const signal = (): AbortSignal => AbortSignal.timeout(30_000);
+
+interface Sent {
+  readonly method: string;
+  readonly path: string;
+}
+
+export interface Stage extends AsyncDisposable {
+  readonly cluster: EmbeddedCluster;
+  readonly ports: Ports;
+  /** All requests to the API server, oldest first. */
+  readonly requests: Sent[];
+  /** May answer a request in place of the API server; undefined: the API server answers. */
+  intercept: ((sent: Sent) => Promise<Interception | undefined> | Interception | undefined) | undefined;
+  /** Creates or changes the Mysql, as a user does. */
+  apply(spec?: Partial<MysqlSpec>): void;
+  /** Moves the time, and lets everything happen that is due by then. */
+  advance(milliseconds: number): void;
+  /** One pass, and then all that follows from it in the cluster. */
+  pass(): Promise<Pass>;
+  /** Makes passes, half a second apart, until one finds nothing to do; returns that one. */
+  settled(): Promise<Pass>;
+  server(ordinal: number): Server;
+  /** A live object as it is stored. Only assertions read it. */
+  // biome-ignore lint/suspicious/noExplicitAny: of any kind
+  live(kind: keyof typeof VERSIONS, name?: string): any;
+  /** All objects of the Mysql, sorted: `Pod db-0`. */
+  objects(): string[];
+}
+
+const OWNED = {
+  StatefulSet: 'apps/v1',
+  Service: 'v1',
+  Secret: 'v1',
+  ConfigMap: 'v1',
+  Pod: 'v1',
+  PersistentVolumeClaim: 'v1',
+  PodDisruptionBudget: 'policy/v1',
+} as const;
+const VERSIONS = { Mysql: API_VERSION, ...OWNED } as const;
+
+/** All objects of Mysqls in the namespace of REF, sorted: `Pod db-0`. */
+export const objectsIn = ({ api }: EmbeddedCluster): string[] =>
+  Object.entries(OWNED)
+    .flatMap(([kind, apiVersion]) =>
+      api
+        .list(api.kindOf(apiVersion, kind), REF.namespace)
+        .map((object) => `${kind} ${textAt(object, 'metadata', 'name')}`),
+    )
+    .sort();
+
+export async function aStage(): Promise<Stage> {
+  let now = Date.parse('2026-01-02T03:04:05.678Z');
+  const clock = () => new Date(now);
+  const requests: Sent[] = [];
+  const served = await serveCluster({
+    clock,
+    intercept: (sent) => {
+      requests.push(sent);
+      return stage.intercept?.(sent);
+    },
+  });
+  const { cluster, client } = served;
+  const ports: Ports = {
+    cluster: client,
+    members: cluster.members,
+    clock,
+    issue: samePair,
+    settings: someSettings(),
+  };
+  const stage: Stage = {
+    cluster,
+    ports,
+    requests,
+    intercept: undefined,
+    apply: (spec = {}) => applyMysql(cluster, REF, { size: 3, image: 'mysql:8.4', ...spec }),
+    advance(milliseconds) {
+      now += milliseconds;
+      cluster.settle();
+    },
+    async pass() {
+      const pass = await reconcile(REF, ports, signal());
+      cluster.settle();
+      return pass;
+    },
+    async settled() {
+      for (let passes = 0; passes < 200; passes += 1) {
+        const pass = await stage.pass();
+        if (!pass.again && pass.writes === 0) return pass;
+        stage.advance(500);
+      }
+      throw new Error('it does not settle');
+    },
+    server(ordinal) {
+      const server = cluster.model.server(REF.namespace, podName(REF.name, ordinal));
+      if (!server) throw new Error(`there is no server ${ordinal}`);
+      return server;
+    },
+    live: (kind, name = REF.name) =>
+      cluster.api.find(cluster.api.kindOf(VERSIONS[kind], kind), REF.namespace, name),
+    objects: () => objectsIn(cluster),
+    [Symbol.asyncDispose]: () => served[Symbol.asyncDispose](),
+  };
+  return stage;
+}
+
+export const isWrite = ({ method }: Sent): boolean => method !== 'GET';
+
+/** A stage whose Mysql is settled. The requests until then are not recorded. */
+export async function aSettledStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
+  const stage = await aStage();
+  stage.apply(spec);
+  await stage.settled();
+  stage.requests.length = 0;
+  return stage;
+}
