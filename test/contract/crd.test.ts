@@ -1,6 +1,5 @@
 /** The API server itself checks a Mysql before the function hears of it. Runs on a real one with CONTRACT_KUBECONFIG. */
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
@@ -377,46 +376,3 @@ describe('a Mysql with every field of the reference', () => {
     assert.deepEqual((await create(aMysql(spec))).spec, spec);
   });
 });
-
-describe('kubectl', { skip: withoutKubectl() }, () => {
-  test('explains every field of the spec', async () => {
-    const { code, output } = await api.kubectl('explain', 'mysql.spec', '--recursive=false');
-    assert.equal(code, 0, output);
-    for (const field of ['size', 'image', 'storage', 'config', 'paused', 'podTemplate']) {
-      assert.match(output, new RegExp(`^ +${field}\\s+<`, 'm'), output);
-    }
-    const size = await api.kubectl('explain', 'mysql.spec.size');
-    assert.match(size.output, /Number of members, 0 to 9/);
-    assert.doesNotMatch(output, /<no description>|<empty>/);
-  });
-
-  test('shows the printer columns and applies the sample unchanged', async () => {
-    const file = new URL('../../crds/samples/mysql-seed.yaml', import.meta.url).pathname;
-    assert.match((await api.kubectl('apply', '-f', file)).output, /mysql\.example\.com\/mysql-seed/);
-    assert.match(
-      (await api.kubectl('apply', '-f', file)).output,
-      /mysql-seed unchanged|mysql-seed configured/,
-    );
-    const { output } = await api.kubectl('get', 'mysql', 'mysql-seed', '-o', 'wide');
-    assert.match(output, /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +IMAGE +AGE$/m);
-    assert.match(output, /^mysql-seed +3 +.*mysql:5\.7 /m);
-  });
-
-  test('prints a refusal as a sentence', async () => {
-    const { code, output } = await api.kubectl('scale', 'mysql', 'mysql-seed', '--replicas', '12');
-    assert.equal(code, 1);
-    assert.match(
-      output,
-      /spec\.size: Invalid value: 12: spec\.size in body should be less than or equal to 9/,
-    );
-  });
-});
-
-function withoutKubectl(): string | false {
-  try {
-    execFileSync('kubectl', ['version', '--client'], { stdio: 'ignore' });
-    return false;
-  } catch {
-    return 'there is no kubectl on the PATH';
-  }
-}

@@ -2,12 +2,13 @@
  * `npm run test:cluster` and `npm run test:mysql`: installs the operator on a real cluster with Knative, tells the stories, and takes it
  * away again.
  */
-import { spawn } from 'node:child_process';
+
 import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { commitOf } from '../support/release.ts';
+import { commitOf, RELEASED } from '../support/release.ts';
+import { conclude, runFiles, type Tally } from '../support/run-files.ts';
 import { collectLog } from './support/function-log.ts';
 import { eventually, KubectlFailed, kubectl } from './support/kubectl.ts';
 import { NAMESPACE, type Suite, TEST_LABEL } from './support/names.ts';
@@ -15,7 +16,7 @@ import { buildImage, install, writeOverlay } from './support/operator.ts';
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
-Runs the end-to-end stories on a cluster with Knative Serving and Eventing. Installs the operator into the namespace ${NAMESPACE}, uses
+Runs the end-to-end tests on a cluster with Knative Serving and Eventing. Installs the operator into the namespace ${NAMESPACE}, uses
 namespaces of its own for everything else, and removes both at the end.
 
   --kubeconfig FILE     the cluster (KUBECONFIG)
@@ -23,22 +24,21 @@ namespaces of its own for everything else, and removes both at the end.
                         CLUSTER_LOAD, which gets the archive as its argument (for example: kind load image-archive)
   --mysql-image NAME    image with MySQL that the nodes can get (mysql:8.4)
   --next-mysql-image NAME
-                        another one, for the story of an upgrade
-  --s3-image NAME       image with the S3 server versitygw; stories about backups are skipped without it
+                        another one, for the test of an upgrade
+  --s3-image NAME       image with the S3 server versitygw, for the tests of backups
   --prometheus-image NAME, --state-metrics-image NAME
                         what the suite monitoring watches the operator with (the projects' own images)
-  --from REF            tag, branch or commit from which the suite upgrade comes, and to which it goes back (HEAD~1)
-  --only NAME           stories of one file, for example wake; of the suite mysql, stories whose name begins so
+  --from REF            tag, branch or commit from which the suite upgrade comes, and to which it goes back (${RELEASED})
+  --only NAME,...       these files, for example wake, or contract; of the suite mysql, tests whose name begins so
   --suite NAME          cluster: the operator and Knative; mysql: faults of real MySQL servers; monitoring: what Prometheus
                         sees; upgrade: from another release and back (cluster)
-  --rounds N            how often the suite mysql kills a primary (1); its story register has five rounds at least. For how many
+  --rounds N            how often the suite mysql kills a primary (1); its test register has five rounds at least. For how many
                         minutes the suite monitoring scrapes everything; from 10 on, its alerts are as patient as they should be
   --at-once N           of how many clusters at the same moment (4)
-  --retries N           tell a file with a failure up to N times more: machines are noisy, stories have deadlines (0)
   --keep                leave the operator installed, also over one that is there
   --help                this text
 
-Faults that kubectl has no word for are done by commands of yours; stories that need one are skipped without it:
+Faults that kubectl has no word for are done by commands of yours; a test that lacks one fails the run:
   CLUSTER_CUT, CLUSTER_HEAL   cut NAMESPACE/POD (the last argument) off from all other pods, and undo it
   CLUSTER_NODE                run its arguments as a command on the node, as root (a cluster of one node)`;
 
@@ -46,8 +46,9 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Tests that run on the embedded API too. */
 const ANYWHERE = [
   'test/contract/crd.test.ts',
+  'test/integration/crd.test.ts',
   'test/integration/kubectl.test.ts',
-  ...['api', 'statefulset', 'schema', 'refusals'].map((name) => `test/contract/${name}.test.ts`),
+  ...['api', 'statefulset', 'schema', 'refusals', 'jobs'].map((name) => `test/contract/${name}.test.ts`),
 ];
 const work = join(root, '.cache/cluster-suite');
 
@@ -69,7 +70,7 @@ const OPTIONS = {
     type: 'string',
     default: 'registry.k8s.io/kube-state-metrics/kube-state-metrics:v2.17.0',
   },
-  from: { type: 'string', default: 'HEAD~1' },
+  from: { type: 'string', default: RELEASED },
   only: { type: 'string', default: '*' },
   suite: { type: 'string', default: 'cluster' },
   rounds: { type: 'string', default: '1' },
@@ -82,19 +83,23 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   if (!SUITES.includes(values.suite))
     throw new Misused(`--suite is one of ${SUITES.join(', ')}, not ${values.suite}`);
   if (values.suite === 'upgrade') commitOf(values.from);
-  const telling = {
-    rounds: wholeNumber('rounds', values.rounds),
-    atOnce: wholeNumber('at-once', values['at-once']),
-    retries: wholeNumber('retries', values.retries, 0),
-  };
+  process.env.ROUNDS = `${wholeNumber('rounds', values.rounds)}`;
+  process.env.AT_ONCE = `${wholeNumber('at-once', values['at-once'])}`;
+  if (wholeNumber('retries', values.retries, 0) > 0)
+    console.error('--retries has no effect: each test runs once');
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
-  const named = values.suite === 'mysql' && values.only !== '*' ? values.only : undefined;
-  const pattern = `test/e2e/${FOLDERS[values.suite]}/${named === undefined ? values.only : '*'}.test.ts`;
-  const files = globSync(pattern, { cwd: root })
-    .filter((file) => named === undefined || hasStory(file, named))
-    .sort();
-  if (values.only === '*' && values.suite === 'cluster') files.push(...ANYWHERE);
-  if (files.length === 0) throw new Misused(`--only: there are no stories called ${values.only}`);
+  const names = values.only.split(',');
+  const isByStory = values.suite === 'mysql' && values.only !== '*';
+  const files = names.flatMap((name) => {
+    const found = globSync(`test/e2e/${FOLDERS[values.suite]}/${isByStory ? '*' : name}.test.ts`, {
+      cwd: root,
+    })
+      .filter((file) => !isByStory || hasStory(file, name))
+      .sort();
+    if (values.suite === 'cluster' && ['*', 'contract'].includes(name)) found.push(...ANYWHERE);
+    if (found.length === 0) throw new Misused(`--only: there are no tests called ${name}`);
+    return found;
+  });
   await assertUsable(values.keep);
   mkdirSync(work, { recursive: true });
   const image = values.image ?? buildImage(work);
@@ -114,16 +119,18 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   progress(`installing ${image}`);
   await install(suite.overlay);
   const log = collectLog(suite.log);
+  process.env.CLUSTER_SUITE = JSON.stringify(suite);
+  if (process.env.KUBECONFIG) process.env.CONTRACT_KUBECONFIG = process.env.KUBECONFIG;
+  let tally: Tally;
   try {
-    progress(`telling ${files.length} files of stories`);
-    return await tell(files, suite, {
-      ...telling,
-      ...(named !== undefined && { named }),
-    });
+    const pattern = isByStory ? `^(${names.join('|')})` : undefined;
+    // one file after the other: they disturb the operator that they share
+    tally = await runFiles({ files: [...new Set(files)], concurrency: 1, pattern, isVerbose: true });
   } finally {
     await log.stop();
     await cleanUp(suite, values.keep);
   }
+  return conclude(tally);
 }
 
 /** Whether the name of a story there begins so. The end of a name may be computed, as in create-3. */
@@ -152,64 +159,6 @@ async function assertUsable(keep: boolean): Promise<void> {
       'this cluster has Mysqls already, and taking the operator away would delete them: say --keep',
     );
   }
-}
-
-interface Telling {
-  /** Only stories whose name begins with this. */
-  readonly named?: string;
-  readonly rounds: number;
-  readonly atOnce: number;
-  /** How often a file with a failure is run again. */
-  readonly retries: number;
-}
-
-/** Somebody has ended this run: no other file is told, and the cluster is cleaned up. */
-let isEnded = false;
-
-/** One file after the other: they disturb the operator that they share. 0 when all of them passed in the end. */
-async function tell(files: readonly string[], suite: Suite, telling: Telling): Promise<number> {
-  const failed: string[] = [];
-  for (const file of files) {
-    for (let told = 0; (await tellFile(file, suite, telling)) !== 0; told += 1) {
-      if (isEnded || told === telling.retries) {
-        failed.push(file);
-        break;
-      }
-      progress(`${file} failed: telling it once more`);
-    }
-    if (isEnded) break;
-  }
-  progress(
-    `${files.length - failed.length} of ${files.length} files passed${failed.length > 0 ? `; failed: ${failed.join(', ')}` : ''}`,
-  );
-  return failed.length > 0 ? 1 : 0;
-}
-
-function tellFile(file: string, suite: Suite, { named, rounds, atOnce }: Telling): Promise<number> {
-  const chosen = named ? [`--test-name-pattern=^${named}`] : [];
-  const args = ['--test', '--test-reporter=spec', ...chosen, file];
-  const env = {
-    ...process.env,
-    CLUSTER_SUITE: JSON.stringify(suite),
-    ROUNDS: `${rounds}`,
-    AT_ONCE: `${atOnce}`,
-    CONTRACT_KUBECONFIG: process.env.KUBECONFIG,
-  };
-  const child = spawn(process.execPath, args, { cwd: root, env, stdio: 'inherit' });
-  const stop = () => {
-    isEnded = true;
-    child.kill();
-  };
-  process.once('SIGINT', stop);
-  process.once('SIGTERM', stop);
-  // also when this process crashes
-  process.once('exit', stop);
-  return new Promise((resolved) =>
-    child.once('close', (code) => {
-      for (const signal of ['SIGINT', 'SIGTERM', 'exit']) process.off(signal, stop);
-      resolved(code ?? 1);
-    }),
-  );
 }
 
 async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {

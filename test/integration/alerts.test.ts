@@ -1,4 +1,5 @@
 /** The alerts, as Prometheus itself evaluates them: each one fires in its case, and in no other. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,13 +8,11 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { parse } from 'yaml';
+import { requires } from '../support/requires.ts';
 
 const run = promisify(execFile);
 const PROMTOOL = process.env.PROMTOOL ?? 'promtool';
-const withoutPromtool = await run(PROMTOOL, ['--version']).then(
-  () => false as const,
-  () => 'there is no promtool on the PATH: it comes with Prometheus',
-);
+const withoutPromtool = requires(PROMTOOL, '--version');
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
 
 interface Rule {

@@ -2,13 +2,12 @@
  * The commands of all pages, typed as a reader does, on the cluster of `npm start` with modelled servers. A block that cannot run there says so
  * behind its fence: ```console not run: needs Knative
  */
+
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { promisify } from 'node:util';
 import manifest from '../../package.json' with { type: 'json' };
 import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { type Embedded, startEmbedded } from '../../src/dev/local/embedded.ts';
@@ -16,6 +15,7 @@ import { parseOptions } from '../../src/dev/local/options.ts';
 import { Show } from '../../src/dev/local/show/show.ts';
 import { applyMysql, deleteObject, editObject } from '../support/hands.ts';
 import { pages, ROOT, type Section, sectionsOf } from '../support/pages.ts';
+import { requiresKubectl } from '../support/requires.ts';
 import { aReader, SHOP, type Trouble, type World } from './reader.ts';
 
 test('every npm command of the pages is there', () => {
@@ -76,10 +76,7 @@ test('every trouble is the subject of a section', () => {
   for (const trouble of Object.keys(TROUBLES)) assert.ok(headings.includes(trouble), trouble);
 });
 
-const withoutKubectl = await promisify(execFile)('kubectl', ['version', '--client']).then(
-  () => false as const,
-  () => 'there is no kubectl on the PATH',
-);
+const withoutKubectl = requiresKubectl();
 
 describe('the commands of', { skip: withoutKubectl }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'commands-'));

@@ -37,7 +37,7 @@ describe('before anything is touched', () => {
   for (const [options, mistake] of [
     [['--suite', 'upgrade', '--from', 'nonsense'], /^--from nonsense: .+\n$/],
     [['--suite', 'nonsense'], /^--suite is one of .+\n$/],
-    [['--suite', 'mysql', '--only', 'nonsense'], /^--only: there are no stories called nonsense\n$/],
+    [['--suite', 'mysql', '--only', 'nonsense'], /^--only: there are no tests called nonsense\n$/],
     [['--only', '-x'], /^Option '--only' argument is ambiguous \(--help lists what there is\)\n$/],
     [['--retries', 'many'], /^--retries must be a whole number from 0, not "many"\n$/],
   ] as const)

@@ -2,23 +2,19 @@
  * kubectl as people use it, against the API alone: no operator acts on the Mysqls here (start.test.ts has the whole loop). The same file
  * runs against the embedded API and, with CONTRACT_KUBECONFIG, against a real one.
  */
+
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { after, before, describe, test } from 'node:test';
-import { promisify } from 'node:util';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
+import { requiresKubectl } from '../support/requires.ts';
 
-const found = await promisify(execFile)('kubectl', ['version', '--client']).then(
-  () => true,
-  () => false,
-);
-
-describe('kubectl', { skip: found ? false : 'there is no kubectl on the PATH' }, () => {
+describe('kubectl', { skip: requiresKubectl() }, () => {
   let endpoint: Endpoint;
   const folder = mkdtempSync(join(tmpdir(), 'kubectl-'));
   before(async () => {

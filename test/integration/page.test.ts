@@ -1,17 +1,19 @@
 /** The page of `npm start`, as a person uses it in a browser. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { type Browser, chromium, type Page } from 'playwright-core';
+import { missing } from '../support/requires.ts';
 
 const MAIN = new URL('../../src/dev/local/main.ts', import.meta.url).pathname;
 const PLACES = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/google-chrome'];
 const executablePath = PLACES.find((path) => path && existsSync(path));
 
 describe('the page of npm start', {
-  skip: executablePath ? false : 'there is no Chromium: name one in CHROMIUM',
+  skip: executablePath ? false : missing('Chromium (CHROMIUM)'),
 }, () => {
   const child = spawn(process.execPath, [
     MAIN,

@@ -1,4 +1,5 @@
 /** `kubectl mysql` as a person uses it: the bundled file on the PATH, and an API server. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { once } from 'node:events';
@@ -16,14 +17,12 @@ import { reconcile } from '../../src/controller/reconcile.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
+import { requiresKubectl } from '../support/requires.ts';
 import { aSettledStage, REF, type Stage, signal } from '../support/stage.ts';
 
 const run = promisify(execFile);
 const root = new URL('../..', import.meta.url).pathname;
-const withoutKubectl = await run('kubectl', ['version', '--client']).then(
-  () => false as const,
-  () => 'there is no kubectl on the PATH',
-);
+const withoutKubectl = requiresKubectl();
 
 describe('kubectl mysql', { skip: withoutKubectl }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'plugin-'));

@@ -1,4 +1,5 @@
 /** What `npm run release` writes, as the tools of users take it. One release serves all tests here. */
+
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -12,19 +13,15 @@ import { parseAllDocuments } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
 import { type Released, release } from '../../src/tools/release/release.ts';
+import { requires, requiresKubectl } from '../support/requires.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
 type Manifest = any;
 
 const run = promisify(execFile);
-const missing = (program: string, ...args: readonly string[]) =>
-  run(program, args).then(
-    () => false as const,
-    () => `there is no ${program} on the PATH`,
-  );
 const HELM = process.env.HELM ?? 'helm';
-const withoutHelm = await missing(HELM, 'version');
-const withoutKubectl = await missing('kubectl', 'version', '--client');
+const withoutHelm = requires(HELM, 'version');
+const withoutKubectl = requiresKubectl();
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 

@@ -6,6 +6,7 @@ import {
   existsSync,
   mkdirSync,
   mkdtempSync,
+  readdirSync,
   readFileSync,
   renameSync,
   rmSync,
@@ -20,16 +21,9 @@ import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { readScripts } from '../../src/mysql/scripts.ts';
+import { requires } from '../support/requires.ts';
 
 const FOLDER = join(import.meta.dirname, '../../src/mysql/scripts');
-const has = (program: string): boolean => {
-  try {
-    execFileSync('sh', ['-c', `command -v ${program}`], { stdio: 'ignore' });
-    return true;
-  } catch {
-    return false;
-  }
-};
 
 /** The mounts and the environment of a pod, in a folder of this test. */
 function aPod() {
@@ -72,28 +66,12 @@ function aPod() {
 
 test('the scripts for the ConfigMap are complete, and bash can parse each', () => {
   const scripts = readScripts();
-  assert.deepEqual(Object.keys(scripts), [
-    'env.sh',
-    'versions.sh',
-    'memory.sh',
-    'server.sh',
-    'init.sh',
-    'accounts.sh',
-    'run.sh',
-    'watch.sh',
-    'probe.sh',
-    'stop.sh',
-    'job.sh',
-    'facts.sh',
-    'clone.sh',
-    'replay.sh',
-    'adopt.sh',
-  ]);
+  assert.deepEqual(Object.keys(scripts).sort(), readdirSync(FOLDER).sort());
   for (const name of Object.keys(scripts)) execFileSync('bash', ['-n', join(FOLDER, name)]);
 });
 
 test('shellcheck finds nothing in the pod’s scripts', {
-  skip: has('shellcheck') ? false : 'there is no shellcheck on the PATH',
+  skip: requires('shellcheck', '--version'),
 }, () => {
   const files = Object.keys(readScripts()).map((name) => join(FOLDER, name));
   // it judges each file alone: what another one sets or calls is unknown to it

@@ -1,4 +1,5 @@
 /** `npm start` as a person runs it: a process of its own. */
+
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -7,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { requiresKubectl } from '../support/requires.ts';
 
 const MAIN = new URL('../../src/dev/local/main.ts', import.meta.url).pathname;
 
@@ -121,7 +123,7 @@ describe('npm start', () => {
     const first = start('--port', '0', '--speed', '10', '--data', data);
     await first.until(/Healthy/);
     const [, kubeconfig = ''] = await first.until(/KUBECONFIG=(\S+)/);
-    const withKubectl = await hasKubectl();
+    const withKubectl = !requiresKubectl();
     if (withKubectl) await kubectl(kubeconfig, 'scale', 'mysql', 'mysql-sample', '--replicas=1');
     first.child.kill('SIGINT');
     assert.equal(await first.ended, 0, first.output());
@@ -173,14 +175,9 @@ const kubectl = (kubeconfig: string, ...args: string[]) =>
     timeout: 60_000,
     env: { ...process.env, EDITOR: 'sed -i s/max_connections/max_user_connections/' },
   });
-const hasKubectl = () =>
-  promisify(execFile)('kubectl', ['version', '--client']).then(
-    () => true,
-    () => false,
-  );
 
 describe('a person with kubectl', async () => {
-  const skip = (await hasKubectl()) ? false : 'there is no kubectl on the PATH';
+  const skip = requiresKubectl();
 
   test('can apply, wait, get, describe, edit, scale, read events, fail over and delete', {
     skip,

@@ -1,4 +1,5 @@
 /** The workflows of GitHub: they run there only, so here they are read. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
@@ -6,13 +7,11 @@ import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import project from '../../package.json' with { type: 'json' };
+import { requires } from '../support/requires.ts';
 
 const run = promisify(execFile);
 const ACTIONLINT = process.env.ACTIONLINT ?? 'actionlint';
-const withoutActionlint = await run(ACTIONLINT, ['-version']).then(
-  () => false as const,
-  () => 'there is no actionlint on the PATH',
-);
+const withoutActionlint = requires(ACTIONLINT, '-version');
 const cwd = fileURLToPath(new URL('../..', import.meta.url));
 const text = globSync(`${cwd}.github/workflows/*.yaml`)
   .map((file) => readFileSync(file, 'utf8'))

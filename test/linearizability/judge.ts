@@ -1,7 +1,9 @@
 /** The judge: porcupine, a linearizability checker for histories (github.com/anishathalye/porcupine). It is a Go program, so it needs Go. */
-import { execFile, execFileSync } from 'node:child_process';
+
+import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { requires } from '../support/requires.ts';
 import type { Operation } from './history.ts';
 
 const SOURCE = fileURLToPath(new URL('judge', import.meta.url));
@@ -10,14 +12,7 @@ const PROGRAM = fileURLToPath(new URL('../../.cache/register-judge', import.meta
 const env = { ...process.env, GOFLAGS: '-mod=readonly', GOWORK: 'off' };
 
 /** For `skip`: the reason why nobody can judge here, or false. */
-export const noJudge: string | false = (() => {
-  try {
-    execFileSync('go', ['version'], { stdio: 'ignore' });
-    return false;
-  } catch {
-    return 'there is no go on the PATH, and the judge of histories is a Go program';
-  }
-})();
+export const noJudge: string | false = requires('go', 'version');
 
 export interface Judge {
   /**

@@ -2,6 +2,7 @@
  * docs/user/metrics.md as a reader follows it: its blocks as they stand there, on real members and with a real exporter. `MYSQLD_EXPORTER` names the
  * one to test.
  */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
@@ -17,17 +18,13 @@ import type { Mysql } from '../../src/api/mysql.ts';
 import { environmentsOf, filesOf, type JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
 import { Container, freePorts, HERE } from '../../src/dev/fakes/processes/index.ts';
 import { eventually } from '../support/eventually.ts';
+import { requires, requiresKubectl } from '../support/requires.ts';
 import { noMysqld, without } from './installation.ts';
 import { type PodMonitor, targetOf } from './pod-monitor.ts';
 import { Start } from './start.ts';
 
 const run = promisify(execFile);
 const { MYSQLD_EXPORTER = 'mysqld_exporter' } = process.env;
-const noProgram = (name: string, ...args: string[]): Promise<string | false> =>
-  run(name, args).then(
-    () => false,
-    () => `there is no ${name} on the PATH`,
-  );
 
 const PAGE = readFileSync(new URL('../../docs/user/metrics.md', import.meta.url), 'utf8');
 const objects = [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].flatMap(([, block = '']) =>
@@ -40,8 +37,8 @@ describe('the exporter of the page on metrics', {
   skip:
     noMysqld ||
     without('attributes of accounts', '8.0.21') ||
-    (await noProgram(MYSQLD_EXPORTER, '--version')) ||
-    (await noProgram('kubectl', 'version', '--client')),
+    requires(MYSQLD_EXPORTER, '--version') ||
+    requiresKubectl(),
 }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'exporter-'));
   let start: Start;

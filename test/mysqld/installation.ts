@@ -1,8 +1,10 @@
 /** The MySQL servers of this machine: `MYSQLD_DIR` names the folder of the one to test, `MYSQLD_BEFORE_DIR` that of an older one. */
+
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { installationIn } from '../../src/dev/fakes/processes/index.ts';
 import { compareVersions } from '../../src/mysql/dialect.ts';
+import { missing } from '../support/requires.ts';
 
 export type { Installation } from '../../src/dev/fakes/processes/index.ts';
 
@@ -25,9 +27,7 @@ export const MYSQLBINLOG = programIn(MYSQLD_DIR, 'mysqlbinlog');
 export const MYSQLDUMP = programIn(MYSQLD_DIR, 'mysqldump');
 
 /** For `skip`: the reason why there is no real server here, or false when there is one. */
-export const noMysqld: string | false = INSTALLED
-  ? false
-  : 'there is no mysqld on the PATH, nor in the folder that MYSQLD_DIR names';
+export const noMysqld: string | false = INSTALLED ? false : missing('mysqld (on the PATH, or in MYSQLD_DIR)');
 
 /** Whether the tested server is of that version or newer. */
 export const atLeast = (version: string): boolean =>

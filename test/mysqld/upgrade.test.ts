@@ -1,4 +1,5 @@
 /** What happens to real servers while the versions in a group differ. */
+
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { readdir, readFile, stat } from 'node:fs/promises';
@@ -7,8 +8,9 @@ import { after, before, describe, test } from 'node:test';
 import { compareVersions } from '../../src/mysql/dialect.ts';
 import { canOpen } from '../../src/mysql/upgrade.ts';
 import { eventually } from '../support/eventually.ts';
+import { missing } from '../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
-import { BEFORE, INSTALLED, noMysqld } from './installation.ts';
+import { BEFORE, INSTALLED, noMysqld, without } from './installation.ts';
 import { operatorOf } from './operator.ts';
 
 const { signal } = new AbortController();
@@ -51,7 +53,11 @@ describe('a group that was started before 8.0.27', { skip: noMysqld }, () => {
 });
 
 /** `mysqld` that comes before the tested one, as an image that is replaced. */
-const noUpgrade = noMysqld || (BEFORE ? false : 'MYSQLD_BEFORE_DIR names no folder with an older mysqld');
+const noUpgrade =
+  noMysqld ||
+  (BEFORE
+    ? false
+    : without('older series that is tested', '8.1.0') || missing('an older mysqld (MYSQLD_BEFORE_DIR)'));
 const opens = BEFORE !== undefined && INSTALLED !== undefined && canOpen(BEFORE.version, INSTALLED.version);
 const way = `${BEFORE?.version} to ${INSTALLED?.version}`;
 

@@ -6,6 +6,8 @@ import { fileURLToPath } from 'node:url';
 import { Misused } from '../../src/tools/command.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
+/** The release from which every later one must upgrade, and whose buckets it must read. */
+export const RELEASED = '78f6dde';
 const STDIO = ['ignore', 2, 2] as const;
 
 /** Throws Misused when this repository does not have it. */

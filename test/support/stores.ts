@@ -1,4 +1,5 @@
 /** The two stores that the contract runs on: the fake, and versitygw, a real S3 server over a folder, which `VERSITYGW` names. */
+
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -9,17 +10,16 @@ import { AwsClient } from 'aws4fetch';
 import { freePorts } from '../../src/dev/fakes/processes/index.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
 import { eventually } from './eventually.ts';
+import { requires } from './requires.ts';
 
 export interface StoreServer extends AsyncDisposable {
   /** The environment that leads a client to it. */
   readonly env: Readonly<Record<string, string>>;
 }
 
-const { VERSITYGW } = process.env;
+const { VERSITYGW = 'versitygw' } = process.env;
 /** For `skip`. */
-export const noVersitygw: string | false = VERSITYGW
-  ? false
-  : 'VERSITYGW does not name the program versitygw, a real S3 server';
+export const noVersitygw: string | false = requires(VERSITYGW, '--version');
 
 export const fake = (): Promise<StoreServer> => serveStore();
 
@@ -27,7 +27,7 @@ export async function versitygw(): Promise<StoreServer> {
   const folder = await mkdtemp(join(tmpdir(), 'versitygw-'));
   const [port = assert.fail()] = await freePorts(1);
   const options = ['--access', 'key', '--secret', 'secret', '--port', `127.0.0.1:${port}`];
-  const server = spawn(VERSITYGW ?? '', [...options, 'posix', folder], {
+  const server = spawn(VERSITYGW, [...options, 'posix', folder], {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const env = {

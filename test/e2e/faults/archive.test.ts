@@ -1,9 +1,11 @@
 /** While clients write and primaries are killed, every moment can be brought back, to the row. */
+
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import { parseRecord } from '../../../src/backup/status/record.ts';
+import { missing } from '../../support/requires.ts';
 import { spreadOf } from '../../support/spread.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { primaryOf, signal } from '../support/members.ts';
@@ -16,7 +18,7 @@ import { type Row, writersOn } from './writers.ts';
 
 /** In each, a primary is killed at a random moment, and a random moment is brought back. */
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
-const skip = suite().s3Image ? undefined : 'there is no S3 server: say --s3-image';
+const skip = suite().s3Image ? undefined : missing('--s3-image');
 
 describe('the archive', { concurrency: 1 }, () => {
   story(

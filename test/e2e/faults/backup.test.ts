@@ -1,6 +1,8 @@
 /** Backups are made while the operator sleeps, are tried, and bring everything back when the cluster and its namespace are gone. */
+
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { missing } from '../../support/requires.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { assertSameRows, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
@@ -10,7 +12,7 @@ import { realMysql } from '../support/samples.ts';
 import { freshNamespace, type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
-const skip = suite().s3Image ? undefined : 'there is no S3 server: say --s3-image';
+const skip = suite().s3Image ? undefined : missing('--s3-image');
 const CHECKSUMS = 'CHECKSUM TABLE app.rows_, app.texts';
 
 describe('backups', { concurrency: 1 }, () => {

@@ -1,6 +1,8 @@
 /** The ordinary life of a cluster on real servers: its sizes, its changes, mistakes of its users. */
+
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { missing } from '../../support/requires.ts';
 import { eventually } from '../support/kubectl.ts';
 import { assertSameRows, local, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
@@ -120,7 +122,7 @@ describe('life', { concurrency: 1 }, () => {
       assert.ok(outcome.longestGap < 10, `a gap of ${outcome.longestGap} s`);
       await assertSameRows(at, PODS);
     },
-    { skip: suite().nextMysqlImage ? undefined : 'say --next-mysql-image' },
+    { skip: suite().nextMysqlImage ? undefined : missing('--next-mysql-image') },
   );
 
   story(

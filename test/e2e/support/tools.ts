@@ -1,5 +1,7 @@
 /** Faults that kubectl cannot cause. The person who made the cluster names a command for each; without it, the stories that need it are skipped. */
+
 import { execFile } from 'node:child_process';
+import { missing } from '../../support/requires.ts';
 
 interface Tool {
   /** The reason for node:test to skip a story. Undefined when the command is there. */
@@ -14,7 +16,7 @@ const DEADLINE = 60;
 function tool(variable: string): Tool {
   const command = process.env[variable];
   return {
-    missing: command ? undefined : `${variable} is not set`,
+    missing: command ? undefined : missing(variable),
     run: (...args) =>
       new Promise((resolve, reject) => {
         const script = `${command} "$@"`;

@@ -1,8 +1,10 @@
 /** From another release to this one, and back: the operator changes, and no database notices. */
+
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe } from 'node:test';
 import { checkOut } from '../../support/release.ts';
+import { missing } from '../../support/requires.ts';
 import { eventually } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { buildImage, install, writeOverlay } from '../support/operator.ts';
@@ -87,6 +89,6 @@ describe('an upgrade', () => {
         );
       }
     },
-    { minutes: 40, skip: suite().s3Image ? undefined : 'say --s3-image' },
+    { minutes: 40, skip: suite().s3Image ? undefined : missing('--s3-image') },
   );
 });

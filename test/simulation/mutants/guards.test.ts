@@ -1,6 +1,6 @@
 /** The list of guards stays true: each quoted line is still in the source, and without it the source is still a program. */
 import assert from 'node:assert/strict';
-import { existsSync, globSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { stripTypeScriptTypes } from 'node:module';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -25,6 +25,5 @@ describe('the list of guards', () => {
   test('has a name of its own for each guard', () => {
     assert.equal(new Set(guards.map(({ name }) => name)).size, guards.length);
     assert.ok(guards.length >= 25);
-    assert.ok(globSync('src/**/*.ts', { cwd: ROOT }).length > 0);
   });
 });

@@ -9,7 +9,7 @@ import { toStoreError } from '../../../backup/store/answer.ts';
 import { storeFrom } from '../../../backup/store/from-env.ts';
 import type { Origin } from '../../../backup/store/origin.ts';
 import { type Store, StoreError } from '../../../backup/store/store.ts';
-import { inFolder, inMemory, type Memory, type Shelf } from '../store/shelf.ts';
+import { inFolder, inMemory, type Memory, type Shelf } from '../store/index.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

@@ -1,0 +1,57 @@
+/** The suites that need no cluster. */
+import { globSync } from 'node:fs';
+import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
+import { conclude, ROOT, runFiles } from './support/run-files.ts';
+
+const SUITES: Readonly<Record<string, readonly string[]>> = {
+  unit: ['test/{simulation,contract,repo}/**/*.test.ts', 'src/**/*.test.ts'],
+  integration: ['test/integration/**/*.test.ts'],
+  mysqld: ['test/mysqld/*.test.ts'],
+  register: ['test/linearizability/*.test.ts'],
+  tools: ['test/bench/*.test.ts'],
+};
+
+const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
+
+Runs ${SUITES[suite]?.join(' and ')}. Fails when a tool that a test needs is missing.
+
+  --only NAME,...    only files called NAME.test.ts
+  --name PATTERN     only tests whose name matches
+  --concurrency N    files at once (2)
+  --verbose          print each test with its time
+  --help             this text
+
+SHARD=2/3 runs the second of every three files.`;
+
+const OPTIONS = {
+  suite: { type: 'string', default: 'unit' },
+  only: { type: 'string' },
+  name: { type: 'string' },
+  concurrency: { type: 'string', default: '2' },
+  verbose: { type: 'boolean', default: false },
+} as const;
+
+async function main({ suite, only, name, concurrency, verbose }: Values<typeof OPTIONS>): Promise<number> {
+  const all = SUITES[suite]?.flatMap((pattern) => globSync(pattern, { cwd: ROOT }).sort());
+  if (!all) throw new Misused(`--suite is one of ${Object.keys(SUITES).join(', ')}, not ${suite}`);
+  const chosen = only?.split(',').flatMap((one) => {
+    const files = all.filter((file) => file.endsWith(`/${one}.test.ts`));
+    if (files.length === 0) throw new Misused(`--only: this suite has no file ${one}.test.ts`);
+    return files;
+  });
+  const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
+  const code = conclude(
+    await runFiles({
+      files: (chosen ?? all).filter((_, index) => index % shards === shard - 1),
+      concurrency: wholeNumber('concurrency', concurrency),
+      pattern: name,
+      timeout: 900_000,
+      isVerbose: verbose,
+    }),
+  );
+  if (suite === 'unit' && !process.send)
+    console.log('Left out: integration tests, benchmarks, real servers and the cluster (npm run test:all)');
+  return code;
+}
+
+await command({ help: ({ suite }) => helpOf(suite), options: OPTIONS, main });

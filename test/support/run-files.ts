@@ -1,0 +1,79 @@
+/** Runs test files, each once and in a process of its own. Prints a line with the time of each file, and every failure. */
+import { join, relative } from 'node:path';
+import { run } from 'node:test';
+import { inspect } from 'node:util';
+import { MISSING } from './requires.ts';
+
+export const ROOT = join(import.meta.dirname, '../..');
+
+export interface Run {
+  readonly files: readonly string[];
+  readonly concurrency: number;
+  /** Only tests whose name matches. */
+  readonly pattern?: string | undefined;
+  /** Milliseconds for one test. */
+  readonly timeout?: number;
+  /** Prints each test, too. */
+  readonly isVerbose?: boolean;
+}
+
+export interface Tally {
+  passed: number;
+  skipped: number;
+  readonly failed: string[];
+  /** Tools for whose lack tests were skipped. */
+  readonly missing: Set<string>;
+}
+
+const emptyTally = (): Tally => ({ passed: 0, skipped: 0, failed: [], missing: new Set() });
+
+const seconds = (milliseconds: number): string => `${(milliseconds / 1_000).toFixed(1).padStart(6)} s`;
+
+/** A signal ends the run as a failure, so that the caller can clean up. */
+export async function runFiles({ files, pattern, isVerbose, ...limits }: Run): Promise<Tally> {
+  // otherwise each process strips the types of the same modules again
+  process.env.NODE_COMPILE_CACHE ??= join(ROOT, '.cache/compiled');
+  const interrupted = new AbortController();
+  const interrupt = (): void => interrupted.abort();
+  process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
+  const tally = emptyTally();
+  const events = run({
+    files,
+    cwd: ROOT,
+    signal: interrupted.signal,
+    ...limits,
+    ...(pattern && { testNamePatterns: pattern }),
+  });
+  for await (const { type, data } of events) {
+    if (type === 'test:stdout' || type === 'test:stderr') process.stdout.write(data.message);
+    else if (type === 'test:summary' && data.file) {
+      console.log(`${data.success ? '✔' : '✖'} ${seconds(data.duration_ms)}  ${relative(ROOT, data.file)}`);
+    } else if (type === 'test:pass' && data.skip) {
+      tally.skipped += 1;
+      if (`${data.skip}`.startsWith(MISSING)) tally.missing.add(`${data.skip}`.slice(MISSING.length));
+      console.log(`    skipped: ${data.name} (${data.skip})`);
+    } else if (type === 'test:pass' && data.details.type !== 'suite' && !files.includes(data.name)) {
+      tally.passed += 1;
+      if (isVerbose) console.log(`    ${seconds(data.details.duration_ms)}  ${data.name}`);
+    } else if (type === 'test:fail' && data.details.error.failureType !== 'subtestsFailed') {
+      tally.failed.push(`${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`);
+      console.log(`✖ ${tally.failed.at(-1)}\n${inspect(data.details.error.cause ?? data.details.error)}`);
+    }
+  }
+  process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
+  if (interrupted.signal.aborted) tally.failed.push('the run was interrupted');
+  return tally;
+}
+
+/** Prints the closing lines and returns the exit code. */
+export function conclude({ passed, skipped, failed, missing }: Tally): number {
+  for (const name of failed) console.log(`failed: ${name}`);
+  console.log(`${passed} passed, ${failed.length} failed, ${skipped} skipped`);
+  if (missing.size > 0) console.log(`Missing (see docs/testing.md): ${[...missing].join(', ')}`);
+  // `npm run test:all` asks this way, and decides itself whether a missing tool is a failure
+  process.send?.([...missing]);
+  if (failed.length > 0 || passed + missing.size === 0) return 1;
+  return missing.size > 0 ? TOOL_IS_MISSING : 0;
+}
+
+export const TOOL_IS_MISSING = 3;
