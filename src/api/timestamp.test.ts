@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import fc from '../../test/support/property.ts';
 import { microsOf, microTimestamp } from './timestamp.ts';
 
 test('a time with microseconds is read as it was written', () => {

@@ -21,6 +21,7 @@ the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside m
 
   --rounds N      of everything that is repeated (10)
   --quick         one fifth of the work, for a look
+  --smoke         the least work: shows that it runs, and its figures mean nothing
   --only replay   only the binary log
   --json          one JSON object instead of a table
   --help          this text`;
@@ -28,6 +29,9 @@ the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside m
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Mysqls in the stub API server. Every start and every load uses others of them. */
 const MYSQLS = 1_000;
+
+/** Seconds: the kernel counts no less CPU time. */
+const TICK = 0.01;
 
 interface Row {
   readonly what: string;
@@ -37,13 +41,14 @@ interface Row {
 const OPTIONS = {
   rounds: { type: 'string', default: '10' },
   quick: { type: 'boolean', default: false },
+  smoke: { type: 'boolean', default: false },
   only: { type: 'string' },
   json: { type: 'boolean', default: false },
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  const rounds = wholeNumber('rounds', values.rounds);
-  const share = values.quick ? 5 : 1;
+  const rounds = values.smoke ? 1 : wholeNumber('rounds', values.rounds);
+  const share = values.smoke ? 100 : values.quick ? 5 : 1;
   const progress = (text: string) => console.error(`… ${text}`);
   const tell = (result: object, rows: () => readonly Row[]) => {
     if (values.json) console.log(JSON.stringify(result));
@@ -67,21 +72,26 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     stdio: ['ignore', 'ignore', 'inherit'],
   });
   const account = mkdtempSync(join(tmpdir(), 'bench-'));
-  const { cert } = await selfSigned();
+  const { cert, key } = await selfSigned();
+  writeFileSync(join(account, 'key.pem'), key);
   writeFileSync(join(account, 'ca.crt'), cert);
   writeFileSync(join(account, 'token'), 'token');
   try {
     progress('boot to first event, each form in turn');
-    const boot = await boots(account, Math.max(3, Math.round(rounds / (values.quick ? 2 : 1))));
+    const boot = await boots(
+      account,
+      values.smoke ? 1 : Math.max(3, Math.round(rounds / (values.quick ? 2 : 1))),
+    );
     progress('warm event to first write');
     const warm = await warmWrites(account, 200 / share);
     progress('events a second, and memory');
-    const load = await loads(account, 10_000 / share);
+    const load = await loads(account, values.smoke ? 20 : MYSQLS, 10_000 / share);
     progress('requests a pass');
     const requests = await countRequests();
     progress('resync');
     const resync = [];
-    for (const count of [100, 1_000, 10_000 / share]) resync.push(await resyncOf(account, count));
+    for (const count of values.smoke ? [100] : [100, 1_000, 10_000 / share])
+      resync.push(await resyncOf(account, count));
     const bytes = Object.fromEntries(
       ['reconcile', 'resync'].map((name) => [name, statSync(join(root, `dist/${name}.bundle.cjs`)).size]),
     );
@@ -164,18 +174,21 @@ interface Load {
   readonly rss: { readonly afterBoot: number; readonly after1000: number; readonly after10000: number };
 }
 
-async function loads(account: string, most: number): Promise<Load> {
+async function loads(account: string, mysqls: number, most: number): Promise<Load> {
   await using stub = await aStub(account);
-  await stub.tell({ do: 'hibernated', count: MYSQLS });
+  await stub.tell({ do: 'hibernated', count: mysqls });
   await using server = await start('function', stub);
   await firstAnswer(server, subjectOf(0));
   const afterBoot = server.rss();
-  await burst(server, MYSQLS, 16, (index) => subjectOf(index % MYSQLS));
+  await burst(server, mysqls, 16, (index) => subjectOf(index % mysqls));
   const after1000 = server.rss();
   const events: Record<string, Rate> = {};
   for (const concurrency of [1, 4, 16]) {
-    events[`${concurrency} at a time, 1,000 Mysqls`] = await burst(server, most / 4, concurrency, (index) =>
-      subjectOf(index % MYSQLS),
+    events[`${concurrency} at a time, ${mysqls.toLocaleString('en')} Mysqls`] = await burst(
+      server,
+      most / 4,
+      concurrency,
+      (index) => subjectOf(index % mysqls),
     );
   }
   events['16 at a time, one Mysql'] = await burst(server, most / 4, 16, () => subjectOf(0));
@@ -202,7 +215,7 @@ async function burst(
   await Promise.all(Array.from({ length: concurrency }, worker));
   return {
     perSecond: Math.round((count / (performance.now() - started)) * 1_000),
-    perCpuSecond: Math.round(count / (server.cpu() - cpu)),
+    perCpuSecond: Math.round(count / Math.max(server.cpu() - cpu, TICK)),
   };
 }
 

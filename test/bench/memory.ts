@@ -22,6 +22,7 @@ cloned anew while the others go on. Prints the memory that the kernel cannot tak
   --limits MIB,…   memory limits, one group each (1024)
   --seconds N      of writing with all connections (60)
   --mb N           that are written each second during the clone (1)
+  --cache PERCENT  how full the cache of Group Replication gets first (99)
   --only archive   the archive function instead: the most resident memory that its process has while it reads transactions of 100 MB
   --help           this text`;
 
@@ -42,6 +43,7 @@ const OPTIONS = {
   limits: { type: 'string', default: '1024' },
   seconds: { type: 'string', default: '60' },
   mb: { type: 'string', default: '1' },
+  cache: { type: 'string', default: '99' },
   only: { type: 'string' },
 } as const;
 
@@ -49,12 +51,13 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const limits = values.limits.split(',').map((limit) => wholeNumber('limits', limit));
   const seconds = wholeNumber('seconds', values.seconds);
   const mb = wholeNumber('mb', values.mb);
+  const cache = Math.min(wholeNumber('cache', values.cache, 0), 99) / 100;
   if (values.only !== undefined && values.only !== 'archive')
     throw new Misused(`--only knows archive, not ${values.only}`);
   if (noMysqld) throw new Misused(noMysqld);
   console.log(`MySQL ${INSTALLED?.version}`);
   if (values.only) return measureArchive();
-  for (const limit of limits) console.log(JSON.stringify(await measure(limit, seconds, mb)));
+  for (const limit of limits) console.log(JSON.stringify(await measure(limit, seconds, mb, cache)));
 }
 
 async function measureArchive(): Promise<void> {
@@ -75,7 +78,7 @@ async function measureArchive(): Promise<void> {
   await tell('both', 10);
 }
 
-async function measure(limit: number, seconds: number, mb: number): Promise<Row> {
+async function measure(limit: number, seconds: number, mb: number, cache: number): Promise<Row> {
   const groups = [new Cgroup(limit), new Cgroup(limit), new Cgroup(limit)];
   await using _ = {
     async [Symbol.asyncDispose]() {
@@ -128,7 +131,7 @@ async function measure(limit: number, seconds: number, mb: number): Promise<Row>
       for (let time = 0; time < 100; time += 1) await server.query('SELECT COUNT(*) FROM app.t');
     };
     await using _readers = clientsOf(primary, 3, read);
-    await eventually('the cache is full', 1_200, async () => (await cacheOf(primary)) > 0.99);
+    await eventually('the cache is full', 1_200, async () => (await cacheOf(primary)) >= cache);
   }
   enter('all connections write');
   {

@@ -1,4 +1,5 @@
 /** Replays a binary log as a restore does, and beside it as people do by hand: `mysqlbinlog | mysql`. On real servers. */
+
 import assert from 'node:assert/strict';
 import { createReadStream, createWriteStream } from 'node:fs';
 import { copyFile, writeFile } from 'node:fs/promises';
@@ -10,10 +11,11 @@ import { EMPTY, formatGtidSet } from '../../src/mysql/gtid.ts';
 import { ACCESS, Machine } from '../mysqld/group.ts';
 import { MYSQLBINLOG, noMysqld } from '../mysqld/installation.ts';
 import type { Pod } from '../mysqld/pod.ts';
+import { missing } from '../support/requires.ts';
 
 /** The reason why nothing can be replayed here, or false. */
 export const noReplay: string | false =
-  noMysqld || (MYSQLBINLOG === undefined && 'there is no mysqlbinlog beside mysqld');
+  noMysqld || (MYSQLBINLOG === undefined && missing('mysqlbinlog beside mysqld'));
 
 export interface Replayed {
   readonly transactions: number;

@@ -9,7 +9,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type Store } from '../../src/dev/fakes/kubernetes/index.ts';
-import { addSettled } from '../integration/function/many.ts';
+import { addSettled } from '../support/many.ts';
 
 export type Command =
   /** Creates hibernated Mysqls `n-0/b-0`, `n-1/b-1`, … in 100 namespaces. A pass over one of them needs no member. */
@@ -78,7 +78,7 @@ async function main(account: string): Promise<void> {
     }
   };
   const key = readFileSync(`${account}/key.pem`, 'utf8');
-  const cert = readFileSync(`${account}/cert.pem`, 'utf8');
+  const cert = readFileSync(`${account}/ca.crt`, 'utf8');
   const serve = remembering(handlerFor(cluster.api), cluster.api.store);
   const server = createServer({ key, cert }, (request, response) => {
     count(request.method);

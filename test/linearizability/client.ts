@@ -8,7 +8,7 @@
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection, ResultSetHeader, RowDataPacket } from 'mysql2/promise';
-import type { Random } from '../simulation/plans/random.ts';
+import type { Random } from '../support/random.ts';
 import type { Operation, Sight } from './history.ts';
 
 export const TABLE = 'app.registers';

@@ -1,6 +1,6 @@
 /** All clients of one run. They work on the registers of one round at a time, so that no history grows without end. */
 import type { Connection } from 'mysql2/promise';
-import { Random } from '../simulation/plans/random.ts';
+import { Random } from '../support/random.ts';
 import { Client, Diary, TABLE } from './client.ts';
 
 const CLIENTS = 5;

@@ -1,5 +1,5 @@
 /** What goes wrong in one round. The same seed gives the same faults. */
-import type { Random } from '../simulation/plans/random.ts';
+import type { Random } from '../support/random.ts';
 import type { Blow } from './function.ts';
 import type { Reach } from './network.ts';
 

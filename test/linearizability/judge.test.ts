@@ -1,7 +1,7 @@
 /** Histories whose verdict a person can see. */
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
-import { Random } from '../simulation/plans/random.ts';
+import { Random } from '../support/random.ts';
 import { contradictions, type Operation, resolved } from './history.ts';
 import { aJudge, type Judge, noJudge } from './judge.ts';
 

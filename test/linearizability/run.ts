@@ -2,7 +2,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Random } from '../simulation/plans/random.ts';
+import { Random } from '../support/random.ts';
 import { eventually } from '../support/eventually.ts';
 import { TABLE } from './client.ts';
 import { Clients, create } from './clients.ts';

@@ -2,6 +2,7 @@
  * Any moment can be brought back, whatever happened to the primary. In each round, clients write all the time, the primary is killed at a random
  * moment, and a random moment is restored. `ROUNDS=50` makes as many, and their table tells what was found.
  */
+
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -12,6 +13,7 @@ import { parseOutcome } from '../../src/backup/status/outcome.ts';
 import { backupJob } from '../../src/controller/desired/backup.ts';
 import { restoreJob } from '../../src/controller/desired/restore.ts';
 import { eventually } from '../support/eventually.ts';
+import { Random, SEED } from '../support/random.ts';
 import { REF } from '../support/stage.ts';
 import { Archived } from './archived.ts';
 import { answers } from './group.ts';
@@ -36,7 +38,8 @@ interface Row {
 /** The clock of this machine tells milliseconds, so a moment lies somewhere in one. */
 const earliest = (): number => Date.now() * 1_000;
 const latest = (): number => earliest() + 999;
-const between = (from: number, to: number): number => from + Math.round(Math.random() * (to - from));
+const random = new Random(SEED);
+const between = (from: number, to: number): number => from + Math.round(random.fraction() * (to - from));
 
 /** Clients that write without a pause, and look for the new primary when they lose the old one. */
 class Writers implements AsyncDisposable {
@@ -96,7 +99,7 @@ describe('any moment can be brought back', { skip: noMysqld || without('clone', 
       const killed = earliest();
       await old.kill();
       archived.catchUp();
-      if (Math.random() < 0.5) await archived.archive.pass();
+      if (random.fraction() < 0.5) await archived.archive.pass();
       await writers.more(between(1, 200));
       const moment = between(begun, earliest());
       await eventually('the archive has gone past that moment', 60, async () => {

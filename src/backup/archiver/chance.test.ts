@@ -1,8 +1,8 @@
 /** Whatever happens to the members, the bucket and the clock: a restore brings back all that the archive promises, and never data that never were. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { ArchiveBench, type Copy } from '../../../test/support/archive-bench.ts';
+import fc from '../../../test/support/property.ts';
 
 const MINUTE = 60_000;
 

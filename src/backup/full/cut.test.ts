@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import fc from '../../../test/support/property.ts';
 import { cut } from './cut.ts';
 
 test('pieces are as long as they may be, and together they are the stream, whatever its chunks', async () => {

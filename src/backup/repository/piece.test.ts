@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
-import fc from 'fast-check';
+import fc from '../../../test/support/property.ts';
 import { keyFrom } from './encryption.ts';
 import { fromStored, Meter, toStored } from './piece.ts';
 

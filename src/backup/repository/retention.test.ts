@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import fc from '../../../test/support/property.ts';
 import { expired, windowStart } from './retention.ts';
 
 const NOW = new Date('2026-12-17T03:00:00Z');

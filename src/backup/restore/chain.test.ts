@@ -4,9 +4,9 @@
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import { SOURCE } from '../../../test/support/binlog.ts';
 import { aPiece } from '../../../test/support/log-piece.ts';
+import fc from '../../../test/support/property.ts';
 import { microTimestamp } from '../../api/timestamp.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Piece } from '../repository/index-file.ts';

@@ -1,7 +1,6 @@
 /** What must hold whatever is observed, on random clusters in random trouble. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
 import {
   aCluster,
   type ClusterBuilder,
@@ -11,6 +10,7 @@ import {
   uuidOf,
   writtenSet,
 } from '../../../test/support/cluster.ts';
+import fc from '../../../test/support/property.ts';
 import { ANNOTATION, LABEL, podHost, podName } from '../../api/names.ts';
 import { inSomeGroup } from '../../mysql/group.ts';
 import type { MemberState } from '../../mysql/members.ts';

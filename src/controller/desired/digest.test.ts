@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import fc from 'fast-check';
+import fc from '../../../test/support/property.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { digest, isHeldBy, withDigest } from './digest.ts';
 

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import fc from 'fast-check';
 import { binlogOf, SOURCE, WRITTEN_AT } from '../../../test/support/binlog.ts';
+import fc from '../../../test/support/property.ts';
 import { sieve } from './sieve.ts';
 import type { Transaction } from './transaction.ts';
 

@@ -10,7 +10,7 @@ import { build } from 'esbuild';
 import { describeFault, type Fault, faultsOf } from '../../linearizability/faults.ts';
 import { contradictions, type Operation, resolved, type Sight } from '../../linearizability/history.ts';
 import { aJudge, noJudge } from '../../linearizability/judge.ts';
-import { Random } from '../../simulation/plans/random.ts';
+import { Random } from '../../support/random.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { podsOf, primaryOf, signal } from '../support/members.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';

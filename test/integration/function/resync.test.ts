@@ -10,8 +10,8 @@ import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Retryable } from '../../../src/errors.ts';
+import { addSettled } from '../../support/many.ts';
 import { runFunction } from './child.ts';
-import { addSettled } from './many.ts';
 import { nudge } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 

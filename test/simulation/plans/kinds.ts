@@ -2,6 +2,8 @@
  * The kinds of plans. Each kind knows the points of a workload at which its fault can happen, and makes it happen at one of them. The id of
  * a plan names the point: `write=7`, `pass=3,back=2`, `seed=42`.
  */
+
+import { Random } from '../../support/random.ts';
 import {
   adapterDown,
   archivedTwiceAt,
@@ -25,7 +27,6 @@ import {
   type Trouble,
   troubledAt,
 } from './perturbations.ts';
-import { Random } from './random.ts';
 import type { Recorded } from './run.ts';
 import type { Perturbation } from './world.ts';
 

@@ -5,8 +5,8 @@ import { StoreError } from '../../../src/backup/store/store.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { Retryable } from '../../../src/errors.ts';
 import { toFailure } from '../../../src/kubernetes/request.ts';
+import type { Random } from '../../support/random.ts';
 import type { Go } from './calls.ts';
-import type { Random } from './random.ts';
 import type { Moment, Perturbation, World } from './world.ts';
 
 const never = <T>(): Promise<T> => new Promise(() => undefined);

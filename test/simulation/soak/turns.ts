@@ -6,7 +6,7 @@ import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { applyMysql, deleteObject, editObject, primaryOf } from '../../support/hands.ts';
-import type { Random } from '../plans/random.ts';
+import type { Random } from '../../support/random.ts';
 
 export interface Scene {
   readonly cluster: EmbeddedCluster;

@@ -37,3 +37,6 @@ function hash(text: string): number {
   for (const character of text) value = Math.imul(value ^ (character.codePointAt(0) ?? 0), 0x01000193);
   return value;
 }
+
+/** Of all tests that draw by chance. */
+export const SEED = Number(process.env.SEED ?? 1);

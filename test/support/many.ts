@@ -1,7 +1,7 @@
 /** Writes thousands of settled Mysqls with their objects directly into the store of the API server. */
 
-import { LABEL, ownedLabels, podName } from '../../../src/api/names.ts';
-import { type Api, type JsonObject, resourceKey } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { LABEL, ownedLabels, podName } from '../../src/api/names.ts';
+import { type Api, type JsonObject, resourceKey } from '../../src/dev/fakes/kubernetes/index.ts';
 
 const AT = '2026-01-01T00:00:00Z';
 /** As large as environment, volumes and tolerations of a real pod. */

@@ -1,11 +1,11 @@
 /** The soak itself: it comes to its end, and it finds the faults that it is made for. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
-import { applyMysql } from '../../support/hands.ts';
-import { Auditor } from './auditor.ts';
-import { slopeOf } from './slope.ts';
-import { type SoakOptions, soak } from './soak.ts';
+import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { Auditor } from '../simulation/soak/auditor.ts';
+import { slopeOf } from '../simulation/soak/slope.ts';
+import { type SoakOptions, soak } from '../simulation/soak/soak.ts';
+import { applyMysql } from '../support/hands.ts';
 
 const options: SoakOptions = {
   minutes: 0.1,

@@ -1,0 +1,32 @@
+/** Each local benchmark and build command runs at its smallest size. They share dist/, hence one file. No time is judged. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { noCgroup } from '../mysqld/cgroup.ts';
+import { noMysqld } from '../mysqld/installation.ts';
+import { lastLineOf } from '../support/npm.ts';
+import { noReplay } from './replay.ts';
+
+const leavesOf = (value: unknown): unknown[] =>
+  typeof value === 'object' && value ? Object.values(value).flatMap(leavesOf) : [value];
+
+test('npm run bench has figures for each part', { skip: noReplay }, async () => {
+  const { node, ...parts } = JSON.parse(await lastLineOf('bench', '--smoke --json'));
+  assert.equal(node, process.version);
+  assert.deepEqual(Object.keys(parts), ['boot', 'warm', 'load', 'requests', 'resync', 'bytes', 'replay']);
+  for (const [name, part] of Object.entries(parts)) {
+    const figures = leavesOf(part);
+    assert.ok(figures.length > 0 && figures.every(Number.isFinite), `${name}: ${JSON.stringify(part)}`);
+  }
+});
+
+test('npm run bench:memory has a figure for each phase', { skip: noMysqld || noCgroup }, async () => {
+  const { limit, resident } = JSON.parse(await lastLineOf('bench:memory', '--seconds 1 --cache 0'));
+  assert.equal(limit, 1024);
+  for (const phase of ['start', 'all connections write', 'clone', 'join'])
+    assert.ok(resident[phase] > 0, phase);
+});
+
+test('npm run image and npm run plugin name what they wrote', async () => {
+  assert.match(await lastLineOf('image'), /dist\/image\.tar/);
+  assert.match(await lastLineOf('plugin'), /^dist\/plugin\/kubectl-mysql/);
+});

@@ -1,0 +1,7 @@
+/** fast-check with a fixed seed, so that a commit passes or fails by itself. SEED=N tries other cases. */
+import fc from 'fast-check';
+import { SEED } from './random.ts';
+
+fc.configureGlobal({ seed: SEED });
+
+export default fc;
