@@ -65,7 +65,7 @@ const metadata = ({ version, image, sample }: ChartSource) => ({
 });
 
 /** What a user may set: its default, and as JSON Schema what it can be. The image has the release's own as its default. */
-const VALUES = {
+export const VALUES = {
   image: {
     about: 'Both functions, the resync and the Jobs of backups run this image',
     schema: { type: 'string', pattern: '^\\S+$' },

@@ -3,10 +3,10 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { ANNOTATION } from '../../../src/api/names.ts';
-import { parseRecord } from '../../../src/backup/status/record.ts';
+import { Random, SEED } from '../../support/random.ts';
 import { missing } from '../../support/requires.ts';
 import { spreadOf } from '../../support/spread.ts';
+import { recordOf } from '../support/archive.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { primaryOf, signal } from '../support/members.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
@@ -18,6 +18,7 @@ import { type Row, writersOn } from './writers.ts';
 
 /** In each, a primary is killed at a random moment, and a random moment is brought back. */
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const random = new Random(SEED);
 const skip = suite().s3Image ? undefined : missing('--s3-image');
 
 describe('the archive', { concurrency: 1 }, () => {
@@ -38,12 +39,12 @@ describe('the archive', { concurrency: 1 }, () => {
       console.log('round  killed after  brought back      rows then  missing  too many  Healthy after');
       for (let round = 1; round <= ROUNDS; round += 1) {
         const begun = Date.now();
-        await pause(1_000 + Math.random() * 15_000);
+        await pause(1_000 + random.fraction() * 15_000);
         const killed = Date.now();
         await signal(at, await primaryOf(at, 'busy'), 'KILL');
-        await pause(5_000 + Math.random() * 15_000);
+        await pause(5_000 + random.fraction() * 15_000);
         // microseconds
-        const moment = Math.round((begun + Math.random() * (Date.now() - begun)) * 1_000);
+        const moment = Math.round((begun + random.fraction() * (Date.now() - begun)) * 1_000);
         await eventually('the archive has gone past that moment', 180, async () => {
           const last = (await recordOf(at, 'busy'))?.last ?? '';
           return Date.parse(last) * 1_000 > moment + 1_000_000;
@@ -117,11 +118,6 @@ const oneLine = (text: string): string => text.replaceAll(/\\n|\s/g, '');
 /** RFC 3339 with microseconds. */
 const timeOf = (microseconds: number): string =>
   `${new Date(Math.floor(microseconds / 1_000_000) * 1_000).toISOString().slice(0, 19)}.${`${microseconds % 1_000_000}`.padStart(6, '0')}Z`;
-
-async function recordOf(at: Story, name: string) {
-  const cronJob = await at.get('cronjob', `${name}-backup`);
-  return parseRecord(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
-}
 
 /** How many seconds the newest commit in the bucket is old, seen every two seconds. */
 function lagOf(at: Story, name: string) {

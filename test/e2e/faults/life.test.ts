@@ -122,7 +122,14 @@ describe('life', { concurrency: 1 }, () => {
       assert.ok(outcome.longestGap < 10, `a gap of ${outcome.longestGap} s`);
       await assertSameRows(at, PODS);
     },
-    { skip: suite().nextMysqlImage ? undefined : missing('--next-mysql-image') },
+    {
+      skip:
+        suite().nextMysqlImage === suite().mysqlImage
+          ? 'this is the newest image'
+          : suite().nextMysqlImage
+            ? undefined
+            : missing('--next-mysql-image'),
+    },
   );
 
   story(

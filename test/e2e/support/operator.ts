@@ -53,7 +53,7 @@ export function writeOverlay(folder: string, image: string): string {
 export async function install(overlay: string): Promise<void> {
   await kubectl('apply', '-k', join(overlay, '../../../crds'));
   await kubectl('apply', '-k', overlay);
-  await ready('ksvc', 120);
+  await kubectl('wait', '-n', NAMESPACE, '--for=condition=Ready', '--timeout=120s', 'ksvc', '--all');
   await ready('apiserversource', 120);
   await adapterPods(1);
 }

@@ -1,0 +1,88 @@
+/** The two promises of CHANGELOG.md, against the released build itself. */
+import assert from 'node:assert/strict';
+import { missing } from '../../support/requires.ts';
+import { recordOf } from '../support/archive.ts';
+import { eventually } from '../support/kubectl.ts';
+import { inMember, podsOf, primaryOf, signal } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { install } from '../support/operator.ts';
+import { s3In } from '../support/s3.ts';
+import { realMysql } from '../support/samples.ts';
+import { type Story, story } from '../support/story.ts';
+import { allSettled, installReleased, members, statusFields } from './takeover.ts';
+
+const USERS = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
+const AS_APPLICATION = `printf %s "$3" >/tmp/ca.crt
+MYSQL_PWD=$2 timeout 10 mysql --no-defaults --default-character-set=utf8mb4 -h "$1" -u app --ssl-mode=VERIFY_IDENTITY --ssl-ca=/tmp/ca.crt -NBe "$4" orders`;
+
+/** A client with what the user's Secret says now. It verifies the server. */
+async function applicationOf(at: Story, name: string) {
+  const { data } = await at.get('secret', `${name}-app`);
+  const login = [data.host, data.password, data['ca.crt']].map((value) => atob(value));
+  const sql = async (text: string) =>
+    (await inMember(at, `${name}-0`, AS_APPLICATION, ...login, text)).trim();
+  await eventually('the application gets in', 60, () => sql('SELECT 1'));
+  return sql;
+}
+
+story(
+  'this build takes over from the released one without a restart, and restores from its bucket to a point in time',
+  async (at) => {
+    await installReleased();
+    const bucket = { store: await s3In(at), encryptionSecret: 'keys' };
+    await at.kubectl('create', 'secret', 'generic', 'keys', '--from-literal=key=a key of the test');
+    await at.apply(realMysql('shop', { ...USERS, backup: bucket }));
+    await at.until('shop', 'Healthy', 300);
+    await at.kubectl('wait', '--for=condition=Protected', 'mysql/shop', '--timeout=280s');
+    const sql = await applicationOf(at, 'shop');
+    const archived = async () => {
+      const executed = await sql("SELECT REPLACE(@@global.gtid_executed, '\\n', '')");
+      await eventually('the archive has everything', 180, async () => {
+        const { gtids } = (await recordOf(at, 'shop')) ?? {};
+        return (await sql(`SELECT GTID_SUBSET('${executed}', '${gtids}')`)) === '1';
+      });
+    };
+    await sql('CREATE TABLE `заказы` (id INT PRIMARY KEY); INSERT INTO `заказы` VALUES (1), (2)');
+    await archived();
+
+    const untouched = async () => ({
+      pods: (await members(at)).filter((pod) => pod.startsWith('shop-')),
+      // mysqld can start again within its container
+      servers: await Promise.all(
+        podsOf('shop', 3).map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid')),
+      ),
+      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop')).map(({ data }) => data),
+      backup: (await at.get('mysql', 'shop')).status.backup.lastSuccessfulBackup.name,
+    });
+    const [before, fields] = [await untouched(), await statusFields(at)];
+    await install(suite().overlay);
+    await allSettled(at, ['shop']);
+    await sql('INSERT INTO `заказы` VALUES (3)');
+    const targetTime = await sql("SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')");
+    await sql('DELETE FROM `заказы`');
+    await archived();
+
+    // the backup and rows 1 and 2 were stored by the released build, row 3 by this one
+    await at.apply(
+      realMysql('back', { ...USERS, size: 1, restore: { ...bucket, name: 'shop', targetTime } }),
+    );
+    await at.until('back', 'Healthy', 300);
+    const restored = await applicationOf(at, 'back');
+    assert.equal(await restored('SELECT GROUP_CONCAT(id ORDER BY id) FROM `заказы`'), '1,2,3');
+
+    assert.deepEqual(await untouched(), before);
+    const now = await statusFields(at);
+    assert.deepEqual(
+      fields.filter((field) => !now.includes(field)),
+      [],
+    );
+
+    // pods of the released build, with the ConfigMap of this one
+    const primary = await primaryOf(at, 'shop');
+    await signal(at, primary, 'KILL');
+    await eventually('another primary', 60, async () => (await primaryOf(at, 'shop')) !== primary);
+    await eventually('the application writes again', 60, () => sql('REPLACE INTO `заказы` VALUES (4)'));
+    await at.until('shop', 'Healthy', 180);
+  },
+  { minutes: 20, skip: suite().s3Image ? undefined : missing('--s3-image') },
+);

@@ -1,0 +1,81 @@
+/** The names that users write against, by kind, as this build has them. */
+
+import { execFileSync } from 'node:child_process';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parse, parseAllDocuments } from 'yaml';
+import project from '../../package.json' with { type: 'json' };
+import { ANNOTATION, backupName, LABEL, restoreName, verifyName } from '../../src/api/names.ts';
+import { CONDITIONS, EVENTS, STATES } from '../../src/api/reasons.ts';
+import { VERBS } from '../../src/plugin/verbs.ts';
+import { archiveVariables, functionVariables, resyncVariables } from '../../src/runtime/config.ts';
+import { NUDGE, RESYNC } from '../../src/runtime/event/concern.ts';
+import { VALUES } from '../../src/tools/release/chart.ts';
+import { ROOT } from '../support/run-files.ts';
+import { aSettledStage } from '../support/stage.ts';
+
+interface Schema {
+  readonly properties?: Readonly<Record<string, Schema>>;
+  readonly items?: Schema;
+  readonly enum?: readonly string[];
+}
+
+const read = (path: string): string => readFileSync(join(ROOT, path), 'utf8');
+
+function fieldsOf({ properties, items, enum: values }: Schema, path: string): readonly string[] {
+  if (properties) return Object.entries(properties).flatMap(([key, one]) => fieldsOf(one, `${path}.${key}`));
+  return items ? fieldsOf(items, `${path}[]`) : (values?.map((value) => `${path}=${value}`) ?? [path]);
+}
+
+function flagsOf(script: string): readonly string[] {
+  const args = [...script.split(' ').slice(1), '--help'];
+  const help = execFileSync(process.execPath, args, { cwd: ROOT, encoding: 'utf8' });
+  return [...new Set(help.match(/(?<=[\s[])--?[A-Za-z][\w-]*/g))];
+}
+
+export async function surface(): Promise<Readonly<Record<string, readonly string[]>>> {
+  await using stage = await aSettledStage({
+    size: 1,
+    databases: [{ name: 'orders' }],
+    users: [{ name: 'app', owner: ['orders'] }],
+  });
+  const [version] = parse(read('crds/mysql.yaml'), { merge: true }).spec.versions;
+  const { scripts } = project;
+  return {
+    fields: fieldsOf(version.schema.openAPIV3Schema, version.name),
+    states: Object.keys(STATES),
+    conditions: Object.entries(CONDITIONS).flatMap(([type, { reasons }]) => [
+      type,
+      ...Object.keys(reasons).map((reason) => `${type} ${reason}`),
+    ]),
+    'reasons of Events': Object.keys(EVENTS),
+    labels: Object.values(LABEL),
+    annotations: Object.values(ANNOTATION),
+    'event types': [NUDGE, RESYNC],
+    'objects of a Mysql': [
+      ...stage.objects(),
+      `CronJob ${backupName('db')}`,
+      `CronJob ${verifyName('db')}`,
+      `Job ${restoreName('db')}`,
+    ],
+    'Secret keys': ['db-credentials', 'db-certificate', 'db-app'].flatMap((name) =>
+      Object.keys(stage.live('Secret', name).data).map((key) => `${name} ${key}`),
+    ),
+    'installed objects': globSync('knative/base/*.yaml', { cwd: ROOT })
+      .flatMap((file) => parseAllDocuments(read(file)).map((document) => document.toJS()))
+      .flatMap(({ kind, metadata }) => (metadata ? `${kind} ${metadata.name}` : [])),
+    'variables of the function': functionVariables().map(([name]) => name),
+    'variables of the archiver': archiveVariables().map(([name]) => name),
+    'variables of the resync': resyncVariables().map(([name]) => name),
+    'chart values': Object.keys(VALUES),
+    'npm scripts': Object.keys(scripts),
+    'verbs of the plugin': Object.keys(VERBS),
+    'flags of the plugin': flagsOf('node src/plugin/main.ts'),
+    ...Object.fromEntries(
+      (['start', 'resync', 'image', 'release'] as const).map((name) => [
+        `flags of ${name}`,
+        flagsOf(scripts[name]),
+      ]),
+    ),
+  };
+}
