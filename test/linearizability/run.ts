@@ -2,8 +2,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { Random } from '../support/random.ts';
 import { eventually } from '../support/eventually.ts';
+import { Random } from '../support/random.ts';
 import { TABLE } from './client.ts';
 import { Clients, create } from './clients.ts';
 import { type RealCluster, realCluster } from './cluster.ts';

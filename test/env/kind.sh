@@ -1,0 +1,32 @@
+#!/usr/bin/env bash
+# Makes a kind cluster with Knative Serving, Kourier and Eventing, and the images of MySQL and of the S3 server that the tests start.
+# Needs docker, kind and kubectl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
+set -euo pipefail
+NAME=mysql-operator
+SERVING=https://github.com/knative/serving/releases/download/knative-v1.22.1
+KOURIER=https://github.com/knative-extensions/net-kourier/releases/download/knative-v1.22.1
+EVENTING=https://github.com/knative/eventing/releases/download/knative-v1.22.2
+for program in docker kind kubectl; do
+  command -v "$program" >/dev/null || { echo "this needs $program on the PATH" >&2; exit 1; }
+done
+cache=$(cd "$(dirname "$0")/../.." && pwd)/.cache
+mkdir -p "$cache"
+export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works with
+
+{
+  if kind get clusters | grep -x "$NAME"; then kind export kubeconfig --name "$NAME"; else kind create cluster --name "$NAME" --wait 5m; fi
+  kubectl apply -f "$SERVING/serving-crds.yaml" -f "$EVENTING/eventing-crds.yaml"
+  kubectl wait crd --all --for=condition=Established --timeout=60s
+  kubectl apply -f "$SERVING/serving-core.yaml" -f "$EVENTING/eventing-core.yaml"
+  kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
+  kubectl apply -f "$KOURIER/kourier.yaml"
+  kubectl patch configmap config-network --namespace knative-serving --type merge \
+    --patch '{"data":{"ingress-class":"kourier.ingress.networking.knative.dev"}}'
+  kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
+  # now, so that no download counts against the timeout of a test
+  for image in mysql:8.4 mysql:9.7 versity/versitygw:v1.8.0; do docker exec "$NAME-control-plane" crictl pull "$image"; done
+} >&2
+
+echo "export KUBECONFIG='$KUBECONFIG'"
+echo "export CLUSTER_LOAD='kind load image-archive --name $NAME'"
+echo "export CLUSTER_NODE='docker exec $NAME-control-plane'"
