@@ -24,12 +24,12 @@ spec:
           statusReplicasPath: .status.replicas
           labelSelectorPath: .status.selector
       additionalPrinterColumns:
-        - { name: Size, type: integer, jsonPath: .spec.size, description: Members asked for }
+        - { name: Size, type: integer, jsonPath: .spec.size, description: Desired number of members }
         - {
             name: Ready,
             type: string,
             jsonPath: '.status.conditions[?(@.type=="Ready")].status',
-            description: Whether the cluster is as asked for,
+            description: Whether the cluster matches its spec,
           }
         - { name: Primary, type: string, jsonPath: .status.primary, description: The writable member }
         - {
@@ -44,13 +44,15 @@ spec:
             jsonPath: '.status.conditions[?(@.type=="Protected")].status',
             description: Whether its backups are current,
           }
-        - { name: Secret, type: string, jsonPath: .status.binding.name, description: With all that an application needs to connect }
-        - { name: Image, type: string, jsonPath: .spec.image, priority: 1, description: Image asked for }
+        - { name: Secret, type: string, jsonPath: .status.binding.name, description: Connection Secret of the first user }
+        - { name: Image, type: string, jsonPath: .spec.image, priority: 1, description: Desired image }
         - { name: Age, type: date, jsonPath: .metadata.creationTimestamp }
       schema:
         openAPIV3Schema:
           type: object
-          description: A MySQL cluster (single-primary Group Replication) that elects its primary, repairs itself and keeps acknowledged writes.
+          description: >-
+            A highly available MySQL cluster (single-primary Group Replication) with automatic failover, backups and point-in-time
+            recovery.
           required: [spec]
           x-kubernetes-validations:
             - rule: self.metadata.name.size() <= 40
@@ -82,7 +84,7 @@ spec:
               type: object
             spec:
               type: object
-              description: What the cluster should be.
+              description: Desired state of the cluster.
               required: [size, image]
               properties:
                 size:
@@ -97,8 +99,8 @@ spec:
                   type: string
                   minLength: 1
                   description: >-
-                    Image with mysqld, mysql and bash, for example mysql:9.7. A change rolls the members one at a time, the primary last,
-                    after a switchover.
+                    Image with mysqld, mysql, bash and coreutils, for example mysql:9.7. A change starts a rolling update, with the primary
+                    last.
                 storage:
                   type: object
                   description: The volume of each member.
@@ -107,7 +109,9 @@ spec:
                     size:
                       x-kubernetes-int-or-string: true
                       default: 10Gi
-                      description: Size of each member's volume. May grow when the StorageClass allows expansion, and be put back when that was refused; never shrinks.
+                      description: >-
+                        Size of each member's volume. It can grow if the StorageClass allows expansion. It can be lowered only to revert a
+                        rejected expansion.
                       anyOf: [{ type: integer }, { type: string }]
                       pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
                     storageClassName:
@@ -137,9 +141,9 @@ spec:
                 config:
                   type: object
                   description: >-
-                    mysqld variables, for example max_connections: "500". A change restarts the members one at a time. Variables that
-                    the operator needs for itself are refused by name in the condition Ready. Those that are fixed when the data is made, such
-                    as lower_case_table_names, cannot be changed later.
+                    mysqld variables, for example max_connections: "500". A change starts a rolling update. Variables that the operator
+                    manages are rejected in the Ready condition. Those fixed at initialization, such as lower_case_table_names, cannot be
+                    changed later.
                   maxProperties: 200
                   additionalProperties:
                     type: string
@@ -153,12 +157,12 @@ spec:
                   type: string
                   maxLength: 253
                   description: >-
-                    Name of a Secret of yours with tls.crt, tls.key and ca.crt, as cert-manager writes it. The members show this certificate.
-                    Without it, the operator makes one. Clients find the CA under ca.crt in the Secret NAME-certificate, whoever made the certificate.
+                    Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The members present this certificate. By default the
+                    operator issues one. In both cases the CA is under ca.crt in the Secret NAME-certificate.
                 paused:
                   type: boolean
                   default: false
-                  description: While true nothing is changed by the operator; status goes on telling what is there.
+                  description: Pauses reconciliation. The status is still updated.
                 primary:
                   type: integer
                   format: int32
@@ -168,8 +172,7 @@ spec:
                 databases:
                   type: array
                   maxItems: 500
-                  description: >-
-                    Databases that are made when they are missing. Taking one out of the list changes nothing in the server.
+                  description: Databases to create. Removing an entry does not drop the database.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -180,7 +183,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 64
-                        description: Its name.
+                        description: Database name.
                         x-kubernetes-validations:
                           - rule: self.matches('^[A-Za-z0-9_$-]+$')
                             message: 'a database has a name of letters, digits, "_", "-" and "$"'
@@ -196,9 +199,7 @@ spec:
                 users:
                   type: array
                   maxItems: 500
-                  description: >-
-                    Accounts for applications. Each gets a Secret NAME-USER with all that it needs to connect. Taking one out of the list changes nothing
-                    in the server.
+                  description: Application accounts. Each gets a connection Secret NAME-USER. Removing an entry does not drop the account.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [name]
                   items:
@@ -209,7 +210,7 @@ spec:
                         type: string
                         minLength: 1
                         maxLength: 32
-                        description: Its name. In the name of its Secret, "_" becomes "-".
+                        description: User name. In the name of its Secret, "_" becomes "-".
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([a-z0-9_-]*[a-z0-9])?$')
                             message: 'a user has a name of lower-case letters, digits, "_" and "-", because a Secret is named after it'
@@ -218,22 +219,22 @@ spec:
                       owner:
                         type: array
                         maxItems: 50
-                        description: Databases in which it may do everything. The first database of a user is the one that its Secret names.
+                        description: Databases on which the user has all privileges. The user's first database goes into its Secret.
                         items: { <<: *database, description: Name of a database. }
                       readWrite:
                         type: array
                         maxItems: 50
-                        description: Databases in which it may read and change rows, but not tables.
+                        description: Databases in which the user may read and modify rows, without DDL.
                         items: { <<: *database, description: Name of a database. }
                       readOnly:
                         type: array
                         maxItems: 50
-                        description: Databases in which it may only read.
+                        description: Databases that the user may read.
                         items: { <<: *database, description: Name of a database. }
                       grants:
                         type: array
                         maxItems: 10
-                        description: Further privileges, in MySQL's own words.
+                        description: Additional MySQL privileges.
                         items:
                           type: object
                           required: [privileges, level]
@@ -261,12 +262,12 @@ spec:
                               message: 'ALL on *.* would make a second root: name the privileges that are needed'
                       ensure:
                         <<: *ensure
-                        description: absent drops the user. Its Secret goes with the Mysql.
+                        description: absent drops the user. Its Secret remains until the Mysql is deleted.
                 backup:
                   type: object
                   description: >-
-                    Backups to an S3 bucket. The CronJobs NAME-backup and NAME-verify make and test them;
-                    `kubectl create job shop-backup-now --from=cronjob/shop-backup` makes one now. The backups outlive the Mysql.
+                    Backups to an S3 bucket, taken by the CronJob NAME-backup and verified by NAME-verify. `kubectl create job
+                    shop-backup-now --from=cronjob/shop-backup` takes one on demand. Backups outlive the Mysql.
                   required: [store]
                   properties:
                     store: &store
@@ -285,7 +286,7 @@ spec:
                         prefix:
                           type: string
                           maxLength: 500
-                          description: 'Folder in the bucket; backups lie under prefix/namespace/name.'
+                          description: Key prefix. Backups are stored under prefix/namespace/name.
                         endpoint:
                           type: string
                           maxLength: 500
@@ -304,18 +305,19 @@ spec:
                           type: string
                           maxLength: 253
                           description: >-
-                            Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary ones, AWS_SESSION_TOKEN. Absent: the
-                            identity of podTemplate.serviceAccountName (IRSA).
+                            Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. Without it, Jobs use the IAM role
+                            (IRSA) of podTemplate.serviceAccountName, and binlog archiving uses that of the service account mysql-operator-archive.
                         caSecret: { type: string, maxLength: 253, description: Secret with the key ca.crt when the server has a certificate of your own CA. }
                     continuous:
                       type: boolean
                       description: >-
-                        Whether the binary log goes to the bucket, too, about every minute while clients write. Then a restore reaches any moment, and
-                        not only that of a backup. Default: true.
+                        Archives the binary log for point-in-time recovery, with an RPO of about a minute. Default: true.
                     schedule: &schedule
                       type: string
                       maxLength: 100
-                      description: 'When to make a backup, as in a CronJob, in UTC: "0 3 * * *" is each night at three. Absent: only the first one, and on demand.'
+                      description: >-
+                        Cron schedule of full backups, in UTC, for example "0 3 * * *". Without it, only initial and on-demand backups are
+                        taken.
                       x-kubernetes-validations:
                         - rule: self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/[1-9][0-9]*)?(,([*?]|([0-5]?[0-9])(-([0-5]?[0-9]))?)(/[1-9][0-9]*)?)* +([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]*)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]*)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]*)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]*)?)* +([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/[1-9][0-9]*)?(,([*?]|(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec))(-(0?[1-9]|1[0-2]|(?i:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)))?)(/[1-9][0-9]*)?)* +([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/[1-9][0-9]*)?(,([*?]|(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat))(-(0?[0-6]|(?i:sun|mon|tue|wed|thu|fri|sat)))?)(/[1-9][0-9]*)?)*)$')
                           message: 'a schedule has five fields: minute 0-59, hour 0-23, day 1-31, month 1-12, day of week 0-6 from Sunday, for example "0 3 * * *"'
@@ -323,14 +325,15 @@ spec:
                       type: string
                       maxLength: 10
                       description: >-
-                        How far back one can go, for example 30d, 4w or 6m. Older backups are deleted after a new one has succeeded, but never the
-                        last good one. Absent: all are kept.
+                        Recovery window, for example 30d, 4w or 6m. Older backups are deleted after a successful backup; the last successful one
+                        is always kept. By default all are kept.
                       x-kubernetes-validations:
                         - rule: self.matches('^[1-9][0-9]{0,3}[dwm]$')
                           message: "retentionPolicy is a number of days, weeks or months, for example 30d, 4w or 6m"
                     verify:
                       <<: *schedule
-                      description: When to restore the newest backup on a scratch volume, start a server on it, and throw both away.
+                      description: >-
+                        Cron schedule of backup verification, which restores the newest backup on a scratch volume and starts a server on it.
                     storage:
                       type: object
                       description: 'The scratch volume of each run. Default: size and class of the members.'
@@ -345,12 +348,11 @@ spec:
                       type: string
                       maxLength: 253
                       description: >-
-                        Secret whose key `key` encrypts new backups (AES-256-GCM). All of its keys decrypt: keep old ones under other names. Without
-                        them nobody can read the backups, you neither.
+                        Secret whose entry `key` encrypts new backups (AES-256-GCM). All entries decrypt, so keep old keys under other names. A
+                        backup cannot be restored without its key.
                 restore:
                   type: object
-                  description: >-
-                    Where the first data comes from. It is read only while this Mysql has no data yet, and never replaces any.
+                  description: Source of the initial data. It applies only while this Mysql has no data, and never overwrites any.
                   properties:
                     store:
                       <<: *store
@@ -360,30 +362,28 @@ spec:
                     backup:
                       type: string
                       maxLength: 100
-                      description: 'Name of a backup, to be taken as it is, without the log after it. Default: everything that the bucket has comes back.'
+                      description: Backup to restore without binlog replay. By default the latest recoverable state is restored.
                     targetTime:
                       type: string
                       maxLength: 40
-                      description: 'Bring back what had been committed at this moment, to the microsecond, and nothing later.'
+                      description: Point-in-time recovery target. Restores the transactions committed up to this time, to the microsecond.
                       x-kubernetes-validations:
                         - rule: self.matches('^[0-9]{4}-((0[1-9]|1[0-2])-(0[1-9]|[12][0-9])|(0[13-9]|1[0-2])-30|(0[13578]|1[02])-31)T([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9]([.][0-9]{1,6})?(Z|[+-][0-9]{2}:[0-9]{2})$')
-                          message: 'targetTime must be a moment that exists, with its zone, for example "2026-12-17T14:02:59Z" or "2026-12-17T15:02:59.123456+01:00"'
+                          message: 'targetTime must be a valid timestamp with a time zone, for example "2026-12-17T14:02:59Z" or "2026-12-17T15:02:59.123456+01:00"'
                     beforeGtid:
                       type: string
                       maxLength: 100
-                      description: 'Bring back what had been committed before this transaction, and not the transaction itself.'
+                      description: Point-in-time recovery target. Restores the transactions committed before this one.
                       x-kubernetes-validations:
                         - rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,15}$')
                           message: 'beforeGtid must be a single transaction, for example "3e11fa47-71ca-11e1-9e33-c80aa9429562:23"'
                     encryptionSecret:
                       type: string
                       maxLength: 253
-                      description: >-
-                        Secret whose keys decrypt the backups and the log, whatever they are called. It encrypts nothing. Default: that of spec.backup.
+                      description: Secret whose entries decrypt the backups and binlog segments. Defaults to that of spec.backup.
                     server:
                       type: object
-                      description: >-
-                        In place of a store: a running MySQL of the same series, wherever it is. It is cloned as it is at one moment: stop the writes before.
+                      description: Migrates from a running MySQL server of the same series by cloning it once. Stop writes to it first.
                       required: [host, credentialsSecret]
                       properties:
                         host: { type: string, minLength: 1, maxLength: 253, description: Its name or address. }
@@ -399,15 +399,15 @@ spec:
                       message: "spec.restore takes one of backup, targetTime and beforeGtid: remove the others"
                 podTemplate:
                   type: object
-                  description: What else the pods carry. A change rolls the members.
+                  description: Metadata and scheduling of the pods. A change starts a rolling update.
                   properties:
                     labels:
                       type: object
-                      description: Further labels; the operator's own win.
+                      description: Additional labels. The operator's own take precedence.
                       additionalProperties: { type: string }
                     annotations:
                       type: object
-                      description: Further annotations.
+                      description: Additional annotations.
                       additionalProperties: { type: string }
                     nodeSelector:
                       type: object
@@ -437,7 +437,7 @@ spec:
                           name: { type: string, description: Name of the Secret. }
                     serviceAccountName:
                       type: string
-                      description: As in a pod; the pods need no permissions.
+                      description: As in a pod. The pods need no RBAC permissions.
               x-kubernetes-validations:
                 - rule: >-
                     ['innodb_data_file_path', 'innodb_page_size', 'innodb_undo_tablespaces', 'lower_case_table_names'].all(name,
@@ -445,15 +445,15 @@ spec:
                     (has(oldSelf.config) && name in oldSelf.config ? oldSelf.config[name] : ''))
                   message: >-
                     spec.config cannot change innodb_data_file_path, innodb_page_size, innodb_undo_tablespaces or lower_case_table_names:
-                    they are fixed when the data is made. Create another Mysql with them and move the data there
+                    they are fixed at initialization. Create another Mysql with them and move the data there
                 - rule: "!has(self.primary) || self.size == 0 || self.primary < self.size"
                   message: "spec.primary must be below spec.size: members are numbered from 0"
                 - rule: "!has(self.restore) || has(self.restore.store) || has(self.restore.server) || has(self.backup)"
                   message: >-
-                    spec.restore.store is needed: there is no spec.backup whose store could be taken. If the restore is done, remove spec.restore
+                    spec.restore.store is needed: there is no spec.backup to default to. If the restore is done, remove spec.restore
             status:
               type: object
-              description: What the cluster is. Written by the operator only.
+              description: Observed state of the cluster. Written by the operator only.
               properties:
                 nodes:
                   type: array
@@ -475,7 +475,7 @@ spec:
                         description: PRIMARY or SECONDARY in the group's majority view.
                       state:
                         type: string
-                        description: MEMBER_STATE of Group Replication, or Missing, NotReady, Unanswering where the server says nothing.
+                        description: MEMBER_STATE of Group Replication, or Missing, NotReady or Unanswering if the server cannot be queried.
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
                 replicas:
@@ -488,10 +488,10 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The generation of spec that this status speaks of.
+                  description: The last reconciled generation of the spec.
                 bootstrap:
                   type: object
-                  description: Which member was chosen to start the group. Written by compare-and-swap before it is acted on.
+                  description: The member chosen to bootstrap the group. Recorded by compare-and-swap before the bootstrap.
                   required: [member, executed, at]
                   properties:
                     member: { type: string, description: Pod name. }
@@ -499,33 +499,33 @@ spec:
                     at: { type: string, format: date-time, description: When it was chosen. }
                     history:
                       type: string
-                      description: The history that begins with this group. Absent when the last one goes on, and once the group runs.
+                      description: The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
                 volumes:
                   type: object
                   additionalProperties: { type: string }
                   description: Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
                 tls:
                   type: object
-                  description: The certificate that the members show.
+                  description: The certificate that the members present.
                   properties:
                     notAfter: { type: string, format: date-time, description: When it expires. }
                     warning: { type: string, description: 'What is wrong with it or with spec.tlsSecret, and what to do.' }
                 backup:
                   type: object
-                  description: What is known of the backups. The bucket has their list.
+                  description: Backup status. The full list of backups is in the bucket.
                   properties:
-                    firstRecoverabilityPoint: { type: string, format: date-time, description: The oldest moment that one can go back to. }
+                    firstRecoverabilityPoint: { type: string, format: date-time, description: Start of the recovery window. }
                     continuousSince:
                       type: string
                       format: date-time
-                      description: The binary log in the bucket has no gap since then, so that every later moment can be reached.
+                      description: Start of the gapless binlog archive that point-in-time recovery uses.
                     lastRecoverabilityPoint:
                       type: string
                       format: date-time
-                      description: The last commit whose binary log was in the bucket when this was written. It is written every ten minutes at most.
+                      description: Time of the last archived commit. Updated at most every ten minutes.
                     lastSuccessfulBackup:
                       type: object
-                      description: The newest good backup.
+                      description: The newest successful backup.
                       required: [name, time, bytes, seconds]
                       properties:
                         name: { type: string, description: Its name in the bucket. }
@@ -533,32 +533,32 @@ spec:
                         bytes: { type: integer, format: int64, description: Size in the bucket. }
                         seconds: { type: integer, format: int64, description: How long it took. }
                         place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
-                        warning: { type: string, description: 'What did not work beside it, such as the deletion of old backups.' }
+                        warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
                     lastFailedBackup: &failure
                       type: object
                       description: The last run that failed.
                       required: [time, reason, message]
                       properties:
                         time: { type: string, format: date-time, description: When it ended. }
-                        reason: { type: string, description: One word for why. }
-                        message: { type: string, description: The same for a person. }
+                        reason: { type: string, description: Machine-readable reason. }
+                        message: { type: string, description: Human-readable message. }
                         place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
                     lastVerified:
                       type: object
-                      description: The last backup that was restored on trial, with success.
+                      description: The last backup that passed verification.
                       required: [name, time]
                       properties:
                         name: { type: string, description: Its name in the bucket. }
-                        time: { type: string, format: date-time, description: When that was. }
+                        time: { type: string, format: date-time, description: Time of the verification. }
                     lastFailedVerification:
                       <<: *failure
-                      description: The last trial that failed.
+                      description: The last failed backup verification.
                     seenUntil: { type: string, format: date-time, description: Runs that ended later are not in this status yet. }
-                    due: { type: string, format: date-time, description: By then the next backup must have succeeded. }
-                    behindSince: { type: string, format: date-time, description: When it was first noticed that the bucket lacks a part of the binary log. }
+                    due: { type: string, format: date-time, description: Deadline for the next successful backup. }
+                    behindSince: { type: string, format: date-time, description: When binlog archiving was first seen to be behind. }
                 binding:
                   type: object
-                  description: For whoever speaks the Service Binding convention.
+                  description: Service Binding reference.
                   required: [name]
                   properties:
                     name: { type: string, description: The Secret of the first user in spec.users. }
@@ -574,9 +574,9 @@ spec:
                       type: { type: string, description: "Ready, Available, Progressing, Degraded or Protected." }
                       status:
                         { type: string, enum: ["True", "False", Unknown], description: Whether it holds. }
-                      reason: { type: string, description: One word for why. }
-                      message: { type: string, description: The same for a person. }
+                      reason: { type: string, description: Machine-readable reason. }
+                      message: { type: string, description: Human-readable message. }
                       observedGeneration:
-                        { type: integer, format: int64, description: The generation it speaks of. }
+                        { type: integer, format: int64, description: The generation that the condition refers to. }
                       lastTransitionTime:
                         { type: string, format: date-time, description: When status changed last. }

@@ -10,7 +10,7 @@ import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
 import { ownNamespace, serve } from '../../src/runtime/serve.ts';
 
-const HELP = `The function of mysql-operator: takes CloudEvents on POST /, looks at the Mysql that each concerns, and brings it to its spec.
+const HELP = `The function of mysql-operator: takes CloudEvents on POST /, and reconciles the Mysql that each one names.
 
 Options:
   --help                 this text

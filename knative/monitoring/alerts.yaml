@@ -20,7 +20,7 @@ spec:
           for: 3m
           labels: { severity: critical }
           annotations:
-            summary: Nobody can write to the Mysql {{ $labels.namespace }}/{{ $labels.name }}
+            summary: Writes are unavailable on the Mysql {{ $labels.namespace }}/{{ $labels.name }}
             description: For three minutes, the condition Available has not been True, or no pod has been ready. A Mysql that hibernates or is younger than 15 minutes does not count
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlunavailable
         - alert: MysqlNotReady
@@ -30,7 +30,7 @@ spec:
           for: 1m
           labels: { severity: warning }
           annotations:
-            summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} has not been as asked for since 15 minutes
+            summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} has not been Ready for 15 minutes
             description: The condition Ready has not been True for 15 minutes, and the Mysql is not paused
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlnotready
         - alert: MysqlSpecNotSeen
@@ -40,8 +40,8 @@ spec:
           for: 10m
           labels: { severity: critical }
           annotations:
-            summary: Nobody has looked at the last change of the Mysql {{ $labels.namespace }}/{{ $labels.name }}
-            description: For ten minutes, the operator has not looked at the newest spec
+            summary: The operator has not reconciled the last change of the Mysql {{ $labels.namespace }}/{{ $labels.name }}
+            description: For ten minutes, the operator has not reconciled the newest spec
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlspecnotseen
         - alert: MysqlBackupsNotCurrent
           expr: |
@@ -50,7 +50,7 @@ spec:
           for: 1m
           labels: { severity: warning }
           annotations:
-            summary: The last hour of the Mysql {{ $labels.namespace }}/{{ $labels.name }} is in no backup
+            summary: Backups of the Mysql {{ $labels.namespace }}/{{ $labels.name }} have not been current for an hour
             description: The Mysql has spec.backup, and the condition Protected has not been True for an hour
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlbackupsnotcurrent
         - alert: MysqlResyncFailing
@@ -59,7 +59,7 @@ spec:
           for: 1m
           labels: { severity: critical }
           annotations:
-            summary: The operator takes no events, or its resync does not run
+            summary: The operator accepts no events, or its resync does not run
             description: No run of the resync has succeeded for 15 minutes. It runs every five
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlresyncfailing
         - alert: MysqlEventsRefused
@@ -72,8 +72,8 @@ spec:
           for: 10m
           labels: { severity: warning }
           annotations:
-            summary: The function takes no events, or answers them with errors
-            description: In the last half hour, the function has taken no event, and refused or not answered at least one
+            summary: Event delivery to the reconciler is failing
+            description: In the last half hour, the function has accepted no event, and rejected or not answered at least one
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqleventsrefused
         - alert: MysqlPausedLong
           # no `for`: a restart of kube-state-metrics would start its clock anew
@@ -82,7 +82,7 @@ spec:
             and on (namespace, name) mysql_cluster_paused offset 1d == 1
           labels: { severity: info }
           annotations:
-            summary: Nobody repairs the Mysql {{ $labels.namespace }}/{{ $labels.name }}, as it has been paused for a day
+            summary: Reconciliation of the Mysql {{ $labels.namespace }}/{{ $labels.name }} has been paused for a day
             description: spec.paused has been true for a day
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlpausedlong
         - alert: MysqlVolumeFilling
@@ -110,6 +110,6 @@ spec:
           for: 15m
           labels: { severity: warning }
           annotations:
-            summary: Prometheus knows nothing of the operator, so no other alert can tell
-            description: For 15 minutes, Prometheus has known nothing of the CronJob mysql-operator-resync, or nothing of Mysqls although members run
+            summary: Metrics of the operator are missing, so other alerts cannot fire
+            description: For 15 minutes, Prometheus has had no series for the CronJob mysql-operator-resync, or none for Mysqls although members run
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlmetricsabsent

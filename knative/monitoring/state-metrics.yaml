@@ -9,10 +9,10 @@ spec:
         namespace: [metadata, namespace]
       metrics:
         - name: size
-          help: Members asked for; 0 is a cluster that hibernates
+          help: Desired number of members; 0 is a cluster that hibernates
           each: { type: Gauge, gauge: { path: [spec, size] } }
         - name: paused
-          help: 1 while the operator is to change nothing
+          help: 1 while reconciliation is paused
           each: { type: Gauge, gauge: { path: [spec, paused], nilIsZero: true } }
         - name: created
           help: When it was created
@@ -21,11 +21,11 @@ spec:
           help: Generation of its spec, which each change raises
           each: { type: Gauge, gauge: { path: [metadata, generation] } }
         - name: observed_generation
-          help: Generation of the spec that the operator has seen last. It lags while nobody acts
+          help: Generation of the spec that the operator last reconciled
           each: { type: Gauge, gauge: { path: [status, observedGeneration] } }
         # a time and no yes or no: a query subtracts it, and a restart of Prometheus or of kube-state-metrics starts no clock anew
         - name: condition_since
-          help: Since when a condition has its status
+          help: Last transition time of a condition
           each:
             type: Gauge
             gauge:
@@ -33,7 +33,7 @@ spec:
               labelsFromPath: { type: [type], status: [status] }
               valueFrom: [lastTransitionTime]
         - name: backup_info
-          help: 1 for each that is to have backups
+          help: 1 for each Mysql with spec.backup
           each: { type: Info, info: { path: [spec, backup, store], labelsFromPath: { bucket: [bucket] } } }
         - name: member_info
           help: 1 for each member, as the operator last saw it

@@ -1,7 +1,7 @@
 // Generated from crds/mysql.yaml by `npm run generate`: do not edit.
 
 /**
- * What the cluster should be.
+ * Desired state of the cluster.
  */
 export interface MysqlSpec {
 /**
@@ -9,7 +9,7 @@ export interface MysqlSpec {
  */
 size: number
 /**
- * Image with mysqld, mysql and bash, for example mysql:9.7. A change rolls the members one at a time, the primary last, after a switchover.
+ * Image with mysqld, mysql, bash and coreutils, for example mysql:9.7. A change starts a rolling update, with the primary last.
  */
 image: string
 /**
@@ -17,7 +17,7 @@ image: string
  */
 storage?: {
 /**
- * Size of each member's volume. May grow when the StorageClass allows expansion, and be put back when that was refused; never shrinks.
+ * Size of each member's volume. It can grow if the StorageClass allows expansion. It can be lowered only to revert a rejected expansion.
  */
 size?: (number | string)
 /**
@@ -47,7 +47,7 @@ limits?: {
 }
 }
 /**
- * mysqld variables, for example max_connections: "500". A change restarts the members one at a time. Variables that the operator needs for itself are refused by name in the condition Ready. Those that are fixed when the data is made, such as lower_case_table_names, cannot be changed later.
+ * mysqld variables, for example max_connections: "500". A change starts a rolling update. Variables that the operator manages are rejected in the Ready condition. Those fixed at initialization, such as lower_case_table_names, cannot be changed later.
  */
 config?: {
 [k: string]: string
@@ -57,11 +57,11 @@ config?: {
  */
 credentialsSecret?: string
 /**
- * Name of a Secret of yours with tls.crt, tls.key and ca.crt, as cert-manager writes it. The members show this certificate. Without it, the operator makes one. Clients find the CA under ca.crt in the Secret NAME-certificate, whoever made the certificate.
+ * Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The members present this certificate. By default the operator issues one. In both cases the CA is under ca.crt in the Secret NAME-certificate.
  */
 tlsSecret?: string
 /**
- * While true nothing is changed by the operator; status goes on telling what is there.
+ * Pauses reconciliation. The status is still updated.
  */
 paused?: boolean
 /**
@@ -69,13 +69,13 @@ paused?: boolean
  */
 primary?: number
 /**
- * Databases that are made when they are missing. Taking one out of the list changes nothing in the server.
+ * Databases to create. Removing an entry does not drop the database.
  * 
  * @maxItems 500
  */
 databases?: {
 /**
- * Its name.
+ * Database name.
  */
 name: string
 /**
@@ -92,17 +92,17 @@ collation?: string
 ensure?: ("present" | "absent")
 }[]
 /**
- * Accounts for applications. Each gets a Secret NAME-USER with all that it needs to connect. Taking one out of the list changes nothing in the server.
+ * Application accounts. Each gets a connection Secret NAME-USER. Removing an entry does not drop the account.
  * 
  * @maxItems 500
  */
 users?: {
 /**
- * Its name. In the name of its Secret, "_" becomes "-".
+ * User name. In the name of its Secret, "_" becomes "-".
  */
 name: string
 /**
- * Databases in which it may do everything. The first database of a user is the one that its Secret names.
+ * Databases on which the user has all privileges. The user's first database goes into its Secret.
  * 
  * @maxItems 50
  * 
@@ -110,7 +110,7 @@ name: string
  */
 owner?: string[]
 /**
- * Databases in which it may read and change rows, but not tables.
+ * Databases in which the user may read and modify rows, without DDL.
  * 
  * @maxItems 50
  * 
@@ -118,7 +118,7 @@ owner?: string[]
  */
 readWrite?: string[]
 /**
- * Databases in which it may only read.
+ * Databases that the user may read.
  * 
  * @maxItems 50
  * 
@@ -126,7 +126,7 @@ readWrite?: string[]
  */
 readOnly?: string[]
 /**
- * Further privileges, in MySQL's own words.
+ * Additional MySQL privileges.
  * 
  * @maxItems 10
  */
@@ -144,12 +144,12 @@ privileges: string[]
 level: string
 }[]
 /**
- * absent drops the user. Its Secret goes with the Mysql.
+ * absent drops the user. Its Secret remains until the Mysql is deleted.
  */
 ensure?: ("present" | "absent")
 }[]
 /**
- * Backups to an S3 bucket. The CronJobs NAME-backup and NAME-verify make and test them; `kubectl create job shop-backup-now --from=cronjob/shop-backup` makes one now. The backups outlive the Mysql.
+ * Backups to an S3 bucket, taken by the CronJob NAME-backup and verified by NAME-verify. `kubectl create job shop-backup-now --from=cronjob/shop-backup` takes one on demand. Backups outlive the Mysql.
  */
 backup?: {
 /**
@@ -161,7 +161,7 @@ store: {
  */
 bucket: string
 /**
- * Folder in the bucket; backups lie under prefix/namespace/name.
+ * Key prefix. Backups are stored under prefix/namespace/name.
  */
 prefix?: string
 /**
@@ -173,7 +173,7 @@ endpoint?: string
  */
 region?: string
 /**
- * Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary ones, AWS_SESSION_TOKEN. Absent: the identity of podTemplate.serviceAccountName (IRSA).
+ * Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. Without it, Jobs use the IAM role (IRSA) of podTemplate.serviceAccountName, and binlog archiving uses that of the service account mysql-operator-archive.
  */
 credentialsSecret?: string
 /**
@@ -182,19 +182,19 @@ credentialsSecret?: string
 caSecret?: string
 }
 /**
- * Whether the binary log goes to the bucket, too, about every minute while clients write. Then a restore reaches any moment, and not only that of a backup. Default: true.
+ * Archives the binary log for point-in-time recovery, with an RPO of about a minute. Default: true.
  */
 continuous?: boolean
 /**
- * When to make a backup, as in a CronJob, in UTC: "0 3 * * *" is each night at three. Absent: only the first one, and on demand.
+ * Cron schedule of full backups, in UTC, for example "0 3 * * *". Without it, only initial and on-demand backups are taken.
  */
 schedule?: string
 /**
- * How far back one can go, for example 30d, 4w or 6m. Older backups are deleted after a new one has succeeded, but never the last good one. Absent: all are kept.
+ * Recovery window, for example 30d, 4w or 6m. Older backups are deleted after a successful backup; the last successful one is always kept. By default all are kept.
  */
 retentionPolicy?: string
 /**
- * When to restore the newest backup on a scratch volume, start a server on it, and throw both away.
+ * Cron schedule of backup verification, which restores the newest backup on a scratch volume and starts a server on it.
  */
 verify?: string
 /**
@@ -211,12 +211,12 @@ size?: (number | string)
 storageClassName?: string
 }
 /**
- * Secret whose key `key` encrypts new backups (AES-256-GCM). All of its keys decrypt: keep old ones under other names. Without them nobody can read the backups, you neither.
+ * Secret whose entry `key` encrypts new backups (AES-256-GCM). All entries decrypt, so keep old keys under other names. A backup cannot be restored without its key.
  */
 encryptionSecret?: string
 }
 /**
- * Where the first data comes from. It is read only while this Mysql has no data yet, and never replaces any.
+ * Source of the initial data. It applies only while this Mysql has no data, and never overwrites any.
  */
 restore?: {
 /**
@@ -228,7 +228,7 @@ store?: {
  */
 bucket: string
 /**
- * Folder in the bucket; backups lie under prefix/namespace/name.
+ * Key prefix. Backups are stored under prefix/namespace/name.
  */
 prefix?: string
 /**
@@ -240,7 +240,7 @@ endpoint?: string
  */
 region?: string
 /**
- * Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, for temporary ones, AWS_SESSION_TOKEN. Absent: the identity of podTemplate.serviceAccountName (IRSA).
+ * Secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and optionally AWS_SESSION_TOKEN. Without it, Jobs use the IAM role (IRSA) of podTemplate.serviceAccountName, and binlog archiving uses that of the service account mysql-operator-archive.
  */
 credentialsSecret?: string
 /**
@@ -257,23 +257,23 @@ name?: string
  */
 namespace?: string
 /**
- * Name of a backup, to be taken as it is, without the log after it. Default: everything that the bucket has comes back.
+ * Backup to restore without binlog replay. By default the latest recoverable state is restored.
  */
 backup?: string
 /**
- * Bring back what had been committed at this moment, to the microsecond, and nothing later.
+ * Point-in-time recovery target. Restores the transactions committed up to this time, to the microsecond.
  */
 targetTime?: string
 /**
- * Bring back what had been committed before this transaction, and not the transaction itself.
+ * Point-in-time recovery target. Restores the transactions committed before this one.
  */
 beforeGtid?: string
 /**
- * Secret whose keys decrypt the backups and the log, whatever they are called. It encrypts nothing. Default: that of spec.backup.
+ * Secret whose entries decrypt the backups and binlog segments. Defaults to that of spec.backup.
  */
 encryptionSecret?: string
 /**
- * In place of a store: a running MySQL of the same series, wherever it is. It is cloned as it is at one moment: stop the writes before.
+ * Migrates from a running MySQL server of the same series by cloning it once. Stop writes to it first.
  */
 server?: {
 /**
@@ -291,17 +291,17 @@ credentialsSecret: string
 }
 }
 /**
- * What else the pods carry. A change rolls the members.
+ * Metadata and scheduling of the pods. A change starts a rolling update.
  */
 podTemplate?: {
 /**
- * Further labels; the operator's own win.
+ * Additional labels. The operator's own take precedence.
  */
 labels?: {
 [k: string]: string
 }
 /**
- * Further annotations.
+ * Additional annotations.
  */
 annotations?: {
 [k: string]: string
@@ -344,14 +344,14 @@ imagePullSecrets?: {
 name?: string
 }[]
 /**
- * As in a pod; the pods need no permissions.
+ * As in a pod. The pods need no RBAC permissions.
  */
 serviceAccountName?: string
 }
 }
 
 /**
- * What the cluster is. Written by the operator only.
+ * Observed state of the cluster. Written by the operator only.
  */
 export interface MysqlStatus {
 /**
@@ -375,7 +375,7 @@ name: string
  */
 role?: string
 /**
- * MEMBER_STATE of Group Replication, or Missing, NotReady, Unanswering where the server says nothing.
+ * MEMBER_STATE of Group Replication, or Missing, NotReady or Unanswering if the server cannot be queried.
  */
 state: string
 /**
@@ -396,11 +396,11 @@ replicas?: number
  */
 selector?: string
 /**
- * The generation of spec that this status speaks of.
+ * The last reconciled generation of the spec.
  */
 observedGeneration?: number
 /**
- * Which member was chosen to start the group. Written by compare-and-swap before it is acted on.
+ * The member chosen to bootstrap the group. Recorded by compare-and-swap before the bootstrap.
  */
 bootstrap?: {
 /**
@@ -416,7 +416,7 @@ executed: string
  */
 at: string
 /**
- * The history that begins with this group. Absent when the last one goes on, and once the group runs.
+ * The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
  */
 history?: string
 }
@@ -427,7 +427,7 @@ volumes?: {
 [k: string]: string
 }
 /**
- * The certificate that the members show.
+ * The certificate that the members present.
  */
 tls?: {
 /**
@@ -440,23 +440,23 @@ notAfter?: string
 warning?: string
 }
 /**
- * What is known of the backups. The bucket has their list.
+ * Backup status. The full list of backups is in the bucket.
  */
 backup?: {
 /**
- * The oldest moment that one can go back to.
+ * Start of the recovery window.
  */
 firstRecoverabilityPoint?: string
 /**
- * The binary log in the bucket has no gap since then, so that every later moment can be reached.
+ * Start of the gapless binlog archive that point-in-time recovery uses.
  */
 continuousSince?: string
 /**
- * The last commit whose binary log was in the bucket when this was written. It is written every ten minutes at most.
+ * Time of the last archived commit. Updated at most every ten minutes.
  */
 lastRecoverabilityPoint?: string
 /**
- * The newest good backup.
+ * The newest successful backup.
  */
 lastSuccessfulBackup?: {
 /**
@@ -480,7 +480,7 @@ seconds: number
  */
 place?: string
 /**
- * What did not work beside it, such as the deletion of old backups.
+ * A non-fatal error such as a failure to delete old backups.
  */
 warning?: string
 }
@@ -493,11 +493,11 @@ lastFailedBackup?: {
  */
 time: string
 /**
- * One word for why.
+ * Machine-readable reason.
  */
 reason: string
 /**
- * The same for a person.
+ * Human-readable message.
  */
 message: string
 /**
@@ -506,7 +506,7 @@ message: string
 place?: string
 }
 /**
- * The last backup that was restored on trial, with success.
+ * The last backup that passed verification.
  */
 lastVerified?: {
 /**
@@ -514,12 +514,12 @@ lastVerified?: {
  */
 name: string
 /**
- * When that was.
+ * Time of the verification.
  */
 time: string
 }
 /**
- * The last trial that failed.
+ * The last failed backup verification.
  */
 lastFailedVerification?: {
 /**
@@ -527,11 +527,11 @@ lastFailedVerification?: {
  */
 time: string
 /**
- * One word for why.
+ * Machine-readable reason.
  */
 reason: string
 /**
- * The same for a person.
+ * Human-readable message.
  */
 message: string
 /**
@@ -544,16 +544,16 @@ place?: string
  */
 seenUntil?: string
 /**
- * By then the next backup must have succeeded.
+ * Deadline for the next successful backup.
  */
 due?: string
 /**
- * When it was first noticed that the bucket lacks a part of the binary log.
+ * When binlog archiving was first seen to be behind.
  */
 behindSince?: string
 }
 /**
- * For whoever speaks the Service Binding convention.
+ * Service Binding reference.
  */
 binding?: {
 /**
@@ -574,15 +574,15 @@ type: string
  */
 status: ("True" | "False" | "Unknown")
 /**
- * One word for why.
+ * Machine-readable reason.
  */
 reason: string
 /**
- * The same for a person.
+ * Human-readable message.
  */
 message: string
 /**
- * The generation it speaks of.
+ * The generation that the condition refers to.
  */
 observedGeneration?: number
 /**

@@ -244,7 +244,7 @@ describe('a Mysql that is to be restored', () => {
     const told = events.filter(({ reason }) => reason === 'Restored').map(({ message }) => message);
     assert.match(
       told.join('\n'),
-      /^These are the data of backup .*, and of the log up to its last commit, of 2026-.*Z\.$/,
+      /^Restored backup .*, and the binary log up to its last commit, of 2026-.*Z\.$/,
     );
     for (const ordinal of [0, 1, 2])
       assert.equal(formatGtidSet(withoutMarks(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);

@@ -38,7 +38,7 @@ async function assertKeptOut(stage: Stage): Promise<void> {
   stage.apply({ size: 3 });
   const pass = await stage.settled();
   assert.equal(pass.state, 'Errant');
-  assert.match(pass.message, /db-2 was given up/);
+  assert.match(pass.message, /db-2 was declared lost/);
 }
 
 describe('a member that was given up is kept out when it comes back', () => {

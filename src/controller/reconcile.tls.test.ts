@@ -28,7 +28,7 @@ describe('spec.tlsSecret', () => {
     await stage.settled();
     const { tls, conditions } = stage.live('Mysql').status;
     const warning =
-      'spec.tlsSecret: the Secret mine does not exist. Until that is mended, the members show the certificate in db-certificate.';
+      'spec.tlsSecret: the Secret mine does not exist. Until that is fixed, the members present the certificate in db-certificate.';
     assert.equal(tls.warning, warning);
     assert.equal(conditions.find(({ type }: { type: string }) => type === 'Ready').status, 'True');
     assert.deepEqual(told(stage), [warning]);

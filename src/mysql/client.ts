@@ -205,7 +205,7 @@ export class MysqlMembers implements Members {
     const key = `${target.host} ${target.port}`;
     const earlier = this.#underWay.get(key);
     if (earlier === order) return;
-    if (earlier) throw new Retryable(`${member.name} is still at an earlier order (${earlier})`);
+    if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
     this.#underWay.set(key, order);
     const done = inSession(target, LONGEST, undefined, async (session) => {
       // passwords are escaped with backslashes, and a sql_mode in spec.config may make those plain characters

@@ -34,7 +34,7 @@ export const placeOf = (
 export class Unproven extends Error {
   override readonly name = 'Unproven';
   constructor() {
-    super('shows a certificate that the operator does not know');
+    super('presents a certificate that the operator does not know');
   }
 }
 

@@ -51,7 +51,7 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
 
 async function lastResync(kubectl: Kubectl): Promise<string> {
   const { spec, status } = await kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
-  if (spec?.suspend) throw new Trouble('it is suspended: lost events are never made up for');
+  if (spec?.suspend) throw new Trouble('it is suspended: lost events are never recovered');
   if (!status?.lastSuccessfulTime)
     throw new Trouble(`none has succeeded yet: ${kubectl.typed('kubectl get job', NAMESPACE)}`);
   return `${status.lastSuccessfulTime}`;

@@ -14,7 +14,7 @@ const messageOf = (mysql: Mysql): string =>
   (holds(mysql, 'Degraded') && stateOf(mysql) === 'Healthy'
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
-  )?.message ?? 'The operator has not seen it yet.';
+  )?.message ?? 'The operator has not reconciled it yet.';
 /** One that rests as it is asked to is no trouble. */
 const isTroubled = (mysql: Mysql): boolean =>
   !holds(mysql, 'Ready') && !['Hibernated', 'Paused'].includes(stateOf(mysql));
@@ -114,6 +114,6 @@ export async function eventsOf(kubectl: Kubectl, { metadata }: Mysql): Promise<r
     return await kubectl.list<Event>('events', '-n', metadata.namespace, `--field-selector=${wanted}`);
   } catch (error) {
     if (!(error instanceof Trouble)) throw error;
-    return `No Events: ${error.message}${error instanceof Forbidden ? ' (kubectl mysql --help lists the rights)' : ''}.`;
+    return `No Events: ${error.message}${error instanceof Forbidden ? ' (kubectl mysql --help lists the RBAC permissions)' : ''}.`;
   }
 }

@@ -136,10 +136,10 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
       table(
         [
           ['In', store ? [store.bucket, store.prefix].filter(Boolean).join('/') : undefined],
-          ['Last good one', found.lastSuccessfulBackup?.name],
-          ['You can go back to', found.firstRecoverabilityPoint],
-          ['and to any moment until', isFollowing ? 'about a minute ago' : found.lastRecoverabilityPoint],
-          ['Last restored on trial', found.lastVerified?.time],
+          ['Last successful backup', found.lastSuccessfulBackup?.name],
+          ['Earliest recovery point', found.firstRecoverabilityPoint],
+          ['Latest recovery point', isFollowing ? 'about a minute ago' : found.lastRecoverabilityPoint],
+          ['Last verified', found.lastVerified?.time],
         ].flatMap(([what = '', value]) => (value ? [[what, value]] : [])),
       ),
     ].join('\n'),
@@ -156,7 +156,8 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     );
   const source = await kubectl.json<Mysql>('get', 'mysql', name);
   const { metadata, spec } = source;
-  if (!spec.backup) throw new Trouble(`${name} has no spec.backup, so nobody knows where its backups are`);
+  if (!spec.backup)
+    throw new Trouble(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
   const { image, storage, config, resources, podTemplate } = spec;
   const manifest = {
@@ -182,7 +183,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
       const degraded = conditionOf(live, 'Degraded');
       if (degraded?.status === 'True' && STUCK.has(degraded.reason))
         throw new Trouble(
-          `${degraded.message}\nTo try another moment, remove it first: ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
+          `${degraded.message}\nTo try another target time, remove it first: ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
         );
       return conditionOf(live, 'Ready')?.status === 'True' || undefined;
     },
@@ -207,14 +208,14 @@ async function report({ kubectl, args: [name] }: Order): Promise<number> {
   const file = `mysql-report-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}.tar.gz`;
   await archive(await collect(kubectl, name), file);
   return say(
-    `${file} has objects, Events and logs. The values of the Secrets that you may read are struck out; look at it before you send it`,
+    `${file} has objects, Events and logs. The values of the Secrets that you may read are redacted; review it before you send it`,
   );
 }
 
 export const VERBS: Readonly<Record<string, Verb>> = {
   status: {
     usage: 'status [NAME] [-A]',
-    does: 'how it is, and what to type now; the troubled first',
+    does: 'cluster status and a suggested command; unhealthy clusters first',
     needs: 'get and list mysqls and events',
     run: status,
   },
@@ -232,7 +233,7 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   },
   backups: {
     usage: 'backups NAME',
-    does: 'the last backup, and the moments to which you can go back',
+    does: 'the last backup and the point-in-time recovery window',
     needs: 'get mysqls',
     run: backups,
   },
@@ -244,20 +245,20 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   },
   restore: {
     usage: 'restore NAME NEW-NAME [--at TIME]',
-    does: 'a new Mysql with all data, or with those of a moment such as 2026-12-17T14:02:59Z',
+    does: 'restores into a new Mysql: the latest data, or a point in time such as 2026-12-17T14:02:59Z',
     needs: 'get and create mysqls; get cronjobs; list events',
     run: restore,
   },
   check: {
     usage: 'check',
-    does: 'whether the operator would act: posts an event, which really starts the function',
+    does: 'checks the installation: posts an event, which starts the function',
     needs: 'in mysql-operator: get ksvc, apiserversources, cronjobs and jobs; create and delete jobs',
     run: async ({ kubectl }) => ((await check(kubectl, paintFor(process.stdout.isTTY ?? false))) ? 0 : 1),
   },
   report: {
     usage: 'report [NAME]',
     does: 'objects, Events and logs in one archive, without secret values',
-    needs: 'get and list what is to be in it; secrets, too, so that their values can be struck out',
+    needs: 'get and list what is to be in it; secrets, too, so that their values can be redacted',
     run: report,
   },
 };

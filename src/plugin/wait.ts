@@ -36,5 +36,5 @@ export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<
     if (done !== undefined) return done;
     tell(says?.(live) ?? '');
   }
-  throw new Trouble(`not within ${seconds} s. The last that was heard: ${said || 'nothing'}`);
+  throw new Trouble(`not within ${seconds} s. Last status: ${said || 'nothing'}`);
 }

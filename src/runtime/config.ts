@@ -63,28 +63,33 @@ const FUNCTION_NUMBERS = {
     value: 2_000,
     least: 1,
     most: 60_000,
-    meaning: 'after this time an event is answered 204, and its pass goes on',
+    meaning: 'after this time an event is answered 204 while the reconcile continues',
   },
   PASS_DEADLINE_MS: {
     value: 20_000,
     least: 100,
     most: 600_000,
-    meaning: 'a pass that takes longer is given up',
+    meaning: 'timeout of one reconcile or archive run',
   },
   DRAIN_DEADLINE_MS: {
     value: 25_000,
     least: 0,
     most: 600_000,
-    meaning: 'how long SIGTERM waits for running passes',
+    meaning: 'how long SIGTERM waits for work in progress',
   },
-  CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'Mysqls looked at side by side' },
+  CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'Mysqls processed concurrently' },
   LOOK_AGAIN_MS: {
     value: 500,
     least: 10,
     most: 60_000,
-    meaning: 'pause before looking again while something is under way',
+    meaning: 'initial requeue delay while a change is in progress',
   },
-  MOST_LOOKS: { value: 240, least: 0, most: 100_000, meaning: 'looks in a row without an event in between' },
+  MOST_LOOKS: {
+    value: 240,
+    least: 0,
+    most: 100_000,
+    meaning: 'maximum consecutive requeues without an event',
+  },
 } as const satisfies Record<string, NumberVariable>;
 
 /** Differs in what a log takes: a sender waits until all of it is in the bucket, and each pass needs memory. */
@@ -94,7 +99,7 @@ const ARCHIVE_NUMBERS = {
     value: 50_000,
     least: 1,
     most: 60_000,
-    meaning: 'after this time an event is answered 202, and its pass goes on',
+    meaning: 'after this time an event is answered 202 while archiving continues',
   },
   PASS_DEADLINE_MS: { ...FUNCTION_NUMBERS.PASS_DEADLINE_MS, value: 600_000 },
   DRAIN_DEADLINE_MS: { ...FUNCTION_NUMBERS.DRAIN_DEADLINE_MS, value: 50_000 },
@@ -106,14 +111,14 @@ const RESYNC_NUMBERS = {
     value: 5,
     least: 1,
     most: 60,
-    meaning: 'how often it is run: each run takes its share of the hour',
+    meaning: 'period of the CronJob; each run covers its share of the hourly full resync',
   },
-  RESYNC_CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'events under way at once' },
+  RESYNC_CONCURRENCY: { value: 16, least: 1, most: 1_000, meaning: 'events posted concurrently' },
   RESYNC_DEADLINE_MS: {
     value: 220_000,
     least: 1_000,
     most: 3_600_000,
-    meaning: 'a run that takes longer ends with what it has done',
+    meaning: 'timeout of one resync run',
   },
 } as const satisfies Record<string, NumberVariable>;
 
@@ -247,7 +252,7 @@ export const help = (lines: readonly Variable[]): string =>
 const numberLines = (table: Readonly<Record<string, NumberVariable>>) =>
   Object.entries(table).map(([name, { value, meaning }]): Variable => [name, `${meaning} (${value})`]);
 const COMMON = [
-  ['LOG_LEVEL', `the least that is logged: ${LEVELS.join(', ')} (info)`],
+  ['LOG_LEVEL', `minimum log level: ${LEVELS.join(', ')} (info)`],
   ['KUBECONFIG', 'outside a pod: how to reach the API server (~/.kube/config)'],
   [
     'SERVICE_ACCOUNT_FOLDER',
@@ -258,15 +263,18 @@ const COMMON = [
 export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
   ['OPERATOR_IMAGE', "the operator's own image, for the backup Jobs (that of this pod)"],
-  ['NUDGE_URL', 'where members post nudges (http://<K_SERVICE>.<namespace>.svc.cluster.local/)'],
-  ['ARCHIVE_URL', 'where they post that there is something to archive (http://<K_SERVICE>-archive.…)'],
+  ['NUDGE_URL', 'where members post notifications (http://<K_SERVICE>.<namespace>.svc.cluster.local/)'],
+  ['ARCHIVE_URL', 'where members request binlog archiving (http://<K_SERVICE>-archive.…)'],
   ...COMMON,
 ];
 
 export const archiveVariables = (): readonly Variable[] => [
   ...numberLines(ARCHIVE_NUMBERS),
   ['NUDGE_URL', 'the reconcile function (http://mysql-operator.<namespace>.svc.cluster.local/)'],
-  ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: a role for stores whose Mysqls name no credentials'],
+  [
+    'AWS_ROLE_ARN',
+    'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role for stores whose Mysqls name no credentials',
+  ],
   ...COMMON,
 ];
 

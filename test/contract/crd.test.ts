@@ -204,17 +204,17 @@ describe('backups and restores', () => {
     [
       'a target without a zone',
       { restore: { store, targetTime: '2026-12-17T14:03:00' } },
-      /targetTime must be a moment that exists, with its zone/,
+      /targetTime must be a valid timestamp with a time zone/,
     ],
     [
       'a target in the month 13',
       { restore: { store, targetTime: '2026-13-17T14:03:00Z' } },
-      /targetTime must be a moment that exists, with its zone/,
+      /targetTime must be a valid timestamp with a time zone/,
     ],
     [
       'a target on February 31',
       { restore: { store, targetTime: '2026-02-31T14:03:00Z' } },
-      /targetTime must be a moment that exists, with its zone/,
+      /targetTime must be a valid timestamp with a time zone/,
     ],
     [
       'a set of transactions as the one to stop at',
@@ -315,7 +315,7 @@ describe('storage', () => {
 describe('a variable that is fixed when the data is made', () => {
   test('is accepted in a new Mysql and never changed', async () => {
     for (const name of FIXED) {
-      const word = /spec: Invalid value.*spec\.config cannot change .*fixed when the data is made/;
+      const word = /spec: Invalid value.*spec\.config cannot change .*fixed at initialization/;
       const mysql = await create(aMysql({ config: { [name]: '1', max_connections: '5' } }));
       await assertRefused(change(mysql, { config: { [name]: '2' } }), word);
       await assertRefused(change(mysql, { config: { [name]: null } }), word);

@@ -35,7 +35,7 @@ describe('a member that was given up and comes back', { skip: noMysqld }, () => 
     first.start();
     await answers(first);
     const { message } = await operator.until('Errant');
-    assert.match(message, new RegExp(`${first.member.name} was given up`));
+    assert.match(message, new RegExp(`${first.member.name} was declared lost`));
     assert.equal(await rowsOf(first), 'alone');
     operator.apply({ [ANNOTATION.rebuild]: first.member.name });
     await operator.until('Healthy');
@@ -131,7 +131,7 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
     });
     assert.match(
       message,
-      /^No group can be started: .* requires replica-preserve-commit-order to be set to ON/,
+      /^The group cannot be bootstrapped: .* requires replica-preserve-commit-order to be set to ON/,
     );
     await pod.configure({});
     await pod.replace();

@@ -91,7 +91,7 @@ describe('the certificate of a member', { skip: noMysqld || without('RELOAD TLS'
     assert.deepEqual(report, {
       answered: false,
       name: 'db-0',
-      why: 'shows a certificate that the operator does not know',
+      why: 'presents a certificate that the operator does not know',
       lockedOut: true,
     });
     await pod.setPair(PAIR);

@@ -66,8 +66,8 @@ function fromOwnRole(own: Environment): Environment {
     };
   throw new StoreError(
     'refused',
-    'the log cannot be archived without credentials: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ' +
-      'spec.backup.store.credentialsSecret, or give the service account mysql-operator-archive a role of the store',
+    'the binary log cannot be archived without credentials: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ' +
+      'spec.backup.store.credentialsSecret, or give the service account mysql-operator-archive an IAM role',
   );
 }
 

@@ -29,7 +29,7 @@ export async function hasForked(
   const archived = archivedBy(piece);
   if (!contains(known, archived)) {
     const now = await ask();
-    if (!now) throw new Retryable('no group works any more that could tell its log');
+    if (!now) throw new Retryable('the group is no longer available to read the binary log from');
     if (!contains(now.known, archived)) return true;
   }
   const { end, server } = piece;

@@ -34,7 +34,8 @@ const NOTE_DEADLINE = 5_000;
 export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Pass> {
   const began = ports.clock();
   const wanted = await readWanted(ref, ports.cluster, signal);
-  if (!wanted) return passOf({ state: 'NotWanted', message: 'nobody wants the log of this Mysql' });
+  if (!wanted)
+    return passOf({ state: 'NotWanted', message: 'binlog archiving is not enabled for this Mysql' });
   const { mysql, access, members, record: before } = wanted;
   const { uid } = mysql.metadata;
   if (mysql.spec.size === 0 && members.length === 0)
@@ -42,7 +43,7 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   const ask = async () => access && sourcesIn(members, await ports.members.report(members, access, signal));
   const sources = await ask();
   if (!access || !sources) {
-    const failure = new Retryable('no group works that could tell its log');
+    const failure = new Retryable('no group is available to read the binary log from');
     return passOf({ uid, state: 'Waiting', message: failure.message, failure });
   }
 
@@ -55,7 +56,7 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
     pass = passOf({
       uid,
       state: isDone ? 'Archived' : 'Archiving',
-      message: `the log is in the bucket up to ${point.last}${isDone ? '' : ', and there is more'}`,
+      message: `the binary log is archived up to ${point.last}${isDone ? '' : ', and there is more'}`,
       writes: pieces,
       again: !isDone,
     });
@@ -135,7 +136,7 @@ function toFailure(error: unknown, signal: AbortSignal): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
   if (error instanceof StoreError)
     return new (error.reason === 'refused' ? Permanent : Retryable)(error.message, { cause: error });
-  if (signal.aborted) return new Retryable('the pass took too long and was given up', { cause: error });
+  if (signal.aborted) return new Retryable('archiving timed out', { cause: error });
   throw error;
 }
 

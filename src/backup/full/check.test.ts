@@ -30,7 +30,7 @@ describe('the check before a backup', () => {
     await using server = await member(() => 'ERROR');
     const { bench, job } = await benchFor(server.port);
     await using _ = bench;
-    await assert.rejects(check(job()), /no member is ONLINE in a group that works \(db-0:\d+ is ERROR/);
+    await assert.rejects(check(job()), /no member is ONLINE in a group with quorum \(db-0:\d+ is ERROR/);
   });
 
   test('waits for members, and says so', async () => {

@@ -47,7 +47,7 @@ test('a member that serves somebody else is left out; when all do, the backup wa
   assert.deepEqual(chooseDonors([one, serving(two)]), { donors: ['db-0:3306'], wait: undefined });
   const { donors, wait, busy } = chooseDonors([serving(one), serving(two)]);
   assert.deepEqual([donors, busy], [[], true]);
-  assert.match(wait ?? '', /each ONLINE member serves/);
+  assert.match(wait ?? '', /each ONLINE member is already the donor/);
 });
 
 test('a member that wants to join goes first when only one other could serve both', () => {
@@ -88,7 +88,7 @@ test('nobody copies from a member without a majority: it may have writes that th
   assert.deepEqual(donors, []);
   assert.equal(
     wait,
-    'no member is ONLINE in a group that works (db-0:3306 is ONLINE, db-1 does not answer, db-2:3306 is ERROR)',
+    'no member is ONLINE in a group with quorum (db-0:3306 is ONLINE, db-1 does not answer, db-2:3306 is ERROR)',
   );
   assert.deepEqual(chooseDonors([one, two]).donors, ['db-1:3306', 'db-0:3306']);
   assert.match(chooseDonors([]).wait ?? '', /there are no pods/);

@@ -37,12 +37,12 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
   if (online.length === 0)
-    return { donors: [], wait: `no member is ONLINE in a group that works (${said(replies)})` };
+    return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
   const free = online.filter(({ serving }) => !serving);
   const [only] = free;
   if (!only)
-    return { donors: [], wait: 'each ONLINE member serves somebody else who copies its data', busy: true };
+    return { donors: [], wait: 'each ONLINE member is already the donor of another clone', busy: true };
   const donors = free
     .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
     .map(({ donor }) => donor);

@@ -62,7 +62,7 @@ describe('a backup', () => {
     assert.throws(() => bench.read('copy/left-by-a-killed-run'), /ENOENT/);
     assert.throws(() => bench.read('copy/#innodb_redo/#ib_redo6'), /ENOENT/);
     assert.equal(bench.read('job/promised'), `${FACTS.GTID_EXECUTED}\n`);
-    const message = `These are the data of backup ${name}, of ${time}.`;
+    const message = `Restored backup ${name}, of ${time}.`;
     assert.deepEqual(JSON.parse(bench.read('job/outcome')), { restored: { message } });
   });
 
@@ -276,7 +276,10 @@ describe('a restore', () => {
     bench.tell({ VERSION: '8.4.3' });
     await assert.rejects(fetchBackup(bench.job()), /set spec\.image to MySQL 9\.7\.4 or later/);
     bench.tell({ VAR_lower_case_table_names: '1' });
-    await assert.rejects(fetchBackup(bench.job()), /anew with lower_case_table_names: "0" in spec\.config/);
+    await assert.rejects(
+      fetchBackup(bench.job()),
+      /recreate this Mysql with lower_case_table_names: "0" in spec\.config/,
+    );
     assert.equal(bench.read('copy/shop/orders.ibd'), TABLE);
     assert.ok(bench.fake.requests.slice(asked).every(({ key }) => !key.includes('data-')));
 

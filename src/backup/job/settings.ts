@@ -97,29 +97,29 @@ function gtidOf(text: string): string {
 
 export const settingsHelp = (): string =>
   [
-    ['CLUSTER_NAMESPACE', 'of the Mysql whose backups are made or fetched (required)'],
+    ['CLUSTER_NAMESPACE', 'namespace of the Mysql that owns the backups (required)'],
     ['CLUSTER_NAME', 'its name (required)'],
     ['STORE_BUCKET', 'the bucket (required)'],
     ['STORE_PREFIX', 'folder in the bucket'],
-    ['STORE_ENDPOINT', 'address of the store (that of Amazon S3)'],
+    ['STORE_ENDPOINT', 'S3 endpoint (Amazon S3)'],
     ['AWS_REGION', 'region of the bucket (us-east-1)'],
     [
       'AWS_ACCESS_KEY_ID',
       'with AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN: credentials of the store',
     ],
-    ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: a role that the pod may take instead'],
+    ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role to assume instead'],
     ['DONORS', 'check: where the members are, as host:port, separated by commas'],
-    ['PATIENCE_SECONDS', 'check: how long it waits for members (600)'],
+    ['PATIENCE_SECONDS', 'check: timeout for finding a donor (600)'],
     ['KEEP', 'upload: how long backups are kept, as in 30d, 4w or 6m (for ever)'],
-    ['BACKUP', 'fetch: name of the backup, which is taken as it is (everything that there is)'],
+    ['BACKUP', 'fetch: backup to restore without binlog replay (the latest recoverable state)'],
     ['TARGET_TIME', 'fetch: everything that was committed by then, as in 2026-12-17T04:00:00.123456Z'],
     ['BEFORE_GTID', 'fetch: everything that was committed before this transaction'],
-    ['ADOPT', 'fetch: "verify" when the backup is only to be tried'],
-    ['PROGRESS_PORT', `fetch: where GET / tells the progress (${PROGRESS_PORT})`],
+    ['ADOPT', 'fetch: "verify" for backup verification'],
+    ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],
     ['CREDENTIALS', "folder with the passwords of the members' accounts (/etc/mysql-credentials)"],
     ['BACKUP_KEYS', 'folder with the keys of encrypted backups (/etc/backup-keys)'],
-    ['TERMINATION_LOG', 'where the outcome is written (/dev/termination-log)'],
+    ['TERMINATION_LOG', 'path of the termination message (/dev/termination-log)'],
   ]
     .map(([name = '', meaning]) => `  ${name.padEnd(22)} ${meaning}`)
     .join('\n');

@@ -34,7 +34,7 @@ test('a damaged index is an error that names the field', () => {
   for (const [field, value] of Object.entries(wrong))
     assert.throws(
       () => parseIndex(name, JSON.stringify({ ...PIECE, [field]: value })),
-      new RegExp(`^Permanent: the index of log piece ${name} is damaged: its field "${field}"`),
+      new RegExp(`^Permanent: the index of binlog segment ${name} is damaged: its field "${field}"`),
     );
-  assert.throws(() => parseIndex('another', formatIndex(PIECE)), /belongs to another log piece/);
+  assert.throws(() => parseIndex('another', formatIndex(PIECE)), /belongs to another binlog segment/);
 });

@@ -65,7 +65,7 @@ const isEnd: Check = (value) =>
   value === undefined || (isRecord(value) && isSet(value.gtid) && isMoment(value.committedAt));
 
 /** Called with the name of the piece beside which the text lies. Throws Permanent. */
-export const parseIndex = parserOf<Piece>('index', 'log piece', {
+export const parseIndex = parserOf<Piece>('index', 'binlog segment', {
   cluster: isFilled,
   history: matches(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),
   server: isVersion,

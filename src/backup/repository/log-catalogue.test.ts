@@ -80,7 +80,7 @@ test('an index that cannot be read ends the list with its name', async () => {
   await bucket.store.put(`shop/db/log/${HISTORY}/${damaged}.json`, Buffer.from('{}'), signal);
   await assert.rejects(
     Array.fromAsync(bucket.log.pieces(HISTORY, new Date(0), signal)),
-    new RegExp(`the index of log piece ${damaged} is damaged`),
+    new RegExp(`the index of binlog segment ${damaged} is damaged`),
   );
 });
 

@@ -80,8 +80,8 @@ export function chainFrom(
   const lost = apart.find(({ before, added }) => !contains(have, union(before, added)))?.piece.name;
   const next = found.find(({ since }) => Date.parse(since) > Date.parse(time));
   const why = lost
-    ? (unusable?.get(lost)?.message ?? `what comes before log piece ${lost} is missing`)
-    : (broken ?? (next && `the log in the bucket begins anew at ${next.since}`));
+    ? (unusable?.get(lost)?.message ?? `what comes before binlog segment ${lost} is missing`)
+    : (broken ?? (next && `the binlog archive has a gap at ${next.since}`));
   const isKnown = next !== undefined;
   return { pieces, have, reached, end: why === undefined ? { is: 'last' } : { is: 'gap', why, isKnown } };
 }

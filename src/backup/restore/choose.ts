@@ -158,10 +158,11 @@ export function inWords(
   { backup, isShort }: Pick<Choice, 'backup' | 'isShort'>,
   { last, isOver, isDoubtful }: Selection,
 ): string {
-  const log = last === undefined ? '' : `, and of the log up to its last commit, of ${microTimestamp(last)}`;
+  const log =
+    last === undefined ? '' : `, and the binary log up to its last commit, of ${microTimestamp(last)}`;
   const short = isShort && !isOver ? ' The bucket has nothing later.' : '';
   const doubt = isDoubtful
-    ? ' Behind it, the log has transactions of an earlier time: spec.restore.beforeGtid can reach them.'
+    ? ' Later transactions in the binary log have earlier timestamps: spec.restore.beforeGtid can reach them.'
     : '';
-  return `These are the data of backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}`;
+  return `Restored backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}`;
 }

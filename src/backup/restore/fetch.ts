@@ -39,7 +39,7 @@ export async function fetchBackup(job: Job): Promise<undefined> {
     } catch (error) {
       // the second time, there is no other way
       if (!(error instanceof Unusable) || unusable.has(error.what)) throw error;
-      say(`${error.message}. Looking for another way`);
+      say(`${error.message}. Trying another recovery path`);
       unusable.set(error.what, error);
     }
   }
@@ -75,7 +75,7 @@ async function bring(found: Choice, job: Job): Promise<void> {
   const { backup, pieces } = choice;
   const { name, time, gtidExecuted } = backup;
   const total = pieces.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
-  const more = pieces.length > 0 ? ` and ${pieces.length} pieces of the log after it` : '';
+  const more = pieces.length > 0 ? ` and ${pieces.length} binlog segments after it` : '';
   say(`fetching backup ${name} of ${time}${more}, ${size(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
@@ -124,6 +124,6 @@ async function withRoom(choice: Choice, { settings: { volume, verify }, say }: J
   const needs = `backup ${backup.name} needs ${size(backup.dataBytes)}${log}, and the volume has room for ${size(room)}`;
   const way = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
   if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${way}`);
-  say(`${needs}: the log is not tried. To try it, too, ${way}`);
+  say(`${needs}: the binary log is not verified. To verify it, ${way}`);
   return { ...choice, pieces: [] };
 }

@@ -43,7 +43,7 @@ export class Log {
       chain = await this.#followFrom(OVERLAP, backup, history, cutoff);
     const turn = await this.#turnAfter(history, cutoff);
     if (turn === undefined || chain.end.is === 'gap') return chain;
-    const why = `the data took another way at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
+    const why = `a new timeline began at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
     // the old members may have gone on for a while
     const reached = chain.reached && Math.min(chain.reached, turn * 1_000 - 1);
     return { ...chain, reached, end: { is: 'gap', why, isKnown: true } };
@@ -81,7 +81,7 @@ export class Log {
 
   /** Throws Permanent when the key is not there. */
   keyOf({ name, encryption }: Piece): Key | undefined {
-    return decryptingKey(`log piece ${name}`, encryption, this.#job.settings);
+    return decryptingKey(`binlog segment ${name}`, encryption, this.#job.settings);
   }
 
   /** The piece as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
@@ -90,6 +90,6 @@ export class Log {
     const { store, signal } = this.#job;
     const stored = count(store.get(this.#catalogue.key(piece), signal));
     const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(piece));
-    return orUnusable(content, name, (why) => `log piece ${name} is damaged: ${why}`, signal);
+    return orUnusable(content, name, (why) => `binlog segment ${name} is damaged: ${why}`, signal);
   }
 }

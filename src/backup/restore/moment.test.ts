@@ -134,8 +134,8 @@ describe('a restore to a moment', () => {
       assert.equal(table, 'data of 03:00:41');
       assert.equal(log.at(-1), last);
       assert.equal(promised, `${SOURCE}:1-${last}`);
-      const end = `of the log up to its last commit, of 2026-12-17T14:0${last - 10}:00.000500Z.`;
-      assert.match(message, /^These are the data of backup \w+-\w+, of 2026-12-17T03:00:41Z, and /);
+      const end = `the binary log up to its last commit, of 2026-12-17T14:0${last - 10}:00.000500Z.`;
+      assert.match(message, /^Restored backup \w+-\w+, of 2026-12-17T03:00:41Z, and /);
       assert.ok(message.endsWith(end), message);
     }
   });
@@ -197,9 +197,9 @@ describe('a restore to a moment', () => {
     await refused(
       bench,
       to('14:04:30'),
-      `spec.restore.targetTime (2026-12-17T14:04:30.000000Z) cannot be reached: what comes before log piece ${next.name} is missing. ` +
-        'You can set spec.restore.targetTime to a moment from 2026-12-17T03:00:41Z to 2026-12-17T14:01:00.000500Z, ' +
-        `or choose a moment from 2026-12-17T16:00:00Z on, the time of backup ${later}`,
+      `spec.restore.targetTime (2026-12-17T14:04:30.000000Z) cannot be reached: what comes before binlog segment ${next.name} is missing. ` +
+        'You can set spec.restore.targetTime to a time from 2026-12-17T03:00:41Z to 2026-12-17T14:01:00.000500Z, ' +
+        `or choose a time from 2026-12-17T16:00:00Z on, the time of backup ${later}`,
     );
     assert.ok(!downloaded(bench, asked));
     assert.deepEqual((await fetched(bench, to('14:01:00.0005'))).log, [10, 11]);
@@ -215,12 +215,12 @@ describe('a restore to a moment', () => {
     await refused(
       bench,
       to('02:00:00'),
-      new RegExp(`begins anew at .*03:00:41Z\\. You can take backup ${first} as it is, by spec`),
+      new RegExp(`has a gap at .*03:00:41Z\\. You can take backup ${first} as it is, by spec`),
     );
     await refused(
       bench,
       to('15:02:00'),
-      /begins anew at 2026-12-17T15:00:00Z\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+      /has a gap at 2026-12-17T15:00:00Z\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
     );
     await refused(bench, {}, /^Permanent: the newest data cannot be reached/);
     // the archive itself has told that, so it is no reason to doubt the backup
@@ -250,7 +250,7 @@ describe('a restore to a moment', () => {
     await refused(
       bench,
       to('14:45:00'),
-      /the data took another way at 2026-12-17T14:30:00Z, by a restore or an accepted loss\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
+      /a new timeline began at 2026-12-17T14:30:00Z, by a restore or an accepted loss\. You can .* to 2026-12-17T14:07:00\.000500Z$/,
     );
     assert.equal((await fetched(bench, to('14:29:59'))).log.length, 8);
     // the old members went on after the others had accepted the loss
@@ -271,12 +271,12 @@ describe('a restore to a moment', () => {
     await refused(bench, to('14:05:30'), /has other transactions than its index says\. You can/);
     await refused(bench, to('14:05:30'), reachable('14:03:00.000500'));
     await store.put(log.key(second), Buffer.alloc(second.bytes), signal);
-    await refused(bench, to('14:05:30'), new RegExp(`log piece ${second.name} is damaged: `));
+    await refused(bench, to('14:05:30'), new RegExp(`binlog segment ${second.name} is damaged: `));
     await refused(bench, to('14:05:30'), reachable('14:01:00.000500'));
     assert.equal(existsSync(bench.path('job/promised')), false);
     await refused(bench, { ADOPT: 'verify' }, /\. Make a new backup$/);
     await bench.fake.shelf.write(indexOf(second), Readable.from(['{}']));
-    await refused(bench, to('14:05:30'), new RegExp(`the index of log piece ${second.name} is damaged`));
+    await refused(bench, to('14:05:30'), new RegExp(`the index of binlog segment ${second.name} is damaged`));
     assert.deepEqual((await fetched(bench, to('14:01:00.000499'))).log, [10]);
   });
 
@@ -325,7 +325,7 @@ describe('a restore to a moment', () => {
     assert.deepEqual(log, [10]);
     assert.match(
       message,
-      /14:00:00\.000000Z\. Behind it, .* of an earlier time: spec\.restore\.beforeGtid can reach them\.$/,
+      /14:00:00\.000000Z\. Later .* earlier timestamps: spec\.restore\.beforeGtid can reach them\.$/,
     );
   });
 
@@ -338,7 +338,7 @@ describe('a restore to a moment', () => {
     await refused(
       bench,
       {},
-      /log piece \S+ is encrypted with the key \w{16}, which spec\.restore\.encryptionSecret does not hold/,
+      /binlog segment \S+ is encrypted with the key \w{16}, which spec\.restore\.encryptionSecret does not hold/,
     );
     assert.ok(!downloaded(bench, asked));
     bench.write('keys/key', 'a key');
@@ -367,7 +367,7 @@ describe('a restore to a moment', () => {
     assert.deepEqual((await fetched(bench, { ADOPT: 'verify' })).log, []);
     assert.ok(
       bench.said.some((line) =>
-        line.includes('the log is not tried. To try it, too, set a larger spec.backup.storage.size'),
+        line.includes('the binary log is not verified. To verify it, set a larger spec.backup.storage.size'),
       ),
     );
   });
@@ -402,6 +402,6 @@ describe('a restore to before a transaction', () => {
     );
     const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
     await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
-    await refused(bench, before(13), /the data took another way at 2026-12-17T14:30:00Z/);
+    await refused(bench, before(13), /a new timeline began at 2026-12-17T14:30:00Z/);
   });
 });

@@ -39,7 +39,7 @@ test('variables that differ are named with the lines that help', () => {
   assert.equal(
     obstacleToOpening(backupOf('8.4.3'), factsOf('8.4.3', changed)),
     'backup b was made with lower_case_table_names: "1", and this Mysql has lower_case_table_names: "0". ' +
-      'It is fixed with the data: make this Mysql anew with lower_case_table_names: "1" in spec.config',
+      'It is fixed with the data: recreate this Mysql with lower_case_table_names: "1" in spec.config',
   );
 });
 

@@ -22,7 +22,7 @@ export function obstacleToOpening(
   const [there, now] = [fixed, here].map((values) =>
     differing.map(([variable]) => `${variable}: ${JSON.stringify(values[variable])}`).join(' and '),
   );
-  return `backup ${name} was made with ${there}, and this Mysql has ${now}. It is fixed with the data: make this Mysql anew with ${there} in spec.config`;
+  return `backup ${name} was made with ${there}, and this Mysql has ${now}. It is fixed with the data: recreate this Mysql with ${there} in spec.config`;
 }
 
 /** The same for the log after a backup. The members may have been upgraded since. */

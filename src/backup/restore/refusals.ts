@@ -15,7 +15,7 @@ type Backup = Pick<Manifest, 'name' | 'time'>;
 /** `asked`: when somebody first wanted it. */
 export const inFuture = (target: number, asked: Date): Permanent =>
   new Permanent(
-    `spec.restore.targetTime (${microTimestamp(target)}) is later than the moment at which it was asked for, ${timestamp(asked)}: ` +
+    `spec.restore.targetTime (${microTimestamp(target)}) is later than the restore request, ${timestamp(asked)}: ` +
       'is the time zone right? To get everything that the bucket has, leave out targetTime',
   );
 
@@ -45,7 +45,7 @@ export const noSuchBackup = (
 export const tooEarly = (cutoff: Cutoff, place: string, oldest: Backup, newest: Backup): Permanent =>
   new Permanent(
     `the backups in ${place} are of ${oldest.time} to ${newest.time}, and none is as old as ${asked(cutoff)}: ` +
-      ('before' in cutoff ? 'what was there before it cannot be brought back' : 'choose a later time'),
+      ('before' in cutoff ? 'the state before it cannot be restored' : 'choose a later time'),
   );
 
 /** The clocks of this backup's Job and of the primary differ. */
@@ -66,9 +66,9 @@ export function unreachable(
   const { name, time } = backup;
   const way =
     reached > (microsOf(time) ?? 0)
-      ? `set spec.restore.targetTime to a moment from ${time} to ${microTimestamp(reached)}`
+      ? `set spec.restore.targetTime to a time from ${time} to ${microTimestamp(reached)}`
       : `take backup ${name} as it is, by spec.restore.backup`;
-  const later = next ? `, or choose a moment from ${next.time} on, the time of backup ${next.name}` : '';
+  const later = next ? `, or choose a time from ${next.time} on, the time of backup ${next.name}` : '';
   return new Permanent(`${asked(cutoff)} cannot be reached: ${why}. You can ${way}${later}`);
 }
 

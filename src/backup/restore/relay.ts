@@ -40,7 +40,7 @@ export async function layLog(
     if (!sameGtids(seen.set, parseGtidSet(piece.added)))
       throw new Unusable(
         piece.name,
-        `log piece ${piece.name} is damaged: it has other transactions than its index says`,
+        `binlog segment ${piece.name} is damaged: it has other transactions than its index says`,
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }

@@ -15,7 +15,7 @@ export async function serveProgress(
   try {
     await once(server.listen({ port, ...(host && { host }) }), 'listening');
   } catch (error) {
-    say(`nobody can ask for the progress: ${error instanceof Error ? error.message : error}`);
+    say(`cannot serve the progress endpoint: ${error instanceof Error ? error.message : error}`);
   }
   return {
     [Symbol.asyncDispose]: async () => {

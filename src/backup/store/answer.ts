@@ -26,8 +26,7 @@ export function toStoreError(
   const region = textOf(content, 'Region') ?? String(headers['x-amz-bucket-region'] ?? '');
   const said = `${what}: ${[status, code, words].filter(Boolean).join(' ').replace(/\.$/, '')}`;
   const reason = reasonOf(status, code);
-  const stranger =
-    reason === 'refused' && `These are not the words of S3: is ${origin.field}.endpoint right?`;
+  const stranger = reason === 'refused' && `This is not an S3 response: is ${origin.field}.endpoint right?`;
   const way = code ? wayOut(code, origin, region) : stranger;
   return new StoreError(reason, way ? `${said}. ${way}` : said, code ? { code } : {});
 }

@@ -54,7 +54,7 @@ export function roleCredentials({ arn, tokenFile, sts }: Role, send: Send, origi
       'Expiration',
     ].map((name) => textOf(text, name));
     if (answer.status !== 200 || !accessKeyId || !secretAccessKey || !sessionToken || !expiration)
-      throw toStoreError(`take the role ${arn} at ${sts.origin}`, answer, text, origin);
+      throw toStoreError(`assume the role ${arn} at ${sts.origin}`, answer, text, origin);
     known = { keys: { accessKeyId, secretAccessKey, sessionToken }, expires: Date.parse(expiration) };
     return known.keys;
   };

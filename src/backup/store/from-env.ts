@@ -56,7 +56,7 @@ export function storeFrom(
 export function bucketAddress(env: Environment, region: string, { field }: Origin): URL {
   const bucket = env.STORE_BUCKET;
   if (!bucket || /[^\w.-]/.test(bucket))
-    throw wrong(`STORE_BUCKET is "${bucket ?? ''}", which is no name of a bucket: set ${field}.bucket`);
+    throw wrong(`STORE_BUCKET is "${bucket ?? ''}", which is not a valid bucket name: set ${field}.bucket`);
   if (env.STORE_ENDPOINT) {
     const endpoint = URL.parse(env.STORE_ENDPOINT);
     if (!endpoint || !['http:', 'https:'].includes(endpoint.protocol))
@@ -120,7 +120,7 @@ function credentialsFrom(env: Environment, region: string, send: Send, origin: O
     origin.secret
       ? `${missing} is missing: add this key to the Secret ${origin.secret}, which ${origin.field}.credentialsSecret names`
       : `${missing} is missing: name a Secret with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in ` +
-          `${origin.field}.credentialsSecret, or give the pod's service account a role of the store`,
+          `${origin.field}.credentialsSecret, or give the pod's service account an IAM role`,
   );
 }
 

@@ -21,7 +21,7 @@ const MIB = 1024 * 1024;
 test('a server that says nothing is left after the time of silence', async () => {
   await using server = await serve(() => undefined);
   const answer = sender({ origin })({ ...get(server.url), silence: 50 }, signal);
-  await assert.rejects(answer, unavailable(/nothing came or went for 0.05 s/));
+  await assert.rejects(answer, unavailable(/the connection was idle for 0.05 s/));
 });
 
 test('so is one that stops in the middle of its answer', async () => {
@@ -29,7 +29,7 @@ test('so is one that stops in the middle of its answer', async () => {
     response.writeHead(200, { 'content-length': 10 }).write('half');
   });
   const answer = await sender({ origin })({ ...get(server.url), silence: 1_000 }, signal);
-  await assert.rejects(buffer(answer.body), unavailable(/nothing came or went for 1 s/));
+  await assert.rejects(buffer(answer.body), unavailable(/the connection was idle for 1 s/));
 });
 
 test('a body that is shorter than its length is an error', async () => {

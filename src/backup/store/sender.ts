@@ -127,7 +127,7 @@ class Deadline {
   restart(): void {
     this.pause();
     if (this.#over) return;
-    const error = () => new Error(`nothing came or went for ${this.#silence / 1_000} s`);
+    const error = () => new Error(`the connection was idle for ${this.#silence / 1_000} s`);
     this.#timer = setTimeout(() => this.#pass(error()), this.#silence);
   }
 

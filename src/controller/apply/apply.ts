@@ -74,7 +74,7 @@ const unexpected = (cause: unknown): Retryable =>
 function refuseWhenStale(observed: Observed, { clock }: Sources): void {
   const age = clock().getTime() - observed.at.getTime();
   if (age > STALE_AFTER)
-    throw new Retryable(`what was observed is ${age} ms old: looking again before anything is disturbed`);
+    throw new Retryable(`what was observed is ${age} ms old: requeueing before any disruptive action`);
 }
 
 function crewOf({ mysql, pods, access }: Observed, { members }: Sources): Crew {

@@ -42,5 +42,5 @@ function wayOut(cluster: string, { name, ordinal, answer }: Standing): string {
 
 const held = ({ name, errantTransactions, givenUp }: Standing): string =>
   givenUp
-    ? `${name} was given up when the group was started anew, and may hold transactions that the group does not have`
+    ? `${name} was declared lost when the group was bootstrapped again, and may hold transactions that the group does not have`
     : `${name} holds ${formatGtidSet(errantTransactions)}, transactions that the group does not have`;

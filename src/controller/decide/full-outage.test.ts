@@ -62,7 +62,10 @@ describe('the member that was chosen to start the group', () => {
 
   test('tries ever later when it fails each time; the message says why', () => {
     const { verdict } = refused(1).decide();
-    assert.match(verdict.message, /^No group can be started: db-0 requires another setting\. It is tried/);
+    assert.match(
+      verdict.message,
+      /^The group cannot be bootstrapped: db-0 requires another setting\. Retrying/,
+    );
     assert.deepEqual([steps(verdict), verdict.transitional], [[], false]);
     assert.deepEqual(steps(refused(300).decide().verdict), [`bootstrap db-0 at ${gtids('1-5')}`]);
     // Its last start may still be under way, unseen. A start by another member would make a second group.
@@ -404,7 +407,7 @@ describe('a member that is given up', () => {
   test('stays out when it comes back, although the group seems to have all of its transactions', () => {
     const { verdict } = back().decide();
     assert.equal(verdict.state, 'Errant');
-    assert.match(verdict.message, /db-0 was given up.*rebuild: db-0/);
+    assert.match(verdict.message, /db-0 was declared lost.*rebuild: db-0/);
     assert.deepEqual(steps(verdict), []);
   });
 
@@ -461,7 +464,7 @@ describe('a member that lost its data to a clone that did not end', () => {
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-0,db-1' });
     const { verdict } = left.decide();
     assert.deepEqual([verdict.actions, verdict.bootstrap, verdict.transitional], [[], undefined, false]);
-    assert.match(verdict.message, /took the data of db-1.*delete their volume claims and pods/);
+    assert.match(verdict.message, /erased the data of db-1.*delete their volume claims and pods/);
   });
 
   test('counts like a member whose volume is gone', () => {

@@ -22,7 +22,7 @@ export const silentMembers: Rule = (facts) => {
   const { transitional, wayOut } = awaiting(facts, facts.silent);
   return {
     state: 'FullOutage',
-    message: `No member is in a group, and every one must answer before one may start it. Still missing: ${troubles(facts.silent)}.${wayOut}`,
+    message: `No member is in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.${wayOut}`,
     transitional,
   };
 };
@@ -60,8 +60,8 @@ export const lostWrites: Rule = (facts) => {
 
 const wayBack = ({ spec }: Facts): string =>
   spec.backup
-    ? `To bring them back from the bucket, delete the Mysql and its volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
-    : 'Without spec.backup, there is nothing to bring them back from.';
+    ? `To restore them from the bucket, delete the Mysql and its volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
+    : 'Without spec.backup, there is nothing to restore from.';
 
 /** No member answers with any data of its own. */
 export const nothingLeft: Rule = (facts) => {
@@ -70,7 +70,7 @@ export const nothingLeft: Rule = (facts) => {
   return half.length > 0
     ? {
         state: 'FullOutage',
-        message: `A clone that did not end took the data of ${names(half)}, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`,
+        message: `An interrupted clone erased the data of ${names(half)}, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`,
         transitional: false,
       }
     : {
@@ -104,7 +104,7 @@ export const notingGivenUp: Rule = (facts) => {
   return starter && notes.length > 0
     ? {
         state: withoutGroup(facts),
-        message: `${starter.name} has every transaction that counts; who is given up is noted first.`,
+        message: `${starter.name} has every transaction that counts; recording the lost members first.`,
         transitional: true,
         actions: notes,
       }
@@ -121,7 +121,7 @@ export const choosingStarter: Rule = (facts) => {
   if (record?.executed === starter.answer.executed && record.history === history) return undefined;
   return {
     state: withoutGroup(facts),
-    message: `${starter.name} has every transaction and is chosen to start the group.`,
+    message: `${starter.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
     bootstrap: { ...recordOf(starter.answer, facts.at), ...(history ? { history } : {}) },
   };
@@ -149,10 +149,10 @@ export const refusedStart: Rule = (facts) => {
   const starter = facts.beginning?.starter;
   if (!starter || !isRefused(starter, facts)) return undefined;
   if (starter.isNewest === false)
-    return replace(starter, 'cannot start the group and is outdated: replacing it');
+    return replace(starter, 'cannot bootstrap the group and is outdated: replacing it');
   return {
     state: withoutGroup(facts),
-    message: `No group can be started: ${troubles([starter])}. It is tried again every few minutes.`,
+    message: `The group cannot be bootstrapped: ${troubles([starter])}. Retrying every few minutes.`,
     transitional: false,
     actions: mustWait(starter.answer) ? [] : [bootstrap(starter, facts)],
   };
@@ -164,7 +164,7 @@ export const startingGroup: Rule = (facts) => {
   return (
     starter && {
       state: withoutGroup(facts),
-      message: `${starter.name} starts the group.`,
+      message: `${starter.name} bootstraps the group.`,
       transitional: true,
       actions: [bootstrap(starter, facts)],
     }

@@ -5,7 +5,7 @@ export const hibernated: Rule = ({ size, replicas, noted, standings }) =>
   size === 0 && replicas === 0 && standings.length === 0
     ? {
         state: 'Hibernated',
-        message: `No pods${noted ? `; the data of ${noted} members is kept` : ''}. Set spec.size to wake the cluster.`,
+        message: `No pods${noted ? `; the data of ${noted} members is kept` : ''}. Set spec.size to resume the cluster.`,
         transitional: false,
       }
     : undefined;

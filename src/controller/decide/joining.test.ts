@@ -91,7 +91,7 @@ describe('a member whose clone did not end', () => {
   test('is cloned again from a steady donor; it is neither errant nor told to join', () => {
     const { verdict } = beside().decide();
     assert.equal(verdict.state, 'Joining');
-    assert.match(verdict.message, /db-2 lost its data to a clone that did not end/);
+    assert.match(verdict.message, /db-2 lost its data to an interrupted clone/);
     assert.deepEqual(steps(verdict), ['rebuild db-2 from db-1']);
     assert.equal(verdict.transitional, true);
   });
@@ -132,10 +132,7 @@ describe('a member that the group refuses', () => {
     assert.deepEqual([4, 5, 6, 7, 8, 9, 99].map(pause), [10, 20, 40, 80, 160, 240, 240]);
     const { transitional, message } = refused(4, 1);
     assert.equal(transitional, false);
-    assert.match(
-      message,
-      /db-2 has another default_table_encryption\. It is tried again every few minutes\.$/,
-    );
+    assert.match(message, /db-2 has another default_table_encryption\. Retrying every few minutes\.$/);
   });
 
   test('has the same state and message while it waits and while it tries', () => {

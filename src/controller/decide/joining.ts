@@ -16,7 +16,7 @@ export const askingAgain: Rule = ({ group, sayInGroup }) => {
     ? undefined
     : {
         state: 'Joining',
-        message: `Asking all members again: ${names(ahead)} told of a newer view of the group than the others.`,
+        message: `Asking all members again: ${names(ahead)} reported a newer view of the group than the others.`,
         transitional: true,
         unsure: true,
       };
@@ -34,7 +34,7 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
   return stray?.member
     ? {
         state: 'Joining',
-        message: `${names(strays)} believes in another group than the majority: calling it back.`,
+        message: `${names(strays)} reports a different group than the majority: rejoining it.`,
         transitional: true,
         actions: [{ do: 'leave', member: stray.member }],
       }
@@ -54,7 +54,7 @@ export const cloningAnew: Rule = (facts) => {
   const busy = facts.standings.some((standing) => standing.answer?.cloning);
   return {
     state: 'Joining',
-    message: `${member.name} lost its data to a clone that did not end: it is cloned anew.`,
+    message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
     transitional: true,
     actions: busy ? [] : [{ do: 'rebuild', member, donor }],
   };
@@ -75,6 +75,6 @@ export const joining: Rule = ({ group, staying, primary }) => {
   const message = `Waiting for ${names(absent)} to be ONLINE: ${troubles(absent)}.`;
   const refused = absent.every(({ inGroup, answer }) => !inGroup && isRefusedAgainAndAgain(answer));
   return refused && primary
-    ? { state: 'Joining', message: `${message} It is tried again every few minutes.`, transitional: false }
+    ? { state: 'Joining', message: `${message} Retrying every few minutes.`, transitional: false }
     : { state: 'Joining', message, transitional: true };
 };

@@ -11,7 +11,7 @@ export const lockedOut: Rule = ({ group, members }) => {
   return {
     state: 'LockedOut',
     message:
-      `${names(closed)} cannot be asked, and may serve all the same: ${troubles(closed)}. A changed Secret reaches a pod within two ` +
+      `${names(closed)} cannot be queried, but may still be serving: ${troubles(closed)}. A changed Secret reaches a pod within two ` +
       'minutes; one that is deleted takes it at its next start.',
     transitional: true,
   };

@@ -34,7 +34,7 @@ export const quorumLost: Rule = (facts) => {
   }
   return {
     state: 'QuorumLost',
-    message: `${who} although every member answers: stopping the group to start it anew.`,
+    message: `${who} although every member answers: stopping the group to bootstrap it again.`,
     transitional: true,
     actions: sayInGroup.flatMap(({ member }) => (member ? [{ do: 'leave', member }] : [])),
   };

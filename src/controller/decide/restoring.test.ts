@@ -100,7 +100,7 @@ describe('a restore', () => {
     const statuses = pod.status?.containerStatuses?.map((one) => ({ ...one, state: { running: {} } })) ?? [];
     const pods = [{ ...pod, status: { phase: 'Running', containerStatuses: statuses } }];
     const { message } = judged({ ...started, jobs: { ...started.jobs, pods } });
-    assert.match(message, /^The data are copied\. A server carries out the log/);
+    assert.match(message, /^The data are copied\. Replaying the binary log/);
   });
 
   test('tells why it failed, and begins anew with another spec', () => {
@@ -109,7 +109,7 @@ describe('a restore', () => {
     const pods = [aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 1, message: 'no such bucket' })];
     const told = judged({ ...failed, jobs: { ...failed.jobs, pods } });
     assert.deepEqual([told.transitional, told.own], [false, []]);
-    assert.match(told.message, /^no such bucket\. The restore begins anew .* delete the Job db-restore\.$/);
+    assert.match(told.message, /^no such bucket\. The restore is retried .* delete the Job db-restore\.$/);
     const { mysql } = failed;
     const changed = { ...mysql, spec: { ...mysql.spec, restore: { name: 'other' } } };
     assert.notEqual(restoreId(changed), restoreId(mysql));

@@ -25,7 +25,7 @@ export const restoring: Rule = (facts) => {
               'what they hold.',
           );
     case 'unclaimed':
-      return says(`Making the volume ${claim}.`, [
+      return says(`Creating the volume ${claim}.`, [
         { do: 'create', kind: 'PersistentVolumeClaim', object: restoredClaim(mysql) },
       ]);
     case 'unstarted':
@@ -37,7 +37,7 @@ export const restoring: Rule = (facts) => {
             'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
           );
     case 'outdated':
-      return says('The spec has changed: beginning anew.', [{ do: 'delete', target: restore.job }]);
+      return says('The spec has changed: restarting the restore.', [{ do: 'delete', target: restore.job }]);
     case 'running': {
       const from = wish.server ? wish.server.host : 'the backup';
       const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
@@ -45,16 +45,16 @@ export const restoring: Rule = (facts) => {
         return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
       return says(
         restore.isCopied
-          ? 'The data are copied. A server carries out the log that came with them, and tries whether they are whole.'
+          ? 'The data are copied. Replaying the binary log and verifying the result.'
           : `Copying the data from ${from}${done}.`,
       );
     }
     case 'failed':
       return stuck(
-        `${sentence(restore.why)} The restore begins anew after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
+        `${sentence(restore.why)} The restore is retried after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
       );
     case 'filled':
-      return says('The data are there.', [
+      return says('The restore is complete.', [
         {
           do: 'annotate',
           target: restore.claim,

@@ -58,7 +58,7 @@ describe('a rollout', () => {
     assert.match(to('8.4.3', '8.4.4', '8.4.4'), /db-0 is outdated and cannot hand over to a newer version: /);
     assert.match(
       to('5.7.44', '5.7.44', '5.7.44'),
-      /cannot hand over by an order in MySQL 5\.7\.44: replacing it/,
+      /cannot hand over on command in MySQL 5\.7\.44: replacing it/,
     );
   });
 

@@ -60,7 +60,7 @@ export const rollingOut: Rule = (facts) => {
 
 const whyNot = ({ answer }: Standing): string =>
   answer && !canHandOver(answer.version)
-    ? `cannot hand over by an order in MySQL ${answer.version}`
+    ? `cannot hand over on command in MySQL ${answer.version}`
     : 'cannot hand over to a newer version';
 
 function successorOf({ staying, preferredPrimary }: Facts): Standing | undefined {

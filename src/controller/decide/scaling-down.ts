@@ -16,7 +16,7 @@ export const scalingDown: Rule = (facts) => {
   if (primary && primary.ordinal >= size && successor && canSwitchTo(facts, successor)) {
     return {
       ...base,
-      message: `${primary.name} is the primary and is to go: switching over to ${successor.name}.`,
+      message: `${primary.name} is the primary and will be removed: switching over to ${successor.name}.`,
       actions: switchTo(facts, successor),
     };
   }

@@ -49,7 +49,7 @@ describe('a switchover', () => {
     );
     assert.match(
       told('5.7.44', '5.7.44', '5.7.44'),
-      /^db-1 cannot be made the primary by an order in MySQL 5\.7/,
+      /^db-1 cannot be made the primary on command in MySQL 5\.7/,
     );
   });
 });

@@ -16,7 +16,7 @@ export const waitingForPods: Rule = (facts) => {
     };
   }
   if (replicas === 0) {
-    return { state: 'WaitingForPods', message: 'The StatefulSet is being made.', transitional: true };
+    return { state: 'WaitingForPods', message: 'The StatefulSet is being created.', transitional: true };
   }
   if (!group && record) return undefined;
   const needed = group ? staying : members.filter((one) => !acceptedLosses.has(one.name));

@@ -102,13 +102,13 @@ export function troubleWith(
   }
   if (isLate) {
     const message = last
-      ? `The archive of the binary log is late: it has come to ${last}.`
-      : 'The binary log is not archived, and nothing was ever heard of the archive function.';
+      ? `Binlog archiving is behind: it has reached ${last}.`
+      : 'The binary log is not archived, and the archiver has never reported.';
     return { reason: 'ArchiveLate', message };
   }
   if (!record?.since || !good || reachesArchive(good, record)) return undefined;
   return {
     reason: 'Gap',
-    message: `The archive of the binary log begins anew at ${timestamp(new Date(record.since))}. No restore reaches a later moment until the next backup, which is made at once.`,
+    message: `The binlog archive has a gap at ${timestamp(new Date(record.since))}. Point-in-time recovery beyond it needs the next backup, which starts now.`,
   };
 }

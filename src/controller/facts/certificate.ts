@@ -19,7 +19,7 @@ export function certificateOf({ mysql, children, givenTls, at }: Observed): Mysq
   const warnings = [
     ...(tlsSecret && typeof given === 'string'
       ? [
-          `spec.tlsSecret: the Secret ${tlsSecret} ${given}. Until that is mended, the members show the certificate in ${certificateName(name)}.`,
+          `spec.tlsSecret: the Secret ${tlsSecret} ${given}. Until that is fixed, the members present the certificate in ${certificateName(name)}.`,
         ]
       : []),
     ...(end && end.getTime() - at.getTime() < SOON

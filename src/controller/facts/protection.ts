@@ -90,7 +90,7 @@ function judged(
   const trouble = archive && troubleWith(archive, status);
   if (trouble) return { holds: false, ...trouble };
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
-    return fails('VerifyFailed', `A backup could not be restored on trial: ${sentence(doubted.message)}`);
+    return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (good) {
     const log = status.continuousSince ? ' The binary log since then is in the bucket, too.' : '';
     const warning = good.warning ? ` ${sentence(good.warning)}` : '';

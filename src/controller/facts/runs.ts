@@ -36,7 +36,7 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   if (status.phase === 'Succeeded') {
     const outcome = parseOutcome(ends.at(-1)?.message ?? '');
     if (outcome || job === 'restore') return outcome && { job, endedAt, place, outcome };
-    return failure('it ended without saying what it has done');
+    return failure('it exited without a termination message');
   }
   const failed = ends.find(({ exitCode }) => exitCode !== 0);
   const told = parseOutcome(failed?.message ?? '');

@@ -12,7 +12,7 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   const { metadata, spec, status = {} } = mysql;
   const { name, annotations = {}, uid } = metadata;
   // did the function answer everything that the user asked for?
-  if (status.observedGeneration !== metadata.generation) return 'its spec was not looked at';
+  if (status.observedGeneration !== metadata.generation) return 'its spec has not been reconciled';
   if (ANNOTATION.rebuild in annotations || ANNOTATION.acceptDataLoss in annotations)
     return 'an annotation waits';
   if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';

@@ -102,7 +102,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
   .withRow(new RowBuilder('$namespace/$name'))
   .withPanel(
     bars(
-      'Who is the primary',
+      'Primary member',
       THIRD,
       query(`max by (member) (mysql_cluster_member_info{${ONE}, role="PRIMARY"})`, '{{member}}'),
     ).mappings(words('', 'primary')),
@@ -117,7 +117,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
   )
   .withPanel(
     lines(
-      'Used of each volume',
+      'Volume usage',
       THIRD,
       query(
         '1 - max by (persistentvolumeclaim) (kubelet_volume_stats_available_bytes{namespace="$namespace", persistentvolumeclaim=~"data-$name-[0-9]+"} / kubelet_volume_stats_capacity_bytes)',
@@ -141,7 +141,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
   )
   .withPanel(
     lines(
-      'Events a minute, by answer',
+      'Events per minute, by response',
       THIRD,
       query(
         `60 * sum by (http_response_status_code) (rate(http_client_request_duration_seconds_count{${SINK}}[5m]))`,
@@ -151,7 +151,7 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
   )
   .withPanel(
     lines(
-      'Age of the last good resync',
+      'Time since the last successful resync',
       THIRD,
       query(
         'time() - max(kube_cronjob_status_last_successful_time{namespace="mysql-operator", cronjob="mysql-operator-resync"})',

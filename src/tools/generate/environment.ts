@@ -6,7 +6,7 @@ const section = (object: string, variables: readonly Variable[]): string[] => [
   `## ${object}`,
   '',
   ...table(
-    ['Variable', 'Meaning, and the default in brackets'],
+    ['Variable', 'Meaning (default)'],
     variables.map(([name, meaning]) => [`\`${name}\``, capital(meaning).replaceAll('<', '\\<')]),
   ),
   '',
@@ -17,7 +17,7 @@ export const environment = (): string =>
     '<!-- Generated from src/runtime/config.ts by `npm run generate`: do not edit. -->',
     '# Environment variables',
     '',
-    'You need none of them: the manifests set what has no default. To change one, set it on the container of the object, in a [copy of the overlay](../user/install.md).',
+    'The manifests set every required variable. To override one, set it on the container in a [copy of the overlay](../user/install.md).',
     '',
     ...section('Knative Service mysql-operator', functionVariables()),
     ...section('Knative Service mysql-operator-archive', archiveVariables()),

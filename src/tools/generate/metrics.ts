@@ -33,14 +33,14 @@ export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups 
     '<!-- Generated from knative/monitoring by `npm run generate`: do not edit. -->',
     '# Metrics and alerts',
     '',
-    'How to get them: [Monitoring](../user/monitoring.md).',
+    'Setup: [Monitoring](../user/monitoring.md).',
     '',
     '## Series',
     '',
     'Each has the labels `namespace` and `name` of its Mysql. Times are in seconds since 1970.',
     '',
     ...table(
-      ['Series', 'Further labels', 'Value'],
+      ['Series', 'Additional labels', 'Value'],
       resources.flatMap(({ metricNamePrefix, metrics: all }) =>
         all.map(({ name, help, each }) => [
           `\`${metricNamePrefix}_${name}\``,

@@ -29,9 +29,9 @@ export function reference(schema: Node): string {
     '',
     ...fields('spec', schema.properties?.spec ?? {}),
     '',
-    '### Refused at admission',
+    '### Validation rules',
     '',
-    'The API server refuses a Mysql that breaks one of these rules:',
+    'The API server rejects a Mysql that breaks one of these rules:',
     '',
     // several lists hold the same kind of name
     ...new Set(rules.map((rule) => `- ${rule}.`)),

@@ -11,7 +11,7 @@ export const states = (): string =>
     '<!-- Generated from src/api/reasons.ts by `npm run generate`: do not edit. -->',
     '# States, conditions and Events',
     '',
-    'The words that people and scripts may rely on. What to do about each state: [Troubleshooting](../user/troubleshooting.md).',
+    'Condition types and reasons are stable; message wording is not. For remedies, see [Troubleshooting](../user/troubleshooting.md).',
     '',
     '## States',
     '',
