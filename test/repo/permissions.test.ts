@@ -213,7 +213,7 @@ test('docs/security.md tells every right, and no other', () => {
 });
 
 test('docs/security.md tells every port that a pod listens on, and those of the API server, the gateway and the store', () => {
-  const [, table = ''] = page.split('\n## Who talks to whom\n');
+  const [, table = ''] = page.split('\n## Network traffic\n');
   const told = Array.from(table.matchAll(/^\|[^|]+\|[^|]+\| ([\d, ]+) \|/gm), ([, ports = '']) =>
     ports.split(', ').map(Number),
   ).flat();
