@@ -243,7 +243,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   test('has what was committed by then, and begins a history of its own', async () => {
     const [, moment = assert.fail()] = moments;
     const { pod, message } = await bucket.restore({ targetTime: new Date(moment).toISOString() });
-    assert.match(message, /^These are the data of backup .* its last commit, of \S+Z\.$/);
+    assert.match(message, /^Restored backup .* its last commit, of \S+Z\.$/);
     await serving(pod);
     await assertAsOf(pod, moment);
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
@@ -289,7 +289,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await serving(pod);
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
     assert.ok(!contains(await executedOn(pod), parseGtidSet(beforeGtid)));
-    // as docs/user/backup.md says it
+    // as docs/user/restore.md says it
     if (MYSQLDUMP) {
       const as = (of: Pod) => ['-u', 'mysql', '-S', join(of.folder, 'run/mysqld.sock')];
       const options = ['--single-transaction', '--set-gtid-purged=OFF', 'app', 'gone'];
