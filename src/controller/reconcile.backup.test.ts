@@ -250,3 +250,27 @@ describe('a Mysql that is to be restored', () => {
       assert.equal(formatGtidSet(withoutMarks(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);
   });
 });
+
+test('the first backup waits for the second in which it counts for the archive, and needs no event then', async () => {
+  await using stage = withImage(await aSettledStage());
+  stage.apply({ backup });
+  await stage.settled();
+  const { api } = stage.cluster;
+  const jobs = () => api.list(api.kindOf('batch/v1', 'Job'), REF.namespace).length;
+  // as the archiver notes it: rounded up, and a second more
+  const since = new Date(Math.ceil(+stage.ports.clock() / 1_000 + 1) * 1_000).toISOString();
+  const record = JSON.stringify({ history: GROUP, since, last: since, gtids: '', at: since });
+  const metadata = { annotations: { [ANNOTATION.archived]: record } };
+  api.patch(
+    api.kindOf('batch/v1', 'CronJob'),
+    REF.namespace,
+    'db-backup',
+    'merge',
+    { metadata },
+    { manager: 'test' },
+  );
+  assert.deepEqual([(await stage.pass()).again, jobs()], [true, 0]);
+  stage.advance(1_000);
+  await stage.pass();
+  assert.equal(jobs(), 1);
+});

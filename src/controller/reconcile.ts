@@ -9,6 +9,7 @@ import type { Failure } from '../errors.ts';
 import { apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import type { Verdict } from './decide/verdict.ts';
+import { isPremature } from './desired/backup-now.ts';
 import type { DesiredSettings } from './desired/settings.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
 import { membersHaveNews } from './observe/news.ts';
@@ -51,7 +52,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     uid: facts.observed.mysql.metadata.uid,
     writes: applied.writes + told.writes,
     // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
-    again: isUnderWay || facts.observed.isPartlyRemembered,
+    again: isUnderWay || facts.observed.isPartlyRemembered || isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...told.failures]),
     ...(verdict.transitional && applied.writes === 0 && waitsForMembers(facts)
       ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) }

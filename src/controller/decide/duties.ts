@@ -9,7 +9,7 @@ import { millisOf } from '../../api/timestamp.ts';
 import { fieldOf, presentUsers } from '../../api/users.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
-import { backupDueNow, backupNow } from '../desired/backup-now.ts';
+import { backupDueNow, backupNow, isPremature } from '../desired/backup-now.ts';
 import { binding } from '../desired/binding.ts';
 import { changeTo } from '../desired/change.ts';
 import { changes } from '../desired/changes.ts';
@@ -95,7 +95,7 @@ const MEMBERS_FIRST = 300_000;
  */
 const backUp: Duty = ({ observed, protection, online }, { isUnderWay }) => {
   const { mysql, jobs, children, dueBackup, at } = observed;
-  if (online.length === 0 || !dueBackup || dueBackup.job) return [];
+  if (online.length === 0 || !dueBackup || dueBackup.job || isPremature(dueBackup, at)) return [];
   if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
   const isRunning = jobs.pods.some(
     (pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0,

@@ -45,6 +45,15 @@ export interface DueBackup {
   readonly since: number;
 }
 
+/** Milliseconds. An archive that begins further ahead has a wrong clock, and no backup waits for that. */
+const LONGEST_WAIT = 5_000;
+
+/** Started now, it would not count for the archive, and its Job would keep the next one away for an hour. */
+export function isPremature(due: DueBackup | undefined, now: Date): boolean {
+  const wait = (due?.since ?? 0) - BEGINS_BEFORE - now.getTime();
+  return wait > 0 && wait <= LONGEST_WAIT;
+}
+
 /** Whether something was done with the store and the key that spec.backup names now. Runs of earlier versions do not tell. */
 export const isOfThisPlace = ({ spec }: Mysql, done: { readonly place?: string } | undefined): boolean =>
   done?.place === undefined || done.place === placeOf(spec.backup ?? {});
