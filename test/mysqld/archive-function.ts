@@ -72,7 +72,8 @@ export class ArchiveFunction implements AsyncDisposable {
     cluster.installCrd();
     addSecrets(cluster, store);
     for (let index = 0; index < clusters; index += 1) {
-      const address = `127.0.1.${index + 1}`;
+      // the port is fixed, so tests that run side by side need addresses of their own
+      const address = `127.${server.port >> 8}.${server.port & 255}.${index + 1}`;
       addMysql(cluster, mysqlName(index), address, store);
       const front = createServer((near) => {
         const far = connect(server.port, '127.0.0.1');

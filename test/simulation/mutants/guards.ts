@@ -1160,7 +1160,7 @@ export const guards: readonly Guard[] = [
   {
     name: 'earlier-certificates',
     against: 'the operator loses its members at each renewal, until they have the new certificate',
-    file: 'src/controller/desired/tls.ts',
+    file: 'src/api/secrets.ts',
     find: '[newest.fingerprint256, ...earlier]',
     replace: '[newest.fingerprint256]',
     killers: ['src/controller/desired/tls.test.ts'],
