@@ -5,11 +5,11 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
-import { type Entry, tar } from './tar.ts';
+import { type Entry, tarball } from './tarball.ts';
 
 export interface ImageArchive {
   readonly bytes: Buffer;
@@ -25,7 +25,7 @@ const USER = '65532:65532';
 
 /** `node`: path of the Node binary, the same one that made the code caches in `dist`. The same content gives the same bytes. */
 export async function imageArchive(node: string, dist: string, tag: string): Promise<ImageArchive> {
-  const contents = [nodeEntries(node), appEntries(dist)].map((entries) => tar(entries));
+  const contents = await Promise.all([nodeEntries(node), appEntries(dist)].map(tarball));
   const layers = (await Promise.all(contents.map((content) => promisify(gzip)(content)))).map((content) =>
     blob('layer.v1.tar+gzip', content),
   );
@@ -54,7 +54,7 @@ export async function imageArchive(node: string, dist: string, tag: string): Pro
   };
   const index = { schemaVersion: 2, manifests: [{ ...manifest.descriptor, annotations }] };
   const forDocker = [{ Config: config.path, RepoTags: [tag], Layers: layers.map(({ path }) => path) }];
-  const bytes = tar([
+  const bytes = await tarball([
     ...[...layers, config, manifest].map(({ path, content }) => file(path, content)),
     file('oci-layout', json({ imageLayoutVersion: '1.0.0' })),
     file('index.json', json(index)),
@@ -90,7 +90,7 @@ function nodeEntries(node: string): Entry[] {
   return withFolders([
     program('usr/local/bin/node', node),
     ...librariesOf(node).map((path) => program(path.slice(1), path)),
-    { path: 'tmp', mode: 0o1777, type: 'folder' },
+    { path: 'tmp', mode: 0o1777, type: 'directory' },
     file(
       'etc/passwd',
       Buffer.from('root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/app:/sbin/nologin\n'),
@@ -100,9 +100,7 @@ function nodeEntries(node: string): Entry[] {
 
 /** The functions' files in dist/, as /app. Other files in dist/, such as an earlier image, are left out. */
 function appEntries(dist: string): Entry[] {
-  const files = readdirSync(dist, { recursive: true, encoding: 'utf8' })
-    .filter((path) => /\.(cjs|cache|sh)$/.test(path) && statSync(join(dist, path)).isFile())
-    .sort();
+  const files = globSync(['*.cjs', '*.cache', 'scripts/*.sh'], { cwd: dist }).sort();
   return withFolders(files.map((path) => file(join('app', path), readFileSync(join(dist, path)))));
 }
 
@@ -111,7 +109,7 @@ const file = (path: string, content: Buffer): Entry => ({ path, mode: 0o644, typ
 function withFolders(entries: readonly Entry[]): Entry[] {
   const folders = new Set<string>();
   for (const { path } of entries) for (let up = dirname(path); up !== '.'; up = dirname(up)) folders.add(up);
-  const made = [...folders].sort().map((path): Entry => ({ path, mode: 0o755, type: 'folder' }));
+  const made = [...folders].sort().map((path): Entry => ({ path, mode: 0o755, type: 'directory' }));
   return [...made, ...entries];
 }
 

@@ -7,7 +7,7 @@ import { imageArchive } from '../build/image-archive.ts';
 import { referenceTrouble } from '../build/image-reference.ts';
 import { PROGRAM, pluginPackage } from '../build/plugin-package.ts';
 import { makePrograms } from '../build/programs.ts';
-import { tar } from '../build/tar.ts';
+import { tarball } from '../build/tarball.ts';
 import { Misused } from '../command.ts';
 import { chart } from './chart.ts';
 import { kustomize } from './kustomize.ts';
@@ -63,12 +63,12 @@ export async function release(options: ReleaseOptions): Promise<Released> {
     'mysql-operator.yaml': `# mysql-operator ${version}. mysql-operator-crd.yaml comes first.\n${released}`,
     'mysql-operator-monitoring.yaml': monitoring,
     'mysql-operator-image.tar': archive.bytes,
-    [`mysql-operator-${version}.tgz`]: packed('mysql-operator', {
+    [`mysql-operator-${version}.tgz`]: await packed('mysql-operator', {
       ...chart({ version, image, operator: released, crd, monitoring, sample }),
       LICENSE: license,
     }),
     [PROGRAM]: plugin.program,
-    [`${PROGRAM}-${version}.tgz`]: packed('package', {
+    [`${PROGRAM}-${version}.tgz`]: await packed('package', {
       'package.json': plugin.manifest,
       [PROGRAM]: plugin.program,
       LICENSE: license,
@@ -92,9 +92,9 @@ function check({ image, version }: ReleaseOptions): void {
 }
 
 /** As helm and npm want their packages: all files in one folder. */
-const packed = (folder: string, files: Readonly<Record<string, string | Buffer>>): Buffer =>
+const packed = async (folder: string, files: Readonly<Record<string, string | Buffer>>): Promise<Buffer> =>
   gzipSync(
-    tar(
+    await tarball(
       Object.entries(files).map(([name, content]) => ({
         path: `${folder}/${name}`,
         mode: modeOf(name),

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { tar } from './tar.ts';
+import { tarball } from './tarball.ts';
 
 const long = `${'folder/'.repeat(20)}file`;
-const archive = tar([
-  { path: 'a', mode: 0o755, type: 'folder' },
+const archive = await tarball([
+  { path: 'a', mode: 0o1777, type: 'directory' },
   { path: 'a/b.txt', mode: 0o640, type: 'file', content: Buffer.from('hello') },
   { path: 'a/empty', mode: 0o644, type: 'file' },
   { path: 'a/block', mode: 0o644, type: 'file', content: Buffer.alloc(1_024, 'x') },
@@ -19,7 +19,7 @@ test('an archive lists its files in tar, with their modes, sizes and long names'
     .split('\n')
     .map((line) => line.replace(/\s+/g, ' '));
   assert.deepEqual(listed, [
-    'drwxr-xr-x 0/0 0 1970-01-01 00:00 a/',
+    'drwxrwxrwt 0/0 0 1970-01-01 00:00 a/',
     '-rw-r----- 0/0 5 1970-01-01 00:00 a/b.txt',
     '-rw-r--r-- 0/0 0 1970-01-01 00:00 a/empty',
     '-rw-r--r-- 0/0 1024 1970-01-01 00:00 a/block',
