@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
 import { selfSigned } from '../tools/build/self-signed.ts';
-import { credentialsFor, inClusterCredentials, kubeconfigCredentials } from './credentials.ts';
+import { type Credentials, credentialsFor, kubeconfigCredentials } from './credentials.ts';
 import { sender } from './request.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'credentials-'));
@@ -27,6 +27,11 @@ contexts: [{ name: ${context}, context: { cluster: ${context}, user: ${context} 
 current-context: ${context}
 `;
 
+function inPod(apiHost: string, apiPort: string, accountFolder: string = folder): Promise<Credentials> {
+  Object.assign(process.env, { KUBERNETES_SERVICE_HOST: apiHost, KUBERNETES_SERVICE_PORT: apiPort });
+  return credentialsFor({ kubeconfig: undefined, apiHost, apiPort, accountFolder });
+}
+
 test('a pod finds its server, its CA and its token where Kubernetes mounts them', async () => {
   const { key, cert } = await selfSigned();
   const api = createServer({ key, cert }, (request, response) => {
@@ -35,11 +40,8 @@ test('a pod finds its server, its CA and its token where Kubernetes mounts them'
   after(() => void api.close());
   await once(api, 'listening');
   const { port } = api.address() as AddressInfo;
-  const ask = () =>
-    sender(inClusterCredentials('127.0.0.1', `${port}`, folder))(
-      { method: 'GET', path: '/' },
-      AbortSignal.timeout(5_000),
-    );
+  const ask = async () =>
+    sender(await inPod('127.0.0.1', `${port}`))({ method: 'GET', path: '/' }, AbortSignal.timeout(5_000));
   file('token', 'one\n');
   file('ca.crt', cert);
   assert.equal(await ask(), 'Bearer one');
@@ -48,20 +50,17 @@ test('a pod finds its server, its CA and its token where Kubernetes mounts them'
 });
 
 test('a rotated token is used after a minute', async (context) => {
-  let now = 0;
-  context.mock.method(performance, 'now', () => now);
+  context.mock.timers.enable({ apis: ['Date'] });
   file('token', 'one');
-  const { options } = inClusterCredentials('10.0.0.1', '443', folder);
+  const { options } = await inPod('10.0.0.1', '443');
   await options();
   file('token', 'two');
-  assert.deepEqual((await options()).headers, { authorization: 'Bearer one' });
-  now = 61_000;
-  assert.deepEqual((await options()).headers, { authorization: 'Bearer two' });
+  assert.deepEqual((await options()).headers, { Authorization: 'Bearer one' });
+  context.mock.timers.tick(61_000);
+  assert.deepEqual((await options()).headers, { Authorization: 'Bearer two' });
 });
 
-test('a rotated CA is used after a minute', async (context) => {
-  let now = 0;
-  context.mock.method(performance, 'now', () => now);
+test('a rotated CA is used at once', async () => {
   const old = await selfSigned();
   file('ca.crt', old.cert);
   file('token', 'one');
@@ -72,16 +71,26 @@ test('a rotated CA is used after a minute', async (context) => {
   );
   after(() => void api.close());
   await once(api, 'listening');
-  const send = sender(inClusterCredentials('127.0.0.1', `${(api.address() as AddressInfo).port}`, folder));
+  const send = sender(await inPod('127.0.0.1', `${(api.address() as AddressInfo).port}`));
   const ask = () => send({ method: 'GET', path: '/' }, AbortSignal.timeout(5_000));
   await assert.rejects(ask(), /certificate/);
   file('ca.crt', cert);
-  now = 61_000;
   assert.deepEqual(await ask(), {});
 });
 
-test('an IPv6 address of the API server is put in brackets', () => {
-  assert.equal(inClusterCredentials('fd00::1', '443', folder).server.hostname, '[fd00::1]');
+test('an IPv6 address of the API server is put in brackets', async () => {
+  assert.equal((await inPod('fd00::1', '443')).server.hostname, '[fd00::1]');
+});
+
+test('a pod uses TLS on every port', async () => {
+  assert.equal((await inPod('127.0.0.1', '8080')).server.href, 'https://127.0.0.1:8080/');
+});
+
+test('a pod without the files of its service account does not start', async () => {
+  await assert.rejects(
+    inPod('127.0.0.1', '443', join(folder, 'absent')),
+    /cannot use the service account: ENOENT/,
+  );
 });
 
 test('a kubeconfig gives the server, the CA and the client certificate, and no agent', async () => {

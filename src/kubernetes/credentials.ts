@@ -1,12 +1,6 @@
-/**
- * Finds the API server and the credentials for it. In a pod, two mounted files say everything; the function reads them itself, which keeps
- * a cold start short. Outside a pod there are kubeconfigs, exec plugins and client certificates: they are left to the official client,
- * which is loaded only then.
- */
-import { readFileSync } from 'node:fs';
+/** Finds the API server and the credentials for it with the official client: a pod's service account, or a kubeconfig. */
 import type { RequestOptions } from 'node:https';
-import { delimiter } from 'node:path';
-import { createSecureContext } from 'node:tls';
+import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { Permanent } from '../errors.ts';
 
@@ -36,38 +30,36 @@ export async function credentialsFor({
   accountFolder,
 }: ApiAccess): Promise<Credentials> {
   return apiHost && kubeconfig === undefined
-    ? inClusterCredentials(apiHost, apiPort, accountFolder)
+    ? inClusterCredentials(apiPort, accountFolder)
     : kubeconfigCredentials(kubeconfig);
 }
 
-const MOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
-/**
- * Milliseconds for which the token is remembered, which saves a read per request. That is safe: the kubelet renews it long before it
- * expires (at 80 % of an hour).
- */
-const MEMORY_MS = 60_000;
+/** Imported by its path, because the package's index also loads a client for every API group. */
+async function emptyConfig(): Promise<KubeConfig> {
+  const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
+  return new KubeConfig();
+}
 
-/** Credentials from the mounted files of the service account. Throws when they are absent. */
-export function inClusterCredentials(host: string, port: string, mount: string = MOUNT): Credentials {
-  const mounted = (name: string): string => readFileSync(`${mount}/${name}`, 'utf8').trim();
-  let ca = mounted('ca.crt');
-  // parsed only when it changes, and not for each connection
-  let secureContext = createSecureContext({ ca });
-  let token = '';
-  let readAt = Number.NEGATIVE_INFINITY;
-  return {
-    server: new URL(`https://${host.includes(':') ? `[${host}]` : host}:${port}`),
-    options: async () => {
-      if (performance.now() - readAt > MEMORY_MS) {
-        token = mounted('token');
-        const current = mounted('ca.crt');
-        if (current !== ca) secureContext = createSecureContext({ ca: current });
-        ca = current;
-        readAt = performance.now();
-      }
-      return { secureContext, headers: { authorization: `Bearer ${token}` } };
-    },
-  };
+/** Rotation is the client's work: it reads the CA for each request, and the token again after a minute. */
+async function inClusterCredentials(port: string, folder: string | undefined): Promise<Credentials> {
+  const config = await emptyConfig();
+  config.loadFromCluster();
+  config.clusters = config.clusters.map((cluster) => ({
+    ...cluster,
+    // the client has no default port, and takes 80, 8001 and 8080 for plain HTTP
+    server: cluster.server.replace(/^http:/, 'https:').replace(/[^:]*$/, port),
+    // loadFromCluster() takes a prefix for the default folder, but no other folder
+    ...(folder && { caFile: join(folder, 'ca.crt') }),
+  }));
+  if (folder) for (const user of config.users) user.authProvider.config.tokenFile = join(folder, 'token');
+  try {
+    const credentials = credentialsOf(config);
+    // a pod without its files fails at the start, not at each request
+    await credentials.options();
+    return credentials;
+  } catch (cause) {
+    throw unusable('the service account', cause);
+  }
 }
 
 /**
@@ -75,31 +67,38 @@ export function inClusterCredentials(host: string, port: string, mount: string =
  * the default files. Throws a Permanent that names the files when they cannot be used.
  */
 export async function kubeconfigCredentials(files: string | undefined): Promise<Credentials> {
-  // loaded here because it takes a quarter of a second, and is only needed outside a pod
-  const { KubeConfig } = await import('@kubernetes/client-node/dist/config.js');
-  const config = new KubeConfig();
+  const config = await emptyConfig();
   try {
     if (files === undefined) config.loadFromDefault();
     for (const [index, file] of (files?.split(delimiter) ?? []).entries()) {
-      const one = index === 0 ? config : new KubeConfig();
+      const one = index === 0 ? config : await emptyConfig();
       one.loadFromFile(file);
       if (index > 0) config.mergeConfig(one, true);
     }
-    const cluster = config.getCurrentCluster();
-    if (!cluster) throw new Error('it has no current context: set one, or pass another file');
-    const server = new URL(cluster.server);
-    // plain HTTP is for a server on this machine; credentials are not sent over it
-    if (server.protocol === 'http:') return { server, options: async () => ({}) };
-    return { server, options: () => securedBy(config, cluster.proxyUrl !== undefined) };
+    return credentialsOf(config);
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
-    throw new Permanent(`cannot use the kubeconfig ${files ?? '(default)'}: ${why}`, { cause });
+    throw unusable(`the kubeconfig ${files ?? '(default)'}`, cause);
   }
 }
 
+const unusable = (what: string, cause: unknown): Permanent =>
+  new Permanent(`cannot use ${what}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+
+function credentialsOf(config: KubeConfig): Credentials {
+  const cluster = config.getCurrentCluster();
+  if (!cluster) throw new Error('it has no current context: set one, or pass another file');
+  const server = new URL(cluster.server);
+  // plain HTTP is for a server on this machine; credentials are not sent over it
+  if (server.protocol === 'http:') return { server, options: async () => ({}) };
+  return { server, options: () => securedBy(config, cluster.proxyUrl !== undefined) };
+}
+
 async function securedBy(config: KubeConfig, proxied: boolean): Promise<RequestOptions> {
-  const options: RequestOptions = {};
+  const headers: Record<string, string> = {};
+  const options: RequestOptions = { headers };
   await config.applyToHTTPSOptions(options);
+  // the client keeps the newline at the end of a token file, which no header may have
+  if (headers.Authorization) headers.Authorization = headers.Authorization.trim();
   // the client's agent is only needed for a proxy; our own keeps connections alive
   if (!proxied) delete options.agent;
   return options;

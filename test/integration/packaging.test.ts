@@ -93,7 +93,9 @@ describe('the bundles', () => {
     // The programs do not hold the modules that are loaded on demand.
     for (const { name, inputs } of bundles) {
       const left = inputs.filter((path) =>
-        /node_modules\/(iconv-lite\/encodings\/(.*-generated|tables)|mime-db|aws-ssl-profiles)\b/.test(path),
+        /node_modules\/(iconv-lite\/encodings\/(.*-generated|tables)|mime-db|undici|aws-ssl-profiles)\b/.test(
+          path,
+        ),
       );
       assert.deepEqual(left, [], name);
     }
@@ -113,7 +115,7 @@ describe('the bundles', () => {
       );
     assert.equal(loaded('mysql2', 'typeof loaded.createConnection'), 'function\n');
     assert.equal(loaded('kubeconfig', 'typeof new loaded.KubeConfig().loadFromDefault'), 'function\n');
-    for (const name of ['mysql2', 'x509'])
+    for (const name of ['kubeconfig', 'mysql2', 'x509'])
       assert.ok(statSync(join(dist, `${name}.bundle.cjs.cache`)).size > 100_000, name);
   });
 });

@@ -24,7 +24,13 @@ async function aFunction(...answers: ((response: ServerResponse) => void)[]) {
   await new Promise<void>((resolve) => server.listen(0, '127.0.0.1', resolve));
   const sink = new URL(`http://127.0.0.1:${(server.address() as AddressInfo).port}/`);
   const clock = () => new Date('2026-01-01T00:00:00Z');
-  const post = poster({ sink, type: RESYNC, from: 'resync', extensions: { team: 'db' }, clock });
+  const post = poster({
+    sink,
+    type: RESYNC,
+    from: 'resync',
+    extensions: { team: 'db', 'cost-centre': '7' },
+    clock,
+  });
   const ref = { namespace: 'shop', name: 'orders' };
   return { received, server, send: (signal = AbortSignal.timeout(20_000)) => post(ref, signal) };
 }
@@ -44,6 +50,10 @@ test('the event of a resync names the Mysql and carries the given extensions', a
   assert.equal(headers?.['ce-specversion'], '1.0');
   assert.equal(headers?.['ce-time'], '2026-01-01T00:00:00.000Z');
   assert.equal(headers?.['ce-team'], 'db');
+  assert.equal(headers?.['ce-cost-centre'], '7');
+  assert.equal(headers?.['content-length'], '0');
+  assert.equal(headers?.['content-type'], undefined);
+  assert.ok(headers?.['ce-id']);
 });
 
 test('an event that is answered 503 is posted again, after the pause that the answer asks for', async () => {

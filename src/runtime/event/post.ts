@@ -1,10 +1,10 @@
 /** Posts the event for one Mysql to a function, and tries again when that may help. */
-import { randomUUID } from 'node:crypto';
 import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import type { NUDGE, RESYNC } from './concern.ts';
+import { eventHeaders } from './headers.ts';
 
 export interface PostOptions {
   readonly sink: URL;
@@ -39,17 +39,14 @@ export function poster({
   const agent = new Agent({ keepAlive: true });
 
   return async (ref, signal) => {
-    const headers = {
-      ...Object.fromEntries(Object.entries(extensions).map(([name, value]) => [`ce-${name}`, value])),
-      'ce-specversion': '1.0',
-      // the same id in all tries, because it is one event
-      'ce-id': randomUUID(),
-      'ce-source': `mysql-operator/${from}`,
-      'ce-type': type,
-      'ce-subject': refKey(ref),
-      'ce-time': clock().toISOString(),
-      'content-length': '0',
-    };
+    // built once, so that all tries have the same id
+    const headers = eventHeaders({
+      ...extensions,
+      type,
+      source: `mysql-operator/${from}`,
+      subject: refKey(ref),
+      time: clock().toISOString(),
+    });
     for (let tried = 1; ; tried += 1) {
       let why: string;
       let wait = DEFAULT_PAUSE_MS;

@@ -11,7 +11,7 @@ export type ProgramName = (typeof PROGRAMS)[number];
 
 /**
  * Modules that get a file of their own and are loaded only when they are needed, so that a cold start neither reads nor compiles them. The
- * MySQL driver is needed once a cluster has pods, the official client's configuration only outside a pod, and the other two for a new certificate.
+ * MySQL driver is needed once a cluster has pods, and the last two for a new certificate. All functions share the official client's file.
  */
 const ON_DEMAND = {
   mysql2: 'mysql2',
@@ -25,10 +25,10 @@ type OnDemand = keyof typeof ON_DEMAND;
 export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
   reconcile: 520_000,
   archive: 500_000,
-  resync: 150_000,
+  resync: 200_000,
   backup: 150_000,
   mysql2: 500_000,
-  kubeconfig: 1_500_000,
+  kubeconfig: 300_000,
   reflect: 50_000,
   x509: 300_000,
 };
@@ -48,6 +48,11 @@ const lean: Plugin = {
       onResolve({ filter: new RegExp(imported) }, () => ({
         path: join(import.meta.dirname, 'substitutes', file),
       }));
+    onResolve({ filter: /^(undici|\.\/gen\/index\.js)$/ }, ({ importer }) =>
+      importer.endsWith(ON_DEMAND.kubeconfig)
+        ? { path: join(import.meta.dirname, 'substitutes/api-clients.cjs') }
+        : undefined,
+    );
   },
 };
 

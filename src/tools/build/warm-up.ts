@@ -8,6 +8,8 @@ import { request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { EmbeddedCluster } from '../../dev/fakes/cluster.ts';
+import { NUDGE } from '../../runtime/event/concern.ts';
+import { eventHeaders } from '../../runtime/event/headers.ts';
 import type { FunctionName } from './bundle.ts';
 import { servePodApi } from './pod-api.ts';
 
@@ -70,13 +72,7 @@ async function listening(port: number, child: ChildProcess): Promise<void> {
 
 const post = (port: number): Promise<void> =>
   new Promise((resolve, reject) => {
-    const headers = {
-      'ce-specversion': '1.0',
-      'ce-id': '1',
-      'ce-source': 'warm-up',
-      'ce-type': 'com.example.mysql.nudge',
-      'ce-subject': 'default/warm',
-    };
+    const headers = eventHeaders({ type: NUDGE, source: 'warm-up', subject: 'default/warm' });
     request({ port, host: '127.0.0.1', method: 'POST', headers }, (response) => {
       response.resume().on('end', resolve);
     })
