@@ -49,7 +49,26 @@ export class Kubectl {
   }
 
   /** Standard output. Throws Trouble. */
-  text(args: readonly string[], { input = '', deadline = DEADLINE } = {}): Promise<string> {
+  async text(args: readonly string[], { input = '', deadline = DEADLINE } = {}): Promise<string> {
+    try {
+      return await this.#run(args, input, deadline);
+    } catch (cause) {
+      if (!(cause instanceof Missing) || !NAMESPACED_NOT_FOUND.test(cause.message)) throw cause;
+      throw new Missing(`${cause.message} in namespace ${await this.#namespaceOf(args)}`, { cause });
+    }
+  }
+
+  /** Where a call has searched, which the API server's answer does not say. */
+  async #namespaceOf(args: readonly string[]): Promise<string> {
+    const named = /(?:^| )(?:-n |--namespace=)(\S+)/.exec(args.join(' '))?.[1] ?? this.#target.namespace;
+    if (named) return named;
+    return this.#run(['config', 'view', '--minify', '-o', 'jsonpath={..namespace}'], '', DEADLINE).then(
+      (namespace) => namespace.trim() || 'default',
+      () => 'of the current context',
+    );
+  }
+
+  #run(args: readonly string[], input: string, deadline: number): Promise<string> {
     return new Promise((resolve, reject) => {
       const child = spawn('kubectl', [...this.#options, ...args]);
       const limit = setTimeout(() => {
@@ -104,6 +123,9 @@ const optionsFor = (target: Target): readonly string[] =>
 
 const quoted = (word: string): string =>
   /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
+
+/** `pods "db-0" not found`, but not of kinds that are cluster-scoped. */
+const NAMESPACED_NOT_FOUND = /^(?!namespaces|nodes|customresourcedefinitions)\S+ "[^"]*" not found$/;
 
 /** Lines of kubectl's own log. What they mean comes behind them, in words for a person. */
 const KLOG = /^[EWI]\d{4} .*\n/gm;

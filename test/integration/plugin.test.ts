@@ -147,7 +147,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
 
   test('names what is wrong, with the way out', async () => {
     for (const [args, words] of [
-      [['status', 'nobody'], /"nobody" not found/],
+      [['status', 'nobody'], /"nobody" not found in namespace default$/m],
       [['backup', 'db'], /db has no spec\.backup: kubectl explain/],
       [['backup', 'nobody'], /"nobody" not found/],
       [['report', 'nobody'], /"nobody" not found/],
@@ -160,6 +160,23 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
       assert.match(output, words);
       assert.doesNotMatch(output, /\n {4}at /);
     }
+  });
+
+  test('names the namespace that it searched: that of -n, or else that of the context', async () => {
+    stage.cluster.applyYaml('{apiVersion: v1, kind: Namespace, metadata: {name: shop}}');
+    const kubeconfig = join(folder, 'shop.kubeconfig');
+    writeFileSync(kubeconfig, readFileSync(api.kubeconfig));
+    await type(
+      'kubectl',
+      '--kubeconfig',
+      kubeconfig,
+      'config',
+      'set-context',
+      '--current',
+      '--namespace=shop',
+    );
+    for (const option of ['--namespace=shop', `--kubeconfig=${kubeconfig}`])
+      assert.match((await mysql('status', 'db', option)).output, /"db" not found in namespace shop$/m);
   });
 
   test('packs a report that holds no value of a Secret', async () => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile, execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -275,6 +275,15 @@ describe('the release', { skip: withoutKubectl }, () => {
     await run('npm', ['install', '--global', '--offline', '--prefix', prefix, tarball]);
     const env = { ...process.env, PATH: `${join(prefix, 'bin')}:${process.env.PATH}` };
     assert.equal((await run('kubectl', ['mysql', '--version'], { env })).stdout, '1.2.3\n');
+  });
+
+  test('has kubectl mysql as a file that runs in any package', async () => {
+    for (const type of ['module', 'commonjs']) {
+      const folder = mkdtempSync(join(work, type));
+      writeFileSync(join(folder, 'package.json'), JSON.stringify({ type }));
+      copyFileSync(join(output, 'kubectl-mysql'), join(folder, 'kubectl-mysql'));
+      assert.equal((await run(join(folder, 'kubectl-mysql'), ['--version'])).stdout, '1.2.3\n');
+    }
   });
 
   test('has a checksum for each file', async () => {

@@ -24,6 +24,9 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     platform: 'node',
     target: 'node20',
     format: 'cjs',
+    // The nearest package.json decides whether a file without an ending is an ES module, which has no require. This runs as either.
+    banner: { js: "import('node:module').then(({ createRequire }) => ((require) => {" },
+    footer: { js: '})(createRequire(process.execPath)));' },
     define: { 'process.env.PLUGIN_VERSION': JSON.stringify(version) },
     legalComments: 'none',
     logLevel: 'warning',
@@ -37,7 +40,7 @@ export async function pluginPackage(root: string, version: string): Promise<Plug
     // a file without an ending is of this type
     type: 'commonjs',
     bin: { [PROGRAM]: PROGRAM },
-    engines: { node: '>=20' },
+    engines: { node: '>=20.12' },
   };
   return {
     program: Buffer.concat(outputFiles.map(({ contents }) => contents)),
