@@ -2,7 +2,8 @@
 FROM node:24-bookworm-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./
-RUN npm ci
+# no scripts: `prepare` needs the source, and this image has its own Node
+RUN npm ci --ignore-scripts
 COPY . .
 # the code caches must be made by the very Node that runs later
 RUN node src/tools/build/main.ts

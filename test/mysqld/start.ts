@@ -16,6 +16,11 @@ export class Start {
   readonly lines: Line[] = [];
   readonly #child: ChildProcess;
 
+  /** A subclass may start another build. */
+  protected static launch(args: readonly string[]): ChildProcess {
+    return spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+  }
+
   constructor(...args: string[]) {
     const options = [
       '--json',
@@ -26,9 +31,7 @@ export class Start {
       '--page-port',
       '0',
     ];
-    this.#child = spawn(process.execPath, [MAIN, ...options, ...args], {
-      stdio: ['ignore', 'pipe', 'inherit'],
-    });
+    this.#child = new.target.launch([...options, ...args]);
     if (this.#child.stdout)
       createInterface(this.#child.stdout).on('line', (line) => this.lines.push(JSON.parse(line) as Line));
   }

@@ -30,10 +30,11 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   '../functions': 'api kubernetes mysql runtime backup/* controller/*',
 
   // never in the image
+  'dev/paths.ts': '',
   'dev/fakes/kubernetes': 'kubernetes',
   'dev/fakes/store': '',
-  'dev/fakes': 'api kubernetes mysql runtime backup/* dev/fakes/*',
-  'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/fakes/*',
+  'dev/fakes': 'api kubernetes mysql runtime backup/* dev/paths.ts dev/fakes/*',
+  'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/paths.ts dev/fakes/*',
   tools: 'api runtime dev/fakes/*',
 };
 

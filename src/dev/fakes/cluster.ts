@@ -1,6 +1,7 @@
 /** The embedded cluster put together: Kubernetes with this project's CRD, and a modelled MySQL server in each pod of a Mysql. */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { CRD } from '../paths.ts';
 import { Buckets, ModelledJobs } from './backup/index.ts';
 import { earliest, KubernetesCluster, type KubernetesOptions, type Runtime } from './kubernetes/index.ts';
 import { GroupModel, ModelledServers, ModelMembers, type ModelOptions } from './mysql/index.ts';
@@ -49,7 +50,7 @@ export class EmbeddedCluster extends KubernetesCluster {
   }
 
   installCrd(): void {
-    this.applyYaml(readFileSync(new URL('../../../crds/mysql.yaml', import.meta.url), 'utf8'));
+    this.applyYaml(readFileSync(CRD, 'utf8'));
   }
 }
 

@@ -1,6 +1,6 @@
 /** Stands for the CronJob: runs the resync at regular times, as a process of its own, and never two at once. */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '../paths.ts';
 
 export interface ResyncJobOptions {
   readonly kubeconfig: string;
@@ -13,8 +13,6 @@ export interface ResyncJobOptions {
   readonly onEnd: (line: string) => void;
 }
 
-const MAIN = fileURLToPath(new URL('../../../functions/resync/main.ts', import.meta.url));
-
 /** The returned function stops it, and ends a run that is under way. */
 export function resyncEvery({
   kubeconfig,
@@ -26,7 +24,7 @@ export function resyncEvery({
   let running: ChildProcess | undefined;
   const run = () => {
     if (running) return;
-    const child = spawn(process.execPath, [MAIN], {
+    const child = spawn(process.execPath, [programPath('resync')], {
       env: {
         ...process.env,
         KUBECONFIG: kubeconfig,

@@ -7,22 +7,14 @@ import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
 import { MysqlMembers } from '../../mysql/client.ts';
 import { InvalidConfig, readConfig } from '../../runtime/config.ts';
+import { applyCommand } from '../paths.ts';
 import { applyFile, type Embedded, startEmbedded } from './embedded.ts';
+import { whenInterrupted } from './interrupt.ts';
+import { RESYNC_COMMAND } from './invocation.ts';
 import { HELP, InvalidOption, parseOptions, type StartOptions } from './options.ts';
 import { Show } from './show/show.ts';
 
-/** Milliseconds. */
-const LOOK = 1_000;
-
-/**
- * Resolves at Ctrl-C or SIGTERM, and when npm is gone, which passes no signal on; a second Ctrl-C ends the process at once, as Node does by itself.
- */
-const interrupted = new Promise<void>((resolve) => {
-  for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => resolve());
-  const { ppid } = process;
-  if (process.env.npm_lifecycle_event === 'start')
-    setInterval(() => process.ppid === ppid || resolve(), LOOK).unref();
-});
+const interrupted = whenInterrupted();
 // as in `npm start | head`
 process.stdout.on('error', () => process.exit(1));
 
@@ -65,15 +57,15 @@ The function listens on  ${sink}
 kubectl works with       export KUBECONFIG=${kubeconfig}
 Post an event by hand    curl -i ${sink} -X POST -H 'ce-specversion: 1.0' -H 'ce-id: 1' -H 'ce-source: me' \\
                            -H 'ce-type: com.example.mysql.nudge' -H 'ce-subject: default/mysql-sample'
-Look at everything       KUBECONFIG=${kubeconfig} K_SINK=${sink} npm run resync -- --all
+Look at everything       KUBECONFIG=${kubeconfig} K_SINK=${sink} ${RESYNC_COMMAND} --all
 Then try                 kubectl get mysql -w
                          kubectl scale mysql mysql-sample --replicas 5
                          kubectl delete pod mysql-sample-0            the primary hands over and goes
                          kubectl delete pod mysql-sample-0 --force    it is just gone: a failover
                          kubectl delete pod --all --force             all of them: a full outage
-Back it up               kubectl apply -f crds/samples/mysql-backup.yaml    # the first backup is made at once
+Back it up               ${applyCommand('mysql-backup.yaml')}    # the first backup is made at once
                          kubectl create job mysql-sample-backup-now --from=cronjob/mysql-sample-backup
-and get a copy           kubectl apply -f crds/samples/mysql-restore.yaml
+and get a copy           ${applyCommand('mysql-restore.yaml')}
 Ctrl-C ends it.
 `,
     { sink, kubeconfig, page },

@@ -1,8 +1,10 @@
 /** The command line of `npm start`. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { samplePath } from '../paths.ts';
+import { USAGE } from './invocation.ts';
 
-const SAMPLE = 'crds/samples/mysql-sample.yaml';
+const SAMPLE = samplePath('mysql-sample.yaml');
 
 export interface StartOptions {
   readonly help: boolean;
@@ -31,7 +33,7 @@ export class InvalidOption extends Error {
   override readonly name = 'InvalidOption';
 }
 
-export const HELP = `npm start -- [options]
+export const HELP = `${USAGE}
 
 Runs the whole loop on this machine: an embedded Kubernetes API, a forwarder that behaves like Knative's adapter, the function's own
 server, and MySQL servers: real ones where mysqld is installed, and modelled ones elsewhere. Applies the sample and shows events, passes and writes as they happen. Ctrl-C ends it.

@@ -5,7 +5,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { programPath } from '../../paths.ts';
 import {
   at,
   type Ended,
@@ -53,7 +53,7 @@ const PLACES: Readonly<Record<string, string>> = {
   '/tmp': 'TMPDIR',
 };
 const PROGRAMS: Readonly<Record<string, string>> = {
-  '/app/backup.cjs': fileURLToPath(new URL('../../../../functions/backup/main.ts', import.meta.url)),
+  '/app/backup.cjs': programPath('backup'),
 };
 /** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
 const MEMORY = 512 * 2 ** 20;

@@ -4,11 +4,11 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { API_VERSION, backupName, KIND, type MysqlRef } from '../../../api/names.ts';
 import type { EmbeddedCluster } from '../../fakes/cluster.ts';
 import { type JsonObject, textAt } from '../../fakes/kubernetes/index.ts';
+import { applyCommand, samplePath } from '../../paths.ts';
 
 /** Takes what it does and says in a line what it has done. Throws an Error with the way out. */
 export type Deed = (ref: MysqlRef) => string | Promise<string>;
 
-const SAMPLES = new URL('../../../../crds/samples/', import.meta.url);
 const MOST = 9;
 /** Milliseconds. */
 const SOURCE_AWAY = 60_000;
@@ -32,8 +32,8 @@ export function deedsOn(
     return `kubectl scale mysql ${ref.name} --replicas ${size}`;
   };
   const sample = (file: string) => {
-    cluster.applyYaml(readFileSync(new URL(file, SAMPLES), 'utf8'));
-    return `kubectl apply -f crds/samples/${file}`;
+    cluster.applyYaml(readFileSync(samplePath(file), 'utf8'));
+    return applyCommand(file);
   };
   return {
     kill: (ref) => {

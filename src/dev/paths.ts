@@ -1,0 +1,26 @@
+/** Where the project's files are: in a checkout, and in the npm package, whose bundles are in dist/package. */
+import { join, relative } from 'node:path';
+
+export const IS_PACKAGED: boolean = import.meta.filename.endsWith('.js');
+
+/** Two folders up from this file, and from a bundle too. */
+const ROOT = join(import.meta.dirname, '../..');
+
+export const CRD: string = join(ROOT, 'crds/mysql.yaml');
+
+/** The entry point of a program that runs as a process of its own. */
+export const programPath = (name: 'resync' | 'backup'): string =>
+  join(ROOT, IS_PACKAGED ? `dist/package/${name}.js` : `functions/${name}/main.ts`);
+
+/** Relative when it is below the working directory, because hints show it. */
+export function samplePath(file: string): string {
+  const path = join(ROOT, 'crds/samples', file);
+  const short = relative('.', path);
+  return short.startsWith('..') ? path : short;
+}
+
+/** What the user would type to apply it. */
+export function applyCommand(sample: string): string {
+  const path = samplePath(sample);
+  return `kubectl apply -f ${/\s/.test(path) ? JSON.stringify(path) : path}`;
+}

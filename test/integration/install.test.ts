@@ -1,0 +1,81 @@
+/** The npm package as a user installs and runs it, with modelled servers. */
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import project from '../../package.json' with { type: 'json' };
+import { eventually } from '../support/eventually.ts';
+import { temporaryFolder } from '../support/folder.ts';
+import { installIn, runIn, USER_ENV } from '../support/installed.ts';
+
+const MODEL = ['--model', '--speed', '20', '--port', '0', '--page-port', '0'];
+/** Takes the path of an older Node on any machine. */
+const AS_NODE_20 =
+  '--import=data:text/javascript,Object.defineProperty(process.versions,"node",{value:"20.19.0"})';
+
+describe('the installed tarball', () => {
+  const folder = temporaryFolder();
+  const cwd = folder.path;
+  const bin = join(cwd, 'node_modules/.bin/mysql-operator');
+  const npx = (...args: readonly string[]): Promise<string> => runIn(cwd, 'npx', '--no', '--', ...args);
+  let files: readonly string[];
+  before(async () => {
+    files = await installIn(cwd);
+  });
+  after(() => folder[Symbol.dispose]());
+
+  test('has no tests, TypeScript or release archives', () => {
+    assert.ok(files.includes('package/crds/mysql.yaml'));
+    assert.deepEqual(
+      files.filter((file) => /\/test\/|\.(ts|tar|tgz|cache)$/.test(file)),
+      [],
+    );
+  });
+
+  test('brings the sample to Ready', async () => {
+    const output = await npx('mysql-operator', '--once', ...MODEL);
+    assert.equal(JSON.parse(output.trim().split('\n').at(-1) ?? '').ready, true);
+  });
+
+  test('names itself as it was typed, and ends with 2 after a mistake', async () => {
+    assert.match(await npx('mysql-operator', '--help'), /^npx mysql-operator \[options]/);
+    assert.match(await runIn(cwd, bin, '--help'), /^mysql-operator \[options]/);
+    await assert.rejects(runIn(cwd, bin, '--chek'), { code: 2 });
+  });
+
+  test('has kubectl-mysql', async () => {
+    assert.equal(await runIn(cwd, 'node_modules/.bin/kubectl-mysql', '--version'), `${project.version}\n`);
+  });
+
+  test('on an older Node, serves its page, gives hints that work, and cleans up at SIGTERM', async (context) => {
+    const child = spawn('node', [AS_NODE_20, bin, ...MODEL], {
+      cwd,
+      env: USER_ENV,
+      stdio: ['ignore', 'pipe', 'inherit'],
+    });
+    context.after(() => child.kill('SIGKILL'));
+    let output = '';
+    child.stdout.on('data', (chunk) => {
+      output += chunk;
+    });
+    const hint = (pattern: RegExp): Promise<string> =>
+      eventually(`${pattern}`, 60, async () => pattern.exec(output)?.[1] ?? false);
+    assert.match(await (await fetch(await hint(/See it live +(\S+)/))).text(), /<title>/);
+    assert.ok(existsSync(resolve(cwd, await hint(/kubectl apply -f (\S+)/))));
+    const resync = await hint(/Look at everything +(.+)/);
+    assert.match(await runIn(cwd, 'sh', '-c', `PATH=$PATH:node_modules/.bin; ${resync}`), /resync ended/);
+    child.kill('SIGTERM');
+    assert.deepEqual(await once(child, 'exit'), [0, null]);
+    assert.equal(existsSync(await hint(/KUBECONFIG=(\S+)/)), false);
+  });
+
+  test('without its own Node, runs on Node 24, and tells an older one what it needs', async () => {
+    rmSync(join(cwd, 'node_modules/node'), { recursive: true });
+    assert.match(await runIn(cwd, process.execPath, bin, '--help'), /--once/);
+    await assert.rejects(runIn(cwd, 'node', AS_NODE_20, bin), {
+      stderr: /^mysql-operator needs Node 24, not 20.+\n$/,
+    });
+  });
+});
