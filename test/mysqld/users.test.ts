@@ -166,7 +166,8 @@ describe('databases and users of the spec', {
       users: [{ name: 'gone', ensure: 'absent' }],
     });
     await as('kept', 'made');
-    await assert.rejects(as('gone', 'made'), DENIED);
+    // for an unknown user the server pretends any plugin, in 8.4 also one that is not loaded
+    await assert.rejects(as('gone', 'made'), { code: /^ER_(ACCESS_DENIED_ERROR|PLUGIN_IS_NOT_LOADED)$/ });
     const left = await pod.sql(
       "SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME IN ('gone', 'kept')",
     );

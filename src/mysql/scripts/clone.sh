@@ -103,7 +103,8 @@ final() { # final STATUS: whether another try would end in the same trouble. Onl
 way_out() {
   [ -n "${CLONE_USER:-}" ] || return 0
   case $trouble in
-    *' 1045 '*) echo '. Check the Secret that spec.restore.server names' ;;
+    # 8.4 may answer the login of an unknown user with 1524, too
+    *' 1045 '*|'ERROR 1524 '*) echo '. Check the Secret that spec.restore.server names' ;;
     *' 1227 '*) ask "SELECT CONCAT('''', REPLACE(CURRENT_USER(), '@', '''@'''), '''')" && echo " Run there: GRANT BACKUP_ADMIN ON *.* TO $answer" ;;
     *' 1524 '*) echo " Run there: INSTALL PLUGIN clone SONAME 'mysql_clone.so'" ;;
     *' 3864 '*) echo ' Set spec.image to the version of the donor' ;;
