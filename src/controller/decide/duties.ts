@@ -95,7 +95,8 @@ const MEMBERS_FIRST = 300_000;
  */
 const backUp: Duty = ({ observed, protection, online }, { isUnderWay }) => {
   const { mysql, jobs, children, dueBackup, at } = observed;
-  if (online.length === 0 || !dueBackup || dueBackup.job || isPremature(dueBackup, at)) return [];
+  if (online.length === 0 || !dueBackup || dueBackup.job) return [];
+  if (isPremature(dueBackup, at)) return [];
   if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
   const isRunning = jobs.pods.some(
     (pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0,

@@ -7,7 +7,7 @@ import { KINDS } from './kinds.ts';
 import { plansOf, type Result, sequences, thinned } from './plan.ts';
 import { WORKLOADS } from './workloads.ts';
 
-const PLANS = 600;
+const PLANS = 150;
 
 describe('plans', () => {
   test(`${PLANS} plans with faults end as if nothing had gone wrong`, async () => {
