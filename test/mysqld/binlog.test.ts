@@ -1,4 +1,5 @@
 /** The binary logs of real servers: read as the log archive does, and replayed as a restore does. */
+
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { createReadStream, createWriteStream } from 'node:fs';
@@ -10,6 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Retryable } from '../../src/errors.ts';
 import { Dump, Purged, type Read } from '../../src/mysql/binlog/dump.ts';
+import { hasViewChange } from '../../src/mysql/binlog/events.ts';
 import { sieve } from '../../src/mysql/binlog/sieve.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
 import type { Target } from '../../src/mysql/connect.ts';
@@ -146,6 +148,11 @@ describe('the log of a group', { skip: noMysqld }, () => {
     const told = await Promise.all([transactionsOf(pods[0]), transactionsOf(pods[1])]);
     assert.deepEqual(told[0], told[1]);
     assert.deepEqual(new Set(told[0].map(({ origin }) => origin)), new Set([1, 2]));
+  });
+
+  test('has changes of the view only before 8.3', async () => {
+    const log = await buffer(new Dump(readerOf(pods[0]), EMPTY, NO_LIMIT, signal).chunks());
+    assert.equal(hasViewChange(log), !atLeast('8.3.0'));
   });
 });
 

@@ -6,14 +6,17 @@
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
+import { hasViewChange } from '../../mysql/binlog/events.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { archivedBy, type Piece } from '../repository/index-file.ts';
-import type { ReadLog } from './log.ts';
+import type { Log, ReadLog } from './log.ts';
 import type { Sources } from './sources.ts';
 
-/** Before this version, changes of the group's view take GTIDs, and each member notes its own time for them. */
-const SAME_TIMES = '8.3.0';
+/** The oldest version whose members were seen to agree on the times of transactions. */
+const SAME_TIMES = '8.0.33';
+/** Bytes after the file's head within which a change of the view shows. */
+const ENOUGH = 4_096;
 
 /**
  * Whether that has happened since this piece was written. `ask`: the members once more, as another function may have archived what was written since they
@@ -59,7 +62,7 @@ export async function newestOf(
   return newest;
 }
 
-/** When it was committed, as the first member says that still has it in its log. Undefined: none has. Throws what keeps them from telling. */
+/** When it was committed, as the first member says that still has it in its log. Undefined: none has, or it is a change of the view. */
 async function timeOf(
   gtid: string,
   members: Sources['members'],
@@ -73,8 +76,8 @@ async function timeOf(
     if (!contains(executed, wanted)) continue;
     const log = read(member, subtract(executed, wanted), 1, signal);
     try {
-      // the first event tells the time, and the transaction may be long
-      for await (const _ of log.chunks()) break;
+      // before 8.3 these take GTIDs, and each member notes its own time for them
+      if (hasViewChange(await beginningOf(log))) return undefined;
     } catch (error) {
       signal.throwIfAborted();
       if (!(error instanceof Purged)) failure = error;
@@ -85,4 +88,15 @@ async function timeOf(
   }
   if (failure) throw failure;
   return undefined;
+}
+
+/** The first events tell all that is needed, and the transaction may be long. */
+async function beginningOf(log: Log): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  let bytes = 0;
+  for await (const chunk of log.chunks()) {
+    if (chunks.push(Buffer.from(chunk)) > 1) bytes += chunk.length;
+    if (bytes >= ENOUGH) break;
+  }
+  return Buffer.concat(chunks);
 }

@@ -32,3 +32,16 @@ export const isTransaction = (event: Buffer): boolean =>
 /** `SELECT @@version` of the server that wrote this format event. */
 export const versionIn = (event: Buffer): string =>
   event.toString('latin1', HEADER + 2, HEADER + 52).replace(/\0+$/, '');
+
+const VIEW_CHANGE = 37;
+
+/** Whether this beginning of a binlog file has a change of the group's view. */
+export function hasViewChange(file: Buffer): boolean {
+  for (
+    let at = MAGIC.length;
+    at + HEADER <= file.length;
+    at += Math.max(HEADER, file.readUInt32LE(at + LENGTH_AT))
+  )
+    if (file[at + TYPE_AT] === VIEW_CHANGE) return true;
+  return false;
+}
