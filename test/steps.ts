@@ -50,7 +50,8 @@ export function gate(parts: Parts): readonly Step[] {
   return [
     { script: 'test:integration' },
     ...oldest(server('test:tools')),
-    ...oldest(server('test:mysqld', '--only=install')),
+    ...oldest(server('test:mysqld', '--only=install,users,tls')),
+    ...newest(server('test:mysqld', '--only=backup,users,tls')),
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
     ...image('test:upgrade', '--keep', '--only=compatibility'),

@@ -120,9 +120,9 @@ async function replay(
   pod.settings = SETTINGS;
   await copyFile(file, join(pod.data, 'relay-restore.000001'));
   await writeFile(join(pod.data, 'relay-restore.index'), './relay-restore.000001\n');
-  await writeFile(join(pod.folder, 'config', 'replay.sh'), REPLAY);
+  await writeFile(join(pod.folder, 'config', 'bench.sh'), REPLAY);
   const env = { BY: by, PROMISED: promised, MYSQLBINLOG: MYSQLBINLOG ?? assert.fail() };
-  const took = await pod.finish('replay.sh', env);
+  const took = await pod.finish('bench.sh', env);
   await machine.remove([pod]);
   return Number(took) / 1_000;
 }

@@ -141,8 +141,11 @@ export class Archived implements AsyncDisposable {
     const primary = await this.primary();
     await this.bring();
     const files: string[] = [];
-    for (const piece of await this.archive.pieces()) {
-      if (piece.since !== this.since || piece.added === '') continue;
+    const line = (await this.archive.pieces()).filter(({ since }) => since === this.since);
+    // before 8.3, the views of the new group took GTIDs
+    await empty.sql(`SET GLOBAL gtid_purged = '${line[0]?.before}'`);
+    for (const piece of line) {
+      if (piece.added === '') continue;
       const stored = this.archive.store.get(this.archive.log.key(piece), signal);
       const file = join(this.machine.folder, piece.name);
       await pipeline(fromStored(stored, { key: '', ...piece }, undefined), createWriteStream(file));

@@ -88,7 +88,7 @@ describe('the exporter of the page on metrics', {
     if (typeof environments === 'string') assert.fail(environments);
     exporter = new Container({
       command: [MYSQLD_EXPORTER, ...args.map(here), `--web.listen-address=${address}`],
-      env: environments[name] ?? {},
+      env: { PATH: process.env.PATH, ...environments[name] },
       log: (text) => {
         log += text;
       },

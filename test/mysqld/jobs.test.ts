@@ -92,7 +92,7 @@ describe('a copy of a live group', { skip }, () => {
       await using writers = clientsOf(group[0], 4, (server) =>
         server.query('INSERT INTO app.t (v) VALUES (RANDOM_BYTES(1000))'),
       );
-      await backup.finish('clone.sh');
+      await backup.finish('clone.sh', { LOOK: '1' });
       assert.ok(writers.done > 100, `${writers.done} writes, ${writers.error}`);
       assert.equal(writers.error, '');
     }

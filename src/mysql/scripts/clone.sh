@@ -8,7 +8,7 @@ set -euo pipefail
 BUSY=3600            # seconds to wait while all donors serve other clones: each can serve one at a time
 SILENT=${SILENT:-60} # seconds to wait for a donor that does not answer. CLONE itself would wait for five minutes
 MOST_CUT=3           # copies that were cut short
-LOOK=5               # seconds between two lines about the progress
+LOOK=${LOOK:-5}      # seconds between two lines about the progress
 UNFIT=2              # status of `fits` when the donor answers, but its data cannot be taken
 RECIPIENT=$JOB/recipient # the data of the private server that clones
 started=$(time_of -1)
