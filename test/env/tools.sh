@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Fetches the programs that the integration tests run into FOLDER/tools/bin. Needs Go for two of them. Chromium comes from your system.
+# Fetches the programs that the integration tests run into FOLDER/tools/bin. Needs Go for two of them. Chromium and promtool come from your system.
 # Usage: test/env/tools.sh      FOLDER is $TEST_TOOLS, or .cache/env
 set -euo pipefail
 # shellcheck source=test/env/conda.sh
 . "$(dirname "$0")/conda.sh"
-fetch tools kubernetes-client=1.34.3 kubernetes-helm=3.19.0 actionlint=1.7.12 shellcheck=0.11.0 prometheus=2.34.0
+fetch tools kubernetes-client=1.34.3 kubernetes-helm=3.19.0 actionlint=1.7.12 shellcheck=0.11.0
 export GOBIN=$TEST_TOOLS/tools/bin
 for package in github.com/versity/versitygw/cmd/versitygw@v1.8.0 github.com/prometheus/mysqld_exporter@v0.18.0; do
   program=$(basename "${package%@*}")
