@@ -15,7 +15,7 @@ export interface Member {
   readonly address: string;
   /** The stable DNS name, by which the other members know it (`report_host`). */
   readonly host: string;
-  /** It cannot show the certificate of the Secret (observe/pods.ts), so it need not prove who it is. */
+  /** It cannot show the certificate of the Secret (pods.ts), so it need not prove who it is. */
   readonly provesNothing?: true;
 }
 

@@ -72,9 +72,7 @@ describe('the bundles', () => {
       const inputs = bundles[index]?.inputs ?? assert.fail();
       assert.ok(inputs.includes(`functions/${name}/main.ts`));
       assert.deepEqual(
-        inputs.filter((path) =>
-          /src\/(local|fakes|testing|resource\/reasons)|test|fast-check|@bufbuild|yaml/.test(path),
-        ),
+        inputs.filter((path) => /src\/(dev|api\/reasons)|test|fast-check|@bufbuild|yaml/.test(path)),
         [],
       );
     }

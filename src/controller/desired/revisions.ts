@@ -1,4 +1,4 @@
-/** The note on the StatefulSet by which pods outlive an upgrade of the operator (resource/revisions.ts). It is written together with the template. */
+/** The note on the StatefulSet by which pods outlive an upgrade of the operator (api/revisions.ts). It is written together with the template. */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/live.ts';
