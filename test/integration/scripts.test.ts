@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { execFile, execFileSync, spawn } from 'node:child_process';
+import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
@@ -73,10 +73,16 @@ test('the scripts for the ConfigMap are complete, and bash can parse each', () =
 test('shellcheck finds nothing in the pod’s scripts', {
   skip: requires('shellcheck', '--version'),
 }, () => {
-  const files = Object.keys(readScripts()).map((name) => join(FOLDER, name));
-  // it judges each file alone: what another one sets or calls is unknown to it
-  const foreign = ['SC1091', 'SC2120', 'SC2154'];
-  execFileSync('shellcheck', ['--severity=warning', `--exclude=${foreign}`, ...files]);
+  // each program together with the files that it sources, so that a variable which nobody sets is found
+  const programs = Object.entries(readScripts()).flatMap(([name, text]) =>
+    text.startsWith('#!') ? name : [],
+  );
+  const options = ['--severity=warning', '--external-sources', '--check-sourced', '--format=gcc'];
+  const { stdout, status } = spawnSync('shellcheck', [...options, ...programs], {
+    cwd: FOLDER,
+    encoding: 'utf8',
+  });
+  assert.deepEqual({ stdout, status }, { stdout: '', status: 0 });
 });
 
 describe('accounts.sh, which sets the accounts of a member', () => {
@@ -380,17 +386,9 @@ describe('watch.sh, the watch in a member’s pod', () => {
     cleanup.defer(() => void server.close());
     await once(server, 'listening');
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const quick = [
-      ['read -r -t 1 -u 7', 'read -r -t 0.01 -u 7'],
-      [/^ARCHIVE_EVERY=\d+/m, 'ARCHIVE_EVERY=0'],
-      [/^ARCHIVE_LATE=\d+/m, 'ARCHIVE_LATE=1'],
-      [/^REPEAT=\d+/m, 'REPEAT=0'],
-    ] as const;
-    const script = readScripts()['watch.sh'] ?? '';
     pod.mount({
       'nudge-url': `${address}/`,
       'archive-url': `${address}/archive`,
-      'watch.sh': quick.reduce((text, [long, short]) => text.replace(long, short), script),
     });
     const [MYSQL, state, executed, asked] = ['mysql', 'says', 'executed', 'asked'].map((name) =>
       join(pod.folder, name),
@@ -419,7 +417,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
     const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
     cleanup.defer(() => void socket.close());
     const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
-      env: { ...pod.env, MYSQL },
+      env: { ...pod.env, MYSQL, TICK_SECONDS: '0.01', ARCHIVE_EVERY: '0', ARCHIVE_LATE: '1', REPEAT: '0' },
       stdio: 'ignore',
     });
     const ended = once(watch, 'exit');
@@ -505,9 +503,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
   const endOf = async (members: number, looks: string): Promise<NodeJS.Signals> => {
     using pod = aPod();
     await using cleanup = new AsyncDisposableStack();
-    // a pause of the watch takes a second
-    const hurried = readScripts()['watch.sh']?.replace('read -r -t 1 -u 7', 'read -r -t 0.01 -u 7') ?? '';
-    pod.mount({ 'nudge-url': 'http://127.0.0.1:9/', 'watch.sh': hurried });
+    pod.mount({ 'nudge-url': 'http://127.0.0.1:9/' });
     const MYSQL = join(pod.folder, 'mysql');
     writeFileSync(
       MYSQL,
@@ -526,7 +522,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
     const ended = once(mysqld, 'exit');
     writeFileSync(join(pod.run, 'mysqld.pid'), `${mysqld.pid}\n`);
     const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
-      env: { ...pod.env, MYSQL },
+      env: { ...pod.env, MYSQL, TICK_SECONDS: '0.01' },
       stdio: 'ignore',
     });
     cleanup.defer(async () => {

@@ -285,7 +285,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
   test('a container that is told to end just before mysqld starts ends in good order', async () => {
     const pod = await machine.started(0);
     await pod.stop();
-    const accounts = join(pod.folder, 'config', 'accounts.sh');
+    const accounts = join(pod.folder, 'run', 'scripts', 'accounts.sh');
     const reached = join(pod.folder, 'run', 'reached');
     await writeFile(accounts, `touch ${reached}; sleep 1\n${await readFile(accounts, 'utf8')}`);
     pod.start();
@@ -530,7 +530,7 @@ const alive = (pid: number): boolean => existsSync(`/proc/${pid}/stat`);
 
 /** Process ids of a script of this pod. Its subshells, which have the same command line, are left out. */
 async function processesOf(pod: Pod, script: string): Promise<number[]> {
-  const path = join(pod.folder, 'config', script);
+  const path = join(pod.folder, 'run', 'scripts', script);
   const parents = new Map<string, string>();
   for (const pid of (await readdir('/proc')).filter((name) => /^\d+$/.test(name))) {
     // the process may have ended since the folder was listed

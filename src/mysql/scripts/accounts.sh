@@ -3,8 +3,8 @@
 # `accounts.sh start` is for mysqld's init_file, at every start. `accounts.sh running` is for a changed Secret: when one of its statements
 # fails (the server's policy may refuse a password), the others still run, so that a secondary always ends up read-only again.
 set -euo pipefail
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
+. "${BASH_SOURCE%/*}/env.sh"
+. "$SCRIPTS/versions.sh"
 
 secret() { # secret KEY: its value as a SQL string literal, without line breaks at the end
   local value; value=$(<"$CREDENTIALS/$1")

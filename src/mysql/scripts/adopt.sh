@@ -3,9 +3,9 @@
 # accounts of this Mysql. Only then does it get its place, in one step. With ADOPT=verify it is thrown away after the proof. Killed at any moment, the
 # Job may run once more, from its first container on.
 set -euo pipefail
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
-. "$CONFIG/job.sh"
+. "${BASH_SOURCE%/*}/env.sh"
+. "$SCRIPTS/versions.sh"
+. "$SCRIPTS/job.sh"
 AT_ONCE=${AT_ONCE:-10000} # tables
 keep_off_data
 tell() { [ ! -e "$JOB/outcome" ] || printf '%s' "$(<"$JOB/outcome")" >"$TERMINATION_LOG"; } # what `backup fetch` has prepared
@@ -36,7 +36,7 @@ own "SELECT GTID_SUBTRACT($promised, @@global.gtid_executed)"; lacks=$answer
 own "SELECT GTID_SUBTRACT(@@global.gtid_executed, $promised)"; more=$answer
 [ -z "$lacks$more" ] || give_up "these are not the promised transactions: '$lacks' are missing, and '$more' were not expected"
 # again, as mysqld only logs what it does not accept at its start
-own "$(bash "$CONFIG/accounts.sh" start)"
+own "$(bash "$SCRIPTS/accounts.sh" start)"
 # the channel of the log, and those through which the source got its own data. Those of Group Replication do no harm
 own "$(forget_sources)"
 # One row of each table: a missing or damaged file shows here, and not when somebody needs the table. Each takes a millisecond, and 16 kB of

@@ -2,9 +2,9 @@
 # Copies the data of a live server into copy/, and proves that a server starts on it. A private server fetches it with MySQL's own CLONE, which
 # stops and sets nothing on the donor. Donors are the members in job/donors, or any other server: DONORS, CLONE_USER, CLONE_PASSWORD.
 set -euo pipefail
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
-. "$CONFIG/job.sh"
+. "${BASH_SOURCE%/*}/env.sh"
+. "$SCRIPTS/versions.sh"
+. "$SCRIPTS/job.sh"
 BUSY=3600            # seconds to wait while all donors serve other clones: each can serve one at a time
 SILENT=${SILENT:-60} # seconds to wait for a donor that does not answer. CLONE itself would wait for five minutes
 MOST_CUT=3           # copies that were cut short

@@ -1,6 +1,7 @@
 # Names and places of this member, for all scripts here. Needs nothing but bash.
 # shellcheck shell=bash disable=SC2034
 CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, scripts, nudge-url, archive-url (the ConfigMap)
+SCRIPTS=${BASH_SOURCE%/*}                    # a member's own copy (run.sh); in Jobs and in pods of earlier releases, the ConfigMap
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
 VOLUME=${VOLUME:-/var/lib/mysql}

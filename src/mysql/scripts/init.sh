@@ -3,9 +3,9 @@
 # moment, and the next start begins again. It never touches an existing data directory, and keeps servers from touching data that they cannot
 # open: some leave it so that no server opens it any more (measured: 8.0.15 and 5.7.22 with data of 8.0.31).
 set -euo pipefail
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
-. "$CONFIG/server.sh"
+. "${BASH_SOURCE%/*}/env.sh"
+. "$SCRIPTS/versions.sh"
+. "$SCRIPTS/server.sh"
 if [ -d "$DATA/mysql" ]; then
   found=$(data_version); steps=$(steps_from "$found")
   trouble="its volume holds data of MySQL $found, which MySQL $MYSQLD_VERSION cannot open"

@@ -1,9 +1,9 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # What the scripts of a Job share: the folders on its volume, and a private server, which only they can reach. It uses as little memory as
 # the work allows, changes nothing by itself, and knows of spec.config only what init.cnf has.
-. "$CONFIG/memory.sh"
-. "$CONFIG/server.sh"
-. "$CONFIG/replay.sh"
+. "$SCRIPTS/memory.sh"
+. "$SCRIPTS/server.sh"
+. "$SCRIPTS/replay.sh"
 JOB=$VOLUME/job   # where the containers of a Job leave each other what they found out
 COPY=$VOLUME/copy # the data, until it is whole
 LOG=$RUN/mysqld.log

@@ -2,10 +2,20 @@
 # PID 1 of a member: makes the data directory and runs mysqld. After a clone (exit 16) and after the first few crashes it starts mysqld
 # again in place, because a container in CrashLoopBackOff would wait for minutes. It ends on a signal, or when mysqld keeps crashing.
 set -uo pipefail
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
-. "$CONFIG/memory.sh"
-. "$CONFIG/server.sh"
+. "${BASH_SOURCE%/*}/env.sh"
+# An upgrade of the operator changes the ConfigMap under all pods at once. Each pod keeps the scripts that it started with
+if [ "$SCRIPTS" != "$RUN/scripts" ]; then
+  if [ ! -d "$RUN/scripts" ]; then
+    # the kubelet swaps the link ..data, so the folder behind it has the files of one version
+    (cd -P "$SCRIPTS/..data" 2>/dev/null || cd "$SCRIPTS" || exit
+      rm -rf "$RUN/scripts.new" && mkdir "$RUN/scripts.new" && cp ./*.sh "$RUN/scripts.new" && mv "$RUN/scripts.new" "$RUN/scripts") ||
+      give_up "the scripts cannot be copied to $RUN"
+  fi
+  exec bash "$RUN/scripts/run.sh"
+fi
+. "$SCRIPTS/versions.sh"
+. "$SCRIPTS/memory.sh"
+. "$SCRIPTS/server.sh"
 MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
 # nanoseconds that the timers of mysqld and watch.sh may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
@@ -59,7 +69,7 @@ keep_watching() { # Without watch.sh nobody knows whether this member serves: st
   local pid=''
   trap 'kill "$pid" 2>/dev/null; exit 0' TERM
   while :; do
-    bash "$CONFIG/watch.sh" & pid=$!
+    bash "$SCRIPTS/watch.sh" & pid=$!
     wait "$pid"; say "watch.sh ended with $?: starting it again"
     read -r -t 1 _ <> <(:) # a sleep without a program
   done
@@ -70,7 +80,7 @@ end() { # on SIGTERM and SIGINT: a clean shutdown, within the kubelet's grace pe
 }
 trap end TERM INT
 
-bash "$CONFIG/init.sh" & wait $!; made=$?
+bash "$SCRIPTS/init.sh" & wait $!; made=$?
 [ -z "$ending" ] || exit 0
 [ "$made" = 0 ] || exit 1
 keep_config || exit 1

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034,SC2120
 # How every script here makes data and starts mysqld on it: run.sh for a member, job.sh for a server that only one script can reach.
 mysqld_pid=''
 
@@ -17,7 +17,7 @@ server_options() { # the beginning of my.cnf
   echo "plugin_load_add = auth_socket.so"
 }
 start_server() { # start_server [OPTION…]: starts mysqld in the background, with $RUN/my.cnf and the accounts of the Secret. Sets mysqld_pid
-  (umask 077; bash "$CONFIG/accounts.sh" start >"$RUN/accounts.sql") || return 1
+  (umask 077; bash "$SCRIPTS/accounts.sh" start >"$RUN/accounts.sql") || return 1
   # A killed server leaves its lock file behind. mysqld does not start when another process has that pid by now, or when the
   # file is empty
   rm -f "$SOCKET" "$SOCKET.lock"

@@ -2,8 +2,11 @@
 # The kubelet runs this before it ends the container. A primary hands over to another ONLINE member, so that clients see a switchover
 # instead of a failover. The script takes a bounded time, and no failure in it keeps the container from ending.
 set -u
-. "${CONFIG:-/etc/mysql-operator}/env.sh"
-. "$CONFIG/versions.sh"
+own=${RUN:-/var/run/mysqld}/scripts/stop.sh # the kubelet calls the ConfigMap's, but a pod keeps its own (run.sh)
+# shellcheck source=/dev/null
+[ ! -e "$own" ] || [ "$own" -ef "${BASH_SOURCE[0]}" ] || { . "$own"; exit; }
+. "${BASH_SOURCE%/*}/env.sh"
+. "$SCRIPTS/versions.sh"
 PATIENCE=15 # seconds for each answer: waiting for a server that hangs must leave time for its shutdown
 COMPANY=2   # seconds within which the others leave, when they end too
 ask() { # prints the first line of the server's answer

@@ -457,7 +457,7 @@ export const guards: readonly Guard[] = [
   {
     name: 'halted-group',
     against: 'a member that dies while it joins a group of one halts this group for ever',
-    file: 'src/mysql/scripts/watch.sh',
+    file: 'src/mysql/scripts/agent-stall.sh',
     find: `    kill -KILL "$(<"$RUN/mysqld.pid")"\n`,
     replace: '',
     killers: ['test/integration/scripts.test.ts'],
@@ -465,7 +465,7 @@ export const guards: readonly Guard[] = [
   {
     name: 'halted-for-good',
     against: 'a primary without company is killed although its group was only slow now and then',
-    file: 'src/mysql/scripts/watch.sh',
+    file: 'src/mysql/scripts/agent-stall.sh',
     find: 'halted=$((halted + 1)) || halted=0',
     replace: 'halted=$((halted + 1))',
     killers: ['test/integration/scripts.test.ts'],
@@ -833,7 +833,7 @@ export const guards: readonly Guard[] = [
   {
     name: 'archive-may-sleep',
     against: 'the archive function is called for ever although nobody writes',
-    file: 'src/mysql/scripts/watch.sh',
+    file: 'src/mysql/scripts/agent-archive.sh',
     find: ` && [ "$row" != "$archived" ]`,
     replace: '',
     killers: ['test/integration/scripts.test.ts'],

@@ -38,7 +38,7 @@ export function nudging({ model, send }: NudgeOptions): (now: number) => void {
   };
 }
 
-/** The headers that the watch in a real pod sends (src/mysql/scripts/watch.sh). */
+/** The headers that the watch in a real pod sends (src/mysql/scripts/agent-lib.sh). */
 export const nudgeHeaders = (namespace: string, cluster: string, id: string): Record<string, string> => ({
   'ce-specversion': '1.0',
   'ce-type': NUDGE,

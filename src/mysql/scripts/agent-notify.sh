@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# Notifies the operator when the state of this member is news, and again and again while it is trouble.
+NOTIFY_TIMEOUT=5 # seconds
+notify_pid='' notified='' notified_at=0 notify_pause=$REPEAT notify_failed=''
+
+notify_operator() {
+  local trouble='' news
+  [ "$state $unreachable" = 'ONLINE 0' ] || trouble=yes
+  news="$state $role $trouble $archive_late $account_changes"
+  [ "$role" != PRIMARY ] || news+=" $password_changes" # the function sets them, on the primary alone
+  if reap notify_pid && [ -n "$code" ]; then notify_failed=${code#0}; fi
+  if [ "$news" != "$notified" ]; then
+    notify && notified=$news notify_pause=$REPEAT
+  elif [ -n "$trouble$notify_failed" ] && [ $((SECONDS - notified_at)) -ge "$notify_pause" ]; then
+    notify && double notify_pause
+  fi
+}
+notify() { # one at a time, in the background: perhaps nobody listens
+  if [ -n "$notify_pid" ]; then
+    [ $((SECONDS - notified_at)) -ge "$NOTIFY_TIMEOUT" ] || return 1
+    kill "$notify_pid" 2>/dev/null
+  fi
+  (post nudge-url "$NOTIFY_TIMEOUT") >/dev/null 2>&1 &
+  notify_pid=$! notified_at=$SECONDS
+}

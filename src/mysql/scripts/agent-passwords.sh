@@ -1,0 +1,37 @@
+# shellcheck shell=bash disable=SC2034
+# Sets this member's accounts again when the Secret has changed. Only for a running server: a starting one gets the new Secret.
+# For other jobs, which never see a password: the counters `account_changes` (this member's own) and `password_changes` (those of spec.users).
+account_changes=0 password_changes=0 passwords=''
+read_passwords() { # sets `secret` to those of this member's own accounts
+  read_secret "$CREDENTIALS"/password.*
+  [ "$secret" = "$passwords" ] || passwords=$secret password_changes=$((password_changes + 1))
+  read_secret "$CREDENTIALS"/{operator,replication,root,user-root}-password
+}
+read_passwords; known=$secret taken='' rotate_pid='' next_try=0 rotate_pause=0
+
+rotate_passwords() {
+  [ "$state" != DOWN ] && reap rotate_pid || return
+  case $code in
+    0) known=$taken account_changes=$((account_changes + 1)) ;; # news for the operator, which was locked out until now
+    2) next_try=0 rotate_pause=$REPEAT ;;
+  esac
+  [ "$tick" = 0 ] || return
+  read_passwords
+  [ "$secret" != "$known" ] || return
+  # A password that the server refuses is tried less and less often, because each time a secondary is writable for a moment
+  [ "$secret" = "$taken" ] || next_try=0 rotate_pause=$REPEAT
+  [ "$SECONDS" -ge "$next_try" ] || return
+  # A Secret that is refused in part has still changed some accounts. Forget the old one, so that its return counts as a change
+  known='' taken=$secret next_try=$((SECONDS + rotate_pause)); double rotate_pause
+  set_accounts & rotate_pid=$!
+}
+
+backup_locks="SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND LOCK_TYPE = 'SHARED'"
+set_accounts() { # returns 2 when a backup holds its lock: try again later
+  local statements trouble
+  statements=$(bash "$SCRIPTS/accounts.sh" running) || return # accounts.sh has logged what is missing
+  [ "$(sql -e "$backup_locks")" = 0 ] || return 2
+  trouble=$(printf '%s\n' "$statements" | sql --force 2>&1 >/dev/null)
+  [ -z "$trouble" ] || { say "accounts not set: $trouble"; return 1; }
+  say "accounts set again: the Secret has changed"
+}
