@@ -50,10 +50,11 @@ export function gate(parts: Parts): readonly Step[] {
   return [
     { script: 'test:integration' },
     ...oldest(server('test:tools')),
-    ...oldest(server('test:mysqld', '--only=install,users,tls')),
-    ...newest(server('test:mysqld', '--only=backup,users,tls')),
+    ...oldest(server('test:mysqld', '--only=install,sessions,users,tls')),
+    ...newest(server('test:mysqld', '--only=backup,own-scripts,users,tls')),
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
+    ...oldest(image('test:mysql', '--keep', '--only=pool')),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
   ];
 }

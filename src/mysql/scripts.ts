@@ -20,6 +20,7 @@ const NAMES = [
   'agent-passwords.sh',
   'agent-tls.sh',
   'agent-auth-cache.sh',
+  'agent-sessions.sh',
   'probe.sh',
   'stop.sh',
   'job.sh',

@@ -95,6 +95,12 @@ export class Pod {
     await rename(next, join(this.folder, 'tls'));
   }
 
+  /** Its role label. Until this is called, it is a pod without the downward API. */
+  async setRole(role: 'primary' | 'secondary' | ''): Promise<void> {
+    await writeFile(join(this.folder, 'role.next'), role);
+    await rename(join(this.folder, 'role.next'), join(this.folder, 'role'));
+  }
+
   async setSecret(operator: string, replication: string, root: string): Promise<void> {
     const values = {
       'operator-password': operator,
@@ -118,6 +124,7 @@ export class Pod {
       CONFIG: at('config'),
       CREDENTIALS: at('credentials'),
       TLS: at('tls'),
+      POD_INFO: this.folder,
       VOLUME: at('volume'),
       RUN: at('run'),
       TMPDIR: at('tmp'),
@@ -246,7 +253,7 @@ export async function sqlAs(
   }
 }
 
-async function connectAs(user: string, password: string, port: number): Promise<Connection> {
+export async function connectAs(user: string, password: string, port: number): Promise<Connection> {
   const server = await createConnection({
     host: '127.0.0.1',
     port,

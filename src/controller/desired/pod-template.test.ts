@@ -90,6 +90,7 @@ const PINNED: PodTemplateSpec = {
           { name: 'tmp', mountPath: '/tmp' },
           { name: 'run', mountPath: '/var/run/mysqld' },
           { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
+          { name: 'pod-info', mountPath: '/etc/mysql-pod', readOnly: true },
         ],
       },
     ],
@@ -112,6 +113,18 @@ const PINNED: PodTemplateSpec = {
           ],
           defaultMode: 0o440,
           optional: true,
+        },
+      },
+      {
+        name: 'pod-info',
+        downwardAPI: {
+          defaultMode: 0o444,
+          items: [
+            {
+              path: 'role',
+              fieldRef: { apiVersion: 'v1', fieldPath: "metadata.labels['mysql.example.com/role']" },
+            },
+          ],
         },
       },
     ],

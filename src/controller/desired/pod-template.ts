@@ -18,6 +18,7 @@ import {
   certificateName,
   configMapName,
   GROUP_PORT_57,
+  LABEL,
   nodesServiceName,
   ownedLabels,
   SQL_PORT,
@@ -89,7 +90,7 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
           }
         : {}),
       containers: [container(mysql)],
-      volumes: [...memberVolumes(mysql), tlsVolume(name)],
+      volumes: [...memberVolumes(mysql), tlsVolume(name), POD_INFO],
     },
   };
 }
@@ -151,6 +152,15 @@ const tlsVolume = (cluster: string): Volume => ({
   },
 });
 
+/** Tells the member agent where the Services lead, without a request to the API server. */
+const POD_INFO: Volume = {
+  name: 'pod-info',
+  downwardAPI: {
+    defaultMode: 0o444,
+    items: [{ path: 'role', fieldRef: { apiVersion: 'v1', fieldPath: `metadata.labels['${LABEL.role}']` } }],
+  },
+};
+
 /** A role label in the template would put every new pod behind the primary Service. */
 const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`${DOMAIN}/`)));
@@ -182,7 +192,11 @@ function container(mysql: Mysql): Container {
     readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
     lifecycle: { preStop: { exec: { command: ['bash', '/etc/mysql-operator/stop.sh'] } } },
     securityContext: restricted,
-    volumeMounts: [...memberMounts, { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true }],
+    volumeMounts: [
+      ...memberMounts,
+      { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
+      { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
+    ],
   };
 }
 

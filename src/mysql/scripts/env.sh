@@ -4,6 +4,7 @@ CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, scripts, nudge-
 SCRIPTS=${BASH_SOURCE%/*}                    # a member's own copy (run.sh); in Jobs and in pods of earlier releases, the ConfigMap
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
+POD_INFO=${POD_INFO:-/etc/mysql-pod}         # role: this pod's role label, by the downward API
 VOLUME=${VOLUME:-/var/lib/mysql}
 DATA=$VOLUME/data
 RUN=${RUN:-/var/run/mysqld}

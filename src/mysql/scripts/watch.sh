@@ -13,6 +13,7 @@ set -uo pipefail
 . "$SCRIPTS/agent-passwords.sh"
 . "$SCRIPTS/agent-tls.sh"
 . "$SCRIPTS/agent-auth-cache.sh"
+. "$SCRIPTS/agent-sessions.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -23,6 +24,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   leave_offline_mode
   kill_if_stalled
   write_probe_state
+  close_stale_sessions
   trigger_archive
   notify_operator
   rotate_passwords

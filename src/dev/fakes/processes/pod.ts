@@ -47,6 +47,7 @@ const PLACES: Readonly<Record<string, string>> = {
   '/etc/mysql-operator': 'CONFIG',
   '/etc/mysql-credentials': 'CREDENTIALS',
   '/etc/mysql-tls': 'TLS',
+  '/etc/mysql-pod': 'POD_INFO',
   '/etc/backup-keys': 'BACKUP_KEYS',
   '/var/lib/mysql': 'VOLUME',
   '/var/run/mysqld': 'RUN',

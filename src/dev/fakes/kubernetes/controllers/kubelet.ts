@@ -47,6 +47,7 @@ export class Kubelet {
         const key = `${namespace}/${name}`;
         if (type === 'DELETED') this.#vanish(key);
         else this.#pods.add(key);
+        if (type === 'MODIFIED' && !isLeaving(object)) this.#running.get(key)?.refresh?.();
       }
       if (resource === 'persistentvolumeclaims.') {
         if (type === 'DELETED') this.#runtime?.removeVolume(uidOf(object));
@@ -110,7 +111,7 @@ export class Kubelet {
     if (typeof environments === 'string') return environments;
     const claims = this.#claimsOf(pod).map(uidOf);
     const files = () =>
-      filesOf(pod, (kind, name) =>
+      filesOf(this.#api.find(this.#pod, namespaceOf(pod), nameOf(pod)) ?? pod, (kind, name) =>
         this.#api.find(kind === 'Secret' ? this.#secret : this.#configMap, namespaceOf(pod), name),
       );
     const started = this.#runtime?.start(pod, address, claims, environments, files);

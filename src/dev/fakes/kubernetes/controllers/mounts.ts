@@ -1,4 +1,4 @@
-/** What the kubelet mounts from ConfigMaps and Secrets. A pod whose Secret is missing waits for it on its node, without an address. */
+/** What the kubelet mounts from ConfigMaps, Secrets and a pod's labels. A pod whose Secret is missing waits for it on its node, without an address. */
 import { at, type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt } from '../api/objects.ts';
 
@@ -10,6 +10,8 @@ export function filesOf(
   find: (kind: 'ConfigMap' | 'Secret', name: string) => JsonObject | undefined,
 ): MountedFiles {
   const filesFrom = (source: JsonObject): [string, Buffer][] => {
+    if (source.downwardAPI)
+      return objectsAt(source, 'downwardAPI', 'items').map((item) => labelFile(pod, item));
     const [kind, wish] = source.configMap
       ? (['ConfigMap', at(source, 'configMap')] as const)
       : (['Secret', at(source, 'secret')] as const);
@@ -28,6 +30,13 @@ export function filesOf(
       return [textAt(volume, 'name') ?? '', Object.fromEntries(sources.flatMap(filesFrom))];
     }),
   );
+}
+
+/** Empty while the pod lacks the label. */
+function labelFile(pod: JsonObject, item: JsonObject): [string, Buffer] {
+  const [, label = ''] =
+    /^metadata\.labels\['(.+)']$/.exec(textAt(item, 'fieldRef', 'fieldPath') ?? '') ?? [];
+  return [textAt(item, 'path') ?? '', Buffer.from(textAt(pod, 'metadata', 'labels', label) ?? '')];
 }
 
 /** The message of a real kubelet about the first volume that cannot be mounted; undefined: all can. */

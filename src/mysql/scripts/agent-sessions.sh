@@ -1,0 +1,70 @@
+# shellcheck shell=bash
+# A pool keeps its connections, and a Service routes only new ones. So a member that is demoted, or drops out of its group, closes the sessions of
+# applications. It waits for its role label to go first: until then they would come straight back.
+ROUTE_LAG=${ROUTE_LAG:-2} # seconds that kube-proxy may need for a label
+# What a member can serve, as a rank
+NOTHING=0 READS=1 WRITES=2
+serves=$NOTHING served=$NOTHING close_pid='' # `served`: the most that its sessions may expect
+
+close_stale_sessions() {
+  local now
+  case "$state $role" in
+    DOWN*) return ;; # perhaps only slow
+    'ONLINE PRIMARY') now=$WRITES ;;
+    ONLINE*) now=$READS ;;
+    *) now=$NOTHING ;;
+  esac
+  if [ "$now" != "$serves" ]; then
+    [ -z "$close_pid" ] || kill "$close_pid" 2>/dev/null
+    [ "$now" != "$WRITES" ] || : >"$RUN/was-primary"
+    serves=$now close_pid=''
+  fi
+  reap close_pid || return
+  [ "$code" != 0 ] || served=$serves
+  if read_route; then
+    served=$((routed > served ? routed : served)) served=$((serves > served ? serves : served))
+    if [ "$served" -gt "$serves" ]; then close_after_route & close_pid=$!; return; fi
+  fi
+  close_refused_writers
+}
+
+read_route() { # sets `routed`: what the Services send here. Fails in a pod whose template is older than that file
+  local label=''
+  [ -e "$POD_INFO/role" ] || return
+  read -r label <"$POD_INFO/role"
+  case $label in primary) routed=$WRITES ;; secondary) routed=$READS ;; *) routed=$NOTHING ;; esac
+}
+
+close_after_route() {
+  local since=$SECONDS
+  while read_route && [ "$routed" -gt "$serves" ]; do
+    # outside the group its data get older and older, also when nobody moves the label
+    [ "$serves" != "$NOTHING" ] || [ $((SECONDS - since)) -lt 5 ] || break
+    pause 0.05
+  done
+  close_sessions TRUE || return
+  pause "$ROUTE_LAG"
+  close_sessions TRUE
+}
+
+# Whoever reached a former primary later than that, over a slower route, shows by a write that was refused as read-only (error 1290)
+refusals=0
+close_refused_writers() {
+  local refused='ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0'
+  [ "$serves" != "$WRITES" ] && [ -e "$RUN/was-primary" ] && counts_errors || return
+  ask "SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE $refused;" || return
+  [ "$row" != "$refusals" ] || return
+  refusals=$row
+  close_sessions "ID IN (SELECT PROCESSLIST_ID FROM performance_schema.threads
+    JOIN performance_schema.events_errors_summary_by_thread_by_error USING (THREAD_ID) WHERE $refused)" & close_pid=$!
+}
+
+close_sessions() { # close_sessions CONDITION. Never on a server that takes writes, and only those over TCP: the host has a port then
+  local kills
+  kills=$(sql -e "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE @@global.super_read_only AND HOST LIKE '%:%'
+    AND USER NOT IN ('mysql_operator', 'mysql_replication', 'system user', 'unauthenticated user') AND $1" 2>/dev/null) || return
+  [ -n "$kills" ] || return 0
+  printf '%s\n' "$kills" | sql --force 2>/dev/null # one may have ended by itself
+  kills=${kills//[^;]/}
+  say "closed ${#kills} sessions, so that their clients connect again: this member is $state $role"
+}
