@@ -187,6 +187,7 @@ describe('pods that a deleted StatefulSet left behind', () => {
   test('are taken over by a new one of the same name, as they are', async () => {
     await apply(aSet('left'));
     await untilPods('left', 'left-0', 'left-1', 'left-2');
+    await untilStatus('left', { replicas: 3 });
     const before = await podsOf('left');
     await wire.call('DELETE', sets('left'), { body: { propagationPolicy: 'Orphan' } });
     const orphans = await until(
@@ -194,6 +195,11 @@ describe('pods that a deleted StatefulSet left behind', () => {
       (pods) => pods.every((pod) => !pod.metadata.ownerReferences),
     );
     assert.deepEqual(namesOf(orphans), namesOf(before));
+    // its finalizer goes after the owner references: until then, an apply would reach the old one
+    await until(
+      () => wire.call('GET', sets('left')),
+      ({ status }) => status === 404,
+    );
     const { metadata } = await apply(aSet('left'));
     const after = await until(
       () => podsOf('left'),
