@@ -1,11 +1,12 @@
 /** Reads over one session what a member says about itself and its group. */
+import { readPublished } from './agent.ts';
 import { type LastClone, lastClone } from './clone.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
 
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
-  const [[self], peers, [view], [channel], [attribute], clone] = await Promise.all([
+  const [[self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
     rows(server, 'SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly'),
     peersOf(session),
     rows(server, dialect.view),
@@ -16,6 +17,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     ),
     dialect.users ? rows(server, dialect.users) : [],
     lastClone(session),
+    readPublished(session),
   ]);
   const own = peers.find((peer) => peer.uuid === uuid);
   const up = own !== undefined && own.state !== 'OFFLINE';
@@ -36,6 +38,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     halfCloned: clone.half,
     clonedAt: clone.completedAt,
     refused: clone.half ? failedClone(clone) : refusalsIn(refusal),
+    agent,
     users: jsonIn<SetUsers>(attribute?.users),
     trouble: refusal && !clone.half ? said(refusal) : clone.failure && `clone failed: ${clone.failure}`,
   };

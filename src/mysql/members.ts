@@ -77,6 +77,8 @@ export interface MemberAnswer {
   readonly refused: Refusals | undefined;
   /** What the last `setUsers` has done, on this member or on another one of the group. Undefined: there was none, or the server is too old. */
   readonly users: SetUsers | undefined;
+  /** What its agent publishes, by name (agent.ts). Nothing while the agent reconnects, and in pods of earlier releases. */
+  readonly agent?: Readonly<Record<string, string>>;
   /** For a person: the last reason why it could not join or was expelled, from the error log or the clone status. '' when none. */
   readonly trouble: string;
 }

@@ -24,11 +24,30 @@ connect() {
   coproc CLIENT { exec "${CLIENT_COMMAND[@]}" --unbuffered 2>/dev/null; }
   # shellcheck disable=SC2153
   client_pid=$CLIENT_PID; exec 8<&"${CLIENT[0]}" 9>&"${CLIENT[1]}"
-  connected=yes
+  connected=yes unpublished=yes
 }
 ask() { # ask QUERY: sets `row` to the first row of the answer, with spaces between the columns
   [ -n "$connected" ] || connect || return
   if { echo "$1" >&9; } 2>/dev/null && read -r -t 2 row <&8; then row=${row//$'\t'/ }; else disconnect; return 1; fi
+}
+
+# The operator reads these in performance_schema (src/mysql/agent.ts), as variables of this session: that works on a read-only server and a full volume
+QUOTE=\'
+declare -A published=()
+unpublished='' published_news=0
+publish() { # publish NAME VALUE [news]: with `news`, a change wakes the operator
+  [ "${published[$1]-}" != "$2" ] || return 0
+  published[$1]=$2 unpublished=yes
+  [ -z "${3:-}" ] || published_news=$((published_news + 1))
+}
+flush_published() {
+  local name value statement='SET @agent = 1'
+  [ -n "$connected" ] && [ -n "$unpublished" ] || return
+  for name in "${!published[@]}"; do
+    value=${published[$name]//[\\$'\n']/ } # without backslashes, a literal means the same in every sql_mode
+    statement+=", @agent_$name = '${value//$QUOTE/$QUOTE$QUOTE}'"
+  done
+  ask "$statement; SELECT 1;" && unpublished=''
 }
 
 read_secret() { # read_secret FILE…: sets `secret` to their names and values. It runs for ever, so it starts no process

@@ -26,6 +26,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   write_probe_state
   close_stale_sessions
   trigger_archive
+  flush_published
   notify_operator
   rotate_passwords
   reload_tls

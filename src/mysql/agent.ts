@@ -1,0 +1,11 @@
+/** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (`publish` in scripts/agent-lib.sh). */
+import { rows, type Session } from './session.ts';
+
+/** Only the local account counts: any client could set variables of these names. */
+const PUBLISHED =
+  'SELECT SUBSTRING(v.VARIABLE_NAME, 7) AS name, LEFT(CONVERT(v.VARIABLE_VALUE USING utf8mb4), 1000) AS value' +
+  ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
+  " WHERE t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID";
+
+export const readPublished = async ({ server }: Session): Promise<Readonly<Record<string, string>>> =>
+  Object.fromEntries((await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value)]));
