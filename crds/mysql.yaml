@@ -504,6 +504,13 @@ spec:
                   type: object
                   additionalProperties: { type: string }
                   description: Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+                routing:
+                  type: object
+                  description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
+                  required: [mode]
+                  properties:
+                    mode: { type: string, description: 'Member: the elected primary does, also while Knative is down. Function: a failover may need the function.' }
+                    message: { type: string, description: Why the mode is Function. }
                 tls:
                   type: object
                   description: The certificate that the members present.

@@ -427,6 +427,19 @@ volumes?: {
 [k: string]: string
 }
 /**
+ * Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
+ */
+routing?: {
+/**
+ * Member: the elected primary does, also while Knative is down. Function: a failover may need the function.
+ */
+mode: string
+/**
+ * Why the mode is Function.
+ */
+message?: string
+}
+/**
  * The certificate that the members present.
  */
 tls?: {

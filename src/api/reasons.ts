@@ -76,6 +76,7 @@ export const EVENTS = {
   PrimaryChanged: 'another member is the primary now',
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
+  Storage: 'a volume is nearly full, or its expansion has failed',
   Restored: 'a restore is complete; the message names the recovery point',
   Protected: 'the backups are current again',
 } as const;

@@ -25,6 +25,7 @@ export function configMap(
       ...settings.scripts,
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(liveGroupName ?? groupName(namespace, name), mysql.spec.config),
+      ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
       'nudge-url': settings.nudgeUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
     },

@@ -6,6 +6,8 @@ export interface DesiredSettings {
   readonly archiveUrl: string;
   /** The pod's scripts by file name (src/mysql/scripts). */
   readonly scripts: Readonly<Record<string, string>>;
+  /** Whether an elected primary may move the role labels itself (docs/adr/0027). */
+  readonly memberRouting?: boolean;
   /** A fresh random password of letters, digits and a dash. */
   readonly newPassword: () => string;
 }

@@ -1,4 +1,5 @@
 /** Facts and verdict → status. Pure, and the same for the same facts, so that an unchanged cluster gives an unchanged status. */
+
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
@@ -8,11 +9,13 @@ import type { Verdict } from '../decide/verdict.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Standing } from '../facts/standing.ts';
 import { conditions } from './conditions.ts';
+import { routingOf } from './routing.ts';
 
 export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Failure[]): MysqlStatus {
   const { mysql, pods } = facts.observed;
   const bootstrap = verdict.bootstrap ?? facts.record;
   const volumes = volumesWithData(facts);
+  const routing = routingOf(facts);
   const [bound] = presentUsers(mysql);
   return {
     ...(verdict.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
@@ -25,6 +28,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(bootstrap ? { bootstrap } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
+    ...(routing ? { routing } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),
     conditions: [...conditions(facts, verdict, failures)],

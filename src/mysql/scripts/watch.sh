@@ -14,6 +14,10 @@ set -uo pipefail
 . "$SCRIPTS/agent-tls.sh"
 . "$SCRIPTS/agent-auth-cache.sh"
 . "$SCRIPTS/agent-sessions.sh"
+. "$SCRIPTS/agent-route.sh"
+. "$SCRIPTS/agent-events.sh"
+. "$SCRIPTS/agent-storage.sh"
+. "$SCRIPTS/agent-writable.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -21,11 +25,15 @@ trap 'ending=1' TERM INT # no more than this: the timeout of a `read` can cut a 
 trap '' PIPE # writing to a client that has ended must not end this script: it connects again
 for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
+  route_to_primary
   leave_offline_mode
   kill_if_stalled
   write_probe_state
   close_stale_sessions
   trigger_archive
+  manage_events
+  manage_storage
+  check_writable
   flush_published
   notify_operator
   rotate_passwords

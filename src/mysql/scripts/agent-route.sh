@@ -1,0 +1,2 @@
+# shellcheck shell=bash
+route_to_primary() { :; }
