@@ -31,7 +31,13 @@ rules:
     verbs: [get, create, patch]
   - apiGroups: ['']
     resources: [pods]
-    verbs: [list, patch, delete] # patch: the role labels
+    verbs: [get, list, patch, delete] # patch: the role labels. get: to grant it to the members
+  - apiGroups: ['']
+    resources: [serviceaccounts]
+    verbs: [get, create, patch]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [roles, rolebindings]
+    verbs: [get, create, patch] # without escalate and bind: it can grant only what it has
   - apiGroups: ['']
     resources: [persistentvolumeclaims]
     verbs: [list, create, patch] # create: the first volume of a restore. patch: to grow them, to set their owner, and to note what happened

@@ -60,6 +60,8 @@ export const ANNOTATION = {
   place: 'mysql.example.com/place',
   /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/record.ts). */
   archived: 'mysql.example.com/archived',
+  /** On the pods, by an elected primary that moves the role labels (src/mysql/scripts/route.sh): its name, and the time. */
+  routedBy: 'mysql.example.com/routed-by',
   /** On the Mysql, by the user: the errant member (pod name) that is to be replaced by a clone. */
   rebuild: 'mysql.example.com/rebuild',
   /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
@@ -86,6 +88,8 @@ export const secretName = (cluster: string): string => `${cluster}-credentials`;
 export const bindingName = (cluster: string, user: string): string =>
   `${cluster}-${user.replaceAll('_', '-')}`;
 export const certificateName = (cluster: string): string => `${cluster}-certificate`;
+/** ServiceAccount, Role, RoleBinding and token of the member agent. No user's Secret has a dot, and knative/policy knows the accounts by this end. */
+export const agentName = (cluster: string): string => `${cluster}.mysql-agent`;
 export const configMapName = (cluster: string): string => `${cluster}-config`;
 export const disruptionBudgetName = (cluster: string): string => cluster;
 export const podName = (cluster: string, ordinal: number): string => `${cluster}-${ordinal}`;

@@ -5,6 +5,7 @@
  * Every method takes an AbortSignal as deadline and throws only `Retryable` or `Permanent` (src/errors.ts):
  * Retryable for 408/409/429/5xx, connection errors and an expired deadline, Permanent for the rest.
  */
+
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type {
@@ -14,8 +15,10 @@ import type {
   Pod,
   Secret,
   Service,
+  ServiceAccount,
 } from 'kubernetes-types/core/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
+import type { Role, RoleBinding } from 'kubernetes-types/rbac/v1.d.ts';
 import type { Live, Named } from '../api/live.ts';
 import type { Mysql } from '../api/mysql.ts';
 import type { EventReason } from '../api/reasons.ts';
@@ -34,6 +37,9 @@ export interface Kinds {
   readonly PersistentVolumeClaim: PersistentVolumeClaim;
   readonly CronJob: CronJob;
   readonly Job: Job;
+  readonly ServiceAccount: ServiceAccount;
+  readonly Role: Role;
+  readonly RoleBinding: RoleBinding;
 }
 export type Kind = keyof Kinds;
 

@@ -18,6 +18,9 @@ const RESOURCES: Readonly<Record<Kind, Resource>> = {
   PersistentVolumeClaim: { apiVersion: 'v1', plural: 'persistentvolumeclaims' },
   CronJob: { apiVersion: 'batch/v1', plural: 'cronjobs' },
   Job: { apiVersion: 'batch/v1', plural: 'jobs' },
+  ServiceAccount: { apiVersion: 'v1', plural: 'serviceaccounts' },
+  Role: { apiVersion: 'rbac.authorization.k8s.io/v1', plural: 'roles' },
+  RoleBinding: { apiVersion: 'rbac.authorization.k8s.io/v1', plural: 'rolebindings' },
 };
 
 export const apiVersionOf = (kind: Kind): string => RESOURCES[kind].apiVersion;

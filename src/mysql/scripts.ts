@@ -27,6 +27,7 @@ const NAMES = [
   'agent-writable.sh',
   'probe.sh',
   'stop.sh',
+  'route.sh',
   'job.sh',
   'facts.sh',
   'clone.sh',

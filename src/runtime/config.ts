@@ -23,6 +23,8 @@ export interface Config extends ServingConfig {
   /** The operator's own image, which the backup Jobs run; undefined: it is read from the pod of this process. */
   readonly image: string | undefined;
   readonly namespace: string;
+  /** Off unless set, because it needs RBAC permissions that earlier manifests do not grant. */
+  readonly memberRouting: boolean;
 }
 
 export interface ArchiveConfig extends ServingConfig {
@@ -133,6 +135,7 @@ export function readConfig(env: Environment, namespace: string | undefined): Con
     archiveUrl: functionUrl(env, 'ARCHIVE_URL', service + ARCHIVE, namespace),
     image: env.OPERATOR_IMAGE || undefined,
     namespace: namespace || OPERATOR,
+    memberRouting: isTrue(env, 'MEMBER_ROUTING'),
   };
 }
 
@@ -217,6 +220,12 @@ const numbersFrom =
     );
   };
 
+function isTrue(env: Environment, name: string): boolean {
+  const text = env[name] || 'false';
+  if (text === 'true' || text === 'false') return text === 'true';
+  throw new InvalidConfig(`${name} must be true or false, not ${JSON.stringify(text)}`);
+}
+
 function logLevel(env: Environment): string {
   const level = env.LOG_LEVEL || 'info';
   if (LEVELS.includes(level)) return level;
@@ -262,6 +271,7 @@ const COMMON = [
 
 export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
+  ['MEMBER_ROUTING', 'true, as in the manifests: an elected primary moves the role labels itself (false)'],
   ['OPERATOR_IMAGE', "the operator's own image, for the backup Jobs (that of this pod)"],
   ['NUDGE_URL', 'where members post notifications (http://<K_SERVICE>.<namespace>.svc.cluster.local/)'],
   ['ARCHIVE_URL', 'where members request binlog archiving (http://<K_SERVICE>-archive.…)'],

@@ -40,7 +40,10 @@ namespaces of its own for everything else, and removes both at the end.
 
 Faults that kubectl has no word for are done by commands of yours; a test that lacks one fails the run:
   CLUSTER_CUT, CLUSTER_HEAL   cut NAMESPACE/POD (the last argument) off from all other pods, and undo it
-  CLUSTER_NODE                run its arguments as a command on the node, as root (a cluster of one node)`;
+  CLUSTER_NODE                run its arguments as a command on the first node, as root. Keep the other nodes cordoned
+  CLUSTER_POWER               takes off, on, cut or heal, and a node other than the first: its power, or its network cable
+
+With HIKARI_IMAGE, built from test/e2e/faults/hikari, the tests pool-… write through HikariCP too.`;
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 /** Tests that run on the embedded API too. */

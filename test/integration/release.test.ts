@@ -154,7 +154,7 @@ describe('the release', { skip: withoutKubectl }, () => {
       const overlay = join(root, 'dist', `overlay-${process.pid}`);
       mkdirSync(overlay, { recursive: true });
       const kustomization = {
-        resources: ['../../knative', '../../crds', '../../knative/monitoring'],
+        resources: ['../../knative', '../../crds', '../../knative/policy', '../../knative/monitoring'],
         images: [{ name: 'dev.local/mysql-operator', newName, newTag, digest }],
       };
       writeFileSync(join(overlay, 'kustomization.yaml'), JSON.stringify(kustomization));
@@ -183,6 +183,34 @@ describe('the release', { skip: withoutKubectl }, () => {
       const [{ rules }] = objects['PrometheusRule mysql-operator'].spec.groups;
       const alert = rules.find((rule: { alert: string }) => rule.alert === 'MysqlResyncFailing');
       assert.match(alert.expr, /> 1800$/);
+    });
+
+    test('has the tolerations of the overlay node-loss, on request', async () => {
+      const overlay = objectsOf(
+        (await run('kubectl', ['kustomize', join(root, 'knative/overlays/node-loss')])).stdout,
+      );
+      const objects = await template('--set', 'leaveLostNodes=true');
+      for (const name of ['Service mysql-operator', 'Service mysql-operator-archive']) {
+        const { tolerations } = objects[name].spec.template.spec;
+        assert.deepEqual(
+          [tolerations.length, tolerations],
+          [2, overlay[name].spec.template.spec.tolerations],
+        );
+      }
+    });
+
+    test('turns member routing off on request, and not for the values of an earlier release', async () => {
+      for (const [given, value] of [
+        ['false', 'false'],
+        ['null', 'true'],
+      ]) {
+        const { spec } = (await template('--set', `memberRouting=${given}`))['Service mysql-operator'];
+        assert.deepEqual(spec.template.spec.containers[0].env.at(-1), { name: 'MEMBER_ROUTING', value });
+      }
+    });
+
+    test('has no admission policy for a Kubernetes that knows none', async () => {
+      assert.doesNotMatch(Object.keys(await template('--kube-version', 'v1.29.5')).join(), /AdmissionPolicy/);
     });
 
     for (const [value, named] of [

@@ -409,7 +409,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
       MYSQL,
       `#!/bin/bash
       while read -r query; do case $query in
-        *@@global.gtid_executed*) read -r answer <'${executed}'; printf . >>'${asked}' ;;
+        'SELECT @@global.gtid_executed;') read -r answer <'${executed}'; printf . >>'${asked}' ;;
         *) read -r answer <'${state}'; printf _ >>'${asked}' ;;
       esac; printf '%s\n' "$answer"; done`,
     );
@@ -417,7 +417,15 @@ describe('watch.sh, the watch in a member’s pod', () => {
     const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
     cleanup.defer(() => void socket.close());
     const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
-      env: { ...pod.env, MYSQL, TICK_SECONDS: '0.01', ARCHIVE_EVERY: '0', ARCHIVE_LATE: '1', REPEAT: '0' },
+      env: {
+        ...pod.env,
+        MYSQL,
+        TICK_SECONDS: '0.01',
+        ALERT_SECONDS: '0',
+        ARCHIVE_EVERY: '0',
+        ARCHIVE_LATE: '1',
+        REPEAT: '0',
+      },
       stdio: 'ignore',
     });
     const ended = once(watch, 'exit');

@@ -45,6 +45,8 @@ export class Pod {
   cgroup: Cgroup | undefined;
   /** Lines of my.cnf that only this pod has. */
   settings: readonly string[] = [];
+  /** Environment variables that only this pod has. */
+  variables: NodeJS.ProcessEnv = {};
   /** Everything that the scripts and the server have printed. */
   log = '';
   #container: Container | undefined;
@@ -146,6 +148,7 @@ export class Pod {
       ].join('\n'),
       CGROUP: this.cgroup?.mount ?? at('no-cgroup'),
       TERMINATION_LOG: at('termination-log'),
+      ...this.variables,
     };
   }
 

@@ -34,8 +34,9 @@ const manifests = (file: string): Manifest[] =>
   );
 
 /** `group/resource verb` for each thing that the roles of a file allow. */
-const allowed = (file: string): string[] =>
-  manifests(file)
+const allowed = (file: string): string[] => rightsOf(manifests(file));
+const rightsOf = (roles: readonly Manifest[]): string[] =>
+  roles
     .flatMap(({ rules = [] }) => rules)
     .flatMap(({ apiGroups, resources, verbs }) =>
       apiGroups.flatMap((group) =>
@@ -85,6 +86,8 @@ function aClient() {
   const plain = sender({ server: new URL(api.url), options: async () => ({}) });
   const send: Send = (request, signal) => {
     for (const one of needed(request)) used.add(one);
+    // nobody may grant a right without having it
+    if (request.body) for (const one of rightsOf([request.body as Manifest])) used.add(one);
     return plain(request, signal);
   };
   return { used, client: new KubernetesClient({ send, clock, instance: 'test' }) };
@@ -97,6 +100,7 @@ describe('the role of the function', () => {
       nudgeUrl: 'http://function/',
       archiveUrl: 'http://archive/',
       scripts: {},
+      memberRouting: true,
       newPassword,
     };
     const signal = AbortSignal.timeout(60_000);

@@ -7,6 +7,7 @@ interface Writes {
     readonly kind: Kind;
     readonly object: Named<Kinds[Kind]>;
     readonly live: Identity | undefined;
+    readonly optional?: true;
   };
   readonly create: { readonly kind: Kind; readonly object: Named<Kinds[Kind]> };
   readonly delete: { readonly target: Identity };

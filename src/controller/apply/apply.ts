@@ -41,14 +41,19 @@ export async function apply(
   const changed = new Set<string>();
   const set = `StatefulSet/${statefulSetName(observed.mysql.metadata.name)}`;
 
+  let skipsOptional = false;
   // one after the other, as objects build on each other
   for (const write of actions.filter(isWrite)) {
     const definition = definitionOfWrite(write);
     // a pod that this pass has just relabelled has a new resourceVersion, and the API server would refuse the deletion
     if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
+    const isOptional = write.do === 'apply' && write.optional;
+    if (isOptional && skipsOptional) continue;
     const result = await attempt(definition, () => definition.carryOut(write, sources.cluster, signal));
     if (result === true) changed.add(objectOf(write));
-    done.push(result);
+    // Kubernetes would delete a token without its account, in every pass
+    if (isOptional && result instanceof Error) skipsOptional = true;
+    if (!(isOptional && result instanceof Permanent)) done.push(result);
   }
   // side by side, as each may take a second
   const orders = actions.filter(isOrder).map(async (order) => {

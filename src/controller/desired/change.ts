@@ -11,6 +11,8 @@ export interface Change<K extends Kind = Kind> {
   readonly kind: K;
   readonly object: Named<Kinds[K]>;
   readonly live: Identity | undefined;
+  /** The cluster works without it, so a quota or a policy that refuses it is no failure. */
+  readonly optional?: true;
 }
 
 /** Undefined when the live object already is as wanted. */

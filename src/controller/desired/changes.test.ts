@@ -26,6 +26,10 @@ const NONE: Children = {
   disruptionBudget: undefined,
   backupJob: undefined,
   verifyJob: undefined,
+  agentAccount: undefined,
+  agentRole: undefined,
+  agentRoleBinding: undefined,
+  agentToken: undefined,
 };
 
 describe('a new Mysql', () => {

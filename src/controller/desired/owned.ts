@@ -3,9 +3,11 @@
  * line here is observed, made, mended, and left alone while it belongs to somebody else. A new kind also needs a line in kubernetes/resources.ts
  * and the permissions (knative/base).
  */
+
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
+  agentName,
   backupName,
   certificateName,
   configMapName,
@@ -18,6 +20,7 @@ import {
   verifyName,
 } from '../../api/names.ts';
 import type { Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
+import { agentAccount, agentRole, agentRoleBinding, agentToken } from './agent.ts';
 import { backupJob, verifyJob } from './backup.ts';
 import { type Change, changeTo } from './change.ts';
 import { configMap } from './config-map.ts';
@@ -59,7 +62,7 @@ interface Owned<K extends Kind = Kind> {
   change(wish: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
   readonly whenForeign: AllowedDuties;
   /** Whether it may be there: if not, it is not even looked for. Absent: always. */
-  readonly mayExist?: (mysql: Mysql) => boolean;
+  readonly mayExist?: (mysql: Mysql, memberRouting: boolean) => boolean;
   /** Whether the spec asks for it: if not, it is deleted. Absent: always. */
   readonly isWanted?: (mysql: Mysql) => boolean;
 }
@@ -97,6 +100,24 @@ const scheduled = (name: (cluster: string) => string, build: Build): Owned<'Cron
     ),
 });
 
+const hasAgent = ({ spec }: Mysql, memberRouting = false): boolean => memberRouting && spec.size > 1;
+
+/** A part of the member agent's identity. Beside somebody else's account or Role nothing is written: members would get its rights. */
+const ofAgent = <K extends Kind>(
+  kind: K,
+  build: (mysql: Mysql, membership: Membership) => Named<Kinds[K]>,
+): Owned<K> => ({
+  kind,
+  name: agentName,
+  change: ({ mysql, membership, settings }, live) => {
+    const change =
+      hasAgent(mysql, settings.memberRouting) && changeTo(mysql, kind, build(mysql, membership), live);
+    return change ? { ...change, optional: true } : undefined;
+  },
+  whenForeign: 'noObjects',
+  mayExist: hasAgent,
+});
+
 const OWNED = {
   secret: {
     kind: 'Secret',
@@ -111,6 +132,10 @@ const OWNED = {
     change: ({ mysql, pair }: BuildInput, live: Live<Secret> | undefined) => tlsChange(mysql, live, pair),
     whenForeign: 'all',
   },
+  agentAccount: ofAgent('ServiceAccount', agentAccount),
+  agentRole: ofAgent('Role', agentRole),
+  agentRoleBinding: ofAgent('RoleBinding', agentRoleBinding),
+  agentToken: ofAgent('Secret', agentToken),
   configMap: kept(
     'ConfigMap',
     configMapName,

@@ -13,12 +13,11 @@ const labels = {
   'mysql.example.com/cluster': 'db',
 };
 
-/**
- * When this changes, every member of every cluster restarts. An upgrade of the operator must not cause that
- * without need.
- */
+const annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run' };
+
+/** Running pods keep an earlier template (docs/adr/0026), so the function and the scripts must work with both. */
 const PINNED: PodTemplateSpec = {
-  metadata: { labels },
+  metadata: { labels, annotations },
   spec: {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
@@ -34,14 +33,15 @@ const PINNED: PodTemplateSpec = {
     affinity: {
       podAntiAffinity: {
         preferredDuringSchedulingIgnoredDuringExecution: [
-          {
-            weight: 100,
-            podAffinityTerm: {
-              topologyKey: 'kubernetes.io/hostname',
-              labelSelector: { matchLabels: { app: 'mysql', 'mysql.example.com/cluster': 'db' } },
-            },
+          'kubernetes.io/hostname',
+          'topology.kubernetes.io/zone',
+        ].map((topologyKey) => ({
+          weight: 100,
+          podAffinityTerm: {
+            topologyKey,
+            labelSelector: { matchLabels: { app: 'mysql', 'mysql.example.com/cluster': 'db' } },
           },
-        ],
+        })),
       },
     },
     containers: [
@@ -91,6 +91,7 @@ const PINNED: PodTemplateSpec = {
           { name: 'run', mountPath: '/var/run/mysqld' },
           { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
           { name: 'pod-info', mountPath: '/etc/mysql-pod', readOnly: true },
+          { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
         ],
       },
     ],
@@ -127,12 +128,13 @@ const PINNED: PodTemplateSpec = {
           ],
         },
       },
+      { name: 'agent-token', secret: { secretName: 'db.mysql-agent', defaultMode: 0o440, optional: true } },
     ],
   },
 };
 
 describe('the pod template of a plain Mysql', () => {
-  test('never changes', () => {
+  test('changes only on purpose', () => {
     assert.deepEqual(podTemplate(aMysql()), PINNED);
   });
 });
@@ -156,7 +158,10 @@ describe('spec.podTemplate', () => {
     const { metadata } = podTemplate(
       aMysql({ podTemplate: { labels: { team: 'shop', app: 'mine' }, annotations: { note: 'x' } } }),
     );
-    assert.deepEqual(metadata, { labels: { ...labels, team: 'shop' }, annotations: { note: 'x' } });
+    assert.deepEqual(metadata, {
+      labels: { ...labels, team: 'shop' },
+      annotations: { ...annotations, note: 'x' },
+    });
   });
 
   test('cannot set the labels of a role', () => {
@@ -169,7 +174,7 @@ describe('spec.podTemplate', () => {
         },
       }),
     );
-    assert.deepEqual(metadata, { labels });
+    assert.deepEqual(metadata, { labels, annotations });
   });
 });
 

@@ -15,6 +15,7 @@ import type {
 import type { Mysql } from '../../api/mysql.ts';
 import {
   ANNOTATION,
+  agentName,
   certificateName,
   configMapName,
   GROUP_PORT_57,
@@ -67,13 +68,15 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
   const { name } = mysql.metadata;
   const { podTemplate: user = {}, config } = mysql.spec;
   const annotations = {
+    // the cluster autoscaler takes an emptyDir for data, and would keep the node
+    'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     ...withoutOwn(user.annotations),
     ...(config && Object.keys(config).length > 0 ? { [ANNOTATION.config]: digest(config) } : {}),
   };
   return {
     metadata: {
       labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
-      ...(Object.keys(annotations).length > 0 ? { annotations } : {}),
+      annotations,
     },
     spec: {
       automountServiceAccountToken: false,
@@ -81,7 +84,7 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
       terminationGracePeriodSeconds: GRACE_SECONDS,
       securityContext: podSecurity,
       // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
-      affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name),
+      affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
       ...placement(mysql),
       ...(user.topologySpreadConstraints
         ? {
@@ -90,7 +93,7 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
           }
         : {}),
       containers: [container(mysql)],
-      volumes: [...memberVolumes(mysql), tlsVolume(name), POD_INFO],
+      volumes: [...memberVolumes(mysql), tlsVolume(name), POD_INFO, agentVolume(name)],
     },
   };
 }
@@ -161,6 +164,14 @@ const POD_INFO: Volume = {
   },
 };
 
+export const AGENT_VOLUME = 'agent-token';
+
+/** Mounted also where there is no such Secret, so that switching member routing on or off changes no pod. */
+const agentVolume = (cluster: string): Volume => ({
+  name: AGENT_VOLUME,
+  secret: { secretName: agentName(cluster), defaultMode: 0o440, optional: true },
+});
+
 /** A role label in the template would put every new pod behind the primary Service. */
 const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Record<string, string> =>
   Object.fromEntries(Object.entries(labels).filter(([key]) => !key.startsWith(`${DOMAIN}/`)));
@@ -196,21 +207,20 @@ function container(mysql: Mysql): Container {
       ...memberMounts,
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
+      { name: AGENT_VOLUME, mountPath: '/etc/mysql-agent', readOnly: true },
     ],
   };
 }
 
-/** Members avoid each other's nodes where there are enough of them, and so do the Jobs that copy them. */
-export const apartFromMembers = (name: string): Affinity => ({
+const NODE = 'kubernetes.io/hostname';
+const ZONE = 'topology.kubernetes.io/zone';
+
+/** Members avoid each other's nodes and zones where there are enough of them. The Jobs that copy them avoid only their nodes. */
+export const apartFromMembers = (name: string, topologyKeys: readonly string[] = [NODE]): Affinity => ({
   podAntiAffinity: {
-    preferredDuringSchedulingIgnoredDuringExecution: [
-      {
-        weight: 100,
-        podAffinityTerm: {
-          topologyKey: 'kubernetes.io/hostname',
-          labelSelector: { matchLabels: selectorLabels(name) },
-        },
-      },
-    ],
+    preferredDuringSchedulingIgnoredDuringExecution: topologyKeys.map((topologyKey) => ({
+      weight: 100,
+      podAffinityTerm: { topologyKey, labelSelector: { matchLabels: selectorLabels(name) } },
+    })),
   },
 });

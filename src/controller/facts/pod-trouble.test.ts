@@ -16,6 +16,23 @@ describe('the trouble of a pod', () => {
     );
   });
 
+  test('is its node, with the taint that frees it, when the node controller has taken its readiness', () => {
+    const troubleWith = (containers: string, more = {}) => {
+      const conditions = [
+        { type: 'Ready', status: 'False' },
+        { type: 'ContainersReady', status: containers },
+      ];
+      const status = { phase: 'Running', podIP: '10.0.0.1', conditions };
+      return podTrouble({ spec: { nodeName: 'n2', containers: [], ...more }, status }, new Date());
+    };
+    assert.deepEqual(troubleWith('True'), {
+      why: 'is on a node that is not ready: if n2 is powered off, run kubectl taint node n2 node.kubernetes.io/out-of-service=nodeshutdown:NoExecute',
+      stuck: false,
+    });
+    assert.equal(troubleWith('False'), undefined);
+    assert.equal(troubleWith('True', { readinessGates: [{ conditionType: 'balancer' }] }), undefined);
+  });
+
   for (const reason of [
     'ImagePullBackOff',
     'ErrImagePull',

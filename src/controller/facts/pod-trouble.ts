@@ -17,15 +17,17 @@ const OVERDUE = 30_000;
  * be mounted.
  */
 export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | undefined {
-  const { metadata, spec, status } = pod;
+  const { metadata, status } = pod;
   if (metadata?.deletionTimestamp) {
     return now.getTime() - Date.parse(metadata.deletionTimestamp) < OVERDUE
       ? { why: 'is being deleted', stuck: false }
       : {
-          why: `is being deleted and does not end: if ${spec?.nodeName ?? 'its node'} is off for good, delete the pod with --force`,
+          why: `is being deleted and does not end: ${outOfService(pod)}`,
           stuck: true,
         };
   }
+  // not stuck: the node may come back, and its server may be serving all the while
+  if (isOnLostNode(pod)) return { why: `is on a node that is not ready: ${outOfService(pod)}`, stuck: false };
   for (const container of [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]) {
     const waiting = container.state?.waiting;
     if (ranOutOfMemory(container)) return { why: outOfMemory(pod), stuck: true };
@@ -46,6 +48,18 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (status?.phase !== 'Running') return { why: `is ${status?.phase ?? 'Pending'}`, stuck: false };
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
 }
+
+/** The node controller marks the pods of a silent node as not Ready, and leaves what the kubelet said last. So no right to read nodes is needed. */
+function isOnLostNode({ spec, status }: Pod): boolean {
+  const statusOf = (wanted: string) => status?.conditions?.find(({ type }) => type === wanted)?.status;
+  return (
+    statusOf('Ready') === 'False' && statusOf('ContainersReady') === 'True' && !spec?.readinessGates?.length
+  );
+}
+
+/** The taint detaches the volume at once. After `kubectl delete --force`, that takes six minutes or more. */
+const outOfService = ({ spec }: Pod, node: string = spec?.nodeName ?? '<node>'): string =>
+  `if ${node} is powered off, run kubectl taint node ${node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 
 /** How a container ended that does not run. While the kubelet waits to start it again, it only tells for how long. */
 const endOf = ({ state, lastState }: ContainerStatus) =>

@@ -5,9 +5,14 @@ import { selectorLabels } from '../../api/names.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { type Children, owned } from '../desired/owned.ts';
 
-export async function readChildren(mysql: Mysql, cluster: Cluster, signal: AbortSignal): Promise<Children> {
+export async function readChildren(
+  mysql: Mysql,
+  cluster: Cluster,
+  memberRouting: boolean,
+  signal: AbortSignal,
+): Promise<Children> {
   const { namespace, name } = mysql.metadata;
-  const possible = owned.filter(([, { mayExist }]) => mayExist?.(mysql) ?? true);
+  const possible = owned.filter(([, { mayExist }]) => mayExist?.(mysql, memberRouting) ?? true);
   const read = [...Map.groupBy(possible, ([, { kind }]) => kind)].map(async ([kind, ofKind]) => {
     // several objects of a kind take one request: a list of ours. Not so Secrets: who may list them can read all that there are
     const ours =

@@ -1,7 +1,8 @@
 /**
- * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a settled Mysql the API server gets nine
+ * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a settled Mysql the API server gets a dozen
  * requests in two round trips, or two requests when the last look was just now (recent.ts). Nothing of an event is used.
  */
+
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { isOlderThan } from '../../api/generation.ts';
@@ -21,6 +22,7 @@ import { accessOf } from '../../mysql/access.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Issue, Pair } from '../desired/pair.ts';
+import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
 import { readChildren } from './children.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
@@ -34,6 +36,7 @@ export interface Sources extends JobSources {
   readonly clock: () => Date;
   /** Makes certificates. */
   readonly issue: Issue;
+  readonly settings?: Pick<DesiredSettings, 'memberRouting'>;
   /** Without it, everything is read. */
   readonly recent?: Recent | undefined;
 }
@@ -51,7 +54,7 @@ export async function observe(
 
   const known = recent?.around(first, clock());
   const [{ children, claims, givenTls, bindings }, allPods, jobs] = await Promise.all([
-    known ?? readAround(first, cluster, signal),
+    known ?? readAround(first, sources, signal),
     cluster.list('Pod', namespace, selectorLabels(name), signal),
     readJobs(first, cluster, sources, signal),
   ]);
@@ -88,11 +91,15 @@ export async function observe(
   };
 }
 
-async function readAround(mysql: Mysql, cluster: Cluster, signal: AbortSignal): Promise<Surroundings> {
+async function readAround(
+  mysql: Mysql,
+  { cluster, settings }: Sources,
+  signal: AbortSignal,
+): Promise<Surroundings> {
   const { namespace, name } = mysql.metadata;
   const { tlsSecret } = mysql.spec;
   const [children, claims, givenTls, bindings] = await Promise.all([
-    readChildren(mysql, cluster, signal),
+    readChildren(mysql, cluster, settings?.memberRouting ?? false, signal),
     cluster.list('PersistentVolumeClaim', namespace, selectorLabels(name), signal),
     tlsSecret ? cluster.get('Secret', namespace, tlsSecret, signal) : undefined,
     Promise.all(

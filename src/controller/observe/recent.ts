@@ -1,5 +1,5 @@
 /**
- * What this process has just read around a Mysql: the objects that it owns, and its volume claims. They take seven of the nine requests of a
+ * What this process has just read around a Mysql: the objects that it owns, and its volume claims. They take all but two of the requests of a
  * look. While a change is followed, events come by the dozen, and they tell of the Mysql and its pods, hardly ever of anything around them.
  */
 import type { Mysql } from '../../api/mysql.ts';

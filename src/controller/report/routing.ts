@@ -1,7 +1,41 @@
 /** status.routing: whether a failover needs the function. Each member's agent tries its access to the API server and publishes the result. */
+
 import type { MysqlStatus } from '../../api/mysql.ts';
+import { agentName } from '../../api/names.ts';
+import { AGENT_VOLUME } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 
-export function routingOf({ observed }: Facts): MysqlStatus['routing'] {
-  return observed.mysql.status?.routing;
+type Routing = MysqlStatus['routing'];
+
+const byFunction = (message: string): Routing => ({ mode: 'Function', message });
+
+export function routingOf({ observed: { mysql, children }, staying, size, name }: Facts): Routing {
+  if (size < 2 || !children.configMap) return undefined;
+  if (!children.configMap.data?.['member-routing'])
+    return byFunction('MEMBER_ROUTING is off in this installation.');
+  const {
+    agentAccount: ServiceAccount,
+    agentRole: Role,
+    agentRoleBinding: RoleBinding,
+    agentToken: Secret,
+  } = children;
+  const [missing] =
+    Object.entries({ ServiceAccount, Role, RoleBinding, Secret }).find(([, live]) => !live) ?? [];
+  if (missing)
+    return byFunction(
+      `There is no ${missing} ${agentName(name)}. If that lasts, a quota or an admission policy refuses it.`,
+    );
+  const old = staying.find(
+    ({ pod }) => pod && !pod.spec?.volumes?.some((volume) => volume.name === AGENT_VOLUME),
+  );
+  if (old)
+    return byFunction(
+      `${old.name} was started by an earlier operator: run kubectl rollout restart statefulset ${name}.`,
+    );
+  const unable = staying.find(({ answer }) => (answer?.agent?.routing ?? 'ok') !== 'ok');
+  if (unable) return byFunction(`${unable.name} ${unable.answer?.agent?.routing}.`);
+  // a member that restarts has not tried yet, and is no news
+  const haveAllTried = staying.length > 1 && staying.every(({ answer }) => answer?.agent?.routing);
+  if (haveAllTried || mysql.status?.routing?.mode === 'Member') return { mode: 'Member' };
+  return byFunction('Not every member has confirmed its access to the API server yet.');
 }

@@ -5,6 +5,7 @@ SCRIPTS=${BASH_SOURCE%/*}                    # a member's own copy (run.sh); in 
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
 POD_INFO=${POD_INFO:-/etc/mysql-pod}         # role: this pod's role label, by the downward API
+AGENT_TOKEN=${AGENT_TOKEN:-/etc/mysql-agent} # token, ca.crt: for the role labels alone
 VOLUME=${VOLUME:-/var/lib/mysql}
 DATA=$VOLUME/data
 RUN=${RUN:-/var/run/mysqld}

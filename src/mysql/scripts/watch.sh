@@ -39,7 +39,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   rotate_passwords
   reload_tls
   warm_auth_cache
-  pause "$TICK_SECONDS"
+  await_tick
 done
 for pid in $(jobs -p); do kill "$pid" 2>/dev/null; done
 exit 0

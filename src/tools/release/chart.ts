@@ -11,6 +11,7 @@ export interface ChartSource {
   /** Rendered, with `image` in them. */
   readonly operator: string;
   readonly crd: string;
+  readonly policy: string;
   readonly monitoring: string;
   /** A Mysql to begin with. */
   readonly sample: string;
@@ -25,6 +26,7 @@ export function chart(source: ChartSource): Readonly<Record<string, string>> {
     'README.md': README,
     'templates/crd.yaml': crdTemplate(source.crd),
     'templates/operator.yaml': operatorTemplate(source),
+    'templates/policy.yaml': `{{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}\n${source.policy}{{- end }}\n`,
     'templates/monitoring.yaml': monitoringTemplate(source.monitoring),
     'templates/NOTES.txt': notes(source.sample),
   };
@@ -88,6 +90,18 @@ export const VALUES = {
     default: 5,
     schema: { enum: [5, 10, 15, 20, 30] },
   },
+  memberRouting: {
+    about:
+      'An elected primary moves the role labels itself, so that a failover needs neither the function nor Knative',
+    default: true,
+    schema: { type: 'boolean' },
+  },
+  leaveLostNodes: {
+    about:
+      "Both functions leave a lost node after 10 s instead of 300 s. Needs Knative's feature kubernetes.podspec-tolerations",
+    default: false,
+    schema: { type: 'boolean' },
+  },
   monitoring: {
     about: 'Alerts for the Prometheus operator, and a configuration for kube-state-metrics',
     default: false,
@@ -111,7 +125,8 @@ const SCHEMA = {
     // Helm adds it when the chart is part of another one
     global: { type: 'object' },
   },
-  required: Object.keys(VALUES),
+  // not the later ones: helm upgrade --reuse-values brings no new defaults
+  required: ['image', 'imagePullSecrets', 'resyncMinutes', 'monitoring'],
   additionalProperties: false,
 };
 
@@ -132,6 +147,14 @@ const GUARD = `{{- if ne .Release.Namespace "mysql-operator" }}
 {{- end }}
 `;
 
+/** The same as in knative/overlays/node-loss. */
+const LOST_NODE = ['unreachable', 'not-ready'].map((taint) => ({
+  key: `node.kubernetes.io/${taint}`,
+  operator: 'Exists',
+  effect: 'NoExecute',
+  tolerationSeconds: 10,
+}));
+
 const operatorTemplate = ({ operator, image }: ChartSource): string => {
   const documents = verbatim(operator)
     .split('\n---\n')
@@ -144,6 +167,14 @@ const operatorTemplate = ({ operator, image }: ChartSource): string => {
     );
   return put(GUARD + documents.join('\n---\n'), [
     [`image: ${image}`, 'image: {{ .Values.image }}'],
+    [
+      'name: MEMBER_ROUTING\n          value: "true"',
+      'name: MEMBER_ROUTING\n          value: {{ ne (toString .Values.memberRouting) "false" | quote }}',
+    ],
+    [
+      '\n      containerConcurrency:',
+      `\n{{- if .Values.leaveLostNodes }}\n      tolerations: ${JSON.stringify(LOST_NODE)}\n{{- end }}\n      containerConcurrency:`,
+    ],
     ["schedule: '*/5 * * * *'", "schedule: '*/{{ .Values.resyncMinutes }} * * * *'"],
     [
       'name: RESYNC_PERIOD_MINUTES\n              value: "5"',

@@ -48,6 +48,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const operator = rendered('knative');
   const crd = rendered('crds');
   const monitoring = rendered('knative/monitoring');
+  const policy = rendered('knative/policy');
   const bundles = await makePrograms(root, programs);
   const tag = `${options.image}:${version}`;
   const archive = await imageArchive(process.execPath, programs, tag);
@@ -61,10 +62,11 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const files: Readonly<Record<string, string | Buffer>> = {
     'mysql-operator-crd.yaml': `# Whoever deletes this deletes every Mysql.\n${crd}`,
     'mysql-operator.yaml': `# mysql-operator ${version}. mysql-operator-crd.yaml comes first.\n${released}`,
+    'mysql-operator-policy.yaml': policy,
     'mysql-operator-monitoring.yaml': monitoring,
     'mysql-operator-image.tar': archive.bytes,
     [`mysql-operator-${version}.tgz`]: await packed('mysql-operator', {
-      ...chart({ version, image, operator: released, crd, monitoring, sample }),
+      ...chart({ version, image, operator: released, crd, policy, monitoring, sample }),
       LICENSE: license,
     }),
     [PROGRAM]: plugin.program,

@@ -1,27 +1,47 @@
-/** Runs in a pod with a user's Secret: writes through connection pools with their default settings, and prints `POOL ID MILLISECONDS` for each row. */
+/**
+ * Runs in a pod with a user's Secret, and prints `CLIENT ID MILLISECONDS` for each acknowledged row. The arguments name the clients: pools with their
+ * default settings, and `plain`, which has timeouts of a second and reconnects after any error.
+ */
 import { setTimeout as pause } from 'node:timers/promises';
 import knex from 'knex';
 import mysql2 from 'mysql2';
 import { Sequelize } from 'sequelize';
 
 const { uri = '' } = process.env;
-const END = Date.now() + 3_600_000;
+const END = Date.now() + 7_200_000;
 const ofKnex = knex({ client: 'mysql2', connection: uri });
 const ofSequelize = new Sequelize(uri, { dialectModule: mysql2, logging: false });
-let last = 0;
 
-async function write(pool: string, query: (statement: string) => Promise<unknown>): Promise<void> {
-  for (; Date.now() < END; await pause(100)) {
+let connection: mysql2.Connection | undefined;
+async function plain(sql: string): Promise<void> {
+  connection ??= mysql2.createConnection({ uri, connectTimeout: 1_000 }).on('error', () => undefined);
+  try {
+    await connection.promise().query({ sql, timeout: 1_000 });
+  } catch (error) {
+    connection.destroy();
+    connection = undefined;
+    throw error;
+  }
+}
+
+let last = 0;
+async function write(
+  client: string,
+  period: number,
+  query: (statement: string) => Promise<unknown>,
+): Promise<void> {
+  if (!process.argv.includes(client)) return;
+  for (; Date.now() < END; await pause(period)) {
     const id = ++last;
     await query(`INSERT INTO written VALUES (${id})`).then(
-      () => console.log(`${pool} ${id} ${Date.now()}`),
+      () => console.log(`${client} ${id} ${Date.now()}`),
       () => undefined,
     );
   }
 }
-
+void write('plain', 25, plain);
 // two writers each, so that a pool has several connections
 for (let writer = 0; writer < 2; writer += 1) {
-  void write('knex', (statement) => ofKnex.raw(statement));
-  void write('sequelize', (statement) => ofSequelize.query(statement));
+  void write('knex', 200, (statement) => ofKnex.raw(statement));
+  void write('sequelize', 200, (statement) => ofSequelize.query(statement));
 }

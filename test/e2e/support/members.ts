@@ -57,3 +57,23 @@ export async function assertSameRows(at: Story, pods: readonly string[]): Promis
     return new Set(sums).size === 1;
   });
 }
+
+/** Until the members have confirmed that a failover needs no function. */
+export const routesItself = (at: Story, name: string) =>
+  at.kubectl('wait', `mysql/${name}`, '--for=jsonpath={.status.routing.mode}=Member', '--timeout=180s');
+
+/** A switchover that leaves no preference behind. It watches, because polling would take CPU from what is measured. */
+export async function switchTo(at: Story, name: string, ordinal: number): Promise<void> {
+  const prefer = (primary: number | null) =>
+    at.kubectl('patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec: { primary } }));
+  await Promise.all([
+    at.kubectl(
+      'wait',
+      `mysql/${name}`,
+      `--for=jsonpath={.status.primary}=${name}-${ordinal}`,
+      '--timeout=240s',
+    ),
+    prefer(ordinal),
+  ]);
+  await prefer(null);
+}

@@ -1,6 +1,6 @@
 /** The installed operator as the stories find and disturb it. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -35,7 +35,10 @@ export function writeOverlay(folder: string, image: string): string {
   const kustomization = {
     apiVersion: 'kustomize.config.k8s.io/v1beta1',
     kind: 'Kustomization',
-    resources: ['../../../knative/base'],
+    // earlier releases have no policy
+    resources: ['../../../knative/base', '../../../knative/policy'].filter((path) =>
+      existsSync(join(folder, path)),
+    ),
     images: [{ name: 'dev.local/mysql-operator', newName: image.slice(0, at), newTag: image.slice(at + 1) }],
     // the stories start each resync themselves: any other one could wake a function that must sleep
     patches: [

@@ -10,7 +10,7 @@ interface Tool {
 }
 
 /** Seconds that a command may take. */
-const DEADLINE = 60;
+const DEADLINE = 180;
 
 /** `variable` holds the command's first words; the arguments are appended. */
 function tool(variable: string): Tool {
@@ -31,5 +31,7 @@ function tool(variable: string): Tool {
 export const cut = tool('CLUSTER_CUT');
 /** Takes NAMESPACE/POD. Undoes `cut`. */
 export const heal = tool('CLUSTER_HEAL');
-/** Runs a command on the only node, as root and in the node's own mount namespace. */
+/** Runs a command on the first node, as root and in the node's own mount namespace. */
 export const onNode = tool('CLUSTER_NODE');
+/** Takes `off`, `on`, `cut` or `heal`, and a node: its power, or its network cable. */
+export const power = tool('CLUSTER_POWER');

@@ -51,17 +51,18 @@ export class Copy implements Disposable {
 
   #run(killer: string): Promise<number> {
     const [, only, kinds] = killer.startsWith(PLANS) ? killer.split(' ') : [];
+    const patience = killer.startsWith('test/mysqld/') ? 10 : 1;
     const args =
       only && kinds
         ? ['test/simulation/plans/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
-        : ['--test', '--test-timeout=20000', killer];
+        : ['--test', `--test-timeout=${20_000 * patience}`, killer];
     // a test runner inside a test runner would report to the outer one
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const child = spawn(process.execPath, args, {
       cwd: this.folder,
       env,
       stdio: 'ignore',
-      timeout: DEADLINE,
+      timeout: DEADLINE * patience,
     });
     return new Promise((resolve, reject) => {
       child.once('error', reject);

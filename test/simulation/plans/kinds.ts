@@ -27,6 +27,7 @@ import {
   type Trouble,
   troubledAt,
 } from './perturbations.ts';
+import { routedByMembers } from './routing.ts';
 import type { Recorded } from './run.ts';
 import type { Perturbation } from './world.ts';
 
@@ -170,6 +171,16 @@ const KINDS_ALONE: readonly PlanKind[] = [
     at: (point) => [
       troubledAt(point.number('pass'), point.number('member'), point.oneOf<Trouble>('trouble', TROUBLES)),
     ],
+  },
+  {
+    name: 'member-routing',
+    about:
+      'elected primaries move the role labels too, at once or late, and one member is paused for a while',
+    points: () => seeds(SEEDS),
+    at: (point, { fresh }) => {
+      const random = new Random(point.text);
+      return [routedByMembers(random), troubledAt(random.pick(fresh), random.below(MEMBERS), 'is-paused')];
+    },
   },
   {
     name: 'job-lost',

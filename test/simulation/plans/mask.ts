@@ -39,6 +39,7 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'mysql.example.com/archived',
   'mysql.example.com/generation',
   'mysql.example.com/restored',
+  'mysql.example.com/routed-by',
   'completionTime',
   'lastProbeTime',
   'lastSuccessfulTime',

@@ -53,6 +53,8 @@ export interface Moment {
 
 /** A fault. Its functions are called at every call, event and pass of the workload. */
 export interface Perturbation {
+  /** Called once, before the workload. */
+  readonly start?: (world: World) => void;
   readonly call?: <T>(moment: Moment, go: Go<T>, world: World) => Promise<T>;
   /** Delivers the event or not; gives the status that the sender gets. */
   readonly event?: (number: number, deliver: () => Promise<number>, world: World) => Promise<number>;
@@ -148,7 +150,7 @@ export class World {
         clock,
         instance: 'plan',
       }),
-      settings: someSettings(uid),
+      settings: { ...someSettings(uid), memberRouting: true },
     };
     this.#instance = this.#newInstance('');
     this.#archivist = this.#newArchivist();
@@ -265,6 +267,7 @@ export class World {
   /** While `run` runs, the plan's faults happen, and calls and events are counted. */
   async workload(run: () => Promise<void>): Promise<void> {
     this.#perturbed = true;
+    for (const { start } of this.#options.perturbations ?? []) start?.(this);
     await run();
     this.#perturbed = false;
     if (!this.#looks) {

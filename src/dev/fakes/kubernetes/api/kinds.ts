@@ -82,6 +82,8 @@ export const BUILT_IN: readonly Kind[] = [
     scale: { specReplicas: '.spec.replicas', statusReplicas: '.status.replicas', selector: '.spec.selector' },
   }),
   builtIn('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets', { shortNames: ['pdb'], status: true }),
+  builtIn('rbac.authorization.k8s.io/v1', 'Role', 'roles'),
+  builtIn('rbac.authorization.k8s.io/v1', 'RoleBinding', 'rolebindings'),
   builtIn('coordination.k8s.io/v1', 'Lease', 'leases'),
   builtIn('batch/v1', 'Job', 'jobs', { categories: all, status: true }),
   builtIn('batch/v1', 'CronJob', 'cronjobs', { shortNames: ['cj'], categories: all, status: true }),

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+
+/** `published`: what each member's agent says. */
+async function aRoutedStage(published: Record<string, string | undefined> = {}) {
+  const stage = await aStage();
+  Object.assign(stage.ports.settings, { memberRouting: true });
+  const { members } = stage.cluster;
+  const report = members.report.bind(members);
+  members.report = async (...args) =>
+    (await report(...args)).map((one) => {
+      const routing = published[one.name];
+      return routing ? { ...one, agent: { routing } } : one;
+    });
+  return stage;
+}
+const AGENT = 'db.mysql-agent';
+const roleIn = ({ cluster: { api } }: Stage) =>
+  api.find(api.kindOf('rbac.authorization.k8s.io/v1', 'Role'), REF.namespace, AGENT);
+async function routingOf(stage: Stage) {
+  await stage.settled();
+  return stage.live('Mysql').status.routing;
+}
+
+describe('member routing', () => {
+  test('gets a Role that names the members, and only from two members on', async () => {
+    await using stage = await aRoutedStage();
+    stage.apply({ size: 1 });
+    assert.deepEqual([await routingOf(stage), roleIn(stage)], [undefined, undefined]);
+    stage.apply({ size: 2 });
+    await stage.settled();
+    assert.deepEqual(roleIn(stage)?.rules, [
+      { apiGroups: [''], resources: ['pods'], resourceNames: ['db-0', 'db-1'], verbs: ['get', 'patch'] },
+      { apiGroups: ['example.com'], resources: ['mysqls'], resourceNames: ['db'], verbs: ['get'] },
+    ]);
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual([stage.requests.length, stage.requests.filter(isWrite)], [13, []]);
+  });
+
+  test('is in force once all members confirm it, and until one cannot or the installer turns it off', async () => {
+    const published: Record<string, string | undefined> = { 'db-0': 'ok', 'db-1': 'ok' };
+    await using stage = await aRoutedStage(published);
+    stage.apply();
+    assert.match((await routingOf(stage)).message, /^Not every member/);
+    for (const said of ['ok', undefined]) {
+      published['db-2'] = said;
+      assert.deepEqual(await routingOf(stage), { mode: 'Member' });
+    }
+    published['db-2'] = 'has no token yet';
+    assert.deepEqual(await routingOf(stage), { mode: 'Function', message: 'db-2 has no token yet.' });
+    Object.assign(stage.ports.settings, { memberRouting: false });
+    stage.requests.length = 0;
+    assert.match((await routingOf(stage)).message, /^MEMBER_ROUTING is off/);
+    assert.deepEqual(
+      stage.requests.filter(({ path }) => path.includes(AGENT)),
+      [],
+    );
+  });
+
+  test('falls back to the function when a policy refuses its objects, and the Mysql is Ready', async () => {
+    await using stage = await aRoutedStage();
+    stage.intercept = (sent) =>
+      isWrite(sent) && sent.path.includes('/serviceaccounts/') ? { status: 403 } : undefined;
+    stage.apply();
+    assert.match((await routingOf(stage)).message, /^There is no ServiceAccount db.mysql-agent/);
+    assert.equal(stage.live('Mysql').status.conditions[0].status, 'True');
+    assert.equal(stage.live('Secret', AGENT), undefined);
+  });
+
+  test("makes no token for somebody else's account", async () => {
+    await using stage = await aRoutedStage();
+    stage.cluster.applyYaml(`{ apiVersion: v1, kind: ServiceAccount, metadata: { name: ${AGENT} } }`);
+    stage.apply();
+    assert.equal((await stage.settled()).state, 'NameConflict');
+    assert.equal(stage.live('Secret', AGENT), undefined);
+  });
+});

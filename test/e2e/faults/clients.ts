@@ -1,0 +1,128 @@
+/** Applications that write to the Mysql `m` through its primary Service, and how long each of them could not. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { build } from 'esbuild';
+import { spreadOf } from '../../support/spread.ts';
+import { eventually, kubectlLines, kubectlWith } from '../support/kubectl.ts';
+import { local, primaryOf } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { firstNode } from '../support/nodes.ts';
+import type { Story } from '../support/story.ts';
+
+export const APP = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
+const { HIKARI_IMAGE } = process.env;
+export const POOLS = ['knex', 'sequelize', ...(HIKARI_IMAGE ? ['hikari'] : [])];
+
+export async function clientsOf(at: Story, names: readonly string[]) {
+  const sql = async (statement: string) => local(at, await primaryOf(at, 'm'), statement);
+  await eventually('the table is there', 60, () =>
+    sql('CREATE TABLE IF NOT EXISTS orders.written (id INT PRIMARY KEY)'),
+  );
+  const rows: { client: string; id: string; time: number }[] = [];
+  const streams = (await start(at, names)).map((args) =>
+    kubectlLines(['-n', at.namespace, ...args], (line) => {
+      const [client = '', id = '', time] = line.split(' ');
+      if (names.includes(client)) rows.push({ client, id, time: Number(time) });
+    }),
+  );
+  const timesOf = (name: string, from: number) =>
+    rows.slice(from).flatMap(({ client, time }) => (client === name ? time : []));
+  const write = (from = rows.length) =>
+    eventually('each client writes', 120, async () =>
+      names.every((name) => timesOf(name, from).length >= 40),
+    );
+  const gaps = new Map<string, number[]>();
+  await write();
+  return {
+    /** Until each client has written some rows more. */
+    write,
+    /** Notes each client's longest time between two rows, from before the change until it writes again. */
+    async across(what: string, change: () => Promise<unknown>) {
+      const from = rows.length;
+      await write();
+      await change();
+      await write();
+      const told = names.map((name) => {
+        const gap =
+          Math.max(...timesOf(name, from).map((time, index, all) => time - (all[index - 1] ?? time))) / 1_000;
+        gaps.set(`${what}, ${name}`, [...(gaps.get(`${what}, ${name}`) ?? []), gap]);
+        return `${name} ${gap.toFixed(2)} s`;
+      });
+      console.log(`${what}: ${told.join(', ')}`);
+    },
+    /** Prints the times without writes, and throws when an acknowledged row is missing. */
+    async conclude() {
+      for (const [what, seconds] of gaps) {
+        const { median, most, count } = spreadOf(seconds);
+        console.log(`${what}: median ${median.toFixed(2)} s, worst ${most.toFixed(2)} s of ${count}`);
+      }
+      const acknowledged = [...rows];
+      const stored = new Set((await sql('SELECT id FROM orders.written')).split('\n'));
+      assert.deepEqual(
+        acknowledged.filter(({ id }) => !stored.has(id)),
+        [],
+      );
+      console.log(`${acknowledged.length} acknowledged rows, none lost`);
+    },
+    [Symbol.dispose]() {
+      for (const { stop } of streams) stop();
+    },
+  };
+}
+
+/** Makes their pod, and returns the kubectl commands that print their rows. pools.ts runs in the function's image, which has Node. */
+async function start(at: Story, names: readonly string[]): Promise<string[][]> {
+  const { outputFiles } = await build({
+    entryPoints: [join(import.meta.dirname, 'pools.ts')],
+    bundle: true,
+    write: false,
+    platform: 'node',
+    // the drivers of other databases
+    external: [
+      'pg',
+      'pg-hstore',
+      'pg-query-stream',
+      'sqlite3',
+      'better-sqlite3',
+      'tedious',
+      'oracledb',
+      'mysql',
+      'mariadb',
+    ],
+  });
+  const node = '/usr/local/bin/node';
+  const hasHikari = names.includes('hikari');
+  const shared = {
+    envFrom: [{ secretRef: { name: 'm-app' } }],
+    volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }],
+  };
+  await at.apply({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'clients' },
+    spec: {
+      nodeName: await firstNode(),
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      containers: [
+        {
+          name: 'node',
+          image: suite().image,
+          command: [node, '-e', 'setTimeout(() => {}, 7_200_000)'],
+          ...shared,
+        },
+        ...(hasHikari ? [{ name: 'hikari', image: HIKARI_IMAGE, ...shared }] : []),
+      ],
+      volumes: [{ name: 'tmp', emptyDir: {} }],
+    },
+  });
+  await at.kubectl('wait', '--for=condition=Ready', 'pod/clients', '--timeout=60s');
+  const exec = ['exec', '-i', 'clients', '-c', 'node', '--', node];
+  // too large for a ConfigMap
+  const save = "process.stdin.pipe(fs.createWriteStream('/tmp/pools.cjs'))";
+  await kubectlWith(outputFiles[0]?.text ?? '', '-n', at.namespace, ...exec, '-e', save);
+  return [
+    [...exec, '/tmp/pools.cjs', ...names],
+    ...(hasHikari ? [['logs', '-f', 'clients', '-c', 'hikari']] : []),
+  ];
+}

@@ -1,0 +1,148 @@
+/** The node of the primary is lost while an application writes, and the function cannot help. Needs a second node. */
+import assert from 'node:assert/strict';
+import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
+import { primaryOf, routesItself, switchTo } from '../support/members.ts';
+import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
+import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
+import { functionPods, install } from '../support/operator.ts';
+import { realMysql } from '../support/samples.ts';
+import { type Story, story } from '../support/story.ts';
+import { power } from '../support/tools.ts';
+import { APP, clientsOf } from './clients.ts';
+
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const TERMS = { minutes: 15 + 5 * ROUNDS, skip: power.missing };
+const SERVING = ['-n', 'knative-serving'];
+const FUNCTION = ['-n', NAMESPACE, '-l', FUNCTION_PODS];
+const ACTIVATOR = [...SERVING, '-l', 'app=activator'];
+const FAULTS = { power: ['off', 'on'], cable: ['cut', 'heal'] } as const;
+
+/** Returns the node that has m-2 and no other member. */
+async function aMysqlApart(at: Story): Promise<string> {
+  const nodes = await memberNodes();
+  const victim = nodes.pop() ?? '';
+  assert.notEqual(victim, await firstNode(), 'the cluster needs a second node');
+  for (const [size, places] of [
+    [2, nodes],
+    [3, [victim]],
+  ] as const) {
+    await using _ = await onlyOn(places);
+    await at.apply(realMysql('m', { ...APP, size }));
+    await at.until('m', 'Healthy', 240);
+  }
+  await routesItself(at, 'm');
+  return victim;
+}
+
+const wake = (at: Story) => at.kubectl('annotate', '--overwrite', 'mysql/m', `woken=${Date.now()}`);
+
+/** Replaces those of these pods that run elsewhere. The other nodes must be cordoned. */
+const moveTo = (at: Story, node: string, pods: readonly string[]) =>
+  eventually(`${pods.at(-1)} runs on ${node}`, 240, async () => {
+    await kubectl(
+      'delete',
+      'pod',
+      ...pods,
+      `--field-selector=spec.nodeName!=${node},spec.nodeName!=`,
+      '--grace-period=1',
+    );
+    await wake(at);
+    return kubectl('wait', 'pod', ...pods, '--for=condition=Ready', '--timeout=10s');
+  });
+
+async function loseNode(at: Story, fault: keyof typeof FAULTS, knative: 'on that node' | 'scaled to 0') {
+  const victim = await aMysqlApart(at);
+  using clients = await clientsOf(at, ['plain']);
+  const home = await firstNode();
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.use(await onlyOn([home]));
+  cleanup.defer(async () => {
+    for (const pods of [ACTIVATOR, FUNCTION]) await moveTo(at, home, pods);
+  });
+  const place = knative === 'on that node' ? victim : home;
+  cleanup.use(await onlyOn([place]));
+  for (let round = 0; round < ROUNDS; round += 1) {
+    for (const pods of [ACTIVATOR, FUNCTION]) await moveTo(at, place, pods);
+    await switchTo(at, 'm', 2);
+    await at.until('m', 'Healthy', 240);
+    {
+      await using undo = new AsyncDisposableStack();
+      if (knative === 'scaled to 0') await stopKnative(undo);
+      const [lose, regain] = FAULTS[fault];
+      undo.defer(async () => void (await power.run(regain, victim)));
+      await clients.across(`${fault}, Knative ${knative}`, () => power.run(lose, victim));
+      assert.equal(await primaryOf(at, 'm'), 'm-2', 'no function has seen the failover');
+    }
+    await eventually('the status tells of the failover', 300, async () => {
+      await wake(at);
+      return (await primaryOf(at, 'm')) !== 'm-2';
+    });
+    await at.until('m', 'Healthy', 300);
+  }
+  await clients.conclude();
+}
+
+async function stopKnative(undo: AsyncDisposableStack): Promise<void> {
+  const scale = (replicas: number) =>
+    kubectl('scale', 'deployment', ...SERVING, 'activator', 'autoscaler', `--replicas=${replicas}`);
+  undo.defer(async () => void (await scale(1)));
+  await scale(0);
+  await kubectl('delete', 'pod', ...SERVING, '-l', 'app in (activator,autoscaler)', '--grace-period=1');
+  await kubectl('scale', 'deployment', ...FUNCTION, '--replicas=0');
+  await kubectl('delete', 'pod', ...FUNCTION, '--grace-period=1');
+  assert.deepEqual(await functionPods(), []);
+}
+
+story(
+  'node-power: writes go on although the function and the activator lose power with the primary',
+  (at) => loseNode(at, 'power', 'on that node'),
+  TERMS,
+);
+story(
+  'node-cable: and when the node loses its network',
+  (at) => loseNode(at, 'cable', 'on that node'),
+  TERMS,
+);
+story(
+  'no-knative-power: writes go on after a power loss while Knative is scaled to 0',
+  (at) => loseNode(at, 'power', 'scaled to 0'),
+  TERMS,
+);
+story('no-knative-cable: and after a network loss', (at) => loseNode(at, 'cable', 'scaled to 0'), TERMS);
+
+story(
+  'node-dead: with the overlay node-loss the function comes back and names the node, and the taint frees the member',
+  async (at) => {
+    await using undo = new AsyncDisposableStack();
+    const feature = JSON.stringify({ data: { 'kubernetes.podspec-tolerations': 'enabled' } });
+    await kubectl('patch', 'configmap', ...SERVING, 'config-features', '-p', feature);
+    const overlay = (await kubectl('kustomize', 'knative/overlays/node-loss')).replaceAll(
+      /(?<=image: ).+/g,
+      suite().image,
+    );
+    undo.defer(() => install(suite().overlay));
+    await eventually('Knative takes tolerations', 30, () => kubectlWith(overlay, 'apply', '-f', '-'));
+    const victim = await aMysqlApart(at);
+    {
+      await using _ = await onlyOn([victim]);
+      await moveTo(at, victim, FUNCTION);
+    }
+    undo.defer(async () => void (await power.run('on', victim)));
+    const began = performance.now();
+    await power.run('off', victim);
+    const { status } = await at.until('m', 'WaitingForPods', 280, /kubectl taint/);
+    console.log(
+      `the function reports the lost node after ${Math.round((performance.now() - began) / 1_000)} s`,
+    );
+    const taint = `taint node ${victim} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
+    assert.ok(status?.members?.[2]?.message?.endsWith(`kubectl ${taint}`));
+    await kubectl(...taint.split(' '));
+    undo.defer(async () => void (await kubectl(...`${taint}-`.split(' '))));
+    await eventually(
+      'the member has a new pod',
+      120,
+      async () => (await at.get('pod', 'm-2')).spec.nodeName !== victim,
+    );
+  },
+  TERMS,
+);
