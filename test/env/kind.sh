@@ -14,7 +14,11 @@ mkdir -p "$cache"
 export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works with
 
 {
-  if kind get clusters | grep -x "$NAME"; then kind export kubeconfig --name "$NAME"; else kind create cluster --name "$NAME" --wait 5m; fi
+  if kind get clusters | grep -x "$NAME"; then kind export kubeconfig --name "$NAME"; else
+    kind create cluster --name "$NAME" --wait 5m --config - <<<'{ kind: Cluster, apiVersion: kind.x-k8s.io/v1alpha4, nodes: [{ role: control-plane }, { role: worker }] }'
+    kubectl taint node "$NAME-control-plane" node-role.kubernetes.io/control-plane-
+  fi
+  kubectl cordon "$NAME-worker" # only for the tests that take it away
   kubectl apply -f "$SERVING/serving-crds.yaml" -f "$EVENTING/eventing-crds.yaml"
   kubectl wait crd --all --for=condition=Established --timeout=60s
   kubectl apply -f "$SERVING/serving-core.yaml" -f "$EVENTING/eventing-core.yaml"
@@ -24,9 +28,12 @@ export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works
     --patch '{"data":{"ingress-class":"kourier.ingress.networking.knative.dev"}}'
   kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
   # now, so that no download counts against the timeout of a test
-  for image in mysql:8.4 mysql:9.7 versity/versitygw:v1.8.0; do docker exec "$NAME-control-plane" crictl pull "$image"; done
+  for image in mysql:8.4 mysql:9.7 versity/versitygw:v1.8.0; do
+    for node in control-plane worker; do docker exec "$NAME-$node" crictl pull "$image"; done
+  done
 } >&2
 
 echo "export KUBECONFIG='$KUBECONFIG'"
 echo "export CLUSTER_LOAD='kind load image-archive --name $NAME'"
 echo "export CLUSTER_NODE='docker exec $NAME-control-plane'"
+echo "export CLUSTER_POWER='bash test/env/kind-power.sh'"

@@ -82,7 +82,7 @@ describe('each function', () => {
     });
 
   test('that archives stays up from one call of a busy primary to the next', () => {
-    const [, pause] = /^ARCHIVE_EVERY=(\d+)/m.exec(read('src/mysql/scripts/watch.sh')) ?? [];
+    const [, pause] = /ARCHIVE_EVERY:-(\d+)/.exec(read('src/mysql/scripts/agent-archive.sh')) ?? [];
     assert.ok(windowOf(archive.spec.template.metadata) > Number(pause));
   });
 });

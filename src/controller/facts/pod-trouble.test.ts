@@ -120,7 +120,10 @@ describe('the trouble of a pod', () => {
     const deleted = (cluster: ClusterBuilder) => cluster.pod(0, { deleting: true });
     assert.deepEqual(troubleOf(deleted), { why: 'is being deleted', stuck: false });
     const late = troubleOf(deleted, 60_000);
-    assert.match(late?.why ?? '', /^is being deleted and does not end: if node-0 is off for good, /);
+    assert.match(
+      late?.why ?? '',
+      /^is being deleted and does not end: if node-0 is powered off, run kubectl taint /,
+    );
     assert.equal(late?.stuck, true);
   });
 });
