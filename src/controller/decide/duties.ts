@@ -33,7 +33,8 @@ type Duty = (facts: Facts, plan: Plan) => readonly Action[];
 
 /** Pods carry the labels that the Services select by: the roles that the group's majority sees. */
 const relabel: Duty = (facts) =>
-  facts.standings.flatMap((standing): Action[] => {
+  // the primary first: kube-proxy may take up the next change only a second later
+  [...new Set([facts.primary ?? [], facts.standings].flat())].flatMap((standing): Action[] => {
     const wanted = wantedLabels(facts, standing);
     const { pod } = standing;
     if (!wanted || !pod) return [];

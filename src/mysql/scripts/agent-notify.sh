@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Notifies the operator when the state of this member is news, and again and again while it is trouble.
 NOTIFY_TIMEOUT=5 # seconds
-notify_pid='' notified='' notified_at=0 notify_pause=$REPEAT notify_failed=''
+notify_pid='' notified='' deferred='' notified_at=0 notify_pause=$REPEAT notify_failed=''
 
 notify_operator() {
   local trouble='' news
@@ -10,6 +10,8 @@ notify_operator() {
   [ "$role" != PRIMARY ] || news+=" $password_changes" # the function sets them, on the primary alone
   if reap notify_pid && [ -n "$code" ]; then notify_failed=${code#0}; fi
   if [ "$news" != "$notified" ]; then
+    # the new primary moves the labels first: a reconcile in this moment would only get in its way
+    [ -n "$trouble" ] || [ "${published[routing]-}" != ok ] || [ "$news" = "$deferred" ] || { deferred=$news; return; }
     notify && notified=$news notify_pause=$REPEAT
   elif [ -n "$trouble$notify_failed" ] && [ $((SECONDS - notified_at)) -ge "$notify_pause" ]; then
     notify && double notify_pause

@@ -25,4 +25,11 @@ read -r -t "$COMPANY" _ <> <(:)
 heir=$(ask "SELECT MEMBER_ID FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
 [[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
 say "handing over to $heir: $(ask "$(handover "$heir")")"
+# A server that shuts down accepts connections and never answers. So it stays until its label has moved, for 5 s at most, and kube-proxy has followed
+[ -e "$POD_INFO/role" ] || exit 0
+for _ in {1..5}; do
+  label=$(<"$POD_INFO/role")
+  read -r -t 1 _ <> <(:)
+  [ "$label" = primary ] || break
+done
 exit 0
