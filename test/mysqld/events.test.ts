@@ -207,6 +207,8 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
       'SET GLOBAL event_scheduler = ON',
     );
     await until(b, "COUNT(*) FROM app.runs WHERE name = 'due'");
+    // a commit that begins while the server leaves its group holds up the shutdown for a minute
+    await a.sql('SET GLOBAL event_scheduler = OFF');
     await a.stop();
     await beats(b);
     await recorded(b, lasting.length);
@@ -216,6 +218,13 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
       [await runsOf(b, 'due'), await runsOf(b, 'once'), await runsOf(b, 'off')],
       [[1], [1], []],
     );
+  });
+
+  test('run again on a primary whose scheduler stopped while it was read-only', async () => {
+    await membersOf(a, b).leave(b.member, ACCESS, signal);
+    await until(b, "COUNT(*) = 0 FROM information_schema.PROCESSLIST WHERE USER = 'event_scheduler'");
+    await bootstrap(b);
+    await beats(b);
   });
 
   test('are turned off on a clone of the primary, without an errant transaction', async () => {
@@ -229,22 +238,14 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
     await enabled(a, []);
     await enabled(b, lasting);
     await caughtUp(b, a);
-    await a.stop();
-  });
-
-  test('run again on a primary whose scheduler stopped while it was read-only', async () => {
-    await membersOf(a, b).leave(b.member, ACCESS, signal);
-    await until(b, "COUNT(*) = 0 FROM information_schema.PROCESSLIST WHERE USER = 'event_scheduler'");
-    await bootstrap(b);
-    await beats(b);
   });
 
   test('are enabled after a restore from a secondary with its log, and event_scheduler = OFF holds', async () => {
     await recorded(b, lasting.length);
-    await membersOf(a, b).leave(b.member, ACCESS, signal);
+    await b.sql('SET GLOBAL super_read_only = ON', 'FLUSH LOCAL BINARY LOGS');
     const job = join(backup.folder, 'volume', 'job');
     await writeFile(join(job, 'promised'), await executed(b));
-    await b.stop();
+    await Promise.all([a.kill(), b.kill()]);
     await mkdir(join(job, 'log'));
     for (const name of await readdir(b.data))
       if (/^binlog\.\d+$/.test(name))
