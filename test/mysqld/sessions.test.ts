@@ -48,6 +48,9 @@ describe('a member', { skip: noMysqld || without('order for a switchover', '8.0.
     await next.sql('SELECT group_replication_set_as_primary(@@server_uuid)');
     await ticks(old, 'ONLINE SECONDARY', 2);
     assert.ok(await isOpen(writer), 'it would come straight back');
+    const refused = await old.connect();
+    await assert.rejects(refused.query('CREATE DATABASE app'), { errno: 1290 });
+    await closed(refused);
     await next.setRole('primary');
     await old.setRole('secondary');
     await closed(writer);

@@ -17,15 +17,16 @@ close_stale_sessions() {
   if [ "$now" != "$serves" ]; then
     [ -z "$close_pid" ] || kill "$close_pid" 2>/dev/null
     [ "$now" != "$WRITES" ] || : >"$RUN/was-primary"
+    [ "$serves" != "$WRITES" ] || demoted_until=$((SECONDS + 5))
     serves=$now close_pid=''
   fi
+  close_refused_writers
   reap close_pid || return
   [ "$code" != 0 ] || served=$serves
   if read_route; then
     served=$((routed > served ? routed : served)) served=$((serves > served ? serves : served))
-    if [ "$served" -gt "$serves" ]; then close_after_route & close_pid=$!; return; fi
+    if [ "$served" -gt "$serves" ]; then close_after_route & close_pid=$!; fi
   fi
-  close_refused_writers
 }
 
 read_route() { # sets `routed`: what the Services send here. Fails in a pod whose template is older than that file
@@ -47,16 +48,16 @@ close_after_route() {
   close_sessions TRUE
 }
 
-# Whoever reached a former primary later than that, over a slower route, shows by a write that was refused as read-only (error 1290)
-refusals=0
+# A session whose write was refused as read-only (error 1290) waits for no label: a route may be slower, and a terminating pod is not told of labels
+refusals=0 refused_pid='' demoted_until=0
 close_refused_writers() {
   local refused='ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0'
-  [ "$serves" != "$WRITES" ] && [ -e "$RUN/was-primary" ] && counts_errors || return
+  [ "$serves" != "$WRITES" ] && [ -e "$RUN/was-primary" ] && counts_errors && reap refused_pid || return
   ask "SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE $refused;" || return
   [ "$row" != "$refusals" ] || return
   refusals=$row
   close_sessions "ID IN (SELECT PROCESSLIST_ID FROM performance_schema.threads
-    JOIN performance_schema.events_errors_summary_by_thread_by_error USING (THREAD_ID) WHERE $refused)" & close_pid=$!
+    JOIN performance_schema.events_errors_summary_by_thread_by_error USING (THREAD_ID) WHERE $refused)" & refused_pid=$!
 }
 
 close_sessions() { # close_sessions CONDITION. Never on a server that takes writes, and only those over TCP: the host has a port then

@@ -24,6 +24,7 @@ await_tick() {
   local until=$((SECONDS + 2)) # a slow server must not age the probe's state
   for ((polls = 0; polls < 13 && SECONDS < until; polls++)); do
     pause 0.05
+    ((SECONDS >= demoted_until || polls % 4 != 3)) || close_refused_writers
     ask 'SELECT @@global.super_read_only;' || return
     [ "$row" = "$seen_read_only" ] || { seen_read_only=$row; return; }
   done

@@ -23,13 +23,9 @@ fi
 # each member then waits 30 s for it. So the others get the time to leave first. Clients are served meanwhile
 read -r -t "$COMPANY" _ <> <(:)
 heir=$(ask "SELECT MEMBER_ID FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
-[[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
+[[ $heir =~ ^[0-9a-f-]{36}$ ]] || { ask 'SET GLOBAL event_scheduler = OFF'; exit 0; } # the commit of an event would hold up the shutdown for a minute
 say "handing over to $heir: $(ask "$(handover "$heir")")"
-# A server that shuts down accepts connections and never answers. So it stays until its label has moved, for 5 s at most, and kube-proxy has followed
-[ -e "$POD_INFO/role" ] || exit 0
-for _ in {1..5}; do
-  label=$(<"$POD_INFO/role")
-  read -r -t 1 _ <> <(:)
-  [ "$label" = primary ] || break
-done
+# A server that shuts down accepts connections and never answers, so it stays until the route has moved. That cannot be seen from here: the kubelet
+# no longer updates the volumes of this pod. In a pod of an earlier release nobody closes sessions, and waiting would only keep them here
+[ ! -e "$POD_INFO/role" ] || read -r -t 3 _ <> <(:)
 exit 0
