@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # A member that its group elects moves the role labels itself, once, so that a failover needs no function (docs/adr/0027). Before that, it tries
 # its access and publishes `routing`: ok, or why not.
 was_secondary='' claim_due='' claim_at=0 route_pid='' route_action='' route_pause=1 checked_token='' check_at=0

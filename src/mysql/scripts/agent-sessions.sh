@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # A pool keeps its connections, and a Service routes only new ones. So a member that is demoted, or drops out of its group, closes the sessions of
 # applications. It waits for its role label to go first: until then they would come straight back.
 ROUTE_LAG=${ROUTE_LAG:-2} # seconds that kube-proxy may need for a label

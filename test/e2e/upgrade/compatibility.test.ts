@@ -51,7 +51,7 @@ story(
       servers: await Promise.all(
         podsOf('shop', 3).map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid')),
       ),
-      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop')).map(({ data }) => data),
+      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop')).filter(({ metadata }) => metadata.name !== 'shop.mysql-agent').map(({ data }) => data),
       backup: (await at.get('mysql', 'shop')).status.backup.lastSuccessfulBackup.name,
     });
     const [before, fields] = [await untouched(), await statusFields(at)];
@@ -78,6 +78,7 @@ story(
     );
 
     // pods of the released build, with the ConfigMap of this one
+    assert.match((await at.get('mysql', 'shop')).status.routing.message, /started by an earlier operator/);
     const primary = await primaryOf(at, 'shop');
     await signal(at, primary, 'KILL');
     await eventually('another primary', 60, async () => (await primaryOf(at, 'shop')) !== primary);
