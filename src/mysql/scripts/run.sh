@@ -18,6 +18,8 @@ fi
 . "$SCRIPTS/server.sh"
 MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
+SHUTDOWN_IDLE=${SHUTDOWN_IDLE:-45} # seconds. A member without a majority waits 30 s for its group, and then ends in good order
+START_MIB=32          # a start needs room for temporary tablespaces and redo logs
 # nanoseconds that the timers of mysqld and watch.sh may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
 # (InnoDB's log governor and XCom). Sockets and locks still wake them at once.
 { echo 50000000 >/proc/self/timerslack_ns; } 2>/dev/null
@@ -76,7 +78,31 @@ keep_watching() { # Without watch.sh nobody knows whether this member serves: st
 }
 end() { # on SIGTERM and SIGINT: a clean shutdown, within the kubelet's grace period
   ending=yes
-  [ -z "$mysqld_pid" ] || kill -TERM "$mysqld_pid" 2>/dev/null
+  [ -n "$mysqld_pid" ] || return 0
+  kill -TERM "$mysqld_pid" 2>/dev/null
+  kill -CONT "$mysqld_pid" 2>/dev/null # a stopped process would not see the signal
+}
+# A shutdown that neither reads, writes nor computes waits for something that may never come, and the kubelet would kill it anyway. One that works,
+# or whose work cannot be seen, has the whole grace period
+await_shutdown() {
+  local io last_io='' stat cpu last_cpu=0 idle=0
+  while kill -0 "$mysqld_pid" 2>/dev/null; do
+    io='' stat=()
+    { read -r -d '' io <"/proc/$mysqld_pid/io"; read -r -a stat <"/proc/$mysqld_pid/stat"; } 2>/dev/null
+    cpu=$((${stat[13]:-0} + ${stat[14]:-0})) # in hundredths of a second. Up to 4 % of a core is idling
+    if [ -z "$io" ] || [ "$io" != "$last_io" ] || [ $((cpu - last_cpu)) -gt $((SHUTDOWN_IDLE * 4)) ]; then
+      last_io=$io last_cpu=$cpu idle=$SECONDS
+    elif [ $((SECONDS - idle)) -ge "$SHUTDOWN_IDLE" ]; then
+      say "the shutdown has made no progress for $SHUTDOWN_IDLE s: killing mysqld"
+      kill -KILL "$mysqld_pid" 2>/dev/null
+      return
+    fi
+    read -r -t 0.1 -u 7 _
+  done 7<> <(:)
+}
+lacks_room() {
+  local is_full
+  is_full=$(stat -f -c "%b && %a * %S >> 20 < $START_MIB" "$VOLUME" 2>/dev/null) && [ $((is_full)) = 1 ]
 }
 trap end TERM INT
 
@@ -92,6 +118,7 @@ while :; do
   start_mysqld || { say "mysqld cannot be given its accounts"; exit 1; }
   say "mysqld $MYSQLD_VERSION started as $HOST"
   while :; do # a trapped signal ends `wait` early: wait again until mysqld is gone
+    [ -z "$ending" ] || await_shutdown
     wait "$mysqld_pid"; code=$?
     kill -0 "$mysqld_pid" 2>/dev/null || break
   done
@@ -112,6 +139,7 @@ rm -f "$STATE"
 if [ -z "$ending" ]; then
   why=$(refused_setting)
   [ -z "$why" ] || give_up "mysqld does not take its settings: $why"
+  ! lacks_room || give_up 'its volume is full: raise spec.storage.size'
   exit 1
 fi
 say "mysqld ended"

@@ -167,6 +167,28 @@ describe('life', { concurrency: 1 }, () => {
   });
 
   story(
+    'frozen-hibernation: a cluster with a frozen majority hibernates within the grace period',
+    async (at) => {
+      await at.apply(realMysql('m'));
+      await at.until('m', 'Healthy', 240);
+      const application = await workloadOn(at, 'm');
+      await application.sql('INSERT INTO app.rows_ VALUES (7)');
+      const primary = await primaryOf(at, 'm');
+      const { spec } = await at.get('pod', primary);
+      await Promise.all(PODS.filter((pod) => pod !== primary).map((pod) => signal(at, pod, 'STOP')));
+      await eventually('it has no primary', 90, async () => !(await at.get('mysql', 'm')).status.primary);
+      await at.kubectl('scale', 'mysql', 'm', '--replicas=0');
+      await at.until('m', 'Hibernated', spec.terminationGracePeriodSeconds);
+      await at.kubectl('scale', 'mysql', 'm', '--replicas=3');
+      await at.until('m', 'Healthy', 300);
+      const ids = await eventually('the Service answers', 30, () =>
+        application.sql('SELECT id FROM app.rows_'),
+      );
+      assert.equal(ids.trim(), '7');
+    },
+  );
+
+  story(
     'recreate: a Mysql that is deleted and made again over its volumes has the old data and password',
     async (at) => {
       await at.apply(realMysql('m'));
