@@ -22,6 +22,8 @@ export const STATES = {
   ScalingUp: 'members are being added',
   RollingOut: 'a rolling update is replacing the members one at a time',
   SwitchingOver: 'a switchover to `spec.primary` is in progress',
+  NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
+  StorageDegraded: 'the volume of a secondary is full or fails',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;
 export type State = keyof typeof STATES;
@@ -34,6 +36,14 @@ export const CONDITIONS = {
     reasons: {
       PrimaryWritable: 'the message names the primary',
       NoPrimary: 'no member accepts writes',
+      PrimaryCatchingUp: 'a new primary is applying its backlog before it accepts writes',
+      DiskFull: 'the volume of the primary is full',
+      DiskError: 'the volume of the primary fails, hangs or is read-only',
+      PrimaryReadOnly: '`read_only` or `super_read_only` was set on the primary',
+      OfflineMode: '`offline_mode` was set on the primary',
+      GlobalReadLock: 'a session holds or awaits `FLUSH TABLES WITH READ LOCK` on the primary',
+      TooManyConnections: 'the primary has reached `max_connections`',
+      CommitsStalled: 'commits have been waiting for 30 s, and none has completed',
     },
   },
   Progressing: {

@@ -1,5 +1,6 @@
 /** Reads over one session what a member says about itself and its group. */
 import { readPublished } from './agent.ts';
+import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
@@ -22,6 +23,8 @@ export async function readAnswer(name: string, session: Session): Promise<Member
   const own = peers.find((peer) => peer.uuid === uuid);
   const up = own !== undefined && own.state !== 'OFFLINE';
   const [refusal] = own?.state === 'ONLINE' ? [] : await rows(server, dialect.refusal);
+  const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
+  const blocker = isUnwatched ? await readBlocker(session) : undefined;
   return {
     answered: true,
     name,
@@ -39,6 +42,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     clonedAt: clone.completedAt,
     refused: clone.half ? failedClone(clone) : refusalsIn(refusal),
     agent,
+    ...(blocker ? { blocker } : {}),
     users: jsonIn<SetUsers>(attribute?.users),
     trouble: refusal && !clone.half ? said(refusal) : clone.failure && `clone failed: ${clone.failure}`,
   };

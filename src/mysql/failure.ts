@@ -22,11 +22,15 @@ export function toFailure(member: string, error: unknown): Failure {
   return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
 }
 
+/** ER_CON_COUNT_ERROR. */
+const TOO_MANY_CONNECTIONS = 1040;
+
 /** The report about a member that gave none. */
 export function silenceOf(name: string, error: unknown): MemberSilence {
   // A server that answers with an error (wrong password, too many connections) is running. So may be one that does not prove who it is
   const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
-  return { answered: false, name, why: whySilent(error), lockedOut };
+  const crowded = serverError(error) === TOO_MANY_CONNECTIONS;
+  return { answered: false, name, why: whySilent(error), lockedOut, ...(crowded ? { crowded } : {}) };
 }
 
 function whySilent(error: unknown): string {

@@ -5,6 +5,7 @@
  * Every order is idempotent and bounded. It returns when the server has carried it out, or when a long one (START GROUP_REPLICATION, CLONE)
  * is under way; then the next report shows the result. Orders throw `Retryable` or `Permanent` (src/errors.ts).
  */
+import type { Blocker } from './blocker.ts';
 
 /** The pod of a member, and how to reach it. */
 export interface Member {
@@ -79,6 +80,8 @@ export interface MemberAnswer {
   readonly users: SetUsers | undefined;
   /** What its agent publishes, by name (agent.ts). Nothing while the agent reconnects, and in pods of earlier releases. */
   readonly agent?: Readonly<Record<string, string>>;
+  /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
+  readonly blocker?: Blocker;
   /** For a person: the last reason why it could not join or was expelled, from the error log or the clone status. '' when none. */
   readonly trouble: string;
 }
@@ -91,6 +94,8 @@ export interface MemberSilence {
   readonly why: string;
   /** The server runs but does not let us in. It may well serve others, so this says nothing about the group. */
   readonly lockedOut?: boolean;
+  /** It has no free connection, not even the one that it keeps for administrators. */
+  readonly crowded?: true;
 }
 
 export type MemberReport = MemberAnswer | MemberSilence;

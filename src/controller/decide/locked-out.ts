@@ -8,11 +8,12 @@ import { names, troubles } from './sentences.ts';
 export const lockedOut: Rule = ({ group, members }) => {
   const closed = members.filter((standing) => standing.lockedOut);
   if (group || closed.length === 0) return undefined;
+  const hint = closed.every(({ blocker }) => blocker)
+    ? ''
+    : ' A changed Secret reaches a pod within two minutes; one that is deleted takes it at its next start.';
   return {
     state: 'LockedOut',
-    message:
-      `${names(closed)} cannot be queried, but may still be serving: ${troubles(closed)}. A changed Secret reaches a pod within two ` +
-      'minutes; one that is deleted takes it at its next start.',
+    message: `${names(closed)} cannot be queried, but may still be serving: ${troubles(closed)}.${hint}`,
     transitional: true,
   };
 };

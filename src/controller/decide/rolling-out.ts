@@ -2,6 +2,7 @@ import { identityOf } from '../../kubernetes/cluster.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
 import { statefulSet } from '../desired/statefulset.ts';
+import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type Standing } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
@@ -42,6 +43,8 @@ export const rollingOut: Rule = (facts) => {
   if (!facts.group || outdated.length === 0) return undefined;
   const secondary = outdated.findLast((standing) => standing.ordinal !== primary?.ordinal);
   if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
+  // the primary stays while a member that cannot commit could follow it: storageDegraded tells why
+  if (facts.staying.some((standing) => standing !== primary && isOfDisk(standing.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {
     if (!canSwitchTo(facts, successor))

@@ -20,6 +20,7 @@ import { askingAgain, cloningAnew, joining, removingStray } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
 import { nameConflict } from './name-conflict.ts';
 import { notBootstrapped } from './not-bootstrapped.ts';
+import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writable.ts';
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { restoring } from './restoring.ts';
@@ -86,6 +87,7 @@ export const rules: readonly Rule[] = [
   removingStray, // a member believes in another group: make it leave
   cloningAnew, // a member lost its data to a clone that did not end: clone it again
   errant, // a member holds transactions that the group lacks: name it and wait for the user
+  leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it
   joining, // members are on their way into the group: wait for them
 
   // every member that stays is steady: one planned change at a time
@@ -95,5 +97,9 @@ export const rules: readonly Rule[] = [
   awaitingRevision, // which pods are outdated is not known yet: wait
   switchingOver, // spec.primary names another member: switch over
   newSpec, // this pass applies a new spec: say so, and look again
+
+  // nothing is planned, so these hold back no cure in the spec
+  notWritable, // writes do not commit on the primary: name the cause and the way out
+  storageDegraded, // the volume of a secondary is full or fails: the same
   healthy, // nothing is left to do
 ];

@@ -1,6 +1,7 @@
 /** Pieces of the messages that users read. */
 
 import { ANNOTATION } from '../../api/names.ts';
+import { BLOCKED } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Standing } from '../facts/standing.ts';
 
@@ -19,6 +20,10 @@ export const troubles = (standings: readonly Standing[]): string =>
   standings
     .map(({ name, state, trouble }) => `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}`)
     .join('; ');
+
+/** A sentence for each member that cannot commit, with the way out. */
+export const blockers = (standings: readonly Standing[]): string =>
+  standings.flatMap(({ name, blocker }) => (blocker ? `${name} ${BLOCKED[blocker]}.` : [])).join(' ');
 
 /** How to go on without members that will not come back. Prints the whole value, so that pasting it keeps the losses accepted earlier. */
 export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>

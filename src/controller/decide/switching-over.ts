@@ -1,5 +1,6 @@
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
 import type { Action } from '../actions/action.ts';
+import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Standing } from '../facts/standing.ts';
 import type { Rule } from './conclusion.ts';
@@ -9,6 +10,8 @@ import { names } from './sentences.ts';
 export const switchingOver: Rule = (facts) => {
   const { preferredPrimary: target, primary } = facts;
   if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
+  // it could not commit: storageDegraded tells why
+  if (isOfDisk(target.blocker)) return undefined;
   if (target.answer && !canSwitchTo(facts, target)) {
     return {
       state: 'SwitchingOver',

@@ -1,8 +1,14 @@
 /** How long there has been no writable group, as the status has told it. */
+import { conditionOf } from '../../api/mysql.ts';
+import { parseBlocker } from '../../mysql/blocker.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /** Milliseconds. Longer than a member takes to start, and than group_replication_unreachable_majority_timeout (20 s). */
 const LONG = 30_000;
+
+/** By the reason of Available: it is False although the group lives. That is no outage, and its time must not count for a later one. */
+export const hasBlockedPrimary = (reason: string | undefined): boolean =>
+  reason === 'PrimaryCatchingUp' || parseBlocker(reason) !== undefined;
 
 /**
  * True when Available has been False and Degraded True for 30 s. A cluster that wakes from hibernation was unavailable for hours, but is not
@@ -18,6 +24,7 @@ export function isLongOut({ mysql: { status }, at }: Observed): boolean {
   const started = status?.bootstrap;
   return (
     (started === undefined || isOverdue(started.at)) &&
+    !hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&
     hasStood('Available', 'False') &&
     hasStood('Degraded', 'True')
   );

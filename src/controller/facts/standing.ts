@@ -3,6 +3,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
 import { revisionsAsAsked } from '../../api/revisions.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
+import type { Blocker } from '../../mysql/blocker.ts';
 import { type Group, inSomeGroup } from '../../mysql/group.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import { withoutMarks } from '../../mysql/history.ts';
@@ -16,6 +17,7 @@ import type {
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from '../observe/observed.ts';
+import { BLOCKED, blockerOf } from './blocked.ts';
 import { type Claim, isGivenUp } from './claims.ts';
 import { podTrouble } from './pod-trouble.ts';
 
@@ -35,6 +37,8 @@ export interface Standing {
   readonly version: string | undefined;
   /** Its server runs, or may run, and does not let us in. */
   readonly lockedOut: boolean;
+  /** Why a write would not commit on it. */
+  readonly blocker: Blocker | undefined;
   /** Of a member of the group: as the group's majority sees it. Otherwise as the member itself says, or why it says nothing. */
   readonly state: StandingState;
   readonly role: MemberRole | undefined;
@@ -96,6 +100,10 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
   const revision = pod?.metadata.labels?.['controller-revision-hash'];
   const set = pod && observed.children.statefulSet;
   const asAsked = set && revisionsAsAsked(set);
+  const blocker = report && blockerOf(report, observed);
+  const said = report?.answered === false ? report.why : (answer?.trouble ?? '');
+  // the blocker of a member that is just silent is only remembered
+  const isBlockerSeen = blocker && (report.answered || report.crowded);
   return {
     ordinal,
     name,
@@ -105,6 +113,7 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
     answer,
     version: answer?.version ?? saidBefore?.version,
     lockedOut: report?.answered === false && report.lockedOut === true,
+    blocker,
     state: pod ? (peer?.state ?? answer?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
     listed: listing !== undefined,
@@ -116,7 +125,7 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
     halfCloned,
     isNewest: asAsked && revision === asAsked[0],
     outdated: asAsked !== undefined && !asAsked.includes(revision ?? ''),
-    trouble: trouble?.why ?? (report && !report.answered ? report.why : (answer?.trouble ?? '')),
+    trouble: trouble?.why ?? (isBlockerSeen ? BLOCKED[blocker] : said),
     stuck: trouble?.stuck ?? false,
   };
 }

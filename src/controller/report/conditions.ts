@@ -5,8 +5,11 @@ import { conditionOf } from '../../api/mysql.ts';
 import type { ConditionType, ReasonOf, State } from '../../api/reasons.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
+import { blockers } from '../decide/sentences.ts';
 import type { Verdict } from '../decide/verdict.ts';
+import { isCatchingUp, isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
+import { hasBlockedPrimary } from '../facts/outage.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
 export function conditions(
@@ -22,6 +25,7 @@ export function conditions(
   const broken =
     refused !== '' ||
     DEGRADED.has(verdict.state) ||
+    facts.primary?.blocker !== undefined ||
     // a restore that waits for a person
     (verdict.state === 'Restoring' && !verdict.transitional) ||
     (isToServe && missesMembers(facts)) ||
@@ -54,11 +58,26 @@ type Draft = {
  * (facts/outage.ts).
  */
 function availability(facts: Facts, { state }: Verdict): Draft {
-  const { primary } = facts;
+  const { primary, members, observed } = facts;
+  if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
+  if (primary && isCatchingUp(primary.answer))
+    return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
-  if (state !== 'LockedOut') return ['Available', false, 'NoPrimary', 'No member accepts writes.'];
+  if (state !== 'LockedOut') {
+    const causes = blockers(members.filter(({ blocker }) => isOfDisk(blocker)));
+    return ['Available', false, 'NoPrimary', `No member accepts writes. ${causes}`.trim()];
+  }
+  // the status names no primary once an outage has begun
+  const last = members.find(({ name }) => name === observed.mysql.status?.primary);
+  if (last?.blocker) return ['Available', false, last.blocker, blockers([last])];
   const holds = stood(facts, 'Available') === 'False' ? false : undefined;
-  return ['Available', holds, state, 'No member can be asked whether it accepts writes.'];
+  const hadGroup = hasBlockedPrimary(conditionOf(observed.mysql.status, 'Available')?.reason);
+  return [
+    'Available',
+    hadGroup ? undefined : holds,
+    state,
+    'No member can be asked whether it accepts writes.',
+  ];
 }
 
 const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
@@ -70,6 +89,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'QuorumLost',
   'FullOutage',
   'Errant',
+  'StorageDegraded',
 ]);
 
 /**
@@ -98,16 +118,21 @@ const withoutIds = (text: string): string =>
 const missesMembers = (facts: Facts): boolean =>
   facts.staying.some((standing) => !standing.inGroup || standing.state !== 'ONLINE');
 
-/** lastTransitionTime stays as long as the status does. Otherwise every pass would write a new status. */
+/**
+ * lastTransitionTime stays as long as the status does. Otherwise every pass would write a new status. But the loss of a group whose primary was
+ * blocked is a transition too: the guards of an outage count from it.
+ */
 function toCondition([type, holds, reason, message]: Draft, { observed }: Facts): Condition {
   const status = holds === undefined ? 'Unknown' : holds ? 'True' : 'False';
   const before = conditionOf(observed.mysql.status, type);
+  const isGroupLost = hasBlockedPrimary(before?.reason) && !hasBlockedPrimary(reason);
   return {
     type,
     status,
     reason,
     message,
     observedGeneration: observed.mysql.metadata.generation,
-    lastTransitionTime: before?.status === status ? before.lastTransitionTime : timestamp(observed.at),
+    lastTransitionTime:
+      before?.status === status && !isGroupLost ? before.lastTransitionTime : timestamp(observed.at),
   };
 }

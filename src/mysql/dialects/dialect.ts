@@ -30,6 +30,8 @@ export interface Dialect {
    * - ago: seconds since the last start, failed or not
    */
   readonly refusal: string;
+  /** An expression: the server has lately logged that its disk is full. Undefined where the error log is no table. */
+  readonly waitsForRoom: string | undefined;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** Makes a joining member clone when it lacks very many transactions. Undefined where the server cannot clone. */

@@ -13,7 +13,7 @@ export const v80 = (patch: number): Dialect => ({
   forgetTransactions: 'RESET MASTER',
   ...(patch < 17 ? { clone: undefined, forgetTransactions: undefined, cloneWhenNeeded: undefined } : {}),
   ...(patch < 21 ? { users: undefined } : {}),
-  ...(patch < 22 ? { refusal: v57.refusal } : {}),
+  ...(patch < 22 ? { refusal: v57.refusal, waitsForRoom: undefined } : {}),
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 29 ? { setPrimary: (uuid: string) => `SELECT group_replication_set_as_primary(${uuid})` } : {}),

@@ -34,6 +34,9 @@ export const v84: Dialect = {
   refusal: REFUSAL,
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
   cloneWhenNeeded: 'SET GLOBAL group_replication_clone_threshold = 100000',
+  // it repeats the message every ten minutes
+  waitsForRoom:
+    "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",
   users:
     "SELECT ATTRIBUTE->'$.users' AS users FROM information_schema.USER_ATTRIBUTES" +
     ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`,

@@ -1,6 +1,7 @@
 /** A member whose volume is full. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { conditionOf } from '../../../src/api/mysql.ts';
 import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
 import { assertSameRows, inMember, podsOf, primaryOf } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
@@ -30,12 +31,38 @@ describe('disk', { concurrency: 1 }, () => {
           const now = Number((await application.sql('SELECT COUNT(*) FROM app.rows_')).trim());
           return now > before + 50;
         });
+        await at.until('m', 'StorageDegraded', 90, /m-2 has a full volume/);
         await inMember(at, small, 'rm -f /var/lib/mysql/filler /var/lib/mysql/more');
         // mysqld checks for free space only once a minute
         await at.until('m', 'Healthy', 240);
         const outcome = await application.stop();
         assert.deepEqual(outcome.lost, []);
         await assertSameRows(at, PODS);
+      } finally {
+        await volume.remove();
+      }
+    },
+    { skip: onNode.missing },
+  );
+
+  story(
+    'full-primary: a full volume makes Available False with the way out, and writes resume when it has room',
+    async (at) => {
+      const volume = await smallVolume(at, 'm-0');
+      try {
+        await at.apply(realMysql('m', { size: 1, storage: { size: SIZE } }));
+        await at.until('m', 'Healthy', 240);
+        const application = await workloadOn(at, 'm');
+        await application.start();
+        await inMember(at, 'm-0', 'cat /dev/zero >/var/lib/mysql/filler 2>/dev/null || :');
+        const full = await at.until('m', 'NotWritable', 90, /full volume/);
+        const { status, reason, message } = conditionOf(full.status, 'Available') ?? assert.fail();
+        assert.deepEqual([status, reason], ['False', 'DiskFull']);
+        assert.match(message, /raise spec\.storage\.size/);
+        await inMember(at, 'm-0', 'rm /var/lib/mysql/filler');
+        const healed = await at.until('m', 'Healthy', 180);
+        assert.equal(conditionOf(healed.status, 'Available')?.status, 'True');
+        assert.deepEqual((await application.stop()).lost, []);
       } finally {
         await volume.remove();
       }

@@ -1,0 +1,47 @@
+/** A group that is whole, and still cannot commit everywhere. The member agent wakes the function when that ends. */
+import { identityOf } from '../../kubernetes/cluster.ts';
+import { isOfDisk, isReadOnlyPrimary } from '../facts/blocked.ts';
+import type { Rule } from './conclusion.ts';
+import { blockers } from './sentences.ts';
+import { canSwitchTo, switchingOver } from './switching-over.ts';
+
+/**
+ * `spec.primary` names another member, and the usual switchover would never come. A primary without a free connection does not answer, so the order
+ * goes through its successor. One whose commits wait for its disk cannot hand over at all: its pod is deleted, and the others elect a primary. They
+ * must be a sound majority without it, so they have every acknowledged write.
+ */
+export const leavingBlockedPrimary: Rule = (facts) => {
+  const { primary, preferredPrimary: target, members } = facts;
+  if (!primary?.pod || primary.deleting || !target || target.ordinal === primary.ordinal) return undefined;
+  const others = members.filter(({ ordinal }) => ordinal !== primary.ordinal);
+  const canCarryOn = others.length >= 2 && others.every(({ steady, blocker }) => steady && !blocker);
+  if (!canCarryOn || !canSwitchTo(facts, target)) return undefined;
+  if (primary.blocker === 'TooManyConnections' && primary.lockedOut) return switchingOver(facts);
+  if (!isOfDisk(primary.blocker)) return undefined;
+  return {
+    state: 'SwitchingOver',
+    message: `${primary.name} cannot hand over while it cannot write to its volume: restarting it, so that the others elect a primary.`,
+    transitional: true,
+    actions: [{ do: 'delete', target: identityOf('Pod', primary.pod) }],
+  };
+};
+
+/** Nothing is undone here: whoever locked the primary or set it read-only may have a reason. */
+export const notWritable: Rule = ({ primary }) => {
+  if (primary?.blocker) return { state: 'NotWritable', message: blockers([primary]), transitional: false };
+  return primary && isReadOnlyPrimary(primary.answer)
+    ? {
+        state: 'Joining',
+        message: `Waiting for the primary ${primary.name} to become writable.`,
+        transitional: true,
+      }
+    : undefined;
+};
+
+/** Such a secondary stays ONLINE and falls behind. */
+export const storageDegraded: Rule = ({ online }) => {
+  const failing = online.filter(({ blocker }) => isOfDisk(blocker));
+  return failing.length === 0
+    ? undefined
+    : { state: 'StorageDegraded', message: blockers(failing), transitional: false };
+};
