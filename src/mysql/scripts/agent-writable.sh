@@ -1,4 +1,4 @@
-# shellcheck shell=bash
+# shellcheck shell=bash disable=SC2034
 # Publishes `blocker`: why a write would not commit on this member, or `none` (src/mysql/blocker.ts has the words). It commits nothing to find out,
 # because a transaction would move the GTIDs and wake the archiver. A look is five ticks.
 LASTING_LOOKS=3    # a burst of connections, or the lock at the start of a dump, is over by then
