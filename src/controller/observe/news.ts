@@ -22,6 +22,7 @@ const gistOf = (reports: readonly MemberReport[]): string =>
     reports.map((report) => {
       if (!report.answered) return [report.name, report.why];
       const { name, uuid, state, role, viewId, peers, cloning, halfCloned, refused, trouble } = report;
-      return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble];
+      const writes = [report.superReadOnly, report.agent?.blocker, report.blocker];
+      return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble, writes];
     }),
   );

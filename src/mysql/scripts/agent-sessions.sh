@@ -52,7 +52,7 @@ close_after_route() {
 refusals=0 refused_pid='' demoted_until=0
 close_refused_writers() {
   local refused='ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0'
-  [ "$serves" != "$WRITES" ] && [ -e "$RUN/was-primary" ] && counts_errors && reap refused_pid || return
+  [ "$serves" != "$WRITES" ] && [ -e "$RUN/was-primary" ] && can_count_errors && reap refused_pid || return
   ask "SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE $refused;" || return
   [ "$row" != "$refusals" ] || return
   refusals=$row

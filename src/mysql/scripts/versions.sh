@@ -20,7 +20,7 @@ at_least() { # at_least 8.0.27: is the server of that version or a newer one?
 
 # --- abilities
 can_clone() { at_least 8.0.17; }
-counts_errors() { at_least 8.0.0; } # by session, in performance_schema
+can_count_errors() { at_least 8.0.0; } # by session, in performance_schema
 can_prove_role() { at_least 8.0.14; } # by group_replication_consistency
 can_hand_over() { at_least 8.0.13; } # older groups take no order about their primary
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL

@@ -34,13 +34,13 @@ story(
       statefulset: ['mysql-seed'],
       service: ['mysql-seed', 'mysql-seed-nodes', 'mysql-seed-read'],
       configmap: ['mysql-seed-config'],
-      secret: ['mysql-seed-certificate', 'mysql-seed-credentials'],
+      secret: ['mysql-seed-certificate', 'mysql-seed-credentials', 'mysql-seed.mysql-agent'],
       poddisruptionbudget: ['mysql-seed'],
     });
     for (const kind of OWNED) {
       for (const { metadata } of await at.list(kind, OURS)) {
         // the passwords and the CA outlive the Mysql as the volumes do
-        const owners = kind === 'secret' ? [] : [mysql.metadata.uid];
+        const owners = /-(certificate|credentials)$/.test(metadata.name) ? [] : [mysql.metadata.uid];
         assert.deepEqual(
           (metadata.ownerReferences ?? []).map(({ uid }: { uid: string }) => uid),
           owners,
