@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aSettledStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 
 /** `published`: what each member's agent says. */
 async function aRoutedStage(published: Record<string, string | undefined> = {}) {
@@ -76,4 +76,19 @@ describe('member routing', () => {
     assert.equal((await stage.settled()).state, 'NameConflict');
     assert.equal(stage.live('Secret', AGENT), undefined);
   });
+});
+
+test('the pass that orders a switchover also moves the labels, those of the new primary first', async () => {
+  await using stage = await aSettledStage();
+  const { members } = stage.cluster;
+  const setPrimary = members.setPrimary.bind(members);
+  // a real server answers when it is done
+  members.setPrimary = (...args) => setPrimary(...args).then(() => stage.advance(1_000));
+  stage.apply({ primary: 2 });
+  await stage.pass();
+  assert.deepEqual(
+    stage.requests.filter(isWrite).flatMap(({ path }) => /pods\/(db-\d)/.exec(path)?.[1] ?? []),
+    ['db-2', 'db-0'],
+  );
+  assert.equal(stage.live('Pod', 'db-2').metadata.labels['mysql.example.com/role'], 'primary');
 });

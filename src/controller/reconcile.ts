@@ -43,6 +43,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   }
   const { facts, verdict } = seen;
   const applied = await apply(verdict, facts.observed, ports, signal);
+  const relabelled = await followSwitchover(seen, ports, signal);
   const told = await report(facts, verdict, applied.failures, ports.cluster, signal);
   const isUnderWay = verdict.transitional || applied.writes > 0;
   remember(seen, told, isUnderWay || told.writes > 0, ports);
@@ -50,7 +51,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     state: verdict.state,
     message: verdict.message,
     uid: facts.observed.mysql.metadata.uid,
-    writes: applied.writes + told.writes,
+    writes: applied.writes + relabelled + told.writes,
     // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
     again: isUnderWay || facts.observed.isPartlyRemembered || isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...told.failures]),
@@ -58,6 +59,25 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) }
       : {}),
   };
+}
+
+/** Clients cannot write until the labels have moved, so that does not wait for the status and the next pass. That pass repeats what fails here. */
+async function followSwitchover(
+  { facts, verdict }: Seen,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<number> {
+  const { access } = facts.observed;
+  if (!access || !verdict.actions.some((action) => action.do === 'setPrimary')) return 0;
+  const reports = await ports.members.report(
+    facts.standings.flatMap(({ member }) => member ?? []),
+    access,
+    signal,
+  );
+  const after = factsOf({ ...facts.observed, reports });
+  if (!after.primary) return 0;
+  const actions = decide(after, ports.settings).actions.filter((action) => action.do === 'relabel');
+  return (await apply({ ...verdict, actions }, after.observed, ports, signal)).writes;
 }
 
 /** Nothing else is awaited: every pod has its address, and the StatefulSet is as it should be. */

@@ -328,7 +328,12 @@ const STRANGERS = [
   ['rbac.authorization.k8s.io', 'ClusterRole', 'clusterroles', 'Cluster'],
   ['rbac.authorization.k8s.io', 'ClusterRoleBinding', 'clusterrolebindings', 'Cluster'],
   ['admissionregistration.k8s.io', 'ValidatingAdmissionPolicy', 'validatingadmissionpolicies', 'Cluster'],
-  ['admissionregistration.k8s.io', 'ValidatingAdmissionPolicyBinding', 'validatingadmissionpolicybindings', 'Cluster'],
+  [
+    'admissionregistration.k8s.io',
+    'ValidatingAdmissionPolicyBinding',
+    'validatingadmissionpolicybindings',
+    'Cluster',
+  ],
 ].map(([group, kind, plural, scope]) => ({
   apiVersion: 'apiextensions.k8s.io/v1',
   kind: 'CustomResourceDefinition',

@@ -51,7 +51,9 @@ story(
       servers: await Promise.all(
         podsOf('shop', 3).map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid')),
       ),
-      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop')).filter(({ metadata }) => metadata.name !== 'shop.mysql-agent').map(({ data }) => data),
+      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop'))
+        .filter(({ metadata }) => metadata.name !== 'shop.mysql-agent')
+        .map(({ data }) => data),
       backup: (await at.get('mysql', 'shop')).status.backup.lastSuccessfulBackup.name,
     });
     const [before, fields] = [await untouched(), await statusFields(at)];
