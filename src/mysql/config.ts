@@ -116,6 +116,35 @@ export function myCnf(groupName: string, config: Readonly<Record<string, string>
 export const initCnf = (config: Readonly<Record<string, string>> | undefined): string =>
   ['[mysqld]', ...settings(config, [...FIXED, ...UNLOGGED]), ''].join('\n');
 
+/** Variables by which a user decides how long binary logs stay. The last one is Percona Server's. */
+const RETENTION: readonly string[] = [
+  'binlog_expire_logs_auto_purge',
+  'binlog_expire_logs_seconds',
+  'expire_logs_days',
+  'binlog_space_limit',
+];
+
+const DEFAULT_BINLOG_PERCENT = 25;
+
+/**
+ * The line for scripts/agent-storage.sh: bytes of a volume, the share of the binary logs, whether they are purged, and who sizes their files and the undo
+ * tablespaces. A user's retention replaces the default share. A share that the user has set applies besides it.
+ */
+export function storageSettings(
+  bytes: number,
+  percent: number | undefined,
+  config: Readonly<Record<string, string>> | undefined,
+): string {
+  const sets = (names: readonly string[]): boolean => settings(config, names).length > 0;
+  const unasked = sets(RETENTION) ? 'never' : 'default';
+  return [
+    Math.ceil(bytes),
+    percent ?? DEFAULT_BINLOG_PERCENT,
+    percent === undefined ? unasked : 'always',
+    ...['max_binlog_size', 'innodb_max_undo_log_size'].map((name) => (sets([name]) ? 'own' : 'auto')),
+  ].join(' ');
+}
+
 const settings = (
   config: Readonly<Record<string, string>> | undefined,
   only?: readonly string[],
@@ -142,6 +171,8 @@ const BASE: readonly string[] = [
   'log_bin = binlog',
   'binlog_format = ROW',
   'relay_log = relay',
+  '# an applied relay log is deleted only when it is complete, by default at 1 GiB',
+  'max_relay_log_size = 16M',
   'disabled_storage_engines = "MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY"',
   '# a started member serves nothing stale: it is read-only until the group makes it the primary',
   'super_read_only = ON',

@@ -24,6 +24,7 @@ const NAMES = [
   'agent-route.sh',
   'agent-events.sh',
   'agent-storage.sh',
+  'agent-purge.sh',
   'agent-writable.sh',
   'probe.sh',
   'stop.sh',

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCgroup } from '../mysqld/cgroup.ts';
 import { noMysqld } from '../mysqld/installation.ts';
+import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
 import { noReplay } from './replay.ts';
 
@@ -24,6 +25,14 @@ test('npm run bench:memory has a figure for each phase', { skip: noMysqld || noC
   assert.equal(limit, 1024);
   for (const phase of ['start', 'all connections write', 'clone', 'join'])
     assert.ok(resident[phase] > 0, phase);
+});
+
+test('npm run bench:binlog writes without a failure', { skip: noMysqld || noTmpfs }, async () => {
+  const { writtenMiB, failed, peakPercent } = JSON.parse(
+    await lastLineOf('bench:binlog', '--write 1 --rows 1'),
+  );
+  assert.equal(failed, 0);
+  assert.ok(writtenMiB >= 1 && peakPercent[0] > 0);
 });
 
 test('npm run image and npm run plugin name what they wrote', async () => {

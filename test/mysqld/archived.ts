@@ -14,7 +14,7 @@ import { eventually } from '../support/eventually.ts';
 import { aStage } from '../support/stage.ts';
 import { fake, noVersitygw, type StoreServer, versitygw } from '../support/stores.ts';
 import { contentOf, executedOn } from './content.ts';
-import { ACCESS, Machine, membersOf, stateOf } from './group.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
 import type { Pod } from './pod.ts';
 import { replay } from './replay.ts';
 
@@ -53,10 +53,15 @@ export class Archived implements AsyncDisposable {
   }
 
   /** A group of so many members. Nothing is written yet, so the archive has everything from the beginning. */
-  static async create(size: number): Promise<Archived> {
+  static async create(size: number, start: (pod: Pod) => void = (pod) => pod.start()): Promise<Archived> {
     const machine = await Machine.create();
     const pods: Pod[] = [];
-    for (let ordinal = 0; ordinal < size; ordinal += 1) pods.push(await machine.started(ordinal));
+    for (let ordinal = 0; ordinal < size; ordinal += 1) {
+      const pod = await machine.prepared(ordinal);
+      start(pod);
+      await answers(pod);
+      pods.push(pod);
+    }
     const store = await (noVersitygw ? fake() : versitygw());
     const archived = new Archived(
       machine,

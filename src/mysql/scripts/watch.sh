@@ -17,6 +17,7 @@ set -uo pipefail
 . "$SCRIPTS/agent-route.sh"
 . "$SCRIPTS/agent-events.sh"
 . "$SCRIPTS/agent-storage.sh"
+. "$SCRIPTS/agent-purge.sh"
 . "$SCRIPTS/agent-writable.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 

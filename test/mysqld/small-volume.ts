@@ -1,0 +1,48 @@
+/** A pod's volume with a real limit: a tmpfs. */
+import { execFileSync } from 'node:child_process';
+import { cpSync, mkdirSync, mkdtempSync, renameSync, rmSync, statfsSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+
+export const MIB = 2 ** 20;
+
+export class SmallVolume implements Disposable {
+  readonly path: string;
+
+  /** Takes the place of that folder, with its content. No server may run on it yet. */
+  constructor(path: string, mib: number) {
+    this.path = path;
+    const content = `${path}.before`;
+    renameSync(path, content);
+    try {
+      mkdirSync(path);
+      execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${mib}m`, 'tmpfs', path], { stdio: 'pipe' });
+      cpSync(content, path, { recursive: true });
+    } finally {
+      rmSync(content, { recursive: true });
+    }
+  }
+
+  get freeBytes(): number {
+    const { bavail, bsize } = statfsSync(this.path);
+    return bavail * bsize;
+  }
+
+  /** Lazily, as its server may still run. */
+  [Symbol.dispose](): void {
+    execFileSync('umount', ['--lazy', this.path]);
+  }
+}
+
+/** For `skip`: the reason why nothing can be mounted here, or false. */
+export const noTmpfs: string | false = (() => {
+  const folder = mkdtempSync(join(tmpdir(), 'volume-'));
+  try {
+    using _ = new SmallVolume(folder, 1);
+    return false;
+  } catch (error) {
+    return `no tmpfs can be mounted here: ${error instanceof Error ? error.message : error}`;
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+})();
