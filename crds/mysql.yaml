@@ -114,6 +114,21 @@ spec:
                         rejected expansion.
                       anyOf: [{ type: integer }, { type: string }]
                       pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
+                    maxSize:
+                      x-kubernetes-int-or-string: true
+                      description: >-
+                        Lets the volumes grow by half whenever one is 80% full, up to this size. The StorageClass must allow expansion. When
+                        absent, they do not grow by themselves.
+                      anyOf: [{ type: integer }, { type: string }]
+                      pattern: '^[0-9]+(\.[0-9]+)?(Ki|Mi|Gi|Ti|Pi|k|M|G|T|P)?$'
+                    binlogPercent:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 80
+                      description: >-
+                        Share of each volume for binary logs; the oldest beyond it are purged. When absent it is 25, unless you set a retention
+                        such as binlog_expire_logs_seconds.
                     storageClassName:
                       type: string
                       description: StorageClass of the volumes; the cluster's default when absent. Cannot be changed later.
@@ -511,6 +526,24 @@ spec:
                   properties:
                     mode: { type: string, description: 'Member: the elected primary does, also while Knative is down. Function: a failover may need the function.' }
                     message: { type: string, description: Why the mode is Function. }
+                storage:
+                  type: object
+                  description: Usage and expansion of the members' volumes.
+                  properties:
+                    size: { type: string, description: 'Capacity of the largest volume, if that exceeds spec.storage.size.' }
+                    members:
+                      type: array
+                      description: Last known usage, rounded down to steps of 5%. A decrease shows after five minutes.
+                      items:
+                        type: object
+                        required: [name, usedPercent, binlogPercent]
+                        properties:
+                          name: { type: string, description: Pod name. }
+                          usedPercent: { type: integer, format: int32, description: How full its volume is. }
+                          binlogPercent: { type: integer, format: int32, description: How much of its volume the binary logs take. }
+                          message: { type: string, description: Why binary logs are kept although the volume is nearly full. }
+                    expandingSince: { type: string, format: date-time, description: When a pending expansion was first seen. }
+                    warning: { type: string, description: 'A volume is nearly full or its expansion has failed, and what to do.' }
                 tls:
                   type: object
                   description: The certificate that the members present.

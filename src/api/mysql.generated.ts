@@ -21,6 +21,14 @@ storage?: {
  */
 size?: (number | string)
 /**
+ * Lets the volumes grow by half whenever one is 80% full, up to this size. The StorageClass must allow expansion. When absent, they do not grow by themselves.
+ */
+maxSize?: (number | string)
+/**
+ * Share of each volume for binary logs; the oldest beyond it are purged. When absent it is 25, unless you set a retention such as binlog_expire_logs_seconds.
+ */
+binlogPercent?: number
+/**
  * StorageClass of the volumes; the cluster's default when absent. Cannot be changed later.
  */
 storageClassName?: string
@@ -438,6 +446,44 @@ mode: string
  * Why the mode is Function.
  */
 message?: string
+}
+/**
+ * Usage and expansion of the members' volumes.
+ */
+storage?: {
+/**
+ * Capacity of the largest volume, if that exceeds spec.storage.size.
+ */
+size?: string
+/**
+ * Last known usage, rounded down to steps of 5%. A decrease shows after five minutes.
+ */
+members?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * How full its volume is.
+ */
+usedPercent: number
+/**
+ * How much of its volume the binary logs take.
+ */
+binlogPercent: number
+/**
+ * Why binary logs are kept although the volume is nearly full.
+ */
+message?: string
+}[]
+/**
+ * When a pending expansion was first seen.
+ */
+expandingSince?: string
+/**
+ * A volume is nearly full or its expansion has failed, and what to do.
+ */
+warning?: string
 }
 /**
  * The certificate that the members present.

@@ -28,7 +28,9 @@ const lookAtMember: Advice = ({ status }, name) => {
 const ADVICE: Readonly<Record<string, Advice>> = {
   '': () => 'kubectl mysql check',
   Healthy: (mysql, name) =>
-    isDegraded(mysql) ? `kubectl edit mysql ${name}` : `kubectl mysql connect ${name}`,
+    isDegraded(mysql) || mysql.status?.storage?.warning
+      ? `kubectl edit mysql ${name}`
+      : `kubectl mysql connect ${name}`,
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
   Hibernated: (_, name) => `kubectl scale mysql ${name} --replicas 3`,
   Invalid: (_, name) => `kubectl edit mysql ${name}`,

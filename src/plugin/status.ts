@@ -1,6 +1,6 @@
 /** `kubectl mysql status`: how it is, and what to type now. */
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
-import type { Mysql } from '../api/mysql.ts';
+import type { Mysql, MysqlStatus } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { Forbidden, type Kubectl, Trouble } from './kubectl.ts';
 import { age, type Paint, table } from './text.ts';
@@ -30,6 +30,8 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   message: messageOf(mysql),
   primary: mysql.status?.primary,
   members: mysql.status?.members ?? [],
+  storage: mysql.status?.storage,
+  routing: mysql.status?.routing,
   next,
 });
 
@@ -49,7 +51,7 @@ export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Pa
       `${mysql.status?.nodes?.length ?? 0}/${mysql.spec.size}`,
       mysql.status?.primary ?? '-',
       mysql.spec.backup ? (holds(mysql, 'Protected') ? 'current' : paint('red', 'not current')) : 'none',
-      messageOf(mysql),
+      [messageOf(mysql), mysql.status?.storage?.warning].filter(Boolean).join(' '),
     ]),
   ]);
 }
@@ -67,20 +69,26 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
   const headline = messageOf(mysql);
   const protection = conditionOf(status, 'Protected')?.message ?? '';
   // members, conditions and Events tell the same cause, each in its place
-  const said = [headline, protection].join('\n');
+  const said = [headline, protection, status?.storage?.warning].join('\n');
   const unsaid = (text = ''): string => (said.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
   const degraded = holds(mysql, 'Degraded') ? unsaid(conditionOf(status, 'Degraded')?.message) : '';
+  const usage = status?.storage?.members;
+  const volumeOf = (member: string): string => {
+    const own = usage?.find(({ name }) => name === member);
+    return own ? `${own.usedPercent}% (binlogs ${own.binlogPercent}%)` : '-';
+  };
   const lines = [
     `${paint('bold', metadata.name)}  ${paint(isTroubled(mysql) ? 'red' : 'green', stateOf(mysql))}`,
     headline,
     '',
     table([
-      ['MEMBER', 'ROLE', 'STATE', 'VERSION', ''],
+      ['MEMBER', 'ROLE', 'STATE', 'VERSION', ...(usage ? ['VOLUME'] : []), ''],
       ...(status?.members ?? []).map(({ name, role, state, version, message }) => [
         name,
         role?.toLowerCase() ?? '-',
         paint(state === 'ONLINE' ? 'green' : 'red', state),
         version ?? '-',
+        ...(usage ? [volumeOf(name)] : []),
         unsaid(message),
       ]),
     ]),
@@ -88,6 +96,8 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
     ...(degraded ? [paint('red', `Degraded: ${degraded}`)] : []),
     ...(protection ? [holds(mysql, 'Protected') ? protection : paint('red', protection)] : []),
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
+    ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
+    ...(status?.routing ? [routingLine(status.routing)] : []),
     `An application connects with the Secret ${status?.binding?.name ?? 'of a user in spec.users: there is none yet'}.`,
     '',
     typeof events === 'string'
@@ -103,6 +113,9 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
   ];
   return lines.join('\n');
 }
+
+const routingLine = ({ mode, message }: NonNullable<MysqlStatus['routing']>): string =>
+  `Routing: ${mode}. ${message ?? (mode === 'Member' ? 'A failover does not need the operator.' : '')}`.trimEnd();
 
 const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): number =>
   Date.parse(`${lastTimestamp ?? eventTime ?? metadata.creationTimestamp ?? ''}`) || 0;

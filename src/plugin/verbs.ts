@@ -159,7 +159,10 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   if (!spec.backup)
     throw new Trouble(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, storage, config, resources, podTemplate } = spec;
+  const { image, config, resources, podTemplate } = spec;
+  // The data may need all that the volumes have grown to. A provider may have rounded that up beyond maxSize
+  const grown = spec.storage?.maxSize && source.status?.storage?.size;
+  const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
   const manifest = {
     apiVersion: 'example.com/v1alpha1',
     kind: 'Mysql',

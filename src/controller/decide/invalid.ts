@@ -41,6 +41,16 @@ function faultsOf(facts: Facts): readonly string[] {
   if (storage !== undefined && !((quantity(storage) ?? 0) > 0)) {
     faults.push('spec.storage.size must be a quantity above 0, for example 10Gi');
   }
+  const { maxSize, binlogPercent } = spec.storage ?? {};
+  if (maxSize !== undefined && (quantity(maxSize) ?? 0) < (quantity(storage ?? 1) ?? 1)) {
+    faults.push('spec.storage.maxSize must be at least spec.storage.size: raise or remove it');
+  }
+  if (
+    binlogPercent !== undefined &&
+    !(Number.isInteger(binlogPercent) && binlogPercent >= 1 && binlogPercent <= 80)
+  ) {
+    faults.push('spec.storage.binlogPercent must be a whole number from 1 to 80');
+  }
   if (spec.primary !== undefined && spec.size > 0 && !isOrdinalBelow(spec.primary, spec.size)) {
     faults.push('spec.primary must be a member below spec.size: members are numbered from 0');
   }

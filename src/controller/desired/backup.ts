@@ -9,7 +9,7 @@ import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { backupName, verifyName } from '../../api/names.ts';
 import { type JobKind, jobTemplate, type Step } from './job.ts';
 import { ownedMetadata } from './owner.ts';
-import { DEFAULT_STORAGE } from './statefulset.ts';
+import { withinSpec } from './volume-size.ts';
 
 type Backup = NonNullable<MysqlSpec['backup']>;
 
@@ -83,7 +83,8 @@ function cronJob(mysql: Mysql, backup: Backup, { kind, name, image, schedule, st
 }
 
 /** A volume that comes and goes with the run's pod. */
-function scratch({ spec }: Mysql, { storage }: Backup): Volume {
+function scratch(mysql: Mysql, { storage }: Backup): Volume {
+  const { spec, status } = mysql;
   const storageClassName = storage?.storageClassName ?? spec.storage?.storageClassName;
   return {
     name: 'data',
@@ -92,7 +93,9 @@ function scratch({ spec }: Mysql, { storage }: Backup): Volume {
         spec: {
           accessModes: ['ReadWriteOnce'],
           ...(storageClassName ? { storageClassName } : {}),
-          resources: { requests: { storage: `${storage?.size ?? spec.storage?.size ?? DEFAULT_STORAGE}` } },
+          resources: {
+            requests: { storage: `${storage?.size ?? withinSpec(mysql, status?.storage?.size)}` },
+          },
         },
       },
     },

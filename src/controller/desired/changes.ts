@@ -4,33 +4,37 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
+import type { MemberReport } from '../../mysql/members.ts';
 import type { Change } from './change.ts';
 import { mendedClaim } from './claims.ts';
 import { type Children, owned } from './owned.ts';
 import type { Pair } from './pair.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
+import { volumeSize } from './volume-size.ts';
 
 interface Found {
   readonly mysql: Mysql;
   readonly children: Children;
   readonly claims: readonly Live<PersistentVolumeClaim>[];
+  readonly reports?: readonly MemberReport[];
   readonly jobs: { readonly image: string | undefined };
   readonly pair: Pair | undefined;
 }
 
 /** In the order in which they should be done; none when all is as desired. */
 export function changes(
-  { mysql, children, claims, jobs: { image }, pair }: Found,
+  { mysql, children, claims, reports = [], jobs: { image }, pair }: Found,
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
   const groupName = valueIn(children.secret, SECRET_KEY.groupName);
   const wish = { mysql, membership, settings, groupName, image, pair };
+  const size = volumeSize(mysql, claims, reports);
   return [
     ...owned.flatMap(([child, { change }]) => change(wish, children[child]) ?? []),
     ...claims.flatMap((live): Change[] => {
       const kind = 'PersistentVolumeClaim';
-      const object = mendedClaim(mysql, live);
+      const object = mendedClaim(mysql, live, size);
       return object ? [{ do: 'apply', kind, object, live: identityOf(kind, live) }] : [];
     }),
   ];

@@ -7,7 +7,7 @@ import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import { isOurs, isOwnedBy, ownerReference } from './owner.ts';
-import { DEFAULT_STORAGE } from './statefulset.ts';
+import { specSize } from './volume-size.ts';
 
 /**
  * The part of the claim to apply; undefined when it is as asked for. Always send size and owner together: an apply removes a field that an earlier
@@ -17,11 +17,11 @@ import { DEFAULT_STORAGE } from './statefulset.ts';
 export function mendedClaim(
   mysql: Mysql,
   live: Live<PersistentVolumeClaim>,
+  wanted: string = specSize(mysql),
 ): Named<PersistentVolumeClaim> | undefined {
   const owned = isOwnedBy(mysql, live);
   const shouldBeOwned = mysql.spec.storage?.whenDeleted === 'Delete' && isOurs(mysql, live);
   const has = `${live.spec?.resources?.requests?.storage ?? '0'}`;
-  const wanted = `${mysql.spec.storage?.size ?? DEFAULT_STORAGE}`;
   // a claim that is not bound yet cannot be resized: it grows as soon as it is bound
   const isTooSmall = live.status?.phase === 'Bound' && (quantity(wanted) ?? 0) > (quantity(has) ?? 0);
   if (!isTooSmall && owned === shouldBeOwned) return undefined;

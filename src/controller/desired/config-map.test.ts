@@ -16,6 +16,7 @@ describe('the ConfigMap of the pods', () => {
       'my.cnf',
       'nudge-url',
       'run.sh',
+      'storage',
     ]);
     assert.equal(data?.['nudge-url'], settings.nudgeUrl);
     assert.equal(data?.['run.sh'], settings.scripts['run.sh']);

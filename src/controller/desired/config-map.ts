@@ -6,10 +6,11 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
-import { initCnf, myCnf } from '../../mysql/config.ts';
+import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupName } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
+import { bytesOf, largest, specSize } from './volume-size.ts';
 
 export function configMap(
   mysql: Mysql,
@@ -17,6 +18,7 @@ export function configMap(
   settings: DesiredSettings,
 ): Named<ConfigMap> {
   const { namespace, name } = mysql.metadata;
+  const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
@@ -28,6 +30,7 @@ export function configMap(
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
       'nudge-url': settings.nudgeUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
+      storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),
     },
   };
 }

@@ -20,6 +20,7 @@ import { isLongOut } from './outage.ts';
 import { type Protection, protectionOf } from './protection.ts';
 import { type Restore, restoreOf } from './restore.ts';
 import { type Standing, standingOf, transactionsOf } from './standing.ts';
+import { storageOf } from './storage.ts';
 import { type Users, usersOf } from './users.ts';
 
 export interface Facts {
@@ -75,6 +76,8 @@ export interface Facts {
   readonly protection: Protection;
   /** What the status tells of the members' certificate. */
   readonly certificate: MysqlStatus['tls'];
+  /** What the status tells of the volumes. */
+  readonly storage: MysqlStatus['storage'];
   /** Undefined: no restore is asked for, or it is done. */
   readonly restore: Restore | undefined;
   /** Undefined: the spec names no databases and users, or they are not known yet. */
@@ -148,6 +151,10 @@ export function factsOf(observed: Observed): Facts {
     archive,
     protection: protectionOf(observed, archive),
     certificate: certificateOf(observed),
+    storage: storageOf(
+      observed,
+      members.map(({ name }) => name),
+    ),
     restore: restoreOf(observed),
     users: usersOf(observed, primary),
     awaitsController: isUnseen(children.statefulSet),

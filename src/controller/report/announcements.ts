@@ -44,6 +44,10 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
   if (warning && warning !== mysql.status?.tls?.warning) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Certificate', action: 'Renew', note: warning });
   }
+  const storage = status.storage?.warning;
+  if (storage && storage !== mysql.status?.storage?.warning) {
+    all.push({ regarding: mysql, type: 'Warning', reason: 'Storage', action: 'Reconcile', note: storage });
+  }
   all.push(...ofBackups(facts), ...ofRestore(facts, verdict.state));
   return all;
 }

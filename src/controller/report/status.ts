@@ -29,6 +29,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...(routing ? { routing } : {}),
+    ...(facts.storage ? { storage: facts.storage } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),
     conditions: [...conditions(facts, verdict, failures)],

@@ -242,3 +242,9 @@ test('pods are counted for the right cluster when the names of two clusters begi
   assert.equal(summaries.get('shop/a')?.pods, 2);
   assert.equal(summaries.get('shop/a-0')?.pods, 1);
 });
+
+test('a pending expansion is followed for half an hour, as claims send no events', () => {
+  const since = (expandingSince: string) => doubt(withStatus(aCluster(), { storage: { expandingSince } }));
+  assert.equal(since('2026-01-01T23:45:00Z'), 'a volume is being expanded');
+  assert.equal(since('2026-01-01T23:15:00Z'), undefined);
+});

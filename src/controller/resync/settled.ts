@@ -30,6 +30,8 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   if ((status.nodes?.length ?? 0) !== spec.size) return 'members are not ONLINE';
   // when a server restarted inside its pod and every nudge was lost, only this shows that there was a failover
   if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
+  if (now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS)
+    return 'a volume is being expanded';
   const { backup } = status;
   if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
   // silence must be told, and no event comes of it
@@ -42,6 +44,9 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
 
 /** Milliseconds. The readiness probe reports a member a little later than the member itself does. */
 const SLACK_MS = 60_000;
+
+/** Milliseconds. Claims send no events. By then a stuck expansion is reported, and it must not wake the function for ever. */
+const EXPANSION_MS = 1_800_000;
 
 const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
 

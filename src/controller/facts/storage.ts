@@ -1,0 +1,102 @@
+/** status.storage: how full the volumes are, and how their expansion goes. */
+import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
+import type { Live } from '../../api/live.ts';
+import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import { millisOf, timestamp } from '../../api/timestamp.ts';
+import { NEARLY_FULL, type Usage, usageIn } from '../../mysql/usage.ts';
+import {
+  bytesOf,
+  capacityOf,
+  isExpanding,
+  largest,
+  reportOn,
+  requestOf,
+  specSize,
+} from '../desired/volume-size.ts';
+import type { Observed } from '../observe/observed.ts';
+
+type Storage = NonNullable<MysqlStatus['storage']>;
+type MemberUsage = NonNullable<Storage['members']>[number];
+
+/** Milliseconds after which an expansion counts as stuck. Many drivers tell their errors only in Events. */
+const STUCK_AFTER = 600_000;
+
+const HELD: Readonly<Record<string, string>> = {
+  retention: 'your own retention setting applies',
+  archive: 'they are not archived yet',
+  recovery: 'a joining member may need them',
+  version: 'this version cannot clone, so new members need them',
+  refused: "the server refuses to purge them (see the pod's log)",
+};
+
+/** `names`: of the members. Undefined: there is nothing to tell. */
+export function storageOf(
+  { mysql, claims, reports, at }: Observed,
+  names: readonly string[],
+): Storage | undefined {
+  const before = mysql.status?.storage;
+  const members = names.flatMap((name) => {
+    const usage = usageIn(reports.find((report) => report.name === name));
+    return usage ? memberUsage(name, usage) : (before?.members?.find((one) => one.name === name) ?? []);
+  });
+  const size = largest(specSize(mysql), ...claims.map(capacityOf));
+  const expanding = claims.filter((claim) => isExpanding(claim) && reportOn(mysql, claim, reports));
+  const expandingSince = expanding.length > 0 ? (before?.expandingSince ?? timestamp(at)) : undefined;
+  const isStuck = at.getTime() - millisOf(expandingSince) > STUCK_AFTER;
+  const [trouble] = expanding.flatMap((claim) => expansionTrouble(claim, isStuck) ?? []);
+  const warning = [nearlyFull(members, wayOut(mysql, size, expanding.length > 0)), trouble]
+    .filter(Boolean)
+    .join(' ');
+  const storage: Storage = {
+    ...(size === specSize(mysql) ? {} : { size }),
+    ...(members.length > 0 ? { members } : {}),
+    ...(expandingSince ? { expandingSince } : {}),
+    ...(warning ? { warning } : {}),
+  };
+  return Object.keys(storage).length > 0 ? storage : undefined;
+}
+
+function memberUsage(name: string, { usedPercent, binlogPercent, held }: Usage): MemberUsage {
+  // with room to spare, logs that wait a moment are not worth a write
+  const why = usedPercent >= NEARLY_FULL ? HELD[held] : undefined;
+  return {
+    name,
+    usedPercent,
+    binlogPercent,
+    ...(why ? { message: `Binary logs are kept because ${why}.` } : {}),
+  };
+}
+
+function nearlyFull(members: readonly MemberUsage[], advice: string): string | undefined {
+  const [fullest] = members.toSorted((a, b) => b.usedPercent - a.usedPercent);
+  if (!fullest || fullest.usedPercent < NEARLY_FULL) return undefined;
+  return [`The volume of ${fullest.name} is ${fullest.usedPercent}% full.`, fullest.message, advice]
+    .filter(Boolean)
+    .join(' ');
+}
+
+function wayOut({ spec }: Mysql, size: string, isUnderWay: boolean): string {
+  const most = spec.storage?.maxSize;
+  if (isUnderWay) return 'An expansion is pending.';
+  if (most === undefined) return `Raise spec.storage.size above ${size}, or set spec.storage.maxSize.`;
+  return bytesOf(size) >= bytesOf(most)
+    ? `Raise spec.storage.maxSize above ${size}.`
+    : 'It grows if its StorageClass allows expansion; if not, remove spec.storage.maxSize and delete data or restore into a larger Mysql.';
+}
+
+/** Without the driver's message: that often holds a request id, and each new one would be a write and an Event. */
+function expansionTrouble(claim: Live<PersistentVolumeClaim>, isStuck: boolean): string | undefined {
+  const { conditions = [], allocatedResourceStatuses } = claim.status ?? {};
+  const states = [
+    allocatedResourceStatuses?.storage ?? '',
+    ...conditions.filter(({ status }) => status === 'True').map(({ type }) => type),
+  ];
+  const subject = `The expansion of ${claim.metadata.name} to ${requestOf(claim)}`;
+  const look = `see kubectl describe pvc ${claim.metadata.name}`;
+  const failure = states.find((state) => /Resize(Error|Failed|Infeasible)$/.test(state));
+  if (failure) return `${subject} has failed (${failure}): ${look}.`;
+  if (!isStuck) return undefined;
+  return states.includes('FileSystemResizePending')
+    ? `${subject} waits for a restart: delete its pod.`
+    : `${subject} has not finished within ten minutes: ${look}.`;
+}

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aMysql } from '../../test/support/settings.ts';
+import type { MysqlStatus } from '../api/mysql.ts';
+import { details } from './status.ts';
+
+const members = ['db-0', 'db-1'].map((name) => ({ name, state: 'ONLINE' }));
+const shown = (status: MysqlStatus): string =>
+  details(
+    { ...aMysql(), status: { members, ...status } },
+    { events: [], next: '', now: new Date() },
+    (_, text) => text,
+  );
+
+test('the details show usage, its warning and the routing', () => {
+  const text = shown({
+    storage: { members: [{ name: 'db-0', usedPercent: 85, binlogPercent: 20 }], warning: 'Nearly full.' },
+    routing: { mode: 'Function', message: 'db-1 has no curl.' },
+  });
+  assert.match(text, /^db-0 .* 85% \(binlogs 20%\)/m);
+  assert.match(text, /^Storage: Nearly full\.\nRouting: Function\. db-1 has no curl\.$/m);
+});
+
+test('the details leave out what the status does not tell', () => {
+  assert.doesNotMatch(shown({}), /VOLUME|Storage|Routing/);
+});
