@@ -115,6 +115,7 @@ describe('one write is made for', () => {
     const observed = settled();
     const mysql = { ...observed.mysql, spec: { ...observed.mysql.spec, storage: { size: '20Gi' } } };
     assert.deepEqual(inWords({ ...observed, mysql }), [
+      'apply ConfigMap db-config',
       'apply PersistentVolumeClaim data-db-0',
       'apply PersistentVolumeClaim data-db-1',
       'apply PersistentVolumeClaim data-db-2',
