@@ -173,6 +173,8 @@ const BASE: readonly string[] = [
   'relay_log = relay',
   '# an applied relay log is deleted only when it is complete, by default at 1 GiB',
   'max_relay_log_size = 16M',
+  '# purged undo pages are freed after so many batches of 5 MB: the default of 128 would fill a small volume',
+  'loose_innodb_purge_rseg_truncate_frequency = 16',
   'disabled_storage_engines = "MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY"',
   '# a started member serves nothing stale: it is read-only until the group makes it the primary',
   'super_read_only = ON',

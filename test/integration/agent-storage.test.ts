@@ -58,3 +58,7 @@ test('usage that goes up and down wakes the operator once, and again when it sta
     see 81 79 78 77 79 84 60 80; see 60 60 60; see 86`;
   assert.equal(run(script), '1: 1000 80 20\n2: 1000 60 20\n3: 1000 85 20');
 });
+
+test('fast writes get more room', () => {
+  assert.equal(run(`newest_log=3 ${purging(400)}`), '4');
+});

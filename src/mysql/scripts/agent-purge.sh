@@ -15,10 +15,15 @@ purge_obstacles="SELECT IF($own_retention, 'retention', ''),
 
 purge_logs() { # purge_logs always|default|never. Sets `held`: why logs stay that are due, and `wanted`: the log before which all should be archived now
   local over_share=$((log_bytes - share)) over_room=$((volume * 15 / 100 - free)) last_room=$((volume * 12 / 100))
-  local count due urgent safe obstacles
+  local count due urgent safe obstacles burst=0 index
+  # A run follows each new log at once, so what newer logs hold was written within about a tick. As much will come before the next run
+  for ((index = ${#log_sizes[@]} - 1; newest_log > 0 && index > 0 && log_numbers[index] > newest_log; index--)); do
+    burst=$((burst + log_sizes[index]))
+  done
+  over_room=$((over_room + 4 * burst))
   [ -s "$PURGE_RESERVE" ] || [ "$free" -lt $((16 * MIB)) ] || head -c "$MIB" /dev/urandom >"$PURGE_RESERVE"
   count_oldest $((over_share > over_room ? over_share : over_room)); due=$count
-  count_oldest $(((last_room < 1024 * MIB ? last_room : 1024 * MIB) - free)); urgent=$count
+  count_oldest $(((last_room < 1024 * MIB ? last_room : 1024 * MIB) + burst - free)); urgent=$count
   [ "$1" != never ] || { [ "$due" = 0 ] || held=retention; return; }
   count_archived
   [ "$due" -gt 0 ] || return
