@@ -6,6 +6,7 @@ import type { State } from '../../api/reasons.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Verdict } from '../decide/verdict.ts';
 import type { Facts } from '../facts/facts.ts';
+import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from './backup-announcements.ts';
 
 export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatus): readonly Announcement[] {
@@ -15,7 +16,8 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
   const all: Announcement[] = [];
   const needsPerson = !verdict.transitional && !QUIET.has(verdict.state);
   const moved = conditionOf(mysql.status, 'Progressing')?.status === 'True';
-  const tookWrites = conditionOf(mysql.status, 'Available')?.status === 'True';
+  const available = conditionOf(mysql.status, 'Available');
+  const tookWrites = available?.status === 'True' || hasBlockedPrimary(available?.reason);
   if (stateBefore !== verdict.state || (needsPerson && moved)) {
     all.push({
       regarding: mysql,

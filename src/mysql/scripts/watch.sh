@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The member agent: one loop, and a file for each of its jobs. Readiness depends on the loop, so whatever may block runs in the background. At rest
-# no job starts a process. All of them read `state`, `role`, `unreachable` and `total`, and do their rarer work when `tick` is 0.
+# no job starts a process each tick. All of them read `state`, `role`, `unreachable` and `total`, and do their rarer work when `tick` is 0.
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
