@@ -50,12 +50,13 @@ export function gate(parts: Parts): readonly Step[] {
   return [
     { script: 'test:integration' },
     ...oldest(server('test:tools')),
-    ...oldest(server('test:mysqld', '--only=install,sessions,users,tls')),
-    ...newest(server('test:mysqld', '--only=backup,own-scripts,users,tls')),
+    ...oldest(server('test:mysqld', '--only=install,routing,sessions,shutdown,users,tls')),
+    ...newest(server('test:mysqld', '--only=backup,binlog-purge,events,own-scripts,users,tls,writable')),
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
-    ...oldest(image('test:mysql', '--keep', '--only=pool')),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
+    // last, because it disturbs Knative
+    ...oldest(image('test:mysql', '--keep', '--only=token,full-primary,pool-switchover,node-power')),
   ];
 }
 

@@ -56,14 +56,14 @@ close_refused_writers() {
   ask "SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE $refused;" || return
   [ "$row" != "$refusals" ] || return
   refusals=$row
-  close_sessions "ID IN (SELECT PROCESSLIST_ID FROM performance_schema.threads
-    JOIN performance_schema.events_errors_summary_by_thread_by_error USING (THREAD_ID) WHERE $refused)" & refused_pid=$!
+  close_sessions "THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.events_errors_summary_by_thread_by_error WHERE $refused)" & refused_pid=$!
 }
 
-close_sessions() { # close_sessions CONDITION. Never on a server that takes writes, and only those over TCP: the host has a port then
+close_sessions() { # close_sessions CONDITION. Never on a server that takes writes, and only those over TCP
   local kills
-  kills=$(sql -e "SELECT CONCAT('KILL ', ID, ';') FROM information_schema.PROCESSLIST WHERE @@global.super_read_only AND HOST LIKE '%:%'
-    AND USER NOT IN ('mysql_operator', 'mysql_replication', 'system user', 'unauthenticated user') AND $1" 2>/dev/null) || return
+  # information_schema.PROCESSLIST would need room on the volume
+  kills=$(sql -e "SELECT CONCAT('KILL ', PROCESSLIST_ID, ';') FROM performance_schema.threads WHERE @@global.super_read_only AND
+    CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS') AND PROCESSLIST_USER NOT IN ('mysql_operator', 'mysql_replication') AND $1" 2>/dev/null) || return
   [ -n "$kills" ] || return 0
   printf '%s\n' "$kills" | sql --force 2>/dev/null # one may have ended by itself
   kills=${kills//[^;]/}

@@ -520,6 +520,23 @@ export const guards: readonly Guard[] = [
     replace: '',
     killers: ['src/controller/decide/not-writable.test.ts'],
   },
+  // --- volumes that grow by themselves
+  {
+    name: 'one-expansion',
+    against: 'volumes grow again while an expansion is pending',
+    file: 'src/controller/desired/volume-size.ts',
+    find: ' && !isPending',
+    replace: '',
+    killers: ['src/controller/storage.test.ts'],
+  },
+  {
+    name: 'fresh-usage',
+    against: 'volumes grow again for a usage from before the last expansion',
+    file: 'src/controller/desired/volume-size.ts',
+    find: ' && usage.bytes >= has * USABLE',
+    replace: '',
+    killers: ['src/controller/storage.test.ts'],
+  },
   // --- who joins, leaves and is replaced
   {
     name: 'errant-kept-out',
