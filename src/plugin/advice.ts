@@ -44,6 +44,14 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # gives up what only ${member} has`
     );
   },
+  NotWritable: ({ status }, name) => {
+    const cause = conditionOf(status, 'Available')?.reason ?? '';
+    if (['DiskFull', 'TooManyConnections'].includes(cause)) return `kubectl edit mysql ${name}`;
+    return ['DiskError', 'CommitsStalled'].includes(cause)
+      ? `kubectl logs ${status?.primary} -c mysqld`
+      : `kubectl mysql connect ${name}`;
+  },
+  StorageDegraded: (_, name) => `kubectl describe pvc -l ${LABEL.cluster}=${name}`,
   FullOutage: lookAtMember,
   // their node may be gone, and with it their logs
   QuorumLost: (_, name) => `kubectl get pods -l ${LABEL.cluster}=${name} -o wide`,

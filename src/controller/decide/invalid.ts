@@ -43,7 +43,9 @@ function faultsOf(facts: Facts): readonly string[] {
   }
   const { maxSize, binlogPercent } = spec.storage ?? {};
   if (maxSize !== undefined && (quantity(maxSize) ?? 0) < (quantity(storage ?? 1) ?? 1)) {
-    faults.push('spec.storage.maxSize must be at least spec.storage.size: raise or remove it');
+    faults.push(
+      `spec.storage.maxSize must be at least spec.storage.size, not ${maxSize}: give more, with a unit as in 100Gi, or remove it`,
+    );
   }
   if (
     binlogPercent !== undefined &&

@@ -19,11 +19,13 @@ if ! can_hand_over; then
   [ "$total" -le 1 ] || { say 'leaving the group, so that another member becomes the primary'; ask 'STOP GROUP_REPLICATION'; }
   exit 0
 fi
+# the commit of a scheduled event would hold up the shutdown for a minute
+PATIENCE=2 ask 'SET GLOBAL event_scheduler = OFF'
 # A cluster that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
 # each member then waits 30 s for it. So the others get the time to leave first. Clients are served meanwhile
 read -r -t "$COMPANY" _ <> <(:)
 heir=$(ask "SELECT MEMBER_ID FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
-[[ $heir =~ ^[0-9a-f-]{36}$ ]] || { ask 'SET GLOBAL event_scheduler = OFF'; exit 0; } # the commit of an event would hold up the shutdown for a minute
+[[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
 say "handing over to $heir: $(ask "$(handover "$heir")")"
 # A server that shuts down accepts connections and never answers, so it stays until the route has moved. That cannot be seen from here: the kubelet
 # no longer updates the volumes of this pod. In a pod of an earlier release nobody closes sessions, and waiting would only keep them here
