@@ -121,7 +121,8 @@ describe('a changed spec', () => {
     const writes = await writesAfter(stage, () => stage.apply({ storage: { size: '20Gi' } }));
     assert.deepEqual(
       writes,
-      [0, 1, 2].map((ordinal) => `persistentvolumeclaims/data-db-${ordinal}`),
+      // the ConfigMap tells the members the size, for the share of the binary logs
+      ['configmaps/db-config', ...[0, 1, 2].map((ordinal) => `persistentvolumeclaims/data-db-${ordinal}`)],
     );
     assert.equal(stage.live('PersistentVolumeClaim', 'data-db-1').spec.resources.requests.storage, '20Gi');
   });

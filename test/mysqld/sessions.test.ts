@@ -69,6 +69,15 @@ describe('a member', { skip: noMysqld || without('order for a switchover', '8.0.
     assert.ok(await isOpen(reader));
   });
 
+  test('that hands over before it ends closes idle sessions, although it hears of no label', async () => {
+    const idle = await next.connect();
+    await next.run('stop.sh');
+    await closed(idle);
+    await ticks(old, 'ONLINE PRIMARY', 1);
+    await next.sql('SELECT group_replication_set_as_primary(@@server_uuid)');
+    await ticks(old, 'ONLINE SECONDARY', 6);
+  });
+
   test('that has left the group closes its readers, also while nobody moves its label', async () => {
     const reader = await old.connect();
     await membersOf(old).leave(old.member, ACCESS, signal);

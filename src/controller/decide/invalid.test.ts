@@ -114,7 +114,7 @@ describe('an invalid Mysql', () => {
       .inView('v', [0, 1], { primary: 1 });
     const { verdict } = cluster.offline(2).decide();
     assert.equal(verdict.state, 'Invalid');
-    assert.deepEqual(writes(verdict), ['relabel db-0', 'relabel db-1', 'relabel db-2']);
+    assert.deepEqual(writes(verdict), ['relabel db-1', 'relabel db-0', 'relabel db-2']);
     assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
   });
 });

@@ -164,11 +164,9 @@ const POD_INFO: Volume = {
   },
 };
 
-export const AGENT_VOLUME = 'agent-token';
-
 /** Mounted also where there is no such Secret, so that switching member routing on or off changes no pod. */
 const agentVolume = (cluster: string): Volume => ({
-  name: AGENT_VOLUME,
+  name: 'agent-token',
   secret: { secretName: agentName(cluster), defaultMode: 0o440, optional: true },
 });
 
@@ -207,7 +205,7 @@ function container(mysql: Mysql): Container {
       ...memberMounts,
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
-      { name: AGENT_VOLUME, mountPath: '/etc/mysql-agent', readOnly: true },
+      { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
     ],
   };
 }

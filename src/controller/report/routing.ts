@@ -2,7 +2,6 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { agentName } from '../../api/names.ts';
-import { AGENT_VOLUME } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 
 type Routing = MysqlStatus['routing'];
@@ -26,7 +25,7 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
       `There is no ${missing} ${agentName(name)}. If that lasts, a quota or an admission policy refuses it.`,
     );
   const old = staying.find(
-    ({ pod }) => pod && !pod.spec?.volumes?.some((volume) => volume.name === AGENT_VOLUME),
+    ({ pod }) => pod && !pod.spec?.volumes?.some(({ secret }) => secret?.secretName === agentName(name)),
   );
   if (old)
     return byFunction(

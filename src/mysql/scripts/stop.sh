@@ -28,6 +28,11 @@ heir=$(ask "SELECT MEMBER_ID FROM performance_schema.replication_group_members W
 [[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
 say "handing over to $heir: $(ask "$(handover "$heir")")"
 # A server that shuts down accepts connections and never answers, so it stays until the route has moved. That cannot be seen from here: the kubelet
-# no longer updates the volumes of this pod. In a pod of an earlier release nobody closes sessions, and waiting would only keep them here
-[ ! -e "$POD_INFO/role" ] || read -r -t 3 _ <> <(:)
+# no longer updates the volumes of this pod. So it closes sessions again and again, the idle ones of pools too. Not in pods of earlier releases
+[ -e "$POD_INFO/role" ] || exit 0
+. "$SCRIPTS/agent-sessions.sh"
+for _ in {1..6}; do
+  read -r -t 0.5 _ <> <(:)
+  close_sessions TRUE >/dev/null 2>&1 &
+done
 exit 0
