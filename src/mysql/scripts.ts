@@ -9,6 +9,7 @@ const NAMES = [
   'server.sh',
   'init.sh',
   'accounts.sh',
+  'sessions.sh',
   'run.sh',
   'watch.sh',
   'agent-lib.sh',

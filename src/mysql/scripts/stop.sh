@@ -30,7 +30,7 @@ say "handing over to $heir: $(ask "$(handover "$heir")")"
 # A server that shuts down accepts connections and never answers, so it stays until the route has moved. That cannot be seen from here: the kubelet
 # no longer updates the volumes of this pod. So it closes sessions again and again, the idle ones of pools too. Not in pods of earlier releases
 [ -e "$POD_INFO/role" ] || exit 0
-. "$SCRIPTS/agent-sessions.sh"
+. "$SCRIPTS/sessions.sh"
 for _ in {1..6}; do
   read -r -t 0.5 _ <> <(:)
   close_sessions TRUE >/dev/null 2>&1 &

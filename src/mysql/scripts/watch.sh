@@ -4,6 +4,7 @@
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
+. "$SCRIPTS/sessions.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-offline.sh"

@@ -490,7 +490,7 @@ export const guards: readonly Guard[] = [
   {
     name: 'writable-keeps-sessions',
     against: 'a server that takes writes closes its sessions',
-    file: 'src/mysql/scripts/agent-sessions.sh',
+    file: 'src/mysql/scripts/sessions.sh',
     find: 'WHERE @@global.super_read_only AND',
     replace: 'WHERE',
     killers: ['test/mysqld/sessions.test.ts'],
