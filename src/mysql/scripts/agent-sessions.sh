@@ -17,7 +17,7 @@ close_stale_sessions() {
   if [ "$now" != "$serves" ]; then
     [ -z "$close_pid" ] || kill "$close_pid" 2>/dev/null
     [ "$now" != "$WRITES" ] || : >"$RUN/was-primary"
-    [ "$serves" != "$WRITES" ] || demoted_until=$((SECONDS + 5))
+    [ "$serves" != "$WRITES" ] || { demoted_until=$((SECONDS + 5)); printf '%(%s)T' -1 >"$RUN/was-primary"; } # stop.sh reads when
     serves=$now close_pid=''
   fi
   close_refused_writers
