@@ -31,8 +31,8 @@ describe('a rollout', () => {
   });
 
   test('hands the primary over to a member that is up to date, if possible the preferred one', () => {
-    assert.deepEqual(steps(outdated(0).decide().verdict), ['setPrimary db-1 via db-0']);
-    assert.deepEqual(steps(outdated(0).spec({ primary: 2 }).decide().verdict), ['setPrimary db-2 via db-0']);
+    assert.deepEqual(steps(outdated(0).decide().verdict), ['setPrimary db-2 via db-0']);
+    assert.deepEqual(steps(outdated(0).spec({ primary: 1 }).decide().verdict), ['setPrimary db-1 via db-0']);
   });
 
   test('deletes the pod of the primary when its version cannot hand over', () => {
@@ -45,8 +45,8 @@ describe('a rollout', () => {
     assert.deepEqual(at('8.4.3', '8.4.4', '8.4.4'), ['delete Pod/db-0']);
     assert.deepEqual(at('8.4.10', '9.7.4', '9.7.4'), ['delete Pod/db-0']);
     assert.deepEqual(at('5.7.44-log', '5.7.44-log', '5.7.44-log'), ['delete Pod/db-0']);
-    assert.deepEqual(at('8.4.10', '8.4.9', '8.4.9'), ['setPrimary db-1 via db-0']);
-    assert.deepEqual(at('8.4.4-log', '8.4.4', '8.4.4'), ['setPrimary db-1 via db-0']);
+    assert.deepEqual(at('8.4.10', '8.4.9', '8.4.9'), ['setPrimary db-2 via db-0']);
+    assert.deepEqual(at('8.4.4-log', '8.4.4', '8.4.4'), ['setPrimary db-2 via db-0']);
   });
 
   test('says why the primary cannot hand over', () => {

@@ -66,10 +66,11 @@ const whyNot = ({ answer }: Standing): string =>
     ? `cannot hand over on command in MySQL ${answer.version}`
     : 'cannot hand over to a newer version';
 
+/** By default the one that was replaced first: the last one has only just joined, and its caches are cold. */
 function successorOf({ staying, preferredPrimary }: Facts): Standing | undefined {
   return preferredPrimary && !preferredPrimary.outdated
     ? preferredPrimary
-    : staying.find((standing) => !standing.outdated);
+    : staying.findLast((standing) => !standing.outdated);
 }
 
 export function replace({ name, pod }: Standing, why: string): Conclusion {
