@@ -304,7 +304,8 @@ describe('stop.sh, which the kubelet runs before it ends a member', () => {
   };
 
   test('makes another member the primary: by an order, or by leaving the group where there is no such order', async () => {
-    const [, order] = await told('8.4.3', 'ONLINE PRIMARY 0 3');
+    const [first, , order] = await told('8.4.3', 'ONLINE PRIMARY 0 3');
+    assert.equal(first, 'SET GLOBAL event_scheduler = OFF');
     assert.equal(order, `SELECT group_replication_set_as_primary('${'a'.repeat(36)}', 10)`);
     assert.deepEqual(await told('5.7.44', 'ONLINE PRIMARY 0 3'), ['STOP GROUP_REPLICATION']);
     assert.deepEqual(await told('8.0.12', 'ONLINE PRIMARY 0 2'), ['STOP GROUP_REPLICATION']);
