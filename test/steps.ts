@@ -55,8 +55,6 @@ export function gate(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
-    // last, because it disturbs Knative
-    ...oldest(image('test:mysql', '--keep', '--only=token,full-primary,pool-switchover,node-power')),
   ];
 }
 

@@ -227,7 +227,10 @@ describe('binary logs', {
     await withinShare(primary);
     await secondary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
     await members.join(secondary.member, ACCESS, [primary.member], signal);
-    await eventually('it recovers', 60, async () => (await stateOf(secondary)) === 'RECOVERING');
+    // a joiner calls itself RECOVERING before the group lists it
+    const listed =
+      "SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING'";
+    await eventually('it recovers', 60, async () => (await primary.sql(listed)).length > 0);
     await measured(primary);
     const oldest = await oldestOf(primary);
     await write(6);
