@@ -225,7 +225,10 @@ describe('binary logs', {
     await eventually('it has left', 60, async () => (await stateOf(secondary)) === 'OFFLINE');
     await write(8);
     await withinShare(primary);
-    await secondary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
+    // the clone waits to drop this table. No bandwidth limit would hold up so little data
+    const reader = await secondary.connect();
+    await reader.query('BEGIN');
+    await reader.query('SELECT id FROM app.t');
     await members.join(secondary.member, ACCESS, [primary.member], signal);
     // a joiner calls itself RECOVERING before the group lists it
     const listed =
@@ -236,7 +239,8 @@ describe('binary logs', {
     await write(6);
     await holds(primary, 'recovery');
     assert.equal(await oldestOf(primary), oldest);
-    await secondary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
+    assert.doesNotMatch(secondary.log, /removing all user data.*Finished/);
+    reader.destroy();
     await eventually('it restarts with the clone', 180, async () =>
       /asked for a restart/.test(secondary.log),
     );
