@@ -42,7 +42,8 @@ PATIENCE=2 ask 'SET GLOBAL event_scheduler = OFF'
 # A cluster that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
 # each member then waits 30 s for it. So the others get the time to leave first. Clients are served meanwhile
 read -r -t "$COMPANY" _ <> <(:)
-heir=$(ask "SELECT MEMBER_ID FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
+heir=$(ask "SELECT IF(@@server_uuid IN ($(primary_query)), MEMBER_ID, 'demoted') FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
+[ "$heir" != demoted ] || drain_sessions # a switchover came first
 [[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
 say "handing over to $heir: $(ask "$(handover "$heir")")"
 drain_sessions
