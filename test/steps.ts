@@ -55,6 +55,7 @@ export function gate(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
+    ...oldest(image('test:mysql', '--keep', '--only=token,full-primary,pool-switchover,node-power')),
   ];
 }
 
