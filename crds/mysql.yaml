@@ -515,6 +515,9 @@ spec:
                     history:
                       type: string
                       description: The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
+                    standalone:
+                      type: boolean
+                      description: The member runs without Group Replication, because this Mysql was created with one member and has not grown yet.
                 volumes:
                   type: object
                   additionalProperties: { type: string }

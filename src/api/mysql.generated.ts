@@ -427,6 +427,7 @@ at: string
  * The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
  */
 history?: string
+standalone?: boolean
 }
 /**
  * Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.

@@ -1,4 +1,5 @@
 /** Reads over one session what a member says about itself and its group. */
+import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
@@ -8,7 +9,7 @@ import { jsonIn, type Row, rows, type Session } from './session.ts';
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
   const [[self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
-    rows(server, 'SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly'),
+    rows(server, `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, @@report_host AS host, ${IS_STANDALONE} AS marked`),
     peersOf(session),
     rows(server, dialect.view),
     rows(
@@ -20,8 +21,10 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     lastClone(session),
     readPublished(session),
   ]);
-  const own = peers.find((peer) => peer.uuid === uuid);
-  const up = own !== undefined && own.state !== 'OFFLINE';
+  const listed = peers.find((peer) => peer.uuid === uuid);
+  const up = listed !== undefined && listed.state !== 'OFFLINE';
+  const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
+  const own = standalone ?? listed;
   const [refusal] = own?.state === 'ONLINE' ? [] : await rows(server, dialect.refusal);
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
@@ -34,6 +37,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     role: own?.role,
     viewId: up && view?.view ? String(view.view) : undefined,
     peers: up ? peers : [],
+    ...standalone,
     executed: compact(self?.executed),
     received: compact(channel?.received),
     superReadOnly: Number(self?.readonly) === 1,

@@ -1,9 +1,10 @@
 /** The adapter of the `Members` port, built on mysql2. A pass opens one short-lived TLS connection to each member. */
+import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
 import { isIPv6 } from 'node:net';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import { compact, ownState, readAnswer } from './answer.ts';
-import { lastClone } from './clone.ts';
+import { cloneThreshold, lastClone } from './clone.ts';
 import { placeOf, type Target } from './connect.ts';
 import { serverError, silenceOf, toFailure } from './failure.ts';
 import type { Access, BeginningData, Member, MemberReport, Members, WantedUsers } from './members.ts';
@@ -62,20 +63,20 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history }: BeginningData,
+    { expected, history, standalone }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
     return this.#order('bootstrap', member, access, signal, async (session) => {
       if (await isInGroup(session)) return;
       const { server } = session;
-      const [row] = await rows(server, 'SELECT @@global.gtid_executed AS executed');
-      const executed = compact(row?.executed);
+      const executed = await executedOn(session);
       if (executed !== expected) {
         throw new Retryable(
           `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
         );
       }
       if (history) await mark(session, history);
+      if (standalone) return startStandalone(session);
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
       await this.#speak(stack, member, session);
@@ -93,10 +94,14 @@ export class MysqlMembers implements Members {
     return this.#order('join', member, access, signal, async (session) => {
       if (await isInGroup(session)) return;
       const { server, dialect } = session;
-      const stack = newestStack(dialect) === 'XCOM' ? 'XCOM' : await this.#stackOf(seeds, access);
+      const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
+      const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await prepare(session, access, this.#addresses(seeds, stack));
       await this.#speak(stack, member, session);
-      if (dialect.cloneWhenNeeded) await server.query(dialect.cloneWhenNeeded);
+      if (group) {
+        const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
+        await server.query(`SET GLOBAL group_replication_clone_threshold = ${threshold}`);
+      }
       await start(session);
     });
   }
@@ -131,8 +136,9 @@ export class MysqlMembers implements Members {
   }
 
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void> {
-    return this.#order('leave', member, access, signal, async ({ server }) => {
-      await server.query('STOP GROUP_REPLICATION');
+    return this.#order('leave', member, access, signal, async (session) => {
+      if (await isStandalone(session)) await stopStandalone(session);
+      await session.server.query('STOP GROUP_REPLICATION');
     });
   }
 
@@ -165,10 +171,10 @@ export class MysqlMembers implements Members {
       .join(',');
   }
 
-  /** What the group of these members speaks. One answer is enough. */
-  #stackOf(seeds: readonly Member[], access: Access): Promise<Stack> {
+  /** What the group of these members speaks and holds. One answer is enough. */
+  #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string }> {
     const answers = seeds.map((seed) =>
-      inSession(this.#target(seed, access), this.#deadline, undefined, currentStack),
+      inSession(this.#target(seed, access), this.#deadline, undefined, async (session) => ({ stack: await currentStack(session), executed: await executedOn(session) })),
     );
     return Promise.any(answers).catch((cause: unknown) => {
       throw new Retryable('no member of the group tells how to reach it', { cause });
@@ -230,8 +236,11 @@ export class MysqlMembers implements Members {
 
 async function isInGroup(session: Session): Promise<boolean> {
   const state = await ownState(session);
-  return state === 'ONLINE' || state === 'RECOVERING';
+  return state === 'ONLINE' || state === 'RECOVERING' || (state === 'OFFLINE' && (await isStandalone(session)));
 }
+
+const executedOn = async ({ server }: Session): Promise<string> =>
+  compact((await rows(server, 'SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
  * Begins a history. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the mark is the

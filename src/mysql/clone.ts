@@ -1,4 +1,6 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
+import { withoutMarks } from './history.ts';
+import { parseGtidSet, subtract } from './gtid.ts';
 import { rows, type Session } from './session.ts';
 
 export interface LastClone {
@@ -31,4 +33,13 @@ export async function lastClone({ server, dialect }: Session): Promise<LastClone
   const half = clone.dropping === 'Failed' || Number(clone.bare) === 1;
   const failedAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
   return { ...NONE, half, failedAgo, failure: String(clone.message ?? '') };
+}
+
+/**
+ * How many transactions a joiner may lack before it clones. Those of a standalone member are never replayed: they may write to tables that had no key
+ * at the time, which the joiner would refuse.
+ */
+export function cloneThreshold(joiner: string, group: string, groupName: string): number {
+  const missing = withoutMarks(subtract(parseGtidSet(group), parseGtidSet(joiner)));
+  return [...missing.keys()].every((source) => source.startsWith(groupName)) ? 100_000 : 1;
 }

@@ -37,7 +37,6 @@ const COUNTED =
   "SELECT 'could not start replication: the log of its container tells why' AS message, SUM_ERRORS AS times," +
   ' UNIX_TIMESTAMP() - UNIX_TIMESTAMP(LAST_SEEN) AS ago FROM performance_schema.events_statements_summary_by_digest' +
   " WHERE DIGEST_TEXT = 'START GROUP_REPLICATION' AND SUM_ERRORS > 0 ORDER BY LAST_SEEN DESC LIMIT 1";
-const THRESHOLD = 'SET GLOBAL group_replication_clone_threshold = 100000';
 const USERS =
   "SELECT ATTRIBUTE->'$.users' AS users FROM information_schema.USER_ATTRIBUTES WHERE USER = 'mysql_operator' AND HOST = '%'";
 
@@ -51,7 +50,6 @@ const NEW = {
   refusal: REFUSAL,
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",
-  cloneWhenNeeded: THRESHOLD,
   users: USERS,
   groupPort: 3306,
 };
@@ -65,7 +63,6 @@ const WITHOUT_CLONE = {
   waitsForRoom: undefined,
   clone: undefined,
   forgetTransactions: undefined,
-  cloneWhenNeeded: undefined,
   users: undefined,
 };
 

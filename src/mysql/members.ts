@@ -63,6 +63,8 @@ export interface MemberAnswer {
   readonly viewId: string | undefined;
   /** The group as this member sees it, with itself; empty when OFFLINE. */
   readonly peers: readonly Peer[];
+  /** It serves without Group Replication, and reports as the primary of a group of one. */
+  readonly standalone?: true;
   /** gtid_executed, as MySQL prints it without line breaks. */
   readonly executed: string;
   /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
@@ -106,6 +108,8 @@ export interface BeginningData {
   readonly expected: string;
   /** The history that begins with the group: the member commits its mark first (history.ts). Undefined: the one that the data have goes on. */
   readonly history?: string | undefined;
+  /** The member becomes writable without Group Replication. */
+  readonly standalone?: true;
 }
 
 /** Privileges in MySQL's words, and where they hold: `*.*`, `app.*` or `app.orders`. */
@@ -162,7 +166,7 @@ export interface Members {
   /** Replaces all data of `member` by a clone of `donor`. The member restarts and is OFFLINE afterwards. */
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void>;
 
-  /** Stops replication on this member. Its server keeps running, super_read_only. */
+  /** Stops replication on this member, or its standalone service. Its server keeps running, super_read_only. */
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void>;
 
   /** Asks the group to make `target` (a server_uuid) its primary. The order goes to `via`, an ONLINE member. */

@@ -20,7 +20,7 @@ export function membersKeepTheContract(
   test('a server that never was in a group is OFFLINE, is empty and takes no writes', async () => {
     await using group = await makeGroup();
     const [a] = group.all;
-    const { uuid, version, trouble: _, ...rest } = await answer(group, a);
+    const { uuid, version, trouble: _, agent: __, ...rest } = await answer(group, a);
     assert.match(uuid, /^[0-9a-f-]{36}$/);
     assert.match(version, /^\d+\.\d+\.\d+/);
     assert.deepEqual(rest, {
@@ -56,6 +56,26 @@ export function membersKeepTheContract(
     // a pass that saw this member before it had a group may give the order: no error, and nothing to do
     await group.members.bootstrap(a, group.access, { expected: '' }, signal);
     assert.equal((await answer(group, a)).viewId, self.viewId);
+  });
+
+  test('a standalone member reports as a group of one, until it leaves or restarts', async () => {
+    await using group = await makeGroup();
+    const [a] = group.all;
+    for (const end of [() => group.members.leave(a, group.access, signal), () => group.kill(a)]) {
+      const { executed: expected } = await answer(group, a);
+      await group.members.bootstrap(a, group.access, { expected, standalone: true }, signal);
+      await online(group, a);
+      // a late order starts no group under it
+      await group.members.bootstrap(a, group.access, { expected }, signal);
+      assert.equal(await group.write(a), true);
+      const self = await answer(group, a);
+      assert.deepEqual([...shape(self), self.standalone], ['ONLINE', 'PRIMARY', 'writable', true]);
+      assert.deepEqual(self.peers, [{ uuid: self.uuid, host: a.host, state: 'ONLINE', role: 'PRIMARY' }]);
+      assert.ok(self.executed.startsWith(`${self.uuid}:1`));
+      await end();
+      await group.until('it has stopped', 60, async () => (await answer(group, a)).state === 'OFFLINE');
+      assert.equal(await group.write(a), false);
+    }
   });
 
   test('bootstrap does nothing when the data is not what the decision saw', async () => {

@@ -4,6 +4,8 @@
  * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
  */
 
+import { type State } from '../../api/reasons.ts';
+import { isStartingReplication, startsStandalone } from './standalone.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
@@ -119,11 +121,12 @@ export const choosingStarter: Rule = (facts) => {
   // no group has run since a history was chosen for this member: it may have committed the mark already
   const history = record?.history ?? historyToBegin(facts, starter);
   if (record?.executed === starter.answer.executed && record.history === history) return undefined;
+  const standalone = startsStandalone(facts, starter);
   return {
-    state: withoutGroup(facts),
+    state: starting(facts),
     message: `${starter.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
-    bootstrap: { ...recordOf(starter.answer, facts.at), ...(history ? { history } : {}) },
+    bootstrap: { ...recordOf(starter.answer, facts.at), ...(history ? { history } : {}), ...(standalone ? { standalone } : {}) },
   };
 };
 
@@ -163,16 +166,18 @@ export const startingGroup: Rule = (facts) => {
   const starter = facts.beginning?.starter;
   return (
     starter && {
-      state: withoutGroup(facts),
-      message: `${starter.name} bootstraps the group.`,
+      state: starting(facts),
+      message: `${starter.name} ${facts.record?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.`,
       transitional: true,
       actions: [bootstrap(starter, facts)],
     }
   );
 };
 
+const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
+
 const bootstrap = ({ member, answer }: Answering, { record }: Facts) =>
-  ({ do: 'bootstrap', member, data: { expected: answer.executed, history: record?.history } }) as const;
+  ({ do: 'bootstrap', member, data: { expected: answer.executed, history: record?.history, ...(record?.standalone ? { standalone: record.standalone } : {}) } }) as const;
 
 /** Refusals that are older than the choice came from attempts to join, so they do not count. */
 function isRefused({ answer }: Answering, { record, at }: Facts): boolean {

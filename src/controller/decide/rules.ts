@@ -27,6 +27,7 @@ import { restoring } from './restoring.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
+import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
 
@@ -101,5 +102,6 @@ export const rules: readonly Rule[] = [
   // nothing is planned, so these hold back no cure in the spec
   notWritable, // writes do not commit on the primary: name the cause and the way out
   storageDegraded, // the volume of a secondary is full or fails: the same
+  growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   healthy, // nothing is left to do
 ];

@@ -3,7 +3,7 @@ import type { Conclusion, Rule } from './conclusion.ts';
 
 /** More members are wanted beside a group: the StatefulSet gets them, and they join. An outage is judged by the members that were there. */
 export const scalingUp: Rule = (facts) =>
-  facts.group && facts.size > facts.replicas ? growing(facts) : undefined;
+  facts.group && !facts.standalone && facts.size > facts.replicas ? growing(facts) : undefined;
 
 /** More members are wanted before there ever was a group. This is always safe: every member must answer before one starts the group. */
 export const growingUnstarted: Rule = (facts) =>

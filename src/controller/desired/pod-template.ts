@@ -164,6 +164,10 @@ const POD_INFO: Volume = {
   },
 };
 
+/** False for a pod of the release whose agent ran from the live ConfigMap, and knew only groups. */
+export const hasOwnScripts = (pod: PodSpec | undefined): boolean =>
+  pod?.volumes?.some(({ name }) => name === POD_INFO.name) ?? false;
+
 /** Mounted also where there is no such Secret, so that switching member routing on or off changes no pod. */
 const agentVolume = (cluster: string): Volume => ({
   name: 'agent-token',

@@ -42,7 +42,7 @@ export interface Facts {
   readonly standings: readonly Standing[];
   /** The durable membership: ordinals below replicas. */
   readonly members: readonly Standing[];
-  /** The members that are to stay: ordinals below both replicas and size. */
+  /** The members that are to stay: ordinals below both replicas and size. Nobody can join a standalone member. */
   readonly staying: readonly Standing[];
   /** Image of the live StatefulSet; undefined without one. */
   readonly image: string | undefined;
@@ -51,6 +51,8 @@ export interface Facts {
   /** The oldest of the members' servers, as they said last. While none answers, a wrong image would pass for a right one. */
   readonly oldestVersion: string | undefined;
   readonly group: Group | undefined;
+  /** The group is one member that serves without Group Replication. */
+  readonly standalone: boolean;
   readonly primary: Standing | undefined;
   /** Members that are ONLINE by the word of the group's majority, whether they answer us or not. */
   readonly online: readonly Standing[];
@@ -110,7 +112,8 @@ export function factsOf(observed: Observed): Facts {
   const around = { observed, claims, reports, group, groupHas };
   const standings = [...ordinals].sort((a, b) => a - b).map((ordinal) => standingOf(ordinal, around));
   const members = standings.filter((standing) => standing.ordinal < replicas);
-  const staying = members.filter((standing) => standing.ordinal < size);
+  const standalone = group?.reporters.some((answer) => answer.standalone) ?? false;
+  const staying = members.filter((standing) => standing.ordinal < (standalone ? Math.min(size, 1) : size));
   const online = standings.filter((standing) => standing.inGroup && standing.state === 'ONLINE');
   const primary = online.find((standing) => standing.role === 'PRIMARY');
   const donors = online.filter((standing) => standing.steady);
@@ -136,6 +139,7 @@ export function factsOf(observed: Observed): Facts {
     memoryLimit: container?.resources?.limits?.memory,
     oldestVersion: standings.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
     group,
+    standalone,
     primary,
     online,
     sayInGroup: standings.filter((standing) => standing.answer && inSomeGroup(standing.answer)),
@@ -144,7 +148,7 @@ export function factsOf(observed: Observed): Facts {
     preferredPrimary: staying.find((standing) => standing.ordinal === spec.primary),
     beginning:
       group || members.length === 0 ? undefined : beginningOf({ members, claims, acceptedLosses, status }),
-    record: group ? begun(status?.bootstrap ?? recordFor(primary, observed.at)) : status?.bootstrap,
+    record: group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
     longOut: isLongOut(observed),
     claims,
     foreign: foreignObjects(observed),
@@ -165,10 +169,11 @@ export function factsOf(observed: Observed): Facts {
 }
 
 /** The record of who starts the group. */
-export const recordOf = ({ name, executed }: MemberAnswer, at: Date): BootstrapRecord => ({
+export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date): BootstrapRecord => ({
   member: name,
   executed,
   at: timestamp(at),
+  ...(standalone ? { standalone } : {}),
 });
 
 /**
@@ -178,11 +183,11 @@ export const recordOf = ({ name, executed }: MemberAnswer, at: Date): BootstrapR
 const recordFor = (primary: Standing | undefined, at: Date): BootstrapRecord | undefined =>
   primary?.answer && recordOf(primary.answer, at);
 
-/** The group runs, so its history has begun. The next outage must not begin the same one again. */
-function begun(record: BootstrapRecord | undefined): BootstrapRecord | undefined {
+/** The group runs, so its history has begun. The next outage must not begin the same one again. And a real group never goes back to standalone. */
+function begun(record: BootstrapRecord | undefined, isStandalone: boolean): BootstrapRecord | undefined {
   if (!record) return undefined;
-  const { history: _, ...rest } = record;
-  return rest;
+  const { history: _, standalone, ...rest } = record;
+  return standalone && isStandalone ? { ...rest, standalone } : rest;
 }
 
 const isUnseen = (set: Live<StatefulSet> | undefined): boolean =>

@@ -34,8 +34,6 @@ export interface Dialect {
   readonly waitsForRoom: string | undefined;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
   readonly setPrimary: ((uuid: string) => string) | undefined;
-  /** Makes a joining member clone when it lacks very many transactions. Undefined where the server cannot clone. */
-  readonly cloneWhenNeeded: string | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */
   readonly users: string | undefined;
   /** The port on which members talk to each other: that of SQL with the communication stack MYSQL, otherwise XCom's own. */

@@ -22,7 +22,6 @@ export const v57: Dialect = {
     " WHERE DIGEST_TEXT = 'START GROUP_REPLICATION' AND SUM_ERRORS > 0 ORDER BY LAST_SEEN DESC LIMIT 1",
   waitsForRoom: undefined,
   setPrimary: undefined,
-  cloneWhenNeeded: undefined,
   users: undefined,
   groupPort: GROUP_PORT_57,
 };

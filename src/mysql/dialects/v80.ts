@@ -11,7 +11,7 @@ export const v80 = (patch: number): Dialect => ({
   ...v84,
   versions: `8.0.${patch}`,
   forgetTransactions: 'RESET MASTER',
-  ...(patch < 17 ? { clone: undefined, forgetTransactions: undefined, cloneWhenNeeded: undefined } : {}),
+  ...(patch < 17 ? { clone: undefined, forgetTransactions: undefined } : {}),
   ...(patch < 21 ? { users: undefined } : {}),
   ...(patch < 22 ? { refusal: v57.refusal, waitsForRoom: undefined } : {}),
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),

@@ -33,7 +33,6 @@ export const v84: Dialect = {
   forgetTransactions: 'RESET BINARY LOGS AND GTIDS',
   refusal: REFUSAL,
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
-  cloneWhenNeeded: 'SET GLOBAL group_replication_clone_threshold = 100000',
   // it repeats the message every ten minutes
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",

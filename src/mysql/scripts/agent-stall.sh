@@ -5,7 +5,7 @@
 HALTED_LOOKS=4 # five seconds apart: about as long as a primary that hears no majority waits before it fences itself
 halted_query="$(halted_query);" halted=0
 kill_if_stalled() {
-  if [ "$state $total" != 'ONLINE 1' ]; then halted=0
+  if [ "$state $total" != 'ONLINE 1' ] || [ -n "$standalone" ]; then halted=0
   elif [ "$tick" = 0 ]; then
     ask "$halted_query" && [ "$row" = 1 ] && halted=$((halted + 1)) || halted=0
     [ "$halted" -ge "$HALTED_LOOKS" ] || return

@@ -19,6 +19,7 @@ HOST=${HOST_NAME:-$POD_NAME.$NODES_SERVICE.$POD_NAMESPACE.svc}
 PORT=${SQL_PORT:-3306}
 XCOM_PORT=${XCOM_PORT:-33061}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log} # the kubelet makes this file and tells its content as the reason of the container's end
+IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: it serves without a group (src/mysql/standalone.ts)
 say() { printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }
 give_up() { # for good: only a change from outside helps. The status of the Mysql tells the reason
   say "$*"

@@ -24,7 +24,7 @@ export class ModelMembers implements Members {
     return members.map((member) => this.#reportOf(member));
   }
 
-  async bootstrap(member: Member, _access: Access, { expected, history }: BeginningData): Promise<void> {
+  async bootstrap(member: Member, _access: Access, { expected, history, standalone }: BeginningData): Promise<void> {
     const server = this.#connect(member);
     // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
     if (server.view) return;
@@ -35,7 +35,7 @@ export class ModelMembers implements Members {
       );
     }
     if (history) this.#model.mark(server, history);
-    this.#model.bootstrap(server);
+    this.#model.bootstrap(server, standalone);
   }
 
   async join(member: Member, _access: Access, seeds: readonly Member[]): Promise<void> {
@@ -106,6 +106,7 @@ export class ModelMembers implements Members {
       role: server.role,
       viewId: server.view?.id,
       peers: server.peersAt(this.#model.now, this.#model.times.unreachable),
+      ...(server.view?.standalone ? { standalone: true } : {}),
       executed: formatGtidSet(server.volume.executed),
       received: formatGtidSet(server.volume.received),
       superReadOnly: !server.believesWritable,

@@ -239,10 +239,10 @@ export class GroupModel {
     this.#transactions.mark(server, `${history}:1`, this.now);
   }
 
-  /** START GROUP_REPLICATION with bootstrap_group = ON. */
-  bootstrap(server: Server): void {
+  /** START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group that nobody can join. */
+  bootstrap(server: Server, standalone = false): void {
     if (server.view) return;
-    this.#views.found(server);
+    this.#views.found(server, standalone);
   }
 
   /** START GROUP_REPLICATION with seeds (host names). */
@@ -252,7 +252,7 @@ export class GroupModel {
     const seed = this.clusterOf(server.namespace, server.cluster).find(
       (one) => seeds.includes(one.host) && one !== server && isDonor(one) && one.hasMajority,
     );
-    if (!seed?.view || server.cut) return this.#refuse(server, 'cannot reach a member of the group (3092)');
+    if (!seed?.view || seed.view.standalone || server.cut) return this.#refuse(server, 'cannot reach a member of the group (3092)');
     if (seed.view.members.some((member) => member.volume === server.volume)) {
       return this.#refuse(server, 'an earlier incarnation is still in the group (3092)');
     }

@@ -28,6 +28,8 @@ export interface View {
   primary: Server | undefined;
   /** A member that died while it joined counts for the majority, although the view does not show it: the group agrees on nothing. */
   halted?: boolean;
+  /** Its one member runs without Group Replication. */
+  standalone?: boolean;
 }
 
 export interface ServerOptions {

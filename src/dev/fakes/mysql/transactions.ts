@@ -40,7 +40,8 @@ export class Transactions {
   broadcast(primary: Server, groupName: string, now: number): GtidSet | undefined {
     if (!primary.believesWritable || !primary.hasMajority) return undefined;
     this.#last += 1;
-    const transaction = parseGtidSet(`${groupName}:${this.#last}`);
+    const source = primary.view?.standalone ? primary.volume.uuid : groupName;
+    const transaction = parseGtidSet(`${source}:${this.#last}`);
     this.#times.set(formatGtidSet(transaction), now);
     for (const member of primary.view?.members ?? []) {
       if (member === primary || !member.talks || member.view !== primary.view) continue;

@@ -28,7 +28,7 @@ export class Views {
   }
 
   /** The server starts a group with itself as the only member. */
-  found(server: Server): void {
+  found(server: Server, standalone: boolean): void {
     server.trouble = '';
     server.state = 'ONLINE';
     server.refusals = 0;
@@ -36,6 +36,7 @@ export class Views {
     this.#groups += 1;
     server.view = { id: `group${this.#groups}:0`, members: [server], primary: server };
     this.#install([server], server);
+    server.view.standalone = standalone;
   }
 
   /** The server becomes a member, in state RECOVERING. */

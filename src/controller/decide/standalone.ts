@@ -1,0 +1,56 @@
+/** A Mysql that is created with one member runs without Group Replication until it first grows (docs/adr/0029). */
+import { conditionOf } from '../../api/mysql.ts';
+import { canClone } from '../../mysql/dialect.ts';
+import { contains, parseGtidSet } from '../../mysql/gtid.ts';
+import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
+import { hasOwnScripts } from '../desired/pod-template.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Answering } from '../facts/standing.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+import { healthy } from './healthy.ts';
+
+export function startsStandalone(facts: Facts, { ordinal, answer, transactions, pod }: Answering): boolean {
+  const { record, size, replicas } = facts;
+  // only a group applies what a kept volume has in its relay log
+  if (ordinal !== 0 || !contains(parseGtidSet(answer.executed), transactions)) return false;
+  if (record) return record.standalone === true;
+  return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
+}
+
+/** The member has been made read-only in order to start its group: that is no outage. */
+export const isStartingReplication = ({ record, size, replicas, observed }: Facts): boolean =>
+  replicas === 1 &&
+  size > 1 &&
+  record !== undefined &&
+  !record.standalone &&
+  conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
+
+/**
+ * More members are wanted. The status first records that the next start is that of a group. Then the member stops serving, and the rules of the full
+ * outage start the group. Until it has stopped, the decision can be taken back.
+ */
+export const growingStandalone: Rule = (facts) => {
+  const { primary, record, size } = facts;
+  if (!facts.standalone || !primary?.member || !record) return undefined;
+  const staying = size > 1 ? obstacle(facts) : healthy(facts);
+  if (staying) return record.standalone ? staying : { ...staying, bootstrap: { ...record, standalone: true } };
+  const { standalone, ...ofGroup } = record;
+  return {
+    state: 'ScalingUp',
+    message: `Starting Group Replication on ${primary.name}.`,
+    transitional: true,
+    ...(standalone ? { bootstrap: ofGroup } : { actions: [{ do: 'leave', member: primary.member }] }),
+  };
+};
+
+function obstacle({ primary }: Facts): Conclusion | undefined {
+  const tables = incompatibleTables(primary?.answer);
+  if (tables?.count === 0) return undefined;
+  return {
+    state: 'ScalingUp',
+    message: tables
+      ? `${primary?.name} keeps serving alone, because a group would refuse writes to these tables: ${tables.text}. Give each a primary key and ENGINE=InnoDB, or set spec.size back to 1.`
+      : `Checking the tables of ${primary?.name} for Group Replication.`,
+    transitional: !tables,
+  };
+}
