@@ -32,7 +32,7 @@ jobs:
         with:
           install_only: true
       - run: npm ci
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends prometheus # for promtool
+      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends sysbench prometheus # the last for promtool
       - run: test/env/tools.sh && test/env/mysql.sh 8.4 9
       - run: |
           variables=$(test/env/kind.sh)

@@ -6,6 +6,7 @@ const NAMES = [
   'env.sh',
   'versions.sh',
   'memory.sh',
+  'throughput.sh',
   'server.sh',
   'init.sh',
   'accounts.sh',

@@ -5,6 +5,7 @@ import { noCgroup } from '../mysqld/cgroup.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
+import { noSysbench } from './sysbench.ts';
 import { noReplay } from './replay.ts';
 
 const leavesOf = (value: unknown): unknown[] =>
@@ -33,6 +34,12 @@ test('npm run bench:binlog writes without a failure', { skip: noMysqld || noTmpf
   );
   assert.equal(failed, 0);
   assert.ok(writtenMiB >= 1 && peakPercent[0] > 0);
+});
+
+test('npm run bench:sql has a ratio', { skip: noMysqld || noCgroup || noSysbench }, async () => {
+  const { name, ratio } = JSON.parse(await lastLineOf('bench:sql', '--size 1 --rows 1000 --turns 1 --seconds 1'));
+  assert.equal(name, 'size 1');
+  assert.ok(ratio > 0);
 });
 
 test('npm run image and npm run plugin name what they wrote', async () => {

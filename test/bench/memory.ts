@@ -20,6 +20,7 @@ Three members in a group, each with a cgroup as its container. The cache of Grou
 cloned anew while the others go on. Prints the memory that the kernel cannot take back, of the member that needs most.
 
   --limits MIB,…   memory limits, one group each (1024)
+  --standalone     one member without a group instead, which is cloned as by a backup
   --seconds N      of writing with all connections (60)
   --mb N           that are written each second during the clone (1)
   --cache PERCENT  how full the cache of Group Replication gets first (99)
@@ -44,6 +45,7 @@ const OPTIONS = {
   seconds: { type: 'string', default: '60' },
   mb: { type: 'string', default: '1' },
   cache: { type: 'string', default: '99' },
+  standalone: { type: 'boolean', default: false },
   only: { type: 'string' },
 } as const;
 
@@ -57,7 +59,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (noMysqld) throw new Misused(noMysqld);
   console.log(`MySQL ${INSTALLED?.version}`);
   if (values.only) return measureArchive();
-  for (const limit of limits) console.log(JSON.stringify(await measure(limit, seconds, mb, cache)));
+  for (const limit of limits) console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone)));
 }
 
 async function measureArchive(): Promise<void> {
@@ -78,7 +80,7 @@ async function measureArchive(): Promise<void> {
   await tell('both', 10);
 }
 
-async function measure(limit: number, seconds: number, mb: number, cache: number): Promise<Row> {
+async function measure(limit: number, seconds: number, mb: number, cache: number, standalone: boolean): Promise<Row> {
   const groups = [new Cgroup(limit), new Cgroup(limit), new Cgroup(limit)];
   await using _ = {
     async [Symbol.asyncDispose]() {
@@ -111,9 +113,11 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   }
   const [primary, donor, cloned] = pods as [Pod, Pod, Pod];
   const members = membersOf(...pods);
-  await members.bootstrap(primary.member, ACCESS, { expected: '' }, signal);
+  await members.bootstrap(primary.member, ACCESS, { expected: '', ...(standalone ? { standalone } : {}) }, signal);
+  if (!standalone) {
   await online(primary);
   for (const pod of [donor, cloned]) await join(pod);
+  }
   await primary.sql(
     'CREATE DATABASE app',
     'CREATE TABLE app.t (id BIGINT PRIMARY KEY AUTO_INCREMENT, v TEXT)',
@@ -123,8 +127,8 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   );
   const connections = Number(size?.connections);
 
+  if (!standalone) {
   enter('full cache');
-  {
     // such a read sends a message through the group
     const read = async (server: Parameters<Parameters<typeof clientsOf>[2]>[0]) => {
       await server.query("SET SESSION group_replication_consistency = 'BEFORE'");
@@ -136,20 +140,20 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   enter('all connections write');
   {
     // the group, the operator and the clone need some
-    await using writers = clientsOf(primary, connections - 20, (server) => server.query(WRITE));
+    await using writers = clientsOf(primary, connections - (standalone ? 3 : 20), (server) => server.query(WRITE));
     await pause(seconds * 1_000);
     tell(writers);
   }
   enter('clone');
   {
     await using writers = clientsOf(primary, 10, (server) => server.query(WRITE), mb * 10);
-    await members.rebuild(cloned.member, ACCESS, donor.member, signal);
+    await members.rebuild(cloned.member, ACCESS, (standalone ? primary : donor).member, signal);
     await eventually('it is cloned', 600, async () => {
       const [clone] = await cloned.sql('SELECT STATE AS state FROM performance_schema.clone_status');
       return clone?.state === 'Completed';
     });
-    enter('join');
-    await join(cloned);
+if (!standalone) {    enter('join');
+    await join(cloned);}
     tell(writers);
   }
   const killed = groups.reduce((sum, group) => sum + group.killed, 0);

@@ -243,7 +243,8 @@ describe('memory.sh', () => {
       );
     };
     assert.deepEqual(await sizes(1_024), ['128M', '128M', '61']);
-    assert.deepEqual(await sizes(4_096), ['2048M', '256M', '151']);
+    assert.deepEqual(await sizes(4_096), ['2048M', '256M', '317']);
+    assert.deepEqual(await sizes(65_536), ['43648M', '1024M', '5437']);
     assert.equal(await printed('memory_options', 'memory.max', 'max\n'), '');
   });
 

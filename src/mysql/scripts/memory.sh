@@ -25,10 +25,10 @@ memory_options() { # lines for my.cnf; none without a limit
   mib=$((limit / 1048576))
   # Group Replication keeps all messages until they fill this cache. Its default is 1 GiB
   cache=$(between 128 1024 $((mib / 16)))
-  connections=$(between 40 151 $((mib / 12 - 24)))
+  connections=$(between 40 10000 $((mib / 12 - 24)))
   # MiB that are not for InnoDB's pool: when the cache is full, and every connection writes
   others=$((connections * 3 / 2 + cache - 128 + (mib < 2048 ? 690 : 950)))
-  pool=$(between 64 $((mib / 2)) $(((mib * 92 / 100 - others) * 93 / 100)))
+  pool=$(between 64 $((mib * 2 / 3)) $(((mib * 92 / 100 - others) * 93 / 100)))
   # The pool consists of 64 chunks, however many instances it has. With the default size of a chunk, InnoDB rounds it up by as much as 1 GiB
   echo "innodb_buffer_pool_chunk_size = $((pool / 64))M"
   echo "innodb_buffer_pool_size = $((pool / 64 * 64))M"

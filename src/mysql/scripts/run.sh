@@ -15,6 +15,7 @@ if [ "$SCRIPTS" != "$RUN/scripts" ]; then
 fi
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/memory.sh"
+. "$SCRIPTS/throughput.sh"
 . "$SCRIPTS/server.sh"
 MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
@@ -22,7 +23,7 @@ SHUTDOWN_IDLE=${SHUTDOWN_IDLE:-45} # seconds. A member without a majority waits 
 START_MIB=32          # a start needs room for temporary tablespaces and redo logs
 # nanoseconds that the timers of mysqld and watch.sh may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
 # (InnoDB's log governor and XCom). Sockets and locks still wake them at once.
-{ echo 50000000 >/proc/self/timerslack_ns; } 2>/dev/null
+{ echo "${TIMER_SLACK:-50000000}" >/proc/self/timerslack_ns; } 2>/dev/null
 mysqld_pid='' watch_pid='' ending='' upgrading=''
 
 keep_config() { # The ConfigMap changes under all pods at once. Each pod keeps its first settings: the rollout brings the new ones
@@ -41,6 +42,7 @@ write_config() { # the settings of this member and this version. The shared file
   version_options
   echo "loose_group_replication_local_address = $(group_host):$(group_port)"
   memory_options
+  throughput_options
   [ -z "${EXTRA_CONFIG:-}" ] || printf '%s\n' "$EXTRA_CONFIG"
   echo "!include $RUN/shared.cnf"
 }

@@ -1,0 +1,30 @@
+# shellcheck shell=bash
+# Lines for my.cnf that follow the container's CPUs and volume (docs/reference/memory.md). Needs memory.sh.
+
+cpu_count() { # the CPU limit, rounded up. Without one, the node's cores
+  local quota=max period=''
+  { read -r quota period <"$CGROUP/cpu.max" ||
+    { read -r quota <"$CGROUP/cpu/cpu.cfs_quota_us" && read -r period <"$CGROUP/cpu/cpu.cfs_period_us"; }; } 2>/dev/null
+  case $quota in max | -1) nproc 2>/dev/null || echo 1 ;; *) echo $(((quota + period - 1) / period)) ;; esac
+}
+
+redo_mib() { # redo_mib MEMORY_MIB. The server allocates all of it at once, so it must fit beside the data
+  local claim=0 free taken mib=$(($1 / 4))
+  { read -r claim _ <"$CONFIG/storage"; } 2>/dev/null
+  free=$(stat -f -c '%a * %S >> 20' "$VOLUME" 2>/dev/null)
+  taken=$(du -sm "$DATA/#innodb_redo" 2>/dev/null); taken=${taken%%[!0-9]*}
+  mib=$(between 0 $((claim / 10 >> 20)) "$mib")
+  mib=$(between 0 $((((${free:-0}) + ${taken:-0}) / 4)) "$mib")
+  between 100 16384 "$mib"
+}
+
+throughput_options() { # none without a memory limit
+  local limit mib
+  limit=$(memory_limit); [ -n "$limit" ] || return 0
+  mib=$((limit / 1048576))
+  # the capacity would override these settings of spec.config
+  [[ $(<"$RUN/shared.cnf") =~ innodb_(log_file_size|log_files_in_group|dedicated_server) ]] ||
+    echo "loose_innodb_redo_log_capacity = $(redo_mib "$mib")M"
+  # appliers mostly wait for the disk, and those that commit together share one sync
+  ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
+}

@@ -1,0 +1,44 @@
+/** Runs a workload on several servers in turns, so that a change in the machine's speed meets all of them. */
+import { spreadOf } from '../support/spread.ts';
+import { type Ports, sqlOn } from './sql-servers.ts';
+import { sysbench, TABLES, transactionsIn, WORKLOADS } from './sysbench.ts';
+
+export interface Plan {
+  readonly rows: number;
+  readonly turns: number;
+  readonly seconds: number;
+}
+
+/** Transactions a second, until the secondaries have applied them too: a backlog is no throughput. */
+async function turn([primary = 0, ...others]: Ports, workload: readonly string[], plan: Plan): Promise<number> {
+  const began = performance.now();
+  const output = await sysbench(primary, plan.rows, [...workload, `--time=${plan.seconds}`, 'run']);
+  for (const port of others) {
+    const [row] = await sqlOn(primary, 'SELECT @@gtid_executed AS executed');
+    await sqlOn(port, `DO WAIT_FOR_EXECUTED_GTID_SET('${row?.executed}', 600)`);
+  }
+  return (transactionsIn(output) * 1_000) / (performance.now() - began);
+}
+
+async function warmUp(port: number): Promise<void> {
+  for (let table = 1; table <= TABLES; table += 1)
+    await sqlOn(port, `SELECT MAX(pad) FROM sbtest.sbtest${table}`, `SELECT SUM(k) FROM sbtest.sbtest${table}`);
+}
+
+/** Prints a line for each workload and contender. Ratios are to the first one, turn by turn. */
+export async function compare(contenders: Readonly<Record<string, Ports>>, plan: Plan): Promise<void> {
+  await Promise.all(Object.values(contenders).flat().map(warmUp));
+  for (const [workload, args] of Object.entries(WORKLOADS)) {
+    console.error(`… ${workload}`);
+    const all = Object.entries(contenders).map(([name, ports]) => ({ name, ports, rates: [] as number[] }));
+    for (const { ports } of all) await turn(ports, args, { ...plan, seconds: 1 });
+    for (let done = 0; done < plan.turns; done += 1)
+      for (const { ports, rates } of done % 2 ? all.toReversed() : all) rates.push(await turn(ports, args, plan));
+    for (const { name, rates } of all) {
+      const ratios = rates.map((rate, index) => Number((rate / Number(all[0]?.rates[index])).toFixed(2)));
+      const { median: ratio, least, most } = spreadOf(ratios);
+      const perSecond = Math.round(spreadOf(rates).median);
+      console.log(JSON.stringify({ rows: plan.rows, workload, name, perSecond, ratio, least, most }));
+    }
+  }
+}

@@ -1,0 +1,68 @@
+/** `npm run bench:sql`: how fast the database is, as ratios to MySQL with its defaults. */
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { noCgroup } from '../mysqld/cgroup.ts';
+import { Machine } from '../mysqld/group.ts';
+import { INSTALLED, noMysqld } from '../mysqld/installation.ts';
+import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
+import { compare } from './sql-turns.ts';
+import { noSysbench } from './sysbench.ts';
+
+const HELP = `npm run bench:sql -- [options]
+
+Runs sysbench in turns: one member against a plain server, and three against a group with default settings. All sync the redo log and the binary
+log at each commit. Needs 12 GB of memory at the default sizes.
+
+  --rows N,…           one run each; 4,000,000 rows are 1 GB (400000,4000000)
+  --size 1|3           only this comparison
+  --limit MIB          memory limit of the members (4096)
+  --config NAME=VALUE,…  spec.config of the members
+  --timer-slack NS     of the members, in place of their default
+  --turns N            (5)
+  --seconds N          of each turn (3)
+  --help               this text`;
+
+const OPTIONS = {
+  rows: { type: 'string', default: '400000,4000000' },
+  size: { type: 'string' },
+  limit: { type: 'string', default: '4096' },
+  config: { type: 'string' },
+  'timer-slack': { type: 'string' },
+  turns: { type: 'string', default: '5' },
+  seconds: { type: 'string', default: '3' },
+} as const;
+
+async function main(values: Values<typeof OPTIONS>): Promise<void> {
+  const sizes = values.rows.split(',').map((rows) => wholeNumber('rows', rows));
+  const limit = wholeNumber('limit', values.limit);
+  const plan = { turns: wholeNumber('turns', values.turns), seconds: wholeNumber('seconds', values.seconds) };
+  const tuning = {
+    config: Object.fromEntries(values.config?.split(',').map((pair) => pair.split('=')) ?? []),
+    env: { TIMER_SLACK: values['timer-slack'] },
+  };
+  const comparisons = Object.entries({
+    1: async (bench: Bench) => ({
+      plain: await plainServer(bench),
+      'size 1, no limit': await members(bench, { size: 1, ...tuning }),
+      'size 1': await members(bench, { size: 1, limit, ...tuning }),
+    }),
+    3: async (bench: Bench) => ({
+      'default group': await defaultGroup(bench),
+      'size 3': await members(bench, { size: 3, limit, ...tuning }),
+    }),
+  }).filter(([size]) => size === (values.size ?? size));
+  if (comparisons.length === 0) throw new Misused(`--size is 1 or 3, not ${values.size}`);
+  const lacking = noMysqld || noSysbench || noCgroup;
+  if (lacking) throw new Misused(lacking);
+  console.log(`MySQL ${INSTALLED?.version}`);
+  for (const rows of sizes) {
+    console.error(`… loading ${rows} rows`);
+    await using machine = await Machine.create();
+    const data = await loadedData(machine, rows);
+    for (const [, start] of comparisons) {
+      await using cleanup = new AsyncDisposableStack();
+      await compare(await start({ machine, data, cleanup }), { rows, ...plan });
+    }
+  }
+}
+
+await command({ help: HELP, options: OPTIONS, main });

@@ -1,0 +1,30 @@
+/** sysbench against one port of this machine. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { requires } from '../support/requires.ts';
+
+export const noSysbench: string | false = requires('sysbench', '--version');
+
+export const USER = 'sbtest';
+export const TABLES = 2;
+
+export const WORKLOADS = {
+  singleCommits: ['oltp_update_non_index', '--threads=1'],
+  readWrite: ['oltp_read_write', '--threads=8'],
+} as const;
+
+export async function sysbench(port: number, rows: number, args: readonly string[]): Promise<string> {
+  const { stdout } = await promisify(execFile)('sysbench', [
+    '--mysql-host=127.0.0.1',
+    `--mysql-port=${port}`,
+    `--mysql-user=${USER}`,
+    `--tables=${TABLES}`,
+    `--table-size=${Math.ceil(rows / TABLES)}`,
+    // the default distribution keeps to 1 % of the rows, whatever their number
+    '--rand-type=uniform',
+    ...args,
+  ]);
+  return stdout;
+}
+
+export const transactionsIn = (output: string): number => Number(/transactions: +(\d+)/.exec(output)?.[1]);
