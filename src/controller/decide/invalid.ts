@@ -1,7 +1,7 @@
 import { quantity } from '../../kubernetes/quantity.ts';
 import { refusedConfig } from '../../mysql/config.ts';
 import { obstacleTo } from '../../mysql/upgrade.ts';
-import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
+import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memory.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 
@@ -71,11 +71,15 @@ function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[
 }
 
 /** With less, the kernel kills the members, some only after hours. A limit that the StatefulSet has already is not judged: its pods are there. */
-function refusedMemory({ spec, memoryLimit }: Facts): readonly string[] {
+function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readonly string[] {
   const wanted = spec.resources?.limits?.memory;
-  if (wanted === undefined || isEnough(wanted)) return [];
-  if (memoryLimit !== undefined && quantity(wanted) === quantity(memoryLimit)) return [];
-  return [`spec.resources.limits.memory is ${wanted}: a member needs at least ${LEAST_MEMORY}`];
+  const isStandalone = standalone || record?.standalone === true;
+  const staysAlone = spec.size <= 1 && (isStandalone || !record);
+  const least = staysAlone ? LEAST_STANDALONE_MEMORY : LEAST_MEMORY;
+  if (wanted === undefined || isEnough(wanted, least)) return [];
+  const isGrowing = isStandalone && spec.size > 1;
+  if (!isGrowing && memoryLimit !== undefined && quantity(wanted) === quantity(memoryLimit)) return [];
+  return [`spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`];
 }
 
 const isOrdinalBelow = (value: number, size: number): boolean =>

@@ -2,6 +2,7 @@ import { quantity } from '../../kubernetes/quantity.ts';
 
 /** The least memory limit with which members were seen to work, with the smallest settings of scripts/memory.sh (docs/reference/memory.md). */
 export const LEAST_MEMORY = '1Gi';
+export const LEAST_STANDALONE_MEMORY = '512Mi';
 
-export const isEnough = (limit: string | number): boolean =>
-  (quantity(limit) ?? 0) >= (quantity(LEAST_MEMORY) ?? 0);
+export const isEnough = (limit: string | number, least: string = LEAST_MEMORY): boolean =>
+  (quantity(limit) ?? 0) >= (quantity(least) ?? 0);

@@ -1233,6 +1233,22 @@ export const guards: readonly Guard[] = [
     killers: ['src/controller/desired/tls.test.ts'],
   },
   {
+    name: 'tables-before-group',
+    against: 'a standalone member grows, and its tables without a key take no more writes',
+    file: 'src/controller/decide/standalone.ts',
+    find: 'tables?.count === 0',
+    replace: '!tables?.count',
+    killers: ['src/controller/reconcile.standalone.test.ts'],
+  },
+  {
+    name: 'group-stays-group',
+    against: 'an existing group of one loses its group at the next restart',
+    file: 'src/controller/decide/standalone.ts',
+    find: '  if (record) return record.standalone === true;\n',
+    replace: '  if (record?.standalone) return true;\n',
+    killers: ['src/controller/reconcile.standalone.test.ts'],
+  },
+  {
     name: 'key-of-certificate',
     against: 'a half-written Secret reaches the members',
     file: 'src/controller/desired/pair.ts',

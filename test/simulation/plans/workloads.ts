@@ -274,6 +274,12 @@ export const WORKLOADS: readonly Workload[] = [
     ],
   },
   {
+    name: 'standalone',
+    about: 'created with size 1, and grown to 3',
+    before: (world) => world.apply(DB, { ...SPEC, size: 1 }),
+    steps: [{ say: 'a client writes', act: write }, apply('size 3', SPEC)],
+  },
+  {
     name: 'switchover',
     about: 'spec.primary 2, then 1',
     before: atRest(DB),
