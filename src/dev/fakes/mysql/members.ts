@@ -11,6 +11,7 @@ import type {
   WantedUsers,
 } from '../../../mysql/members.ts';
 import type { GroupModel } from './model.ts';
+import { publishedBy } from './published.ts';
 import type { Server } from './server.ts';
 
 export class ModelMembers implements Members {
@@ -117,6 +118,7 @@ export class ModelMembers implements Members {
           ? { times: server.refusals, secondsAgo: (this.#model.now - server.startedAt) / 1_000 }
           : undefined,
       users: this.#model.usersOf(server),
+      agent: publishedBy(server),
       trouble: server.trouble,
     };
   }

@@ -28,7 +28,7 @@ export function nudging({ model, send }: NudgeOptions): (now: number) => void {
       if (!server.answers) continue;
       const peers = server.peersAt(model.now, model.times.unreachable);
       const trouble = server.state !== 'ONLINE' || peers.some((peer) => peer.state === 'UNREACHABLE');
-      const what = `${server.state} ${server.role ?? ''} ${trouble}`;
+      const what = `${server.state} ${server.role ?? ''} ${trouble} ${server.keylessTables}`;
       const last = said.get(server);
       const isNews = last?.what !== what;
       if (!isNews && !(trouble && now - last.at >= last.pause)) continue;

@@ -68,6 +68,8 @@ export class Server {
   hangs = false;
   /** It receives transactions and does not execute them. */
   lags = false;
+  /** Tables without a primary key, as `shop.shelf`. Undefined: its agent has yet to scan them. */
+  keylessTables: readonly string[] | undefined = [];
   /** Since when the other members have not heard from it; undefined: they hear it. */
   silentSince: number | undefined;
   /** Goes up when the process ends or leaves its group. Work that was under way in an earlier life is void. */

@@ -1,0 +1,10 @@
+/** What the agent of a modelled member publishes. */
+import type { Server } from './server.ts';
+
+const hex = (name: string): string => Buffer.from(name).toString('hex');
+
+export function publishedBy({ believesWritable, keylessTables }: Server): Readonly<Record<string, string>> {
+  if (!believesWritable || !keylessTables) return {};
+  const named = keylessTables.slice(0, 5).map((table) => `key:${table.split('.').map(hex).join('.')}`);
+  return { incompatible_tables: `${keylessTables.length} ${named.join(',')}` };
+}
