@@ -3,9 +3,21 @@ import { rows, type Session } from './session.ts';
 
 /** Only the local account counts: any client could set variables of these names. */
 const PUBLISHED =
-  'SELECT SUBSTRING(v.VARIABLE_NAME, 7) AS name, LEFT(CONVERT(v.VARIABLE_VALUE USING utf8mb4), 1000) AS value' +
+  'SELECT SUBSTRING(v.VARIABLE_NAME, 7) AS name, LEFT(CONVERT(v.VARIABLE_VALUE USING utf8mb4), 16000) AS value' +
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   " WHERE t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID";
 
-export const readPublished = async ({ server }: Session): Promise<Readonly<Record<string, string>>> =>
-  Object.fromEntries((await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value)]));
+/** As in scripts/agent-tables.sh. */
+const DDL_COUNTERS =
+  "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_table', 'Com_alter_table', 'Com_rename_table', 'Com_drop_table'," +
+  " 'Com_create_index', 'Com_drop_index', 'Com_drop_db', 'Com_import')";
+
+export async function readPublished({ server }: Session): Promise<Readonly<Record<string, string>>> {
+  const published: Record<string, string> = Object.fromEntries(
+    (await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value)]),
+  );
+  if (!published.ddl_count) return published;
+  // the agent takes seconds to notice DDL, and a standalone member must not grow on a list from before it
+  const count = (await rows(server, DDL_COUNTERS)).reduce((sum, { Value }) => sum + Number(Value), 0);
+  return count === Number(published.ddl_count) ? published : { ...published, incompatible_tables: '' };
+}

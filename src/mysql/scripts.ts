@@ -27,6 +27,8 @@ const NAMES = [
   'agent-storage.sh',
   'agent-purge.sh',
   'agent-writable.sh',
+  'agent-tables.sh',
+  'agent-rejected.sh',
   'probe.sh',
   'stop.sh',
   'route.sh',

@@ -12,7 +12,7 @@ import { canOpen, stepsBetween } from './upgrade.ts';
 
 /** Oldest first. Where versions differ, the last one before the change and the first one after it are both here. */
 const VERSIONS =
-  '5.7.22 5.7.44 8.0.11 8.0.12 8.0.13 8.0.14 8.0.16 8.0.17 8.0.20 8.0.21 8.0.22 8.0.23 8.0.26 8.0.27 8.0.28 8.0.29 8.0.35 8.0.41 8.1.0 8.4.3 9.0.1 9.7.4'.split(
+  '5.7.22 5.7.44 8.0.11 8.0.12 8.0.13 8.0.14 8.0.16 8.0.17 8.0.20 8.0.21 8.0.22 8.0.23 8.0.26 8.0.27 8.0.28 8.0.29 8.0.30 8.0.35 8.0.41 8.1.0 8.4.3 9.0.1 9.7.4'.split(
     ' ',
   );
 
@@ -97,6 +97,8 @@ const CHANNEL = "FOR CHANNEL 'group_replication_recovery'";
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
+  can_compare_tables: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
+  show_generated_keys: { 'SET show_gipk_in_create_table_and_information_schema = ON;': '8.0.30 to 9.7.4' },
   can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },
   can_hand_over: { no: '5.7.22 to 8.0.12', yes: '8.0.13 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },

@@ -109,6 +109,10 @@ replay_status() { if at_least 8.0.22; then echo "SHOW REPLICA STATUS FOR CHANNEL
   else echo "SHOW SLAVE STATUS FOR CHANNEL 'restore'"; fi; }
 end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
 
+# --- tables
+can_compare_tables() { at_least 8.0.0; } # the data dictionary is read in one snapshot
+show_generated_keys() { if at_least 8.0.30; then echo 'SET show_gipk_in_create_table_and_information_schema = ON;'; fi; }
+
 # --- TLS
 # Makes the running server show the mounted certificate. That never stands in my.cnf: with a bad pair there, mysqld starts without TLS, and lets
 # nobody in. Older servers show the certificate that they have made themselves

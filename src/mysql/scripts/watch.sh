@@ -20,6 +20,8 @@ set -uo pipefail
 . "$SCRIPTS/agent-storage.sh"
 . "$SCRIPTS/agent-purge.sh"
 . "$SCRIPTS/agent-writable.sh"
+. "$SCRIPTS/agent-tables.sh"
+. "$SCRIPTS/agent-rejected.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -36,6 +38,8 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   manage_events
   manage_storage
   check_writable
+  watch_tables
+  report_rejected
   flush_published
   notify_operator
   rotate_passwords
