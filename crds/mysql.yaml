@@ -544,6 +544,18 @@ spec:
                           message: { type: string, description: Why binary logs are kept although the volume is nearly full. }
                     expandingSince: { type: string, format: date-time, description: When a pending expansion was first seen. }
                     warning: { type: string, description: 'A volume is nearly full or its expansion has failed, and what to do.' }
+                differingTables:
+                  type: array
+                  description: The last comparison of the members' tables, for as long as they differ.
+                  items:
+                    type: object
+                    required: [name, digest, tables, uuid]
+                    properties:
+                      name: { type: string, description: Pod name. }
+                      digest: { type: string, description: Equal on members with the same tables and columns. }
+                      tables: { type: string, description: How many tables it has in the databases that differ. }
+                      uuid: { type: string, description: Its server_uuid. A new volume voids the entry. }
+                      clonedAt: { type: integer, format: int64, description: 'Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
                 tls:
                   type: object
                   description: The certificate that the members present.
@@ -604,14 +616,14 @@ spec:
                     name: { type: string, description: The Secret of the first user in spec.users. }
                 conditions:
                   type: array
-                  description: Ready, Available (accepts writes), Progressing, Degraded, Protected (backups are current). The reason of Ready is the cluster's state.
+                  description: Ready, Available (accepts writes), Progressing, Degraded, Protected (backups are current) and, only while true, WritesRejected. The reason of Ready is the cluster's state.
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys: [type]
                   items:
                     type: object
                     required: [type, status, reason, message, lastTransitionTime]
                     properties:
-                      type: { type: string, description: "Ready, Available, Progressing, Degraded or Protected." }
+                      type: { type: string, description: "Ready, Available, Progressing, Degraded, Protected or WritesRejected." }
                       status:
                         { type: string, enum: ["True", "False", Unknown], description: Whether it holds. }
                       reason: { type: string, description: Machine-readable reason. }

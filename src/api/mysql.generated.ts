@@ -486,6 +486,31 @@ expandingSince?: string
 warning?: string
 }
 /**
+ * The last comparison of the members' tables, for as long as they differ.
+ */
+differingTables?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * Equal on members with the same tables and columns.
+ */
+digest: string
+/**
+ * How many tables it has in the databases that differ.
+ */
+tables: string
+/**
+ * Its server_uuid. A new volume voids the entry.
+ */
+uuid: string
+/**
+ * Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ */
+clonedAt?: number
+}[]
+/**
  * The certificate that the members present.
  */
 tls?: {
@@ -621,11 +646,11 @@ binding?: {
 name: string
 }
 /**
- * Ready, Available (accepts writes), Progressing, Degraded, Protected (backups are current). The reason of Ready is the cluster's state.
+ * Ready, Available (accepts writes), Progressing, Degraded, Protected (backups are current) and, only while true, WritesRejected. The reason of Ready is the cluster's state.
  */
 conditions?: {
 /**
- * Ready, Available, Progressing, Degraded or Protected.
+ * Ready, Available, Progressing, Degraded, Protected or WritesRejected.
  */
 type: string
 /**

@@ -17,6 +17,7 @@ export const STATES = {
   FullOutage: 'no member is in a group, and it is not certain yet which one has every transaction',
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
+  TablesDiffer: 'members have different tables although they have applied the same transactions',
   Joining: 'members catch up with the group, or the group elects a primary',
   ScalingDown: 'members are being removed',
   ScalingUp: 'members are being added',
@@ -74,9 +75,17 @@ export const CONDITIONS = {
       Removing: '`spec.backup` was removed just now',
     },
   },
+  WritesRejected: {
+    means: 'Group Replication has rejected writes of an application. Otherwise the condition is absent',
+    reasons: {
+      IncompatibleTable: 'error 3098: a table has no primary key, or is not InnoDB',
+      TransactionTooLarge: 'error 3100: a transaction exceeded `group_replication_transaction_size_limit`',
+    },
+  },
 } as const;
 export type ConditionType = keyof typeof CONDITIONS;
 export type ProtectionReason = keyof (typeof CONDITIONS)['Protected']['reasons'];
+export type RejectionReason = keyof (typeof CONDITIONS)['WritesRejected']['reasons'];
 export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
   ? ProtectionReason
   : State | keyof (typeof CONDITIONS)[Type]['reasons'];
@@ -87,6 +96,7 @@ export const EVENTS = {
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',
+  WritesRejected: 'writes failed with error 3098 or 3100; the message names the tables or the limit',
   Restored: 'a restore is complete; the message names the recovery point',
   Protected: 'the backups are current again',
 } as const;

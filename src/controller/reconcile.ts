@@ -53,7 +53,11 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     uid: facts.observed.mysql.metadata.uid,
     writes: applied.writes + relabelled + told.writes,
     // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
-    again: isUnderWay || facts.observed.isPartlyRemembered || isPremature(facts.observed.dueBackup, facts.at),
+    again:
+      isUnderWay ||
+      facts.tables.isUndecided ||
+      facts.observed.isPartlyRemembered ||
+      isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...told.failures]),
     ...(verdict.transitional && applied.writes === 0 && waitsForMembers(facts)
       ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) }

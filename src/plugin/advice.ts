@@ -24,11 +24,22 @@ const lookAtMember: Advice = ({ status }, name) => {
   return away && whyAway(away, name);
 };
 
+/** The message names the annotation where it helps. */
+const rebuild: Advice = ({ status }, name) => {
+  const [, member] = /\/rebuild: ([\w-]+)/.exec(conditionOf(status, 'Ready')?.message ?? '') ?? [];
+  return (
+    member &&
+    `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # gives up what only ${member} has`
+  );
+};
+
 /** By the reason of Ready. Only for those after which a person has something to do. */
 const ADVICE: Readonly<Record<string, Advice>> = {
   '': () => 'kubectl mysql check',
   Healthy: (mysql, name) =>
-    isDegraded(mysql) || mysql.status?.storage?.warning
+    isDegraded(mysql) ||
+    mysql.status?.storage?.warning ||
+    conditionOf(mysql.status, 'WritesRejected')?.reason === 'TransactionTooLarge'
       ? `kubectl edit mysql ${name}`
       : `kubectl mysql connect ${name}`,
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
@@ -36,14 +47,8 @@ const ADVICE: Readonly<Record<string, Advice>> = {
   Invalid: (_, name) => `kubectl edit mysql ${name}`,
   Restoring: (mysql, name) =>
     isDegraded(mysql) ? `kubectl logs job/${restoreName(name)} --all-containers` : undefined,
-  // the message names the annotation where it helps
-  Errant: ({ status }, name) => {
-    const [, member] = /\/rebuild: ([\w-]+)/.exec(conditionOf(status, 'Ready')?.message ?? '') ?? [];
-    return (
-      member &&
-      `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # gives up what only ${member} has`
-    );
-  },
+  Errant: rebuild,
+  TablesDiffer: rebuild,
   NotWritable: ({ status }, name) => {
     const cause = conditionOf(status, 'Available')?.reason ?? '';
     if (['DiskFull', 'TooManyConnections'].includes(cause)) return `kubectl edit mysql ${name}`;

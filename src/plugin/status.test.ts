@@ -24,3 +24,8 @@ test('the details show usage, its warning and the routing', () => {
 test('the details leave out what the status does not tell', () => {
   assert.doesNotMatch(shown({}), /VOLUME|Storage|Routing/);
 });
+
+test('the details show why writes were rejected', () => {
+  const condition = { type: 'WritesRejected', reason: 'IncompatibleTable', lastTransitionTime: '' };
+  assert.match(shown({ conditions: [{ ...condition, status: 'True', message: 'No key.' }] }), /^No key\.$/m);
+});

@@ -15,6 +15,7 @@ const messageOf = (mysql: Mysql): string =>
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
   )?.message ?? 'The operator has not reconciled it yet.';
+const rejectionOf = ({ status }: Mysql): string | undefined => conditionOf(status, 'WritesRejected')?.message;
 /** One that rests as it is asked to is no trouble. */
 const isTroubled = (mysql: Mysql): boolean =>
   !holds(mysql, 'Ready') && !['Hibernated', 'Paused'].includes(stateOf(mysql));
@@ -32,6 +33,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   members: mysql.status?.members ?? [],
   storage: mysql.status?.storage,
   routing: mysql.status?.routing,
+  writesRejected: rejectionOf(mysql),
   next,
 });
 
@@ -51,7 +53,7 @@ export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Pa
       `${mysql.status?.nodes?.length ?? 0}/${mysql.spec.size}`,
       mysql.status?.primary ?? '-',
       mysql.spec.backup ? (holds(mysql, 'Protected') ? 'current' : paint('red', 'not current')) : 'none',
-      [messageOf(mysql), mysql.status?.storage?.warning].filter(Boolean).join(' '),
+      [messageOf(mysql), rejectionOf(mysql), mysql.status?.storage?.warning].filter(Boolean).join(' '),
     ]),
   ]);
 }
@@ -68,8 +70,9 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
   const { metadata, status } = mysql;
   const headline = messageOf(mysql);
   const protection = conditionOf(status, 'Protected')?.message ?? '';
+  const rejection = rejectionOf(mysql);
   // members, conditions and Events tell the same cause, each in its place
-  const said = [headline, protection, status?.storage?.warning].join('\n');
+  const said = [headline, protection, rejection, status?.storage?.warning].join('\n');
   const unsaid = (text = ''): string => (said.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
   const degraded = holds(mysql, 'Degraded') ? unsaid(conditionOf(status, 'Degraded')?.message) : '';
   const usage = status?.storage?.members;
@@ -94,6 +97,7 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
     ]),
     '',
     ...(degraded ? [paint('red', `Degraded: ${degraded}`)] : []),
+    ...(rejection ? [paint('red', rejection)] : []),
     ...(protection ? [holds(mysql, 'Protected') ? protection : paint('red', protection)] : []),
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),

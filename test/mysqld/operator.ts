@@ -1,7 +1,7 @@
 /** Whole passes of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
-import type { MysqlSpec } from '../../src/api/mysql.ts';
+import type { MysqlSpec, MysqlStatus } from '../../src/api/mysql.ts';
 import { API_VERSION, KIND, LABEL, podName } from '../../src/api/names.ts';
 import type { Pass } from '../../src/controller/pass.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
@@ -23,6 +23,7 @@ export interface Operator {
   apply(annotations?: Readonly<Record<string, string>>, spec?: Partial<MysqlSpec>): void;
   /** `status.primary`. */
   primary(): string | undefined;
+  status(): MysqlStatus | undefined;
   /** The pod to which the primary's Service leads. */
   labelled(): Pod | undefined;
   /** What a new process of the function works with. */
@@ -62,6 +63,7 @@ export function operatorOf(
     apply: (annotations = {}, spec = {}) =>
       applyMysql(cluster, REF, { size: pods.length, image: 'mysql:8.4', ...spec }, annotations),
     primary: () => (live()?.status as { primary?: string } | undefined)?.primary,
+    status: () => live()?.status as MysqlStatus | undefined,
     labelled: () =>
       pods.find((_, ordinal) => {
         const object = api.find(api.kindOf('v1', 'Pod'), REF.namespace, podName(REF.name, ordinal));

@@ -33,6 +33,13 @@ test('the primary is the last choice', () => {
   assert.deepEqual(chooseDonors(group(1)), { donors: ['db-0:3306'], wait: undefined });
 });
 
+test('a member with other tables than the primary is left out', () => {
+  const members = group(3).map((member, ordinal) =>
+    changed(member, { agent: { table_digest: `  1 - ${ordinal % 2}.` } }),
+  );
+  assert.deepEqual(chooseDonors(members).donors, ['db-2:3306', 'db-0:3306']);
+});
+
 test('a member that answers at two addresses counts once', () => {
   const [one, two] = group(2);
   assert.ok(one && two);

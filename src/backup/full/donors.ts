@@ -1,5 +1,6 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
 import type { MemberAnswer } from '../../mysql/members.ts';
+import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
 
 /** What one address of the cluster says. */
 export type Reply =
@@ -39,7 +40,10 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
-  const free = online.filter(({ serving }) => !serving);
+  // a backup is to have the tables that clients see
+  const wanted = tableDigest(online.find(({ answer }) => answer.role === 'PRIMARY')?.answer);
+  const alike = online.filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted));
+  const free = alike.filter(({ serving }) => !serving);
   const [only] = free;
   if (!only)
     return { donors: [], wait: 'each ONLINE member is already the donor of another clone', busy: true };
@@ -47,7 +51,7 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
     .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
     .map(({ donor }) => donor);
   const joining = members.length - online.length + replies.filter(({ is }) => is === 'starting').length;
-  const unserved = joining - (online.length - free.length);
+  const unserved = joining - (alike.length - free.length);
   const wait =
     free.length === 1 && unserved > 0
       ? `a member that wants to join goes first, as ${only.donor} can serve only one of the two`

@@ -22,6 +22,7 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
+import { memberToRebuild } from './rebuilding.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -133,7 +134,8 @@ const tidy: Duty = ({ observed: { mysql, jobs } }) => {
  * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
  * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
  */
-const join: Duty = ({ online, staying }) => {
+const join: Duty = (facts) => {
+  const { online, staying } = facts;
   const seeds = online.flatMap((standing) => standing.member ?? []);
   if (seeds.length === 0) return [];
   return staying.flatMap((standing): Action[] => {
@@ -145,6 +147,7 @@ const join: Duty = ({ online, staying }) => {
       (answer.state === 'OFFLINE' || answer.state === 'ERROR') &&
       !answer.cloning &&
       !standing.halfCloned &&
+      standing !== memberToRebuild(facts) &&
       !mustWait(answer) &&
       !isErrant(standing);
     return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
@@ -174,9 +177,9 @@ const bind: Duty = ({ observed: { mysql, children, bindings }, users }) =>
     return change ? [change] : [];
   });
 
-/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE. */
-function finishedWishes({ group, online, acceptance, rebuildWish }: Facts): readonly string[] {
-  const rebuilt = online.some(({ name }) => name === rebuildWish);
+/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE with the primary's tables. */
+function finishedWishes({ group, online, acceptance, rebuildWish, tables }: Facts): readonly string[] {
+  const rebuilt = online.some((one) => one.name === rebuildWish && !tables.differing.includes(one));
   return [
     ...(group && acceptance ? [ANNOTATION.acceptDataLoss] : []),
     ...(rebuilt ? [ANNOTATION.rebuild] : []),

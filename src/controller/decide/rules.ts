@@ -23,11 +23,13 @@ import { notBootstrapped } from './not-bootstrapped.ts';
 import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writable.ts';
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
+import { rebuilding } from './rebuilding.ts';
 import { restoring } from './restoring.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
 import { switchingOver } from './switching-over.ts';
+import { tablesDiffer } from './tables-differ.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
 
 /**
@@ -87,6 +89,8 @@ export const rules: readonly Rule[] = [
   removingStray, // a member believes in another group: make it leave
   cloningAnew, // a member lost its data to a clone that did not end: clone it again
   errant, // a member holds transactions that the group lacks: name it and wait for the user
+  rebuilding, // the user wants a clone for a member that differs or cannot join: take it from the primary
+  tablesDiffer, // members have other tables than the primary: name them, and keep the primary
   leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it
   joining, // members are on their way into the group: wait for them
 

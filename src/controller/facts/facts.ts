@@ -21,6 +21,7 @@ import { type Protection, protectionOf } from './protection.ts';
 import { type Restore, restoreOf } from './restore.ts';
 import { type Standing, standingOf, transactionsOf } from './standing.ts';
 import { storageOf } from './storage.ts';
+import { type Tables, tablesOf } from './tables.ts';
 import { type Users, usersOf } from './users.ts';
 
 export interface Facts {
@@ -78,6 +79,7 @@ export interface Facts {
   readonly certificate: MysqlStatus['tls'];
   /** What the status tells of the volumes. */
   readonly storage: MysqlStatus['storage'];
+  readonly tables: Tables;
   /** Undefined: no restore is asked for, or it is done. */
   readonly restore: Restore | undefined;
   /** Undefined: the spec names no databases and users, or they are not known yet. */
@@ -113,7 +115,8 @@ export function factsOf(observed: Observed): Facts {
   const staying = members.filter((standing) => standing.ordinal < size);
   const online = standings.filter((standing) => standing.inGroup && standing.state === 'ONLINE');
   const primary = online.find((standing) => standing.role === 'PRIMARY');
-  const donors = online.filter((standing) => standing.steady);
+  const tables = tablesOf({ members, primary, status, size: Math.max(replicas, noted ?? 0) });
+  const donors = online.filter((standing) => standing.steady && !tables.differing.includes(standing));
   const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
   const acceptedLosses = new Set([
     ...(acceptance ?? []),
@@ -155,6 +158,7 @@ export function factsOf(observed: Observed): Facts {
       observed,
       members.map(({ name }) => name),
     ),
+    tables,
     restore: restoreOf(observed),
     users: usersOf(observed, primary),
     awaitsController: isUnseen(children.statefulSet),

@@ -50,6 +50,16 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
   if (storage && storage !== mysql.status?.storage?.warning) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Storage', action: 'Reconcile', note: storage });
   }
+  const rejected = conditionOf(status, 'WritesRejected')?.message;
+  if (rejected && rejected !== conditionOf(mysql.status, 'WritesRejected')?.message) {
+    all.push({
+      regarding: mysql,
+      type: 'Warning',
+      reason: 'WritesRejected',
+      action: 'Reconcile',
+      note: rejected,
+    });
+  }
   all.push(...ofBackups(facts), ...ofRestore(facts, verdict.state));
   return all;
 }

@@ -10,6 +10,7 @@ import type { Verdict } from '../decide/verdict.ts';
 import { isCatchingUp, isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
+import { rejectionOf } from './rejections.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
 export function conditions(
@@ -19,6 +20,7 @@ export function conditions(
 ): readonly Condition[] {
   const { protection } = facts;
   const refused = refusal(facts, failures);
+  const rejection = rejectionOf(facts);
   const settled = verdict.state === 'Healthy' || verdict.state === 'Hibernated';
   // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
   const isToServe = facts.group !== undefined || verdict.state === 'Paused';
@@ -38,6 +40,7 @@ export function conditions(
       ? ['Degraded', true, 'Refused', refused]
       : ['Degraded', broken, broken ? verdict.state : 'AsExpected', broken ? verdict.message : ''],
     ['Protected', protection.holds, protection.reason, protection.message],
+    ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
   return drafts.map((draft) => toCondition(draft, facts));
 }
@@ -89,6 +92,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'QuorumLost',
   'FullOutage',
   'Errant',
+  'TablesDiffer',
   'StorageDegraded',
 ]);
 

@@ -30,6 +30,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...(routing ? { routing } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),
+    ...(facts.tables.record ? { differingTables: facts.tables.record } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),
     conditions: [...conditions(facts, verdict, failures)],

@@ -1,0 +1,37 @@
+import { ANNOTATION } from '../../api/names.ts';
+import type { Standing } from '../facts/standing.ts';
+import type { Tables } from '../facts/tables.ts';
+import type { Rule } from './conclusion.ts';
+import { joining } from './joining.ts';
+import { notWritable } from './not-writable.ts';
+import { canCloneFrom } from './rebuilding.ts';
+import { names } from './sentences.ts';
+
+/**
+ * A change has bypassed the binary log, so another primary would show clients other tables. Only the user knows which ones are right. Switchovers,
+ * rollouts and scaling wait, as their rules come later, unless `spec.size` leaves out every member that differs.
+ */
+export const tablesDiffer: Rule = (facts) => {
+  const { tables, staying, primary } = facts;
+  const first = tables.differing.find((standing) => staying.includes(standing));
+  if (!first || !primary) return undefined;
+  if (primary.blocker) return notWritable(facts);
+  const absent = joining(facts);
+  const sentences = [
+    `The members' tables or columns differ after a change that bypassed the binary log (${counts(tables)}).`,
+    'Switchovers, rollouts and scaling wait.',
+    wayOut(primary, first),
+    ...(absent ? [absent.message] : []),
+  ];
+  return { state: 'TablesDiffer', message: sentences.join(' '), transitional: absent?.transitional ?? false };
+};
+
+const counts = ({ record = [] }: Tables): string =>
+  [...Map.groupBy(record, ({ digest }) => digest).values()]
+    .map((alike) => `tables on ${names(alike)}: ${alike[0]?.tables}`)
+    .join('; ');
+
+const wayOut = (primary: Standing, member: Standing): string =>
+  canCloneFrom(primary, member)
+    ? `Save what only ${member.name} has; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
+    : `MySQL ${member.version} cannot clone from ${primary.version}: dump the tables, drop them on ${primary.name} with DROP TABLE IF EXISTS, and import them.`;

@@ -1,0 +1,79 @@
+/** Whether the members have the same tables. A difference stays in the status until it is disproved: a restart or new DDL only hides it. */
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { parsePodName } from '../../api/names.ts';
+import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/table-digest.ts';
+import { type Answering, isAnswering, type Standing } from './standing.ts';
+
+type Entry = NonNullable<MysqlStatus['differingTables']>[number];
+type Scanned = TableDigest & { readonly standing: Answering };
+
+export interface Tables {
+  /** The last comparison, if it found a difference. */
+  readonly record: MysqlStatus['differingTables'];
+  /** Members of that comparison whose tables are not those of the primary. */
+  readonly differing: readonly Standing[];
+  /** Digests differ, perhaps only by lag. No event tells when that is decided. */
+  readonly isUndecided: boolean;
+}
+
+interface Input {
+  readonly members: readonly Standing[];
+  readonly primary: Standing | undefined;
+  readonly status: MysqlStatus | undefined;
+  /** Of the membership, also while it hibernates. */
+  readonly size: number;
+}
+
+export function tablesOf({ members, primary, status, size }: Input): Tables {
+  const scanned = members.filter(isAnswering).flatMap((standing): Scanned[] => {
+    const digest = standing.steady && tableDigest(standing.answer);
+    return digest ? [{ ...digest, standing }] : [];
+  });
+  const reference = scanned.find(({ standing }) => standing === primary) ?? scanned[0];
+  const compared = scanned.filter(
+    (one) => one.digest === reference?.digest || provablyDiffer(one, reference),
+  );
+  const before = (status?.differingTables ?? []).filter(
+    (entry) => (parsePodName(entry.name)?.ordinal ?? size) < size && !isReplaced(entry, members),
+  );
+  const isSuperseded = before.every(({ name }) => compared.some(({ standing }) => standing.name === name));
+  const entries = isSuperseded || areAlike(before) ? entriesOf(compared) : before;
+  const record = areAlike(entries) ? undefined : entries;
+  const digestOf = (member: Standing | undefined) =>
+    record?.find(({ name }) => name === member?.name)?.digest;
+  return {
+    record,
+    differing: members.filter((member) => digestOf(member) && digestOf(member) !== digestOf(primary)),
+    isUndecided: compared.length < scanned.length,
+  };
+}
+
+const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): boolean =>
+  all.every((one) => one?.digest === all[0]?.digest);
+
+/** By a new volume or a clone. */
+function isReplaced({ name, uuid, clonedAt = 0 }: Entry, members: readonly Standing[]): boolean {
+  const answer = members.find((member) => member.name === name)?.answer;
+  return answer !== undefined && (answer.uuid !== uuid || Math.floor(answer.clonedAt ?? 0) > clonedAt);
+}
+
+const MOST_DATABASES = 3;
+
+function entriesOf(compared: readonly Scanned[]): Entry[] {
+  const listed = compared.every(({ databases }) => databases) ? compared : [];
+  const affected = [...new Set(listed.flatMap(({ databases }) => [...(databases?.keys() ?? [])]))]
+    .filter((name) => !areAlike(listed.map(({ databases }) => databases?.get(name))))
+    .sort();
+  const more = affected.length > MOST_DATABASES ? ', …' : '';
+  return compared.map(({ standing: { name, answer }, digest, count, databases }) => ({
+    name,
+    digest,
+    tables:
+      affected
+        .slice(0, MOST_DATABASES)
+        .map((database) => `${databases?.get(database)?.count ?? 0} in ${database}`)
+        .join(', ') + more || `${count} in total`,
+    uuid: answer.uuid,
+    ...(answer.clonedAt ? { clonedAt: Math.floor(answer.clonedAt) } : {}),
+  }));
+}

@@ -1,0 +1,48 @@
+/** The condition WritesRejected: what errors 3098 and 3100 do not tell the client. */
+import { conditionOf } from '../../api/mysql.ts';
+import type { RejectionReason } from '../../api/reasons.ts';
+import { type IncompatibleTables, incompatibleTables } from '../../mysql/incompatible-tables.ts';
+import { type RejectedWrites, rejectedWrites } from '../../mysql/rejected-writes.ts';
+import type { Facts } from '../facts/facts.ts';
+
+interface Rejection {
+  readonly reason: RejectionReason;
+  readonly message: string;
+}
+
+export function rejectionOf({ primary, observed: { mysql } }: Facts): Rejection | undefined {
+  const rejected = rejectedWrites(primary?.answer);
+  const before =
+    primary?.name === mysql.status?.primary ? conditionOf(mysql.status, 'WritesRejected') : undefined;
+  if (!rejected) {
+    // an agent that reconnects gives no all-clear
+    const reason = before?.reason === 'IncompatibleTable' ? before.reason : 'TransactionTooLarge';
+    return before && { reason, message: before.message };
+  }
+  const causes = [...ofTables(rejected), ...ofSize(rejected)].join(' ');
+  if (rejected.tables.length === 0)
+    return causes ? { reason: 'TransactionTooLarge', message: causes } : undefined;
+  const all = incompatibleTables(primary?.answer);
+  // the list is unknown during a rescan
+  const message = !all && before?.message.startsWith(causes + LIST) ? before.message : causes + listOf(all);
+  return { reason: 'IncompatibleTable', message };
+}
+
+const LIST = ' Tables that take no writes: ';
+const listOf = (all: IncompatibleTables | undefined): string => (all?.count ? `${LIST}${all.text}.` : '');
+
+const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
+  tables.length === 0
+    ? []
+    : [
+        `Writes to ${tables.join(', ')} failed with error 3098: a group needs InnoDB tables with a primary key.`,
+        'Use ALTER TABLE … ADD PRIMARY KEY or ENGINE = InnoDB, and declare the key in CREATE TABLE … SELECT.',
+      ];
+
+const ofSize = ({ size }: RejectedWrites): readonly string[] =>
+  size
+    ? [
+        `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
+        'Split it, or raise spec.config.group_replication_transaction_size_limit.',
+      ]
+    : [];
