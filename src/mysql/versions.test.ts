@@ -97,8 +97,6 @@ const CHANNEL = "FOR CHANNEL 'group_replication_recovery'";
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
-  can_compare_tables: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
-  show_generated_keys: { 'SET show_gipk_in_create_table_and_information_schema = ON;': '8.0.30 to 9.7.4' },
   can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },
   can_hand_over: { no: '5.7.22 to 8.0.12', yes: '8.0.13 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
@@ -119,7 +117,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   // data of 5.7.22
   steps_from: { '8.0': '8.1.0 to 9.7.4', '8.4': '9.0.1 to 9.7.4' },
   // data of 8.0.36
-  can_open: { no: '5.7.22 to 8.0.29', yes: '8.0.35 to 9.7.4' },
+  can_open: { no: '5.7.22 to 8.0.30', yes: '8.0.35 to 9.7.4' },
   identified_by: {
     'IDENTIFIED BY X': '5.7.22 to 8.1.0',
     'IDENTIFIED WITH caching_sha2_password BY X': '8.4.3 to 9.7.4',
@@ -158,6 +156,8 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "STOP REPLICA FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
   },
+  can_compare_tables: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
+  show_generated_keys: { 'SET show_gipk_in_create_table_and_information_schema = ON;': '8.0.30 to 9.7.4' },
   show_pair: {
     "SET GLOBAL ssl_ca = '/etc/mysql-tls/ca.crt', GLOBAL ssl_cert = '/etc/mysql-tls/tls.crt', GLOBAL ssl_key = '/etc/mysql-tls/tls.key';":
       '8.0.16 to 9.7.4',

@@ -10,7 +10,7 @@ import type { Verdict } from '../decide/verdict.ts';
 import { isCatchingUp, isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
-import { rejectionOf } from './rejections.ts';
+import { rejectionOf } from '../facts/rejections.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
 export function conditions(

@@ -85,7 +85,7 @@ read_counters() { # sets `executed`, `ddl_runs`, `ddl_count` and `log_written`. 
 take_scan() {
   local before digest summary faulty locks after millis previous=$last_scan
   { read -r before; read -r digest; read -r summary; read -r faulty; read -r locks; read -r after; read -r millis; } <"$RUN/tables"
-  scan_pause=$((millis / 100)) scan_backoff=$REPEAT # scans take at most a tenth of the time
+  scan_pause=$((millis < 6000 ? millis / 100 : 60)) scan_backoff=$REPEAT # ten times as long as the scan, up to a minute
   last_scan="$digest $summary" faulty_tables=$faulty
   [ -n "$scanned_count" ] || [ "$scan_pause" -ge "$DDL_TICKS" ] || scan_pause=$DDL_TICKS
   if [ "$scanned_count" = "$ddl_count" ]; then scan_due='' before=$executed

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
 import { conditionOf } from '../../api/mysql.ts';
 import { decide } from '../decide/decide.ts';
-import { factsOf } from '../facts/facts.ts';
-import { announcements } from './announcements.ts';
-import { statusOf } from './status.ts';
+import { announcements } from '../report/announcements.ts';
+import { statusOf } from '../report/status.ts';
+import { factsOf } from './facts.ts';
 
 function pass(cluster: ClusterBuilder, agent: Readonly<Record<string, string>>) {
   const observed = cluster.observed();

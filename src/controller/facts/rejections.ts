@@ -3,7 +3,7 @@ import { conditionOf } from '../../api/mysql.ts';
 import type { RejectionReason } from '../../api/reasons.ts';
 import { type IncompatibleTables, incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { type RejectedWrites, rejectedWrites } from '../../mysql/rejected-writes.ts';
-import type { Facts } from '../facts/facts.ts';
+import type { Facts } from './facts.ts';
 
 interface Rejection {
   readonly reason: RejectionReason;
