@@ -427,6 +427,9 @@ at: string
  * The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
  */
 history?: string
+/**
+ * The member runs without Group Replication, because this Mysql was created with one member and has not grown yet.
+ */
 standalone?: boolean
 }
 /**

@@ -69,7 +69,8 @@ test('no group starts before the tables are known', async () => {
 test('a growth that is taken back in time leaves it standalone', async () => {
   await using stage = await aSettledStage({ size: 1 });
   stage.apply({ size: 3 });
-  for (let pass = 0; pass < 10 && stage.live('Mysql').status.bootstrap.standalone; pass += 1) await stage.pass();
+  for (let pass = 0; pass < 10 && stage.live('Mysql').status.bootstrap.standalone; pass += 1)
+    await stage.pass();
   assert.equal(stage.live('Mysql').status.bootstrap.standalone, undefined);
   await after(stage, { size: 1 });
   await crash(stage);

@@ -1,15 +1,19 @@
 /** Reads over one session what a member says about itself and its group. */
-import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
+
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
+import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
 
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
   const [[self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
-    rows(server, `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, @@report_host AS host, ${IS_STANDALONE} AS marked`),
+    rows(
+      server,
+      `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, @@report_host AS host, ${IS_STANDALONE} AS marked`,
+    ),
     peersOf(session),
     rows(server, dialect.view),
     rows(

@@ -1,5 +1,5 @@
 /** The adapter of the `Members` port, built on mysql2. A pass opens one short-lived TLS connection to each member. */
-import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
+
 import { isIPv6 } from 'node:net';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
@@ -10,6 +10,7 @@ import { serverError, silenceOf, toFailure } from './failure.ts';
 import type { Access, BeginningData, Member, MemberReport, Members, WantedUsers } from './members.ts';
 import { inSession, rows, type Session } from './session.ts';
 import { currentStack, newestStack, type Stack } from './stack.ts';
+import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
 import { admits, setUsers } from './users.ts';
 
 export interface MysqlMembersOptions {
@@ -174,7 +175,10 @@ export class MysqlMembers implements Members {
   /** What the group of these members speaks and holds. One answer is enough. */
   #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string }> {
     const answers = seeds.map((seed) =>
-      inSession(this.#target(seed, access), this.#deadline, undefined, async (session) => ({ stack: await currentStack(session), executed: await executedOn(session) })),
+      inSession(this.#target(seed, access), this.#deadline, undefined, async (session) => ({
+        stack: await currentStack(session),
+        executed: await executedOn(session),
+      })),
     );
     return Promise.any(answers).catch((cause: unknown) => {
       throw new Retryable('no member of the group tells how to reach it', { cause });
@@ -236,7 +240,9 @@ export class MysqlMembers implements Members {
 
 async function isInGroup(session: Session): Promise<boolean> {
   const state = await ownState(session);
-  return state === 'ONLINE' || state === 'RECOVERING' || (state === 'OFFLINE' && (await isStandalone(session)));
+  return (
+    state === 'ONLINE' || state === 'RECOVERING' || (state === 'OFFLINE' && (await isStandalone(session)))
+  );
 }
 
 const executedOn = async ({ server }: Session): Promise<string> =>

@@ -1,6 +1,7 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
-import { withoutMarks } from './history.ts';
+
 import { parseGtidSet, subtract } from './gtid.ts';
+import { withoutMarks } from './history.ts';
 import { rows, type Session } from './session.ts';
 
 export interface LastClone {

@@ -5,8 +5,8 @@ import { noCgroup } from '../mysqld/cgroup.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
-import { noSysbench } from './sysbench.ts';
 import { noReplay } from './replay.ts';
+import { noSysbench } from './sysbench.ts';
 
 const leavesOf = (value: unknown): unknown[] =>
   typeof value === 'object' && value ? Object.values(value).flatMap(leavesOf) : [value];
@@ -37,7 +37,9 @@ test('npm run bench:binlog writes without a failure', { skip: noMysqld || noTmpf
 });
 
 test('npm run bench:sql has a ratio', { skip: noMysqld || noCgroup || noSysbench }, async () => {
-  const { name, ratio } = JSON.parse(await lastLineOf('bench:sql', '--size 1 --rows 1000 --turns 1 --seconds 1'));
+  const { name, ratio } = JSON.parse(
+    await lastLineOf('bench:sql', '--size 1 --rows 1000 --turns 1 --seconds 1'),
+  );
   assert.equal(name, 'size 1');
   assert.ok(ratio > 0);
 });

@@ -59,7 +59,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   if (noMysqld) throw new Misused(noMysqld);
   console.log(`MySQL ${INSTALLED?.version}`);
   if (values.only) return measureArchive();
-  for (const limit of limits) console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone)));
+  for (const limit of limits)
+    console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone)));
 }
 
 async function measureArchive(): Promise<void> {
@@ -80,7 +81,13 @@ async function measureArchive(): Promise<void> {
   await tell('both', 10);
 }
 
-async function measure(limit: number, seconds: number, mb: number, cache: number, standalone: boolean): Promise<Row> {
+async function measure(
+  limit: number,
+  seconds: number,
+  mb: number,
+  cache: number,
+  standalone: boolean,
+): Promise<Row> {
   const groups = [new Cgroup(limit), new Cgroup(limit), new Cgroup(limit)];
   await using _ = {
     async [Symbol.asyncDispose]() {
@@ -113,10 +120,15 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   }
   const [primary, donor, cloned] = pods as [Pod, Pod, Pod];
   const members = membersOf(...pods);
-  await members.bootstrap(primary.member, ACCESS, { expected: '', ...(standalone ? { standalone } : {}) }, signal);
+  await members.bootstrap(
+    primary.member,
+    ACCESS,
+    { expected: '', ...(standalone ? { standalone } : {}) },
+    signal,
+  );
   if (!standalone) {
-  await online(primary);
-  for (const pod of [donor, cloned]) await join(pod);
+    await online(primary);
+    for (const pod of [donor, cloned]) await join(pod);
   }
   await primary.sql(
     'CREATE DATABASE app',
@@ -128,7 +140,7 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   const connections = Number(size?.connections);
 
   if (!standalone) {
-  enter('full cache');
+    enter('full cache');
     // such a read sends a message through the group
     const read = async (server: Parameters<Parameters<typeof clientsOf>[2]>[0]) => {
       await server.query("SET SESSION group_replication_consistency = 'BEFORE'");
@@ -140,7 +152,9 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
   enter('all connections write');
   {
     // the group, the operator and the clone need some
-    await using writers = clientsOf(primary, connections - (standalone ? 3 : 20), (server) => server.query(WRITE));
+    await using writers = clientsOf(primary, connections - (standalone ? 3 : 20), (server) =>
+      server.query(WRITE),
+    );
     await pause(seconds * 1_000);
     tell(writers);
   }
@@ -152,8 +166,10 @@ async function measure(limit: number, seconds: number, mb: number, cache: number
       const [clone] = await cloned.sql('SELECT STATE AS state FROM performance_schema.clone_status');
       return clone?.state === 'Completed';
     });
-if (!standalone) {    enter('join');
-    await join(cloned);}
+    if (!standalone) {
+      enter('join');
+      await join(cloned);
+    }
     tell(writers);
   }
   const killed = groups.reduce((sum, group) => sum + group.killed, 0);

@@ -27,10 +27,23 @@ export const sqlOn = (port: number, ...statements: string[]) => sqlAs(USER, '', 
 
 async function start(data: string, port: number, settings: readonly string[]): Promise<Container> {
   const { mysqld, options } = INSTALLED ?? assert.fail();
-  const own = [`datadir=${data}`, `port=${port}`, `socket=${data}.sock`, 'bind_address=127.0.0.1', 'loose_mysqlx=OFF', 'secure_file_priv=NULL'];
+  const own = [
+    `datadir=${data}`,
+    `port=${port}`,
+    `socket=${data}.sock`,
+    'bind_address=127.0.0.1',
+    'loose_mysqlx=OFF',
+    'secure_file_priv=NULL',
+  ];
   const command = [mysqld, '--no-defaults', ...[...options, ...own, ...settings].map((one) => `--${one}`)];
   let log = '';
-  const server = new Container({ command, env: process.env, log: (text) => { log += text; } });
+  const server = new Container({
+    command,
+    env: process.env,
+    log: (text) => {
+      log += text;
+    },
+  });
   await eventually('the server answers', 120, async () => {
     assert.ok(server.running, log);
     return sqlAs('root', '', port, ['DO 0']);
@@ -41,8 +54,16 @@ async function start(data: string, port: number, settings: readonly string[]): P
 export async function loadedData(machine: Machine, rows: number): Promise<string> {
   const data = await machine.emptyData();
   const [port = 0] = await freePorts(1);
-  const server = await start(data, port, ['skip_log_bin', 'innodb_buffer_pool_size=2G', 'innodb_doublewrite=OFF']);
-  await sqlAs('root', '', port, ['CREATE DATABASE sbtest', `CREATE USER ${USER}`, `GRANT ALL ON *.* TO ${USER}`]);
+  const server = await start(data, port, [
+    'skip_log_bin',
+    'innodb_buffer_pool_size=2G',
+    'innodb_doublewrite=OFF',
+  ]);
+  await sqlAs('root', '', port, [
+    'CREATE DATABASE sbtest',
+    `CREATE USER ${USER}`,
+    `GRANT ALL ON *.* TO ${USER}`,
+  ]);
   await sysbench(port, rows, ['oltp_read_write', `--threads=${TABLES}`, 'prepare']);
   server.signal('SIGTERM');
   await server.ended;
@@ -50,7 +71,10 @@ export async function loadedData(machine: Machine, rows: number): Promise<string
   return data;
 }
 
-export async function plainServer({ machine, data, cleanup }: Bench, settings: readonly string[] = []): Promise<Ports> {
+export async function plainServer(
+  { machine, data, cleanup }: Bench,
+  settings: readonly string[] = [],
+): Promise<Ports> {
   const copy = await mkdtemp(join(machine.folder, 'plain-'));
   cleanup.defer(() => removeFolder(copy));
   await cp(data, copy, { recursive: true });
@@ -98,7 +122,10 @@ export interface MemberOptions {
   readonly env?: NodeJS.ProcessEnv;
 }
 
-export async function members({ machine, data, cleanup }: Bench, { size, limit, config = {}, env }: MemberOptions): Promise<Ports> {
+export async function members(
+  { machine, data, cleanup }: Bench,
+  { size, limit, config = {}, env }: MemberOptions,
+): Promise<Ports> {
   const pods: Pod[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
     const pod = await machine.pod(ordinal);
@@ -112,13 +139,25 @@ export async function members({ machine, data, cleanup }: Bench, { size, limit, 
     await pod.configure(config);
     await writeFile(join(pod.folder, 'config', 'storage'), storageSettings(VOLUME_BYTES, undefined, config));
     // without the small sizes that tests give a pod
-    pod.start('run.sh', { ...env, EXTRA_CONFIG: [...(INSTALLED?.options ?? []), 'bind_address=127.0.0.1'].join('\n') });
+    pod.start('run.sh', {
+      ...env,
+      EXTRA_CONFIG: [...(INSTALLED?.options ?? []), 'bind_address=127.0.0.1'].join('\n'),
+    });
   }
   for (const pod of pods) await answers(pod);
   const [primary = assert.fail(), ...others] = pods;
   const orders = membersOf(...pods);
-  await orders.bootstrap(primary.member, ACCESS, { expected: '', ...(size === 1 ? { standalone: true } : {}) }, signal);
-  await eventually('it takes writes', 60, async () => (await primary.sql('SELECT 1 WHERE NOT @@read_only')).length > 0);
+  await orders.bootstrap(
+    primary.member,
+    ACCESS,
+    { expected: '', ...(size === 1 ? { standalone: true } : {}) },
+    signal,
+  );
+  await eventually(
+    'it takes writes',
+    60,
+    async () => (await primary.sql('SELECT 1 WHERE NOT @@read_only')).length > 0,
+  );
   for (const { member, port } of others) {
     await orders.join(member, ACCESS, [primary.member], signal);
     await online(port, member.ordinal + 1);

@@ -10,7 +10,11 @@ export interface Plan {
 }
 
 /** Transactions a second, until the secondaries have applied them too: a backlog is no throughput. */
-async function turn([primary = 0, ...others]: Ports, workload: readonly string[], plan: Plan): Promise<number> {
+async function turn(
+  [primary = 0, ...others]: Ports,
+  workload: readonly string[],
+  plan: Plan,
+): Promise<number> {
   const began = performance.now();
   const output = await sysbench(primary, plan.rows, [...workload, `--time=${plan.seconds}`, 'run']);
   for (const port of others) {
@@ -22,7 +26,11 @@ async function turn([primary = 0, ...others]: Ports, workload: readonly string[]
 
 async function warmUp(port: number): Promise<void> {
   for (let table = 1; table <= TABLES; table += 1)
-    await sqlOn(port, `SELECT MAX(pad) FROM sbtest.sbtest${table}`, `SELECT SUM(k) FROM sbtest.sbtest${table}`);
+    await sqlOn(
+      port,
+      `SELECT MAX(pad) FROM sbtest.sbtest${table}`,
+      `SELECT SUM(k) FROM sbtest.sbtest${table}`,
+    );
 }
 
 /** Prints a line for each workload and contender. Ratios are to the first one, turn by turn. */
@@ -33,7 +41,8 @@ export async function compare(contenders: Readonly<Record<string, Ports>>, plan:
     const all = Object.entries(contenders).map(([name, ports]) => ({ name, ports, rates: [] as number[] }));
     for (const { ports } of all) await turn(ports, args, { ...plan, seconds: 1 });
     for (let done = 0; done < plan.turns; done += 1)
-      for (const { ports, rates } of done % 2 ? all.toReversed() : all) rates.push(await turn(ports, args, plan));
+      for (const { ports, rates } of done % 2 ? all.toReversed() : all)
+        rates.push(await turn(ports, args, plan));
     for (const { name, rates } of all) {
       const ratios = rates.map((rate, index) => Number((rate / Number(all[0]?.rates[index])).toFixed(2)));
       const { median: ratio, least, most } = spreadOf(ratios);

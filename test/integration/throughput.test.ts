@@ -22,7 +22,16 @@ function derived({ memory = 64, cpus = 4, claim = 1_000, freeMib = 1_000_000, co
     stat() { echo ${freeMib}; }; throughput_options`;
   const text = execFileSync('bash', ['-c', script], {
     cwd: join(import.meta.dirname, '../../src/mysql/scripts'),
-    env: { PATH: process.env.PATH, POD_NAME: 'db-0', HOST_NAME: 'db-0', MYSQLD_VERSION: '8.4.2', CGROUP: path, CONFIG: path, RUN: path, VOLUME: path },
+    env: {
+      PATH: process.env.PATH,
+      POD_NAME: 'db-0',
+      HOST_NAME: 'db-0',
+      MYSQLD_VERSION: '8.4.2',
+      CGROUP: path,
+      CONFIG: path,
+      RUN: path,
+      VOLUME: path,
+    },
     encoding: 'utf8',
     stdio: ['ignore', 'pipe', 'inherit'],
   });
@@ -41,7 +50,9 @@ test('a size of the redo files in spec.config keeps its effect', () => {
 });
 
 test('appliers follow the CPUs, within the memory', () => {
-  const workers = [{ cpus: 0.5 }, { cpus: 2.5 }, { cpus: 64 }, { memory: 1 }].map((one) => derived(one).workers);
+  const workers = [{ cpus: 0.5 }, { cpus: 2.5 }, { cpus: 64 }, { memory: 1 }].map(
+    (one) => derived(one).workers,
+  );
   assert.deepEqual(workers, ['4', '12', '32', '4']);
 });
 

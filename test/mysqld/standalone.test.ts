@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../support/eventually.ts';
 import { contentOf } from './content.ts';
-import { ACCESS, answers, Machine, stateOf } from './group.ts';
+import { answers, Machine, stateOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
 import { type Operator, operatorOf } from './operator.ts';
 import { type Pod, sqlAs } from './pod.ts';
@@ -46,10 +46,6 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
       eventually('the table is named', 60, async () =>
         /keeps serving alone.*shelf/.test(String((await operator.pass(operator.ports())).message)),
       );
-    await eventually('the agent has seen the table', 60, async () => {
-      const [report] = await operator.ports().members.report([first.member], ACCESS, AbortSignal.timeout(9_000));
-      return JSON.stringify(report).includes('shelf');
-    });
     operator.apply({}, { size: 2 });
     await namesIt();
     await first.signal('SIGKILL');

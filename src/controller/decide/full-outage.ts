@@ -4,8 +4,7 @@
  * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
  */
 
-import { type State } from '../../api/reasons.ts';
-import { isStartingReplication, startsStandalone } from './standalone.ts';
+import type { State } from '../../api/reasons.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
@@ -17,6 +16,7 @@ import { missingNotes } from './given-up.ts';
 import { withoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
+import { isStartingReplication, startsStandalone } from './standalone.ts';
 
 /** A silent member may hold the last writes. */
 export const silentMembers: Rule = (facts) => {
@@ -126,7 +126,11 @@ export const choosingStarter: Rule = (facts) => {
     state: starting(facts),
     message: `${starter.name} has every transaction and is chosen to bootstrap the group.`,
     transitional: true,
-    bootstrap: { ...recordOf(starter.answer, facts.at), ...(history ? { history } : {}), ...(standalone ? { standalone } : {}) },
+    bootstrap: {
+      ...recordOf(starter.answer, facts.at),
+      ...(history ? { history } : {}),
+      ...(standalone ? { standalone } : {}),
+    },
   };
 };
 
@@ -177,7 +181,15 @@ export const startingGroup: Rule = (facts) => {
 const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
 
 const bootstrap = ({ member, answer }: Answering, { record }: Facts) =>
-  ({ do: 'bootstrap', member, data: { expected: answer.executed, history: record?.history, ...(record?.standalone ? { standalone: record.standalone } : {}) } }) as const;
+  ({
+    do: 'bootstrap',
+    member,
+    data: {
+      expected: answer.executed,
+      history: record?.history,
+      ...(record?.standalone ? { standalone: record.standalone } : {}),
+    },
+  }) as const;
 
 /** Refusals that are older than the choice came from attempts to join, so they do not count. */
 function isRefused({ answer }: Answering, { record, at }: Facts): boolean {

@@ -79,7 +79,9 @@ function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readon
   if (wanted === undefined || isEnough(wanted, least)) return [];
   const isGrowing = isStandalone && spec.size > 1;
   if (!isGrowing && memoryLimit !== undefined && quantity(wanted) === quantity(memoryLimit)) return [];
-  return [`spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`];
+  return [
+    `spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`,
+  ];
 }
 
 const isOrdinalBelow = (value: number, size: number): boolean =>

@@ -33,7 +33,8 @@ export const growingStandalone: Rule = (facts) => {
   const { primary, record, size } = facts;
   if (!facts.standalone || !primary?.member || !record) return undefined;
   const staying = size > 1 ? obstacle(facts) : healthy(facts);
-  if (staying) return record.standalone ? staying : { ...staying, bootstrap: { ...record, standalone: true } };
+  if (staying)
+    return record.standalone ? staying : { ...staying, bootstrap: { ...record, standalone: true } };
   const { standalone, ...ofGroup } = record;
   return {
     state: 'ScalingUp',

@@ -151,7 +151,9 @@ export function factsOf(observed: Observed): Facts {
     preferredPrimary: staying.find((standing) => standing.ordinal === spec.primary),
     beginning:
       group || members.length === 0 ? undefined : beginningOf({ members, claims, acceptedLosses, status }),
-    record: group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
+    record: group
+      ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone)
+      : status?.bootstrap,
     longOut: isLongOut(observed),
     claims,
     foreign: foreignObjects(observed),

@@ -25,7 +25,11 @@ export class ModelMembers implements Members {
     return members.map((member) => this.#reportOf(member));
   }
 
-  async bootstrap(member: Member, _access: Access, { expected, history, standalone }: BeginningData): Promise<void> {
+  async bootstrap(
+    member: Member,
+    _access: Access,
+    { expected, history, standalone }: BeginningData,
+  ): Promise<void> {
     const server = this.#connect(member);
     // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
     if (server.view) return;

@@ -252,7 +252,8 @@ export class GroupModel {
     const seed = this.clusterOf(server.namespace, server.cluster).find(
       (one) => seeds.includes(one.host) && one !== server && isDonor(one) && one.hasMajority,
     );
-    if (!seed?.view || seed.view.standalone || server.cut) return this.#refuse(server, 'cannot reach a member of the group (3092)');
+    if (!seed?.view || seed.view.standalone || server.cut)
+      return this.#refuse(server, 'cannot reach a member of the group (3092)');
     if (seed.view.members.some((member) => member.volume === server.volume)) {
       return this.#refuse(server, 'an earlier incarnation is still in the group (3092)');
     }
