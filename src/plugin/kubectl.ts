@@ -1,5 +1,6 @@
 /** All that the plugin does goes through kubectl. So it has the user's login, context and rights, and none of its own. */
 import { spawn } from 'node:child_process';
+import type { Readable, Writable } from 'node:stream';
 
 /** Something that a person can mend. The message says how. */
 export class Trouble extends Error {
@@ -24,6 +25,16 @@ export interface Target {
   readonly namespace?: string | undefined;
   readonly context?: string | undefined;
   readonly kubeconfig?: string | undefined;
+}
+
+/** A program in a member's container. */
+export interface Running {
+  readonly stdin: Writable;
+  readonly stdout: Readable;
+  /** Resolves when all output is read: with the reason if it has failed. */
+  readonly ended: Promise<Trouble | undefined>;
+  /** Ends its input, and kubectl too if that is not enough. */
+  stop(): Promise<void>;
 }
 
 export class Kubectl {
@@ -106,6 +117,37 @@ export class Kubectl {
 
   async list<T>(...args: readonly string[]): Promise<readonly T[]> {
     return (await this.json<{ readonly items: readonly T[] }>('get', ...args)).items;
+  }
+
+  /** Has no deadline: a statement may take hours. */
+  exec(pod: string, command: readonly string[]): Running {
+    const child = spawn('kubectl', [...this.#options, 'exec', '-i', pod, '-c', 'mysqld', '--', ...command]);
+    const { stdin, stdout, stderr } = child;
+    let said = '';
+    stderr.setEncoding('utf8').on('data', (text: string) => {
+      said = (said + text).slice(-8_192);
+    });
+    stdin.on('error', () => undefined);
+    const ended = new Promise<Trouble | undefined>((resolve) => {
+      child.once('error', () => resolve(new Trouble('kubectl is not on the PATH')));
+      child.once('close', (code) => {
+        const why = said
+          .replace(KLOG, '')
+          .replace(/\ncommand terminated with exit code.*/, '')
+          .trim();
+        resolve(code === 0 && !/^ERROR/m.test(why) ? undefined : troubleOf(why));
+      });
+    });
+    const stop = async (): Promise<void> => {
+      stdin.end();
+      const limit = setTimeout(() => {
+        child.kill('SIGKILL');
+        for (const pipe of child.stdio) pipe?.destroy();
+      }, 2_000);
+      await ended;
+      clearTimeout(limit);
+    };
+    return { stdin, stdout, ended, stop };
   }
 
   /** Gives it the terminal. Resolves with its exit code. */

@@ -12,6 +12,7 @@ ${table(Object.values(VERBS).map(({ usage, does }) => [`  ${usage}`, does]))}
 Options:
   -n, --namespace NAME   as in kubectl, and so are --context and --kubeconfig
   -A, --all-namespaces   with status: the Mysqls of all namespaces
+  --table NAME           with export --database: only this table; can be repeated
   -o json                for a program instead of a person
   --version              that of this program
   --help                 this text
@@ -36,6 +37,10 @@ async function main(args: readonly string[]): Promise<number> {
   if (!verb) throw new Trouble(`there is no verb ${name}: kubectl mysql --help lists them`);
   if (values.output !== undefined && values.output !== 'json')
     throw new Trouble(`-o knows only json, not ${values.output}`);
+  if (values.database && (values.database.length > 1 || !values.database[0]))
+    throw new Trouble('--database takes one name');
+  if (values.database && !verb.usage.includes('--database')) throw new Trouble(`${name} takes no --database`);
+  if (values.table && name !== 'export') throw new Trouble(`${name} takes no --table`);
   const { namespace, context, kubeconfig } = values;
   return verb.run({
     kubectl: new Kubectl({ namespace, context, kubeconfig }),
@@ -45,6 +50,8 @@ async function main(args: readonly string[]): Promise<number> {
     allNamespaces: values['all-namespaces'] ?? false,
     read: values.read ?? false,
     at: values.at,
+    database: values.database?.[0],
+    tables: values.table ?? [],
   });
 }
 
@@ -61,6 +68,8 @@ function parse(args: readonly string[]) {
         output: { type: 'string', short: 'o' },
         read: { type: 'boolean' },
         at: { type: 'string' },
+        database: { type: 'string', multiple: true },
+        table: { type: 'string', multiple: true },
         version: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },

@@ -6,6 +6,9 @@ import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName, parsePodName, podName } from '../api/names.ts';
 import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
+import { compareMembers, describeComparison } from './checksum.ts';
+import { exportDump } from './dump-export.ts';
+import { importDump } from './dump-import.ts';
 import { type Kubectl, Missing, Trouble } from './kubectl.ts';
 import { archive, collect } from './report.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
@@ -23,6 +26,8 @@ export interface Order {
   readonly read: boolean;
   /** The moment for a restore. */
   readonly at: string | undefined;
+  readonly database: string | undefined;
+  readonly tables: readonly string[];
 }
 
 export interface Verb {
@@ -202,6 +207,45 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   return say(`${copy} has the data. Look at them: ${kubectl.typed(`kubectl mysql connect ${copy}`)}`);
 }
 
+/** An argument that is ignored could be a second file, or the database that the user meant. */
+function refuseMore([extra]: readonly string[]): void {
+  if (extra !== undefined)
+    throw new Trouble(`${extra} is one argument too many: kubectl mysql --help shows how`);
+}
+
+const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
+  kubectl.json<Mysql>('get', 'mysql', required(name, 'the name of the Mysql'));
+
+async function importFile({ kubectl, args: [name, file, ...more], rest, database }: Order): Promise<number> {
+  refuseMore([...more, ...rest]);
+  const path = required(file, 'the file (- for standard input)');
+  return say(await importDump(kubectl, await mysqlCalled(kubectl, name), path, database));
+}
+
+async function exportFile({
+  kubectl,
+  args: [name, file, ...more],
+  rest,
+  database,
+  tables,
+}: Order): Promise<number> {
+  refuseMore(more);
+  const path = required(file, 'the file (- for standard output)');
+  // stays if the reader of a pipe leaves early, which ends this program
+  process.exitCode = 1;
+  console.error(
+    await exportDump(kubectl, await mysqlCalled(kubectl, name), path, { database, tables, options: rest }),
+  );
+  return 0;
+}
+
+async function checksum({ kubectl, args: [name, ...more], rest, database, json }: Order): Promise<number> {
+  refuseMore([...more, ...rest]);
+  const found = await compareMembers(kubectl, await mysqlCalled(kubectl, name), database);
+  say(json ? JSON.stringify(found, undefined, 2) : describeComparison(found));
+  return found.different.length + found.notCompared.length > 0 ? 1 : 0;
+}
+
 async function report({ kubectl, args: [name] }: Order): Promise<number> {
   // whatever else cannot be read is told in the report
   if (name)
@@ -251,6 +295,24 @@ export const VERBS: Readonly<Record<string, Verb>> = {
     does: 'restores into a new Mysql: the latest data, or a point in time such as 2026-12-17T14:02:59Z',
     needs: 'get and create mysqls; get cronjobs; list events',
     run: restore,
+  },
+  import: {
+    usage: 'import NAME FILE [--database DB]',
+    does: 'loads a dump of MySQL, MariaDB or phpMyAdmin, plain or gzip; - is standard input',
+    needs: 'get mysqls; create pods/exec',
+    run: importFile,
+  },
+  export: {
+    usage: 'export NAME FILE [--database DB] [-- OPTIONS]',
+    does: 'runs mysqldump; compresses if FILE ends in .gz; - is standard output',
+    needs: 'get mysqls; create pods/exec',
+    run: exportFile,
+  },
+  checksum: {
+    usage: 'checksum NAME [--database DB]',
+    does: 'compares the rows of all members',
+    needs: 'get mysqls; create pods/exec',
+    run: checksum,
   },
   check: {
     usage: 'check',

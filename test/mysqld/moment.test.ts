@@ -289,7 +289,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await serving(pod);
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
     assert.ok(!contains(await executedOn(pod), parseGtidSet(beforeGtid)));
-    // as docs/user/restore.md says it
+    // one table is copied back
     if (MYSQLDUMP) {
       const as = (of: Pod) => ['-u', 'mysql', '-S', join(of.folder, 'run/mysqld.sock')];
       const options = ['--single-transaction', '--set-gtid-purged=OFF', 'app', 'gone'];

@@ -1,0 +1,121 @@
+/** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
+
+import type { Notes } from './dump-notes.ts';
+import type { Statement } from './dump-read.ts';
+import { atLine } from './dump-split.ts';
+import { Trouble } from './kubectl.ts';
+import { backquoted, type SqlSession, toText } from './sql-session.ts';
+
+/**
+ * Bytes that may be sent ahead of the server. They fit into the pipe of the client in the pod, so that a slow statement does not block the connection
+ * and with it kubectl's keepalives. A larger statement is sent alone.
+ */
+const WINDOW = 60_000;
+/** What the session adds to a statement. */
+const OVERHEAD = 140;
+
+export const KEY_ADVICE =
+  'A group needs a primary key in every table. Add one in the dump, set sql_generate_invisible_primary_key in spec.config, or import into a new Mysql of size 1.';
+const ENCODING_ADVICE =
+  'If the file was saved by an editor, its encoding may differ from that in its SET NAMES (utf8mb4 without one).';
+const PRIMARY_ADVICE = 'The primary may have changed. Import again when the Mysql is Healthy.';
+/** By MySQL's error number. */
+const ADVICE: Readonly<Record<string, string>> = {
+  1046: 'The dump names no database: choose one with --database.',
+  1050: 'The dump does not drop existing tables: drop them, or import into an empty database.',
+  1153: 'Raise max_allowed_packet in spec.config.',
+  1265: ENCODING_ADVICE,
+  1273: 'Replace it in the dump with one that SHOW COLLATION lists.',
+  1290: PRIMARY_ADVICE,
+  1300: ENCODING_ADVICE,
+  1366: ENCODING_ADVICE,
+  2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
+  2013: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
+  3098: KEY_ADVICE,
+  3100: 'The transaction may be too large for the group: split it, or raise group_replication_transaction_size_limit in spec.config.',
+  3105: 'MariaDB dumps the values of generated columns. Make it a plain column in the dump, and alter it after the import.',
+};
+/** Warnings of a value that was stored differently. */
+const ALTERED = /^Warning \(Code (1048|1263|1264|1366|1406)\)/;
+/** Also how the error value of an ENUM is reported, which is stored as it is. */
+const TRUNCATED = /^Warning \(Code 1265\).*?'(.*)'/;
+/** Warnings of a duplicate that was ignored, and of a substituted engine. */
+const NOTABLE = /^Warning \(Code (1062|1266)\)/;
+
+export class Loader {
+  /** Of the last confirmed statement, or of the one that failed. */
+  line = 0;
+  readonly #session: SqlSession;
+  readonly #notes: Notes;
+  readonly #unconfirmed: { readonly bytes: number; readonly settled: Promise<void> }[] = [];
+  readonly #columns = new Map<string, Promise<string[][]>>();
+  #bytes = 0;
+  #failure: Trouble | undefined;
+
+  constructor(session: SqlSession, notes: Notes) {
+    this.#session = session;
+    this.#notes = notes;
+  }
+
+  /** Resolves when it is on its way. Throws the error of an earlier statement. */
+  async send(sql: string, statement: Statement): Promise<void> {
+    const { line } = statement;
+    const bytes = sql.length + OVERHEAD;
+    await this.drain(WINDOW - bytes);
+    this.#bytes += bytes;
+    const warnings: string[] = [];
+    const settled = this.#session
+      .run(
+        sql,
+        (output) => [ALTERED, TRUNCATED, NOTABLE].some((kind) => kind.test(output)) && warnings.push(output),
+      )
+      .then(async () => {
+        for (const warning of warnings) await this.#judge(warning, statement);
+        if (!this.#failure) this.line = Math.max(this.line, line);
+      })
+      .catch((error: Trouble) => this.#fail(line, error.message));
+    this.#unconfirmed.push({ bytes, settled });
+  }
+
+  /** Waits until at most so many bytes are unconfirmed. */
+  async drain(bytes = 0): Promise<void> {
+    while (this.#bytes > Math.max(bytes, 0)) {
+      const oldest = this.#unconfirmed.shift();
+      await oldest?.settled;
+      this.#bytes -= oldest?.bytes ?? 0;
+    }
+    if (this.#failure) throw this.#failure;
+  }
+
+  /** The server would roll back an open transaction without a word. */
+  async requireCommitted(): Promise<void> {
+    await this.#session.run('SET TRANSACTION READ WRITE').catch((error: Trouble) => {
+      if (!error.message.startsWith('ERROR 1568')) throw error;
+      throw new Trouble(
+        'it ends inside a transaction, which was rolled back: it is truncated, or COMMIT is missing',
+      );
+    });
+  }
+
+  async #judge(warning: string, statement: Statement): Promise<void> {
+    const column = TRUNCATED.exec(warning)?.[1];
+    if (NOTABLE.test(warning)) this.#notes.add(warning.replace(/ '.*'(?= for key)/, ''), statement.line);
+    else if (column && statement.table && (await this.#isEnum(statement, column)))
+      this.#notes.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
+    else throw new Trouble(`the server did not store a value as it is in the dump. ${toText(warning)}`);
+  }
+
+  async #isEnum({ database, table }: Statement, column: string): Promise<boolean> {
+    const query = `SHOW COLUMNS FROM ${backquoted(database)}.${backquoted(table)}`;
+    const columns = this.#columns.get(query) ?? this.#session.rows(query);
+    this.#columns.set(query, columns);
+    return (await columns).some(([name, type]) => name === column && type?.startsWith('enum'));
+  }
+
+  #fail(line: number, why: string): void {
+    if (this.#failure) return;
+    const advice = ADVICE[/(?:^ERROR|\(Code) (\d+)/.exec(why)?.[1] ?? ''];
+    this.line = line;
+    this.#failure = atLine(line, advice ? `${why}\n${advice}` : why);
+  }
+}

@@ -1,0 +1,170 @@
+/** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte. */
+
+import {
+  accountName,
+  type Note,
+  withExistingDefiner,
+  withInnoDb,
+  withMysqlCollations,
+  withMysqlColumns,
+} from './dump-definitions.ts';
+import type { LateKeys } from './dump-keys.ts';
+import type { Notes } from './dump-notes.ts';
+import { ACCOUNT, columnsAt, type Statement, tableOf } from './dump-read.ts';
+import { withSafeSettings } from './dump-settings.ts';
+import { atLine, type Piece, TOOL_WARNING } from './dump-split.ts';
+import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
+import { SYSTEM_SCHEMAS, toText } from './sql-session.ts';
+
+export interface Destination {
+  /** Of --database. */
+  readonly database: string | undefined;
+  /** As user@host. */
+  readonly accounts: readonly string[];
+  /** Of the spec. */
+  readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
+}
+
+const RESERVED_USER = /^(root|mysql|mysql_operator|mysql_replication|(mysql|mariadb)\..*)$/;
+const ABOUT_ACCOUNTS = pattern`^\s*(?:(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)|SET (?:PASSWORD|DEFAULT ROLE)|(?:GRANT|REVOKE)\b[^]*?(?=\b(?:TO|FROM)\b))`;
+const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXISTS )?(?!(?:TO|FROM|FOR)\b)${ACCOUNT}`;
+const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
+const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
+const ENGINE_WITHOUT_ROWS = pattern`\bENGINE\s*=\s*(MRG_MyISAM|MERGE|FEDERATED|BLACKHOLE|CONNECT|SPIDER|SPHINX)\b`;
+const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
+/** Bytes of SQL. Rows can take several times as much in the binary log, and a group refuses transactions above 150 MB. */
+const COMMIT_AFTER = 8e6;
+
+/** Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
+const STRICT =
+  "SET @import_mode = @@sql_mode, sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES,ALLOW_INVALID_DATES')";
+const AS_BEFORE = 'SET sql_mode = @import_mode';
+
+export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
+
+/** Throws Trouble for a statement that would run without an error, and do harm. */
+export function refuseUnsafe({ kind, sql, line, database }: Statement, chosen: string | undefined): void {
+  // the second byte of a character can be that of a backslash
+  const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
+  if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
+    throw atLine(
+      line,
+      `a dump in ${characterSet} cannot be read safely: dump again with --default-character-set=utf8mb4`,
+    );
+  if (isSystemSchema(database)) return;
+  if ((kind === 'use' || kind === 'database') && chosen && database !== chosen)
+    throw atLine(
+      line,
+      `the dump would write to the database ${toText(database)}, not to ${toText(chosen)}. Leave out --database, or use a dump without USE and CREATE DATABASE`,
+    );
+  const engine = kind === 'create table' && sql.match(ENGINE_WITHOUT_ROWS)[1];
+  if (engine)
+    throw atLine(
+      line,
+      `a table with ENGINE=${engine} has no rows of its own and cannot become InnoDB: remove it from the dump`,
+    );
+}
+
+export class Rewriter {
+  readonly #destination: Destination;
+  readonly #keys: LateKeys;
+  readonly #notes: Notes;
+  readonly #accounts: Set<string>;
+  readonly #withoutEnum = new Set<string>();
+  #isStrict = false;
+  #usesTransactions = false;
+  #uncommitted = 0;
+
+  constructor(destination: Destination, keys: LateKeys, notes: Notes) {
+    this.#destination = destination;
+    this.#keys = keys;
+    this.#notes = notes;
+    this.#accounts = new Set(destination.accounts);
+  }
+
+  comment({ text, line }: Piece): void {
+    if (/^\/\*M?!/.test(text)) this.#notes.add('skipped a command that is only for MariaDB', line);
+    if (TOOL_WARNING.test(text)) this.#notes.add('skipped a warning of mysqldump', line);
+  }
+
+  /** The statements to send in its place. */
+  rewrite(statement: Statement): readonly string[] {
+    refuseUnsafe(statement, this.#destination.database);
+    const { kind, sql, line, database } = statement;
+    const note: Note = (change) => this.#notes.add(change, line);
+    if (kind === 'other' && sql.is(ABOUT_ACCOUNTS)) return this.#account(sql, note);
+    if (isSystemSchema(database) && kind !== 'set' && !(kind === 'other' && sql.is(SESSION_CONTROL))) {
+      note(
+        `skipped the system schema ${database}${database === 'mysql' ? ' with its accounts: declare those in spec.users' : ''}`,
+      );
+      // leaves the previous database for one that cannot be written
+      return kind === 'use' ? ['USE information_schema'] : [];
+    }
+    if (kind === 'rows') return this.#rows(statement, note);
+    if (this.#keys.moved.has(statement.number)) {
+      note('moved keys from ALTER TABLE into CREATE TABLE');
+      return [];
+    }
+    if (sql.is(REPLICATION)) {
+      note('skipped a replication command');
+      return [];
+    }
+    if (sql.is(/^\s*(START\s+TRANSACTION|BEGIN)\b|\bautocommit\s*=\s*(0|OFF)/i))
+      this.#usesTransactions = true;
+    return [...this.#strict(false), withMysqlCollations(this.#definition(statement, note), note).text];
+  }
+
+  #definition(statement: Statement, note: Note): Sql {
+    const { kind, sql, number, database } = statement;
+    if (kind === 'set') return withSafeSettings(sql, note);
+    if (kind === 'alter table') return withInnoDb(sql, note);
+    if (kind !== 'create table') {
+      const owner = this.#destination.users.find((user) => user.owner?.includes(database));
+      return withExistingDefiner(sql, this.#accounts, owner?.name, note);
+    }
+    if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
+    else this.#withoutEnum.add(tableOf(statement));
+    const create = withMysqlColumns(withInnoDb(sql, note), note);
+    const keys = this.#keys.definitions.get(number);
+    if (!keys) return create;
+    const { end } = create.list(columnsAt(create) ?? 0);
+    return create.with(`${create.text.slice(0, end)},${keys}${create.text.slice(end)}`);
+  }
+
+  #rows(statement: Statement, note: Note): readonly string[] {
+    const { text } = statement.sql;
+    // an ENUM can hold the error value '', which strict mode refuses
+    const sent = [...this.#strict(this.#withoutEnum.has(tableOf(statement)) || !text.includes("''")), text];
+    // the transactions of a handwritten script may be meant to be atomic
+    if (statement.isInDump && this.#usesTransactions) this.#uncommitted += text.length;
+    if (this.#uncommitted < COMMIT_AFTER) return sent;
+    this.#uncommitted = 0;
+    note('added a COMMIT to keep the transaction small');
+    return [...sent, 'COMMIT'];
+  }
+
+  #strict(wanted: boolean): readonly string[] {
+    if (wanted === this.#isStrict) return [];
+    this.#isStrict = wanted;
+    return [wanted ? STRICT : AS_BEFORE];
+  }
+
+  #account(sql: Sql, note: Note): readonly string[] {
+    const named = sql.with(sql.text.slice(sql.match(ABOUT_ACCOUNTS)[0]?.length)).matches(LISTED_ACCOUNT);
+    const declared = sql.is(/^\s*GRANT\b/i) ? [] : this.#destination.users.map(({ name }) => `${name}@%`);
+    for (const [, user = '', host = ''] of named) {
+      const account = accountName(user, host);
+      if (
+        RESERVED_USER.test(unquoted(user)) ||
+        /^(CURRENT_)?USER$/i.test(user) ||
+        declared.includes(account)
+      ) {
+        note(`skipped a statement on the account ${account}, which the operator manages`);
+        return [];
+      }
+    }
+    if (sql.is(/^\s*CREATE\b/i))
+      for (const [, user = '', host = ''] of named) this.#accounts.add(accountName(user, host));
+    return [sql.text];
+  }
+}

@@ -1,0 +1,19 @@
+/** Progress on standard error: one line that is rewritten on a terminal, otherwise a line every ten seconds. */
+export async function withProgress<T>(describe: () => string, work: () => Promise<T>): Promise<T> {
+  const { stderr } = process;
+  const clear = '\r\x1b[K';
+  const timer = stderr.isTTY
+    ? setInterval(() => stderr.write(clear + describe()), 250)
+    : setInterval(() => stderr.write(`${describe()}\n`), 10_000);
+  try {
+    return await work();
+  } finally {
+    clearInterval(timer);
+    if (stderr.isTTY) stderr.write(clear);
+  }
+}
+
+export const size = (bytes: number): string =>
+  bytes < 1e6 ? `${Math.ceil(bytes / 1e3)} kB` : `${(bytes / 1e6).toFixed(1)} MB`;
+
+export const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`;

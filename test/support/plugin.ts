@@ -1,0 +1,44 @@
+/** Runs `kubectl mysql` from its source. */
+import assert from 'node:assert/strict';
+import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { buffer, text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
+
+const MAIN = fileURLToPath(new URL('../../src/plugin/main.ts', import.meta.url));
+
+export const dumpFixture = (name: string): string =>
+  fileURLToPath(new URL(`fixtures/dumps/${name}.sql`, import.meta.url));
+
+export interface Outcome {
+  readonly code: number | null;
+  readonly stdout: Buffer;
+  /** The end of standard output, and standard error. */
+  readonly said: string;
+}
+
+export interface PluginRun extends Promise<Outcome> {
+  readonly child: ChildProcessWithoutNullStreams;
+}
+
+/** Without `input`, standard input stays open. */
+export function runPlugin(args: readonly string[], input?: string | Buffer): PluginRun {
+  const child = spawn(process.execPath, [MAIN, ...args], { timeout: 300_000 });
+  child.stdin.on('error', () => undefined);
+  if (input !== undefined) child.stdin.end(input);
+  const outcome = Promise.all([once(child, 'close'), buffer(child.stdout), text(child.stderr)]).then(
+    ([[code], stdout, stderr]) => ({
+      code,
+      stdout,
+      said: stdout.subarray(-10_000) + stderr,
+    }),
+  );
+  return Object.assign(outcome, { child });
+}
+
+export async function exits(code: number, run: Promise<Outcome>, said = /./): Promise<Outcome> {
+  const outcome = await run;
+  assert.equal(outcome.code, code, outcome.said);
+  assert.match(outcome.said, said);
+  return outcome;
+}
