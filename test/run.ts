@@ -7,6 +7,7 @@ const SUITES: Readonly<Record<string, readonly string[]>> = {
   unit: ['test/{simulation,contract,repo}/**/*.test.ts', 'src/**/*.test.ts'],
   integration: ['test/integration/**/*.test.ts'],
   mysqld: ['test/mysqld/*.test.ts'],
+  apps: ['test/apps/*.test.ts'],
   register: ['test/linearizability/*.test.ts'],
   tools: ['test/bench/*.test.ts'],
 };

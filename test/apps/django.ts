@@ -1,0 +1,33 @@
+/** Django's migrations and ORM, with PyMySQL. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { Application, Database } from './database.ts';
+import { fetched, notFetched, run } from './programs.ts';
+
+const manage = (database: Database, ...args: readonly string[]): Promise<string> =>
+  run('python3', ['-B', '-m', 'django', ...args, '--settings=settings', '--verbosity=0'], {
+    PYTHONPATH: `${fetched('django')}:${join(import.meta.dirname, 'django')}`,
+    DATABASE: JSON.stringify(database),
+  });
+
+/** Adds a user at a time that is on 1 July in UTC, and lists those of 2 July in Lisbon. Without time zone tables there are none. */
+async function signUp(database: Database, name: string): Promise<string> {
+  const script = `
+user = User.objects.create(username="${name}", date_joined="2024-07-01T23:30:00Z")
+user.groups.add(Group.objects.get_or_create(name="readers")[0])
+print(*User.objects.filter(groups__name="readers", date_joined__date="2024-07-02").order_by("id"))`;
+  return (await manage(database, 'shell', '--command', script)).trim();
+}
+
+export const django: Application = {
+  name: 'django',
+  skip: notFetched('django'),
+  async install(database) {
+    await manage(database, 'migrate', 'auth');
+    assert.equal(await signUp(database, 'ana'), 'ana');
+  },
+  async resume(database) {
+    await manage(database, 'migrate');
+    assert.equal(await signUp(database, 'rui'), 'ana rui');
+  },
+};

@@ -1,0 +1,30 @@
+/** The programs that test/env/apps.sh has fetched. */
+import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { promisify } from 'node:util';
+import { missing } from '../support/requires.ts';
+import { ROOT } from '../support/run-files.ts';
+
+export const fetched = (path: string): string =>
+  resolve(process.env.TEST_TOOLS ?? join(ROOT, '.cache/env'), 'apps', path);
+
+/** For `skip`. */
+export const notFetched = (name: string): string | false =>
+  !existsSync(fetched(`${name}/.fetched`)) && missing(`${name} (test/env/apps.sh)`);
+
+/** For a JVM that ends before its optimising compiler would pay off. */
+export const QUICK_JVM: readonly string[] = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+
+/** Returns stdout. The error of a failure includes stderr. */
+export async function run(
+  program: string,
+  args: readonly string[],
+  env: NodeJS.ProcessEnv,
+  input = '',
+): Promise<string> {
+  const running = promisify(execFile)(program, args, { env: { ...process.env, ...env }, timeout: 300_000 });
+  // a program that stops reading says why on stderr
+  running.child.stdin?.on('error', () => undefined).end(input);
+  return (await running).stdout;
+}

@@ -1,0 +1,53 @@
+#!/usr/bin/env bash
+# Fetches the applications of `npm run test:apps` into FOLDER/apps. Needs Maven, Java 17 and Python 3.10 with pip, or later ones.
+# Usage: test/env/apps.sh [liquibase|django|mysqldump|keycloak]...      FOLDER is $TEST_TOOLS, or .cache/env
+set -euo pipefail
+# shellcheck source=test/env/conda.sh
+. "$(dirname "$0")/conda.sh"
+mkdir -p "$TEST_TOOLS/apps"
+apps=$(cd "$TEST_TOOLS/apps" && pwd)
+
+cached() { # cached NAME INSTALLER PACKAGE...: into $apps/NAME, unless they are there
+  local folder=$apps/$1 installer=$2
+  shift 2
+  [ "$(cat "$folder/.fetched" 2>/dev/null)" != "$*" ] || return 0
+  echo "fetching $*" >&2
+  rm -rf "$folder"
+  mkdir "$folder"
+  (cd "$folder" && "$installer" "$@" >&2)
+  echo "$*" >"$folder/.fetched"
+}
+
+from_pypi() { python3 -m pip install --quiet --disable-pip-version-check --no-deps --target . "$@"; }
+
+from_maven() {
+  local artifact
+  for artifact; do
+    mvn --quiet --batch-mode -Dmaven.repo.local="$apps/maven" \
+      org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy -Dartifact="$artifact" -DoutputDirectory="$PWD"
+  done
+}
+
+build_keycloak() {
+  from_maven "$1"
+  tar -xzf ./*.tar.gz --strip-components=1
+  rm ./*.tar.gz
+  # otherwise each start would do it, in this shared folder
+  bin/kc.sh build --db=mysql
+}
+
+[ $# -gt 0 ] || set -- liquibase django mysqldump keycloak
+for name; do
+  case $name in
+    # the last series under an open-source licence
+    liquibase) cached liquibase from_maven org.liquibase:liquibase-core:4.33.0 com.mysql:mysql-connector-j:9.4.0 \
+      info.picocli:picocli:4.7.7 org.yaml:snakeyaml:2.4 com.opencsv:opencsv:5.11.2 commons-io:commons-io:2.19.0 \
+      org.apache.commons:commons-{lang3:3.17.0,text:1.13.1,collections4:4.5.0} ;;
+    django) cached django from_pypi Django==5.2.7 PyMySQL==1.2.4 asgiref==3.10.0 sqlparse==0.5.3 typing_extensions==4.15.0 tzdata==2025.2 ;;
+    # for servers that come without one
+    mysqldump) fetch apps/mysqldump mysql-client=9.6.0 ;;
+    # the last series that needs the recipe of docs/user/applications.md
+    keycloak) cached keycloak build_keycloak org.keycloak:keycloak-quarkus-dist:26.3.5:tar.gz ;;
+    *) echo "the applications are liquibase, django, mysqldump and keycloak, not $name" >&2; exit 2 ;;
+  esac
+done
