@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Application, Database } from './database.ts';
 import { fetched, notFetched, run } from './programs.ts';
 
-const manage = (database: Database, ...args: readonly string[]): Promise<string> =>
+const manage = (database: Database, ...args: readonly string[]): Promise<Buffer> =>
   run('python3', ['-B', '-m', 'django', ...args, '--settings=settings', '--verbosity=0'], {
     PYTHONPATH: `${fetched('django')}:${join(import.meta.dirname, 'django')}`,
     DATABASE: JSON.stringify(database),
@@ -16,7 +16,7 @@ async function signUp(database: Database, name: string): Promise<string> {
 user = User.objects.create(username="${name}", date_joined="2024-07-01T23:30:00Z")
 user.groups.add(Group.objects.get_or_create(name="readers")[0])
 print(*User.objects.filter(groups__name="readers", date_joined__date="2024-07-02").order_by("id"))`;
-  return (await manage(database, 'shell', '--command', script)).trim();
+  return (await manage(database, 'shell', '--command', script)).toString().trim();
 }
 
 export const django: Application = {

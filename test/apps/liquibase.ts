@@ -9,7 +9,7 @@ const MAIN = 'liquibase.integration.commandline.LiquibaseCommandLine';
 export const runLiquibase = (
   { host, port, user, password, database }: Database,
   ...args: readonly string[]
-): Promise<string> =>
+): Promise<Buffer> =>
   run('java', [...QUICK_JVM, '-cp', fetched('liquibase/*'), MAIN, ...args], {
     LIQUIBASE_ANALYTICS_ENABLED: 'false',
     LIQUIBASE_SHOW_BANNER: 'false',

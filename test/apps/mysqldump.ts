@@ -29,7 +29,7 @@ export const mysqldump: Application = {
   async install(database) {
     await sql(
       database,
-      'CREATE TABLE note (id INT PRIMARY KEY, body TEXT, raw BLOB)',
+      'CREATE TABLE note (id INT PRIMARY KEY, body TEXT, raw BLOB) CHARSET utf8mb4',
       "INSERT INTO note VALUES (1, 'it''s 🐬\\n', 0x00ff5c27), (2, NULL, NULL)",
       'CREATE VIEW notes AS SELECT * FROM note',
       'CREATE PROCEDURE touch() UPDATE note SET id = id',

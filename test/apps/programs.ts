@@ -21,9 +21,13 @@ export async function run(
   program: string,
   args: readonly string[],
   env: NodeJS.ProcessEnv,
-  input = '',
-): Promise<string> {
-  const running = promisify(execFile)(program, args, { env: { ...process.env, ...env }, timeout: 300_000 });
+  input?: Buffer,
+): Promise<Buffer> {
+  const running = promisify(execFile)(program, args, {
+    env: { ...process.env, ...env },
+    encoding: 'buffer',
+    timeout: 300_000,
+  });
   // a program that stops reading says why on stderr
   running.child.stdin?.on('error', () => undefined).end(input);
   return (await running).stdout;
