@@ -2,9 +2,9 @@
  * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Jobs and CronJobs, garbage collector and one node. It runs in real time (`run`), or
  * tests move it step by step (`settle`).
  */
-import { parseAllDocuments } from 'yaml';
+
 import { Api, type ApiOptions } from './api/api.ts';
-import { isObject, type JsonObject, textAt } from './api/json.ts';
+import { type JsonObject, textAt } from './api/json.ts';
 import { ownerUids } from './api/store.ts';
 import { CronJobController } from './controllers/cron-job.ts';
 import { JobController } from './controllers/job.ts';
@@ -12,6 +12,7 @@ import { Kubelet } from './controllers/kubelet.ts';
 import type { Runtime } from './controllers/runtime.ts';
 import { StatefulSetController } from './controllers/statefulset.ts';
 import { earliest } from './controllers/work.ts';
+import { parseManifest } from './manifest.ts';
 
 export interface KubernetesOptions extends ApiOptions {
   /** Runs the pods. Without a runtime, a pod is ready as soon as it is on its node. */
@@ -77,18 +78,12 @@ export class KubernetesCluster {
 
   /** Applies every object of a YAML text, as `kubectl apply --server-side` does; returns them. Throws StatusError. */
   applyYaml(text: string, namespace = 'default'): JsonObject[] {
-    return parseAllDocuments(text, { merge: true })
-      .map((document) => {
-        if (document.errors[0]) throw document.errors[0];
-        return document.toJS() as unknown;
-      })
-      .filter(isObject)
-      .map((object) => {
-        const kind = this.api.kindOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');
-        const name = textAt(object, 'metadata', 'name') ?? '';
-        const within = textAt(object, 'metadata', 'namespace') ?? namespace;
-        return this.api.patch(kind, within, name, 'apply', object, { manager: 'kubectl', force: true });
-      });
+    return parseManifest(text).map((object) => {
+      const kind = this.api.kindOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');
+      const name = textAt(object, 'metadata', 'name') ?? '';
+      const within = textAt(object, 'metadata', 'namespace') ?? namespace;
+      return this.api.patch(kind, within, name, 'apply', object, { manager: 'kubectl', force: true });
+    });
   }
 
   #collectGarbage(): boolean {

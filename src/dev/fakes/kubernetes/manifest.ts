@@ -1,0 +1,28 @@
+/** Reads the objects of a YAML text. Where the cause of an error cannot be seen in an editor, the message names it. */
+import { parseAllDocuments } from 'yaml';
+import { isObject, type JsonObject, textAt } from './api/json.ts';
+
+/** In the indentation, or after the colon of a key or the dash of an item. */
+const ODD_SPACE = /^[ -]*(?:[\w./-]+: *)?([\u00a0\u2000-\u200b\u202f\u3000])/;
+
+export function parseManifest(text: string): JsonObject[] {
+  // YAML allows CR alone as a line break, and the parser does not
+  const lines = text.split(/\r\n?|\n/);
+  const documents = parseAllDocuments(lines.join('\n'), { merge: true });
+  const [cause] = documents.flatMap(({ errors }) => errors);
+  if (cause) throw new Error(oddSpaceIn(lines) ?? cause.message, { cause });
+  const objects = documents.map((document) => document.toJS() as unknown).filter(isObject);
+  const unnamed = objects.find((object) => !textAt(object, 'metadata', 'name')?.trim());
+  if (!unnamed) return objects;
+  const kind = textAt(unnamed, 'kind') ?? 'object';
+  throw new Error(oddSpaceIn(lines) ?? `metadata.name is empty or no string: give the ${kind} a name`);
+}
+
+function oddSpaceIn(lines: readonly string[]): string | undefined {
+  for (const [index, line] of lines.entries()) {
+    const code = ODD_SPACE.exec(line)?.[1]?.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0');
+    if (code)
+      return `line ${index + 1} has a no-break or other special space (U+${code}): replace it with a plain space`;
+  }
+  return undefined;
+}
