@@ -156,13 +156,21 @@ spec:
                 config:
                   type: object
                   description: >-
-                    mysqld variables, for example max_connections: "500". A change starts a rolling update. Variables that the operator
-                    manages are rejected in the Ready condition. Those fixed at initialization, such as lower_case_table_names, cannot be
-                    changed later.
+                    mysqld options as in my.cnf, for example max_connections: 500. Values are strings, numbers or booleans; write true for an
+                    option without a value. Dynamic variables change without a restart, others by a rolling update. Reserved and unknown
+                    variables are named in the Ready condition.
                   maxProperties: 200
-                  additionalProperties:
-                    type: string
-                    maxLength: 4096
+                  # no type covers all scalars, and validation rules see only typed fields: hence these four
+                  x-kubernetes-preserve-unknown-fields: true
+                  properties:
+                    innodb_data_file_path: &fixed
+                      x-kubernetes-int-or-string: true
+                      anyOf: [{ type: integer }, { type: string }]
+                      maxLength: 4096
+                      description: Fixed at initialization.
+                    innodb_page_size: *fixed
+                    innodb_undo_tablespaces: *fixed
+                    lower_case_table_names: *fixed
                 credentialsSecret:
                   type: string
                   description: >-
@@ -455,9 +463,14 @@ spec:
                       description: As in a pod. The pods need no RBAC permissions.
               x-kubernetes-validations:
                 - rule: >-
-                    ['innodb_data_file_path', 'innodb_page_size', 'innodb_undo_tablespaces', 'lower_case_table_names'].all(name,
-                    (has(self.config) && name in self.config ? self.config[name] : '') ==
-                    (has(oldSelf.config) && name in oldSelf.config ? oldSelf.config[name] : ''))
+                    (has(self.config) && has(self.config.innodb_data_file_path) ? string(self.config.innodb_data_file_path) : '') ==
+                    (has(oldSelf.config) && has(oldSelf.config.innodb_data_file_path) ? string(oldSelf.config.innodb_data_file_path) : '') &&
+                    (has(self.config) && has(self.config.innodb_page_size) ? string(self.config.innodb_page_size) : '') ==
+                    (has(oldSelf.config) && has(oldSelf.config.innodb_page_size) ? string(oldSelf.config.innodb_page_size) : '') &&
+                    (has(self.config) && has(self.config.innodb_undo_tablespaces) ? string(self.config.innodb_undo_tablespaces) : '') ==
+                    (has(oldSelf.config) && has(oldSelf.config.innodb_undo_tablespaces) ? string(oldSelf.config.innodb_undo_tablespaces) : '') &&
+                    (has(self.config) && has(self.config.lower_case_table_names) ? string(self.config.lower_case_table_names) : '') ==
+                    (has(oldSelf.config) && has(oldSelf.config.lower_case_table_names) ? string(oldSelf.config.lower_case_table_names) : '')
                   message: >-
                     spec.config cannot change innodb_data_file_path, innodb_page_size, innodb_undo_tablespaces or lower_case_table_names:
                     they are fixed at initialization. Create another Mysql with them and move the data there

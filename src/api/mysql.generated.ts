@@ -55,10 +55,26 @@ limits?: {
 }
 }
 /**
- * mysqld variables, for example max_connections: "500". A change starts a rolling update. Variables that the operator manages are rejected in the Ready condition. Those fixed at initialization, such as lower_case_table_names, cannot be changed later.
+ * mysqld options as in my.cnf, for example max_connections: 500. Values are strings, numbers or booleans; write true for an option without a value. Dynamic variables change without a restart, others by a rolling update. Reserved and unknown variables are named in the Ready condition.
  */
 config?: {
-[k: string]: string
+/**
+ * Fixed at initialization.
+ */
+innodb_data_file_path?: (number | string)
+/**
+ * Fixed at initialization.
+ */
+innodb_page_size?: (number | string)
+/**
+ * Fixed at initialization.
+ */
+innodb_undo_tablespaces?: (number | string)
+/**
+ * Fixed at initialization.
+ */
+lower_case_table_names?: (number | string)
+[k: string]: unknown
 }
 /**
  * Name of a Secret of yours with the key root-password; it is used for root instead of a generated one. The other accounts stay in the operator's own Secret.

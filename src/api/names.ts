@@ -41,8 +41,10 @@ export const ANNOTATION = {
   applied: 'mysql.example.com/applied',
   /** On an owned object: the generation of the Mysql from which it was applied last. It shows a pass that it has read an older one. */
   generation: 'mysql.example.com/generation',
-  /** On the pod template: a digest of spec.config, so that a changed variable rolls the members. */
+  /** On the pod template: a digest of spec.config, and on a pod: of the one that its member has. */
   config: 'mysql.example.com/config',
+  /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
+  configOffered: 'mysql.example.com/config-offered',
   /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
   revisions: 'mysql.example.com/revisions',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */

@@ -20,7 +20,7 @@ export const STATES = {
   Joining: 'members catch up with the group, or the group elects a primary',
   ScalingDown: 'members are being removed',
   ScalingUp: 'members are being added',
-  RollingOut: 'a rolling update is replacing the members one at a time',
+  RollingOut: 'a rolling update is replacing the members one at a time, or they are applying `spec.config`',
   SwitchingOver: 'a switchover to `spec.primary` is in progress',
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
   StorageDegraded: 'the volume of a secondary is full or fails',

@@ -1,6 +1,6 @@
 /**
  * Which pods are as their owner wants them? Those of the newest revision of the StatefulSet, and those of earlier ones that differ from it only in
- * what another version of the operator writes. Such revisions stand in a note on the StatefulSet. No database is restarted for them: each pod gets
+ * what another version of the operator writes, or in spec.config. Such revisions stand in a note on the StatefulSet. No database is restarted for them: each pod gets
  * the new template when it restarts anyway.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -12,6 +12,8 @@ export interface RevisionNote {
   readonly template: string;
   /** A digest of all in the spec that the template depends on. */
   readonly asked: string;
+  /** The same without spec.config. Earlier operators did not write it. */
+  readonly askedButConfig?: string;
   /** When somebody typed `kubectl rollout restart`, as it stood on the template. */
   readonly restartedAt: string;
   /** Earlier revisions whose pods are as asked. */

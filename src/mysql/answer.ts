@@ -7,7 +7,12 @@ import { jsonIn, type Row, rows, type Session } from './session.ts';
 
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
-  const [[self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
+  const [, [self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
+    // spec.config may ask for a level at which reads fail during recovery, and wait without a majority. A server without the plugin has no level
+    dialect.users &&
+      server
+        .query("SET SESSION group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'")
+        .catch(() => undefined),
     rows(server, 'SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly'),
     peersOf(session),
     rows(server, dialect.view),

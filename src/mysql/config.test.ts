@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { FIXED, initCnf, myCnf, refusedConfig } from './config.ts';
+import { FIXED, initCnf, myCnf } from './config.ts';
+import { contradictions, optionLines, refusedConfig } from './options.ts';
 
 const GROUP = 'aaaaaaaa-aaaa-5aaa-8aaa-aaaaaaaaaaaa';
 
@@ -38,12 +39,47 @@ describe('spec.config', () => {
       'init_file',
       'log_bin',
       'skip_networking',
-      'plugin-load-add',
+      'plugin-load',
     ]) {
-      const [sentence = ''] = refusedConfig({ [name]: '1' });
+      const [sentence = ''] = refusedConfig({ [name]: '7' });
       assert.ok(sentence.startsWith(`spec.config.${name} `), name);
       assert.match(sentence, /remove it/);
     }
+  });
+
+  test('may repeat what the operator sets, and not turn it around', () => {
+    const same = {
+      'skip-name-resolve': '',
+      binlog_format: 'row',
+      gtid_mode: true,
+      'log-bin': null,
+      port: 3306,
+      'skip-mysqlx': true,
+      'skip-networking': false,
+    };
+    assert.deepEqual([refusedConfig(same), optionLines(same)], [[], []]);
+    for (const name of [
+      'skip-log-bin',
+      'disable_log_bin',
+      'loose-skip-grant-tables',
+      'skip-skip-name-resolve',
+      'read_only',
+    ])
+      for (const value of [true, null, '', 1]) assert.equal(refusedConfig({ [name]: value }).length, 1, name);
+  });
+
+  test('reserves no variable for the beginning of its name', () => {
+    const names =
+      'log_bin_trust_function_creators group_replication_consistency skip_show_database clone_max_concurrency';
+    for (const name of names.split(' ')) assert.deepEqual(refusedConfig({ [name]: 1 }), []);
+  });
+
+  test('takes every scalar, and nothing that would arrive as something else', () => {
+    const lines = optionLines({ a: 0.5, b: true, c: false, d: null, partial_revokes: '', skip_e: 'OFF' });
+    assert.deepEqual(lines, ['a = 0.5', 'b = ON', 'c = OFF', 'd', 'partial_revokes = ON', 'skip_e = 0']);
+    for (const a of [['x'], { b: 1 }, 2 ** 64, 'x'.repeat(4_097)])
+      assert.match(refusedConfig({ a }).join(), /^spec.config.a /);
+    assert.deepEqual(contradictions({ a_b: 5, 'a-b': 6, c_d: true, 'c-d': 'ON' }), [['a_b', 'a-b']]);
   });
 
   test('may not hold a name or a value that would write another setting', () => {

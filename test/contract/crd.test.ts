@@ -312,6 +312,37 @@ describe('storage', () => {
     assertRefused(withStorage({ whenDeleted: 'Perhaps' }), /supported values: "Retain", "Delete"/));
 });
 
+describe('spec.config', () => {
+  const config = {
+    max_connections: 500,
+    long_query_time: 0.5,
+    slow_query_log: true,
+    sql_mode: '',
+    'local-infile': null,
+  };
+
+  test('keeps numbers, booleans and null, which in a merge patch removes the entry', async () => {
+    const mysql = await create(aMysql({ config }));
+    assert.deepEqual(mysql.spec.config, config);
+    const { sql_mode: _, ...rest } = config;
+    assert.deepEqual((await change(mysql, { config: { sql_mode: null } })).spec.config, rest);
+  });
+
+  test('keeps them under server-side apply', async () => {
+    const name = freshName();
+    for (const wanted of [config, { a: 1 }, config, { ...config, slow_query_log: null }]) {
+      const applied = await api.send({
+        method: 'PATCH',
+        path: `${collection()}/${name}`,
+        query: { fieldManager: 'kubectl' },
+        contentType: 'application/apply-patch+yaml',
+        body: aMysql({ config: wanted }, name),
+      });
+      assert.deepEqual((applied as Mysql).spec.config, wanted);
+    }
+  });
+});
+
 describe('a variable that is fixed when the data is made', () => {
   test('is accepted in a new Mysql and never changed', async () => {
     for (const name of FIXED) {
@@ -320,6 +351,9 @@ describe('a variable that is fixed when the data is made', () => {
       await assertRefused(change(mysql, { config: { [name]: '2' } }), word);
       await assertRefused(change(mysql, { config: { [name]: null } }), word);
       await assertRefused(change(mysql, { config: null }), word);
+      await assertRefused(change(mysql, { config: { [name]: 2 } }), word);
+      await assertRefused(change(mysql, { config: { [name]: true } }), new RegExp(name));
+      await change(mysql, { config: { [name]: 1 } });
       await change(mysql, { size: 5, config: { max_connections: '6' } });
       await assertRefused(change(await create(aMysql()), { config: { [name]: '1' } }), word);
     }

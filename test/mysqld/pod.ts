@@ -13,6 +13,7 @@ import type { Pair } from '../../src/controller/desired/pair.ts';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
 import { initCnf, myCnf } from '../../src/mysql/config.ts';
 import type { Access, Member } from '../../src/mysql/members.ts';
+import type { Config } from '../../src/mysql/options.ts';
 import { readScripts } from '../../src/mysql/scripts.ts';
 import { PAIR } from '../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
@@ -181,17 +182,20 @@ export class Pod {
     return reason;
   }
 
-  /** Writes these settings into the ConfigMap. */
-  configure(config: Readonly<Record<string, string>>): Promise<void> {
+  /** Writes these settings into the ConfigMap. Without a stamp, only the next pod takes them. */
+  configure(config: Config, stamp?: string): Promise<void> {
     return this.#mount({
       'init.cnf': initCnf(config),
-      'my.cnf': myCnf(this.#options.access.groupName, config),
+      'my.cnf': myCnf(this.#options.access.groupName, config, stamp),
     });
   }
 
   async #mount(config: Readonly<Record<string, string>>): Promise<void> {
-    for (const [name, text] of Object.entries(config))
-      await writeFile(join(this.folder, 'config', name), text);
+    for (const [name, text] of Object.entries(config)) {
+      // the agent must never read half a file
+      await writeFile(join(this.folder, 'config', `${name}.next`), text);
+      await rename(join(this.folder, 'config', `${name}.next`), join(this.folder, 'config', name));
+    }
   }
 
   /** Puts another pod in its place. The new pod keeps the volume and loses the files that were made at run time. */

@@ -304,7 +304,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('settings that change in the ConfigMap reach a member with its next pod, not with a restart of its server or container', async () => {
+  test('settings that change without a new stamp reach a member with its next pod, not with a restart of its server or container', async () => {
     const pod = await machine.started(0);
     const longQueries = async () => {
       await answers(pod);

@@ -2,6 +2,7 @@
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf } from './conclusion.ts';
+import { configWarnings } from './config-warnings.ts';
 import { dutiesOf, hasFinishedWishes } from './duties.ts';
 import { rules } from './rules.ts';
 import type { Verdict } from './verdict.ts';
@@ -14,7 +15,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   return {
     state,
-    message,
+    message: state === 'Healthy' ? [message, ...configWarnings(facts)].join(' ') : message,
     transitional: isUnderWay || facts.awaitsController || hasFinishedWishes(facts, duties),
     unsure,
     actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...actions],

@@ -22,6 +22,7 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
+import { noteConfig } from './configuring.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -206,7 +207,18 @@ const without = (keys: readonly string[], target: Identity): Action => ({
   annotations: Object.fromEntries(keys.map((key) => [key, null])),
 });
 
-const duties: readonly Duty[] = [relabel, restore, remove, bind, backUp, tidy, join, setUsers, cleanUp];
+const duties: readonly Duty[] = [
+  relabel,
+  restore,
+  remove,
+  bind,
+  backUp,
+  tidy,
+  join,
+  setUsers,
+  noteConfig,
+  cleanUp,
+];
 
 /** Those that write objects. */
 const OBJECTS: ReadonlySet<Duty> = new Set([restore, remove, bind, backUp]);

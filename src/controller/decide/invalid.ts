@@ -1,5 +1,5 @@
 import { quantity } from '../../kubernetes/quantity.ts';
-import { refusedConfig } from '../../mysql/config.ts';
+import { refusedConfig } from '../../mysql/options.ts';
 import { obstacleTo } from '../../mysql/upgrade.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 import type { Facts } from '../facts/facts.ts';

@@ -1,5 +1,6 @@
 /** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
 import type { Rule } from './conclusion.ts';
+import { configuring } from './configuring.ts';
 import { errant } from './errant.ts';
 import {
   busyMembers,
@@ -92,6 +93,7 @@ export const rules: readonly Rule[] = [
 
   // every member that stays is steady: one planned change at a time
   scalingDown, // fewer members: they leave the group, then their pods go
+  configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
   scalingUp, // more members: add them
   rollingOut, // outdated pods: replace the secondaries one by one, the primary last
   awaitingRevision, // which pods are outdated is not known yet: wait

@@ -1,12 +1,13 @@
 /**
  * The ConfigMap `<name>-config`: option files of mysqld, the pod's scripts and the addresses to which they post. Nothing in it restarts a running member,
- * and settings reach a member only with its next pod (src/mysql/scripts/run.sh).
+ * and of the settings only the dynamic variables of spec.config reach it (src/mysql/scripts/agent-config.sh).
  */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
+import { configStamp } from './config-digest.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupName } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
@@ -26,7 +27,11 @@ export function configMap(
     data: {
       ...settings.scripts,
       'init.cnf': initCnf(mysql.spec.config),
-      'my.cnf': myCnf(liveGroupName ?? groupName(namespace, name), mysql.spec.config),
+      'my.cnf': myCnf(
+        liveGroupName ?? groupName(namespace, name),
+        mysql.spec.config,
+        configStamp(mysql.spec),
+      ),
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
       'nudge-url': settings.nudgeUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',

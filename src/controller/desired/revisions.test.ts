@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { podTemplate } from './pod-template.ts';
@@ -8,6 +9,16 @@ import { revisionNote } from './revisions.ts';
 describe('the note of revisions', () => {
   const noteOf = (spec: Partial<MysqlSpec>) =>
     revisionNote(aMysql(spec), podTemplate(aMysql(spec)), undefined);
+
+  test('leaves it to the pods whether another spec.config replaces them', () => {
+    const live = aCluster().observed().children.statefulSet;
+    const alikeAfter = (spec: Partial<MysqlSpec>) => {
+      const { mysql } = aCluster(spec).observed();
+      return revisionNote(mysql, podTemplate(mysql), live).alike;
+    };
+    assert.deepEqual(alikeAfter({ config: { a: 1 } }), ['new']);
+    assert.deepEqual(alikeAfter({ config: { a: 1 }, credentialsSecret: 'mine' }), []);
+  });
 
   test('knows all fields of the spec that the template depends on', () => {
     const before = noteOf({});

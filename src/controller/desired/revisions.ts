@@ -20,6 +20,7 @@ export function revisionNote(
   const now: RevisionNote = {
     template: digest(template),
     asked: askedOfPods(mysql),
+    askedButConfig: askedOfPods({ ...mysql, spec: { ...mysql.spec, config: {} } }),
     restartedAt: live ? restartedAt(live) : '',
     alike: [],
   };
@@ -29,12 +30,12 @@ export function revisionNote(
 }
 
 /**
- * The template changes although the owner has asked for nothing else. The live image is compared too: when somebody has edited the template, pods of
- * that revision are not as asked.
+ * The template changes although the owner has asked for nothing else, or only for another spec.config, which is judged pod by pod (facts/config.ts).
+ * The live image is compared too: when somebody has edited the template, pods of that revision are not as asked.
  */
 const isOnlyOurs = (mysql: Mysql, note: RevisionNote, now: RevisionNote, live: Live<StatefulSet>): boolean =>
   note.template !== now.template &&
-  note.asked === now.asked &&
+  (note.asked === now.asked || note.askedButConfig === now.askedButConfig) &&
   live.spec?.template.spec?.containers[0]?.image === mysql.spec.image;
 
 function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): readonly string[] {

@@ -19,6 +19,7 @@ import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from '../observe/observed.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
 import { type Claim, isGivenUp } from './claims.ts';
+import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
 
 /** `Missing`: no pod. `NotReady`: a pod whose server cannot run yet. `Unanswering`: a running pod whose server said nothing. */
@@ -60,6 +61,8 @@ export interface Standing {
   readonly isNewest: boolean | undefined;
   /** Its pod is not as the owner asks for, and is replaced in a rollout. */
   readonly outdated: boolean;
+  /** Undefined without a pod, and while nobody knows which pods are outdated. */
+  readonly config: MemberConfig | undefined;
   /** For a person, after the name: why it does not run, answer or join; '' when there is nothing to say. */
   readonly trouble: string;
   /** True when only a change from outside can get its pod to run. */
@@ -100,6 +103,10 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
   const revision = pod?.metadata.labels?.['controller-revision-hash'];
   const set = pod && observed.children.statefulSet;
   const asAsked = set && revisionsAsAsked(set);
+  const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
+  const template = asAsked && set?.spec?.template;
+  const isStuck = trouble?.stuck ?? false;
+  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced });
   const blocker = report && blockerOf(report, observed);
   const said = report?.answered === false ? report.why : (answer?.trouble ?? '');
   // the blocker of a member that is just silent is only remembered
@@ -124,9 +131,10 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
     givenUp: !listing && isGivenUp(claim, answer, transactions),
     halfCloned,
     isNewest: asAsked && revision === asAsked[0],
-    outdated: asAsked !== undefined && !asAsked.includes(revision ?? ''),
+    outdated: isReplaced || config?.is === 'restart',
+    config,
     trouble: trouble?.why ?? (isBlockerSeen ? BLOCKED[blocker] : said),
-    stuck: trouble?.stuck ?? false,
+    stuck: isStuck,
   };
 }
 

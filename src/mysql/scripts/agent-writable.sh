@@ -75,7 +75,7 @@ look_at_primary() {
   [ "$obstacle" != TooManyConnections ] || raise_max_connections
 }
 
-# A rollout cannot bring this cure: neither the operator nor a member that joins again may get a connection here
+# reconfigure.sh needs a connection of its own, and may get none here
 raise_max_connections() {
   local setting=$'\n''max_connections = ([0-9]{1,6})'$'\n' wanted
   [[ $(<"$CONFIG/my.cnf")$'\n' =~ $setting ]] || return

@@ -15,6 +15,7 @@ if [ "$SCRIPTS" != "$RUN/scripts" ]; then
 fi
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/memory.sh"
+. "$SCRIPTS/options.sh"
 . "$SCRIPTS/server.sh"
 MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
@@ -25,9 +26,12 @@ START_MIB=32          # a start needs room for temporary tablespaces and redo lo
 { echo 50000000 >/proc/self/timerslack_ns; } 2>/dev/null
 mysqld_pid='' watch_pid='' ending='' upgrading=''
 
-keep_config() { # The ConfigMap changes under all pods at once. Each pod keeps its first settings: the rollout brings the new ones
-  [ -e "$RUN/shared.cnf" ] || { printf '%s\n' "$(<"$CONFIG/my.cnf")" >"$RUN/shared.cnf.new" && mv "$RUN/shared.cnf.new" "$RUN/shared.cnf"; }
-}
+keep_config() ( # The ConfigMap changes under all pods at once. Each pod keeps its first settings, and those that its agent has applied
+  [ ! -e "$RUN/shared.cnf" ] || exit 0
+  split_config "$CONFIG/my.cnf"
+  if [ -n "$entries" ] && read_options ''; then entries=$(respell "$entries"); fi
+  save_config "$stamp" "$entries"
+)
 group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
 }
@@ -57,16 +61,21 @@ start_mysqld() {
     # performance_schema.clone_status would tell that data is missing
     mkdir -p "$DATA/#clone"
   fi
-  start_server "$@" || return 1
+  : >"$RUN/error"
+  if [ "${code:-}" = 1 ]; then start_server "$@" 2> >(keep_first_error); else start_server "$@"; fi || return 1
   [ -z "$ending" ] || end # the signal came before there was a process to pass it to
 }
-refused_setting() { # the first error that mysqld has with its settings: `kubectl get mysql` tells it, and not only the log
+keep_first_error() { # passes on the log of a mysqld that has failed before: `kubectl get mysql` tells why, and not only the log
   local line
-  at_least 8.0.16 || return 0 # older servers cannot check them
-  while read -r line; do
-    case $line in *'[ERROR]'*'[Server] '*) echo "${line#*'[Server] '}"; return 0 ;; esac
-  done < <("$MYSQLD" --defaults-file="$RUN/my.cnf" --validate-config 2>&1)
+  while IFS= read -r line; do
+    printf '%s\n' "$line" >&2
+    case $line in
+      *'ready for connections'*) : >"$RUN/error"; exec cat >&2 ;;
+      *'[ERROR] '*) [ -s "$RUN/error" ] || printf '%s' "${line##*'] '}" >"$RUN/error" ;;
+    esac
+  done
 }
+refuses_setting() { [[ $(<"$RUN/error") =~ [Uu]nknown\ (variable|option|suffix|collation|default)|while\ setting|an\ argument ]]; }
 keep_watching() { # Without watch.sh nobody knows whether this member serves: start it again, whatever ended it
   local pid=''
   trap 'kill "$pid" 2>/dev/null; exit 0' TERM
@@ -109,8 +118,8 @@ trap end TERM INT
 bash "$SCRIPTS/init.sh" & wait $!; made=$?
 [ -z "$ending" ] || exit 0
 [ "$made" = 0 ] || exit 1
-keep_config || exit 1
 write_config >"$RUN/my.cnf"
+keep_config || exit 1
 keep_watching & watch_pid=$!
 crashes=()
 while :; do
@@ -132,14 +141,16 @@ while :; do
   [ "$code" != 137 ] || [ "$(memory_kills)" = "$kills" ] || why=OOMKilled # the kubelet's word for it
   say "mysqld ended with $code (${#crashes[@]} times within $CRASH_WINDOW s)${why:+: $why, it needed more than the memory limit}"
   [ "${#crashes[@]}" -le "$MOST_CRASHES" ] || break
+  ! refuses_setting || break
 done
 kill "$watch_pid" 2>/dev/null
 rm -f "$STATE"
 [ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then
-  why=$(refused_setting)
-  [ -z "$why" ] || give_up "mysqld does not take its settings: $why"
+  why=$(<"$RUN/error")
+  ! refuses_setting || give_up "mysqld does not take its settings: $why"
   ! lacks_room || give_up 'its volume is full: raise spec.storage.size'
+  [ -z "$why" ] || give_up "$why"
   exit 1
 fi
 say "mysqld ended"

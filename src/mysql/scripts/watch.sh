@@ -5,6 +5,7 @@ set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/sessions.sh"
+. "$SCRIPTS/options.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-offline.sh"
@@ -12,6 +13,7 @@ set -uo pipefail
 . "$SCRIPTS/agent-archive.sh"
 . "$SCRIPTS/agent-notify.sh"
 . "$SCRIPTS/agent-passwords.sh"
+. "$SCRIPTS/agent-config.sh"
 . "$SCRIPTS/agent-tls.sh"
 . "$SCRIPTS/agent-auth-cache.sh"
 . "$SCRIPTS/agent-sessions.sh"
@@ -34,6 +36,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   close_stale_sessions
   trigger_archive
   manage_events
+  apply_config
   manage_storage
   check_writable
   flush_published

@@ -32,7 +32,7 @@ function toJsonSchema(node: unknown): unknown {
     .map(([key, value]) => [key, toJsonSchema(value)] as const);
   const schema: Record<string, unknown> = Object.fromEntries(entries);
   if (schema.type === 'object' && schema.properties && !('additionalProperties' in schema)) {
-    schema.additionalProperties = false;
+    schema.additionalProperties = 'x-kubernetes-preserve-unknown-fields' in node;
   }
   return schema;
 }

@@ -9,6 +9,7 @@ export interface Node {
   readonly enum?: readonly unknown[];
   readonly minimum?: number;
   readonly maximum?: number;
+  readonly maxLength?: number;
   readonly required?: readonly string[];
   readonly properties?: Readonly<Record<string, Node>>;
   readonly items?: Node;
@@ -61,7 +62,7 @@ const shown = (value: unknown): string =>
 
 function typeOf(node: Node): string {
   if (node.enum) return node.enum.map((one) => `\`${String(one)}\``).join(', ');
-  if (node['x-kubernetes-int-or-string']) return 'quantity';
+  if (node['x-kubernetes-int-or-string']) return node.maxLength ? 'integer or string' : 'quantity';
   if (node.items) return `list of ${typeOf(node.items)}`;
   if (typeof node.additionalProperties === 'object') return `map of ${typeOf(node.additionalProperties)}`;
   const bounds = node.minimum === undefined ? '' : `, ${node.minimum} to ${node.maximum ?? '…'}`;

@@ -133,16 +133,24 @@ describe('life', { concurrency: 1 }, () => {
   );
 
   story(
-    'config: a changed variable replaces the members one at a time, the primary last and after a switchover',
+    'config: a dynamic variable restarts nobody; a static one replaces the members one at a time, the primary last and after a switchover',
     async (at) => {
       await at.apply(realMysql('m'));
       await at.until('m', 'Healthy', 240);
       const application = await workloadOn(at, 'm');
       await application.start();
-      await at.apply(realMysql('m', { config: { max_connections: '77' } }));
+      const uids = () => at.kubectl('get', 'pods', ...PODS, '-o', 'jsonpath={.items[*].metadata.uid}');
+      const first = await uids();
+      await at.apply(realMysql('m', { config: { max_conections: 77 } }));
+      await at.until('m', 'Invalid', 180, /unknown variable max_conections/);
+      await at.apply(realMysql('m', { config: { max_connections: 77 } }));
+      await at.until('m', 'Healthy', 180);
+      for (const pod of PODS) assert.equal((await local(at, pod, 'SELECT @@max_connections')).trim(), '77');
+      assert.deepEqual(await uids(), first);
+      await at.apply(realMysql('m', { config: { back_log: 33 } }));
       await eventually('all members have it', 300, async () => {
-        const all = await Promise.all(PODS.map((pod) => local(at, pod, 'SELECT @@max_connections')));
-        return all.every((text) => text.trim() === '77');
+        const all = await Promise.all(PODS.map((pod) => local(at, pod, 'SELECT @@back_log')));
+        return all.every((text) => text.trim() === '33');
       });
       await at.until('m', 'Healthy', 240);
       const outcome = await application.stop();

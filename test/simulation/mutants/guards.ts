@@ -620,6 +620,14 @@ export const guards: readonly Guard[] = [
     killers: ['src/controller/decide/rolling-out.test.ts'],
   },
   {
+    name: 'refused-config',
+    against: 'a serving member is restarted with settings that mysqld refuses',
+    file: 'src/controller/decide/configuring.ts',
+    find: '!facts.group || behind.length === 0',
+    replace: 'true',
+    killers: ['src/controller/decide/configuring.test.ts'],
+  },
+  {
     name: 'outdated-first',
     against: 'a bad image takes down one running member after the other',
     file: 'src/controller/decide/rolling-out.ts',

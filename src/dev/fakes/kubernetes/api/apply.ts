@@ -89,7 +89,7 @@ const described = ({ name, subresource, operation, apiVersion }: Manager): strin
 /** Writes every field of `intent` over `base`; lists are merged by their types. */
 function mergeInto(base: JsonObject, intent: JsonObject, shape: Shape): JsonObject {
   for (const [key, value] of Object.entries(intent)) {
-    if (value !== null) base[key] = merged(base[key], value, shape.child(key));
+    if (value !== null || shape.keepsNull) base[key] = merged(base[key], value, shape.child(key));
   }
   return base;
 }

@@ -47,6 +47,8 @@ const ATOMIC_MAPS: ReadonlySet<string> = new Set([
 export interface Shape {
   readonly list: ListType;
   readonly atomicMap: boolean;
+  /** Null is a value in the unknown fields of this map. */
+  readonly keepsNull?: boolean;
   child(field: string): Shape;
   item(): Shape;
 }
@@ -89,6 +91,7 @@ function customShape(schema: Schema | undefined, root = false): Shape {
           ? { type }
           : ATOMIC,
     atomicMap: schema?.['x-kubernetes-map-type'] === 'atomic',
+    keepsNull: schema?.['x-kubernetes-preserve-unknown-fields'] === true,
     child: (name) => {
       if (root && name === 'metadata') return metadataShape('');
       const { properties, additionalProperties } = schema ?? {};
