@@ -416,7 +416,7 @@ spec:
                           maxLength: 253
                           description: Secret with the keys username and password of an account with the privilege BACKUP_ADMIN.
                   x-kubernetes-validations:
-                    - rule: "!has(self.server) || !(has(self.store) || has(self.name) || has(self.namespace) || has(self.backup) || has(self.targetTime) || has(self.beforeGtid))"
+                    - rule: "!has(self.server) || !(has(self.store) || has(self.name) || has(self.__namespace__) || has(self.backup) || has(self.targetTime) || has(self.beforeGtid))"
                       message: "spec.restore takes its data from a server or from a store: remove the one or the other"
                     - rule: "[has(self.backup), has(self.targetTime), has(self.beforeGtid)].filter(given, given).size() < 2"
                       message: "spec.restore takes one of backup, targetTime and beforeGtid: remove the others"

@@ -74,9 +74,13 @@ function childFaults(schema: Schema, value: Json, before: Json | undefined, path
   });
 }
 
+/** A reserved word of CEL. Kubernetes 1.29 knows such a field only in this form. */
+const escaped = (key: string): string => (key === 'namespace' ? '__namespace__' : key);
+
 function toCel(value: Json): CelInput {
   if (typeof value === 'number') return Number.isInteger(value) ? BigInt(value) : value;
   if (Array.isArray(value)) return value.map(toCel);
-  if (isObject(value)) return new Map(Object.entries(value).map(([key, child]) => [key, toCel(child)]));
+  if (isObject(value))
+    return new Map(Object.entries(value).map(([key, child]) => [escaped(key), toCel(child)]));
   return value;
 }
