@@ -19,6 +19,7 @@ test('an empty name is named', () => {
 });
 
 test('a no-break space is named with its line', () => {
+  assert.throws(() => parseManifest(TEXT.replace('  note', '\u00a0 note')), /line 6 has a no-break/);
   assert.throws(() => parseManifest(TEXT.replace('size: ', 'size:\u00a0')), /line 5 has a no-break.*U\+00A0/);
   assert.throws(() => parseManifest(TEXT.replaceAll('  ', '\u00a0\u00a0')), /line 3 has a no-break/);
 });

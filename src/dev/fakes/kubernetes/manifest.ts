@@ -12,11 +12,19 @@ export function parseManifest(text: string): JsonObject[] {
   const [cause] = documents.flatMap(({ errors }) => errors);
   if (cause) throw new Error(oddSpaceIn(lines) ?? cause.message, { cause });
   const objects = documents.map((document) => document.toJS() as unknown).filter(isObject);
+  const misindented = objects.some(hasIndentedKey) && oddSpaceIn(lines);
+  if (misindented) throw new Error(misindented);
   const unnamed = objects.find((object) => !textAt(object, 'metadata', 'name')?.trim());
   if (!unnamed) return objects;
   const kind = textAt(unnamed, 'kind') ?? 'object';
   throw new Error(oddSpaceIn(lines) ?? `metadata.name is empty or no string: give the ${kind} a name`);
 }
+
+/** To the parser, such a space is part of the key. */
+const hasIndentedKey = (value: unknown): boolean =>
+  typeof value === 'object' &&
+  value !== null &&
+  Object.entries(value).some(([key, child]) => ODD_SPACE.test(key) || hasIndentedKey(child));
 
 function oddSpaceIn(lines: readonly string[]): string | undefined {
   for (const [index, line] of lines.entries()) {
