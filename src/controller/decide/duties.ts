@@ -23,6 +23,7 @@ import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
 import { memberToRebuild } from './rebuilding.ts';
+import { noteConfig } from './configuring.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -209,7 +210,18 @@ const without = (keys: readonly string[], target: Identity): Action => ({
   annotations: Object.fromEntries(keys.map((key) => [key, null])),
 });
 
-const duties: readonly Duty[] = [relabel, restore, remove, bind, backUp, tidy, join, setUsers, cleanUp];
+const duties: readonly Duty[] = [
+  relabel,
+  restore,
+  remove,
+  bind,
+  backUp,
+  tidy,
+  join,
+  setUsers,
+  noteConfig,
+  cleanUp,
+];
 
 /** Those that write objects. */
 const OBJECTS: ReadonlySet<Duty> = new Set([restore, remove, bind, backUp]);
