@@ -278,6 +278,25 @@ spec:
                       ensure:
                         <<: *ensure
                         description: absent drops the user. Its Secret remains until the Mysql is deleted.
+                initSql:
+                  type: object
+                  description: >-
+                    SQL files that run once on new data, in the order of their keys, after the databases and users exist. Skipped on existing or
+                    restored data. A change of this field starts a rolling update.
+                  properties:
+                    configMap:
+                      type: string
+                      maxLength: 253
+                      pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+                      description: Name of a ConfigMap whose keys end in .sql or .sql.gz.
+                    secret:
+                      type: string
+                      maxLength: 253
+                      pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+                      description: Name of a Secret with such keys. Errors are reported without their text.
+                  x-kubernetes-validations:
+                    - rule: has(self.configMap) != has(self.secret)
+                      message: "spec.initSql needs either configMap or secret: put all files into one of them"
                 backup:
                   type: object
                   description: >-
@@ -519,6 +538,10 @@ spec:
                   type: object
                   additionalProperties: { type: string }
                   description: Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+                initSql:
+                  type: string
+                  enum: [Completed, Skipped]
+                  description: The result of spec.initSql; Skipped if the data was not new. Until there is one, see the Ready condition.
                 routing:
                   type: object
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.

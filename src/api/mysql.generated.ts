@@ -157,6 +157,19 @@ level: string
 ensure?: ("present" | "absent")
 }[]
 /**
+ * SQL files that run once on new data, in the order of their keys, after the databases and users exist. Skipped on existing or restored data. A change of this field starts a rolling update.
+ */
+initSql?: {
+/**
+ * Name of a ConfigMap whose keys end in .sql or .sql.gz.
+ */
+configMap?: string
+/**
+ * Name of a Secret with such keys. Errors are reported without their text.
+ */
+secret?: string
+}
+/**
  * Backups to an S3 bucket, taken by the CronJob NAME-backup and verified by NAME-verify. `kubectl create job shop-backup-now --from=cronjob/shop-backup` takes one on demand. Backups outlive the Mysql.
  */
 backup?: {
@@ -434,6 +447,10 @@ history?: string
 volumes?: {
 [k: string]: string
 }
+/**
+ * The result of spec.initSql; Skipped if the data was not new. Until there is one, see the Ready condition.
+ */
+initSql?: ("Completed" | "Skipped")
 /**
  * Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
  */

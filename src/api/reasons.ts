@@ -18,11 +18,13 @@ export const STATES = {
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
   Joining: 'members catch up with the group, or the group elects a primary',
+  Initializing: 'the primary runs `spec.initSql`',
   ScalingDown: 'members are being removed',
   ScalingUp: 'members are being added',
   RollingOut: 'a rolling update is replacing the members one at a time',
   SwitchingOver: 'a switchover to `spec.primary` is in progress',
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
+  InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;

@@ -118,6 +118,12 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   steps_from: { '8.0': '8.1.0 to 9.7.4', '8.4': '9.0.1 to 9.7.4' },
   // data of 8.0.36
   can_open: { no: '5.7.22 to 8.0.29', yes: '8.0.35 to 9.7.4' },
+  compound_statement: {
+    'X;': '5.7.22 to 8.0.17',
+    'DELIMITER $$': '8.0.20 to 9.7.4',
+    'X $$': '8.0.20 to 9.7.4',
+    'DELIMITER ;': '8.0.20 to 9.7.4',
+  },
   identified_by: {
     'IDENTIFIED BY X': '5.7.22 to 8.1.0',
     'IDENTIFIED WITH caching_sha2_password BY X': '8.4.3 to 9.7.4',
@@ -151,6 +157,12 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   replay_status: {
     "SHOW SLAVE STATUS FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "SHOW REPLICA STATUS FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
+  },
+  resume_replay_idempotent: {
+    "SET GLOBAL slave_exec_mode = IDEMPOTENT; START SLAVE SQL_THREAD FOR CHANNEL 'restore'":
+      '5.7.22 to 8.0.23',
+    "SET GLOBAL replica_exec_mode = IDEMPOTENT; START REPLICA SQL_THREAD FOR CHANNEL 'restore'":
+      '8.0.26 to 9.7.4',
   },
   end_replay: {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',

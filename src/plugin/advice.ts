@@ -34,6 +34,9 @@ const ADVICE: Readonly<Record<string, Advice>> = {
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
   Hibernated: (_, name) => `kubectl scale mysql ${name} --replicas 3`,
   Invalid: (_, name) => `kubectl edit mysql ${name}`,
+  InitSqlFailed: ({ spec: { initSql } }) =>
+    initSql &&
+    `kubectl edit ${initSql.secret ? `secret ${initSql.secret}` : `configmap ${initSql.configMap}`}`,
   Restoring: (mysql, name) =>
     isDegraded(mysql) ? `kubectl logs job/${restoreName(name)} --all-containers` : undefined,
   // the message names the annotation where it helps

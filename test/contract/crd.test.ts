@@ -201,6 +201,12 @@ describe('backups and restores', () => {
       { restore: { store: { ...store, region: 'a.example/' } } },
       /region is a name/,
     ],
+    ['initial SQL without a source', { initSql: {} }, /either configMap or secret/],
+    [
+      'initial SQL with two sources',
+      { initSql: { configMap: 'a', secret: 'b' } },
+      /either configMap or secret/,
+    ],
     [
       'a target without a zone',
       { restore: { store, targetTime: '2026-12-17T14:03:00' } },

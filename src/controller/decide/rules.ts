@@ -15,6 +15,7 @@ import {
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
+import { initializing, initSqlFailed } from './initializing.ts';
 import { invalidBut } from './invalid.ts';
 import { askingAgain, cloningAnew, joining, removingStray } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
@@ -91,6 +92,7 @@ export const rules: readonly Rule[] = [
   joining, // members are on their way into the group: wait for them
 
   // every member that stays is steady: one planned change at a time
+  initializing, // spec.initSql runs: do not interrupt it
   scalingDown, // fewer members: they leave the group, then their pods go
   scalingUp, // more members: add them
   rollingOut, // outdated pods: replace the secondaries one by one, the primary last
@@ -100,6 +102,7 @@ export const rules: readonly Rule[] = [
 
   // nothing is planned, so these hold back no cure in the spec
   notWritable, // writes do not commit on the primary: name the cause and the way out
+  initSqlFailed, // spec.initSql cannot go on: the same
   storageDegraded, // the volume of a secondary is full or fails: the same
   healthy, // nothing is left to do
 ];

@@ -7,6 +7,7 @@ import type { Named } from '../../api/live.ts';
 import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
+import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupName } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
@@ -25,6 +26,7 @@ export function configMap(
     metadata: ownedMetadata(mysql, configMapName(name)),
     data: {
       ...settings.scripts,
+      ...initSqlSettings(mysql.spec),
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(liveGroupName ?? groupName(namespace, name), mysql.spec.config),
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),

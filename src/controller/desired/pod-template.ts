@@ -28,6 +28,7 @@ import {
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { digest } from './digest.ts';
+import { initSqlParts } from './init-sql.ts';
 
 /** Uid and gid of the user mysql in the official image and in Debian's. */
 const MYSQL_ID = 999;
@@ -93,7 +94,13 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
           }
         : {}),
       containers: [container(mysql)],
-      volumes: [...memberVolumes(mysql), tlsVolume(name), POD_INFO, agentVolume(name)],
+      volumes: [
+        ...memberVolumes(mysql),
+        tlsVolume(name),
+        POD_INFO,
+        agentVolume(name),
+        ...initSqlParts(mysql.spec).volumes,
+      ],
     },
   };
 }
@@ -189,6 +196,7 @@ function container(mysql: Mysql): Container {
       { name: 'POD_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } },
       { name: 'CLUSTER', value: name },
       { name: 'NODES_SERVICE', value: nodesServiceName(name) },
+      ...initSqlParts(mysql.spec).env,
     ],
     ports: [
       { name: 'mysql', containerPort: SQL_PORT, protocol: 'TCP' },
@@ -206,6 +214,7 @@ function container(mysql: Mysql): Container {
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
       { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
+      ...initSqlParts(mysql.spec).mounts,
     ],
   };
 }

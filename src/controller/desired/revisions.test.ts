@@ -16,6 +16,7 @@ describe('the note of revisions', () => {
       { resources: { limits: { memory: '2Gi' } } },
       { config: { max_connections: '500' } },
       { credentialsSecret: 'mine' },
+      { initSql: { configMap: 'schema' } },
       { podTemplate: { nodeSelector: { disk: 'ssd' } } },
       { size: 5 },
       { storage: { size: '20Gi' } },

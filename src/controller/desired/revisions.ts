@@ -8,8 +8,9 @@ import { digest } from './digest.ts';
 import { podTemplate } from './pod-template.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
-const askedOfPods = ({ spec: { image, resources, config, credentialsSecret, podTemplate } }: Mysql): string =>
-  digest({ image, resources, config, credentialsSecret, podTemplate });
+const askedOfPods = ({
+  spec: { image, resources, config, credentialsSecret, podTemplate, initSql },
+}: Mysql): string => digest({ image, resources, config, credentialsSecret, podTemplate, initSql });
 
 export function revisionNote(
   mysql: Mysql,

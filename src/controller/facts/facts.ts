@@ -15,6 +15,7 @@ import { type Beginning, beginningOf } from './beginning.ts';
 import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom } from './claims.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
+import { type InitSql, initSqlOf } from './init-sql.ts';
 import { membershipOf, notedMembers } from './membership.ts';
 import { isLongOut } from './outage.ts';
 import { type Protection, protectionOf } from './protection.ts';
@@ -82,6 +83,7 @@ export interface Facts {
   readonly restore: Restore | undefined;
   /** Undefined: the spec names no databases and users, or they are not known yet. */
   readonly users: Users | undefined;
+  readonly initSql: InitSql | undefined;
   /** The StatefulSet was changed and its controller has not looked at it yet: no event will tell when it has. */
   readonly awaitsController: boolean;
   /** Name of the member that the user wants cloned anew. */
@@ -157,6 +159,7 @@ export function factsOf(observed: Observed): Facts {
     ),
     restore: restoreOf(observed),
     users: usersOf(observed, primary),
+    initSql: initSqlOf(observed, primary),
     awaitsController: isUnseen(children.statefulSet),
     rebuildWish: metadata.annotations?.[ANNOTATION.rebuild],
     acceptance,

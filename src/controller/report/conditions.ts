@@ -89,6 +89,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'QuorumLost',
   'FullOutage',
   'Errant',
+  'InitSqlFailed',
   'StorageDegraded',
 ]);
 

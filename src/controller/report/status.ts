@@ -7,6 +7,7 @@ import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
 import type { Verdict } from '../decide/verdict.ts';
 import type { Facts } from '../facts/facts.ts';
+import { initSqlStatus } from '../facts/init-sql.ts';
 import type { Standing } from '../facts/standing.ts';
 import { conditions } from './conditions.ts';
 import { routingOf } from './routing.ts';
@@ -28,6 +29,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(bootstrap ? { bootstrap } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
+    ...initSqlStatus(facts.initSql),
     ...(routing ? { routing } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),

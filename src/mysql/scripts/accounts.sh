@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Prints the SQL that sets this member's accounts from the mounted Secret. None of it enters the binary log.
-# `accounts.sh start` is for mysqld's init_file, at every start. `accounts.sh running` is for a changed Secret: when one of its statements
-# fails (the server's policy may refuse a password), the others still run, so that a secondary always ends up read-only again.
+# `accounts.sh start [FILE]` is for mysqld's init_file, at every start, and includes the statements in FILE.
+# `accounts.sh running` is for a changed Secret: when one of its statements fails (the server's policy may refuse a password), the others still
+# run, so that a secondary always ends up read-only again.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
@@ -40,6 +41,7 @@ echo "SET GLOBAL super_read_only = OFF;"
 echo "CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;"
 echo "ALTER USER 'mysql'@'localhost' IDENTIFIED WITH auth_socket AS '$local_user';"
 echo "GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;"
+[ -z "${2:-}" ] || cat "$2" # before a refused password can end the init_file
 account mysql_operator "$operator"
 echo "GRANT ALL ON *.* TO 'mysql_operator'@'%' WITH GRANT OPTION;"
 account mysql_replication "$replication"

@@ -19,7 +19,14 @@ if [ -e "$DATA" ] && [ -n "$(ls -A "$DATA")" ]; then
 fi
 say "making a new data directory"
 rm -rf "$DATA.new" # left by a start that was killed
-make_data "$DATA.new"
+if zone_statements >"$RUN/start.sql" && make_data "$DATA.new" --init-file="$RUN/start.sql"; then
+  : >"$DATA.new/$ZONES_MARKER"
+else
+  say "no named time zones were loaded: that needs $ZONEINFO and mysql_tzinfo_to_sql in the image"
+  rm -rf "$DATA.new"
+  make_data "$DATA.new"
+fi
+[ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/${NEW_DATA##*/}"
 rm -f "$DATA.new/auto.cnf" # each server gives itself a server_uuid at its first start
 sync
 [ ! -e "$DATA" ] || rmdir "$DATA"

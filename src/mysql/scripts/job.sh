@@ -49,7 +49,8 @@ private_config() {
 start_private() { # start_private FOLDER: returns when the server on this data directory answers
   DATA=$1
   private_config >"$RUN/my.cnf"
-  start_server >"$LOG" 2>&1 || broken
+  : >"$LOG"
+  start_server >>"$LOG" 2>&1 || broken
   until sql -e 'DO 0' 2>/dev/null; do
     kill -0 "$mysqld_pid" 2>/dev/null || broken
     pause 0.2

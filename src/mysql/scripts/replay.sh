@@ -5,7 +5,27 @@ LOOK=${LOOK:-5} # seconds between two lines about the progress
 has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
 # Without the second line, all that a member with our own server_id has committed would be skipped, without a word. Without the third one, a table
 # that a client could only make with innodb_strict_mode=OFF would end the replay
-replay_options() { printf '%s\n' "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'; }
+replay_options() {
+  local line
+  printf '%s\n' "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'
+  echo 'max_heap_table_size = 16G' # a session may have raised it
+  # where a member made an InnoDB table in place of a disabled engine, the log still names that engine
+  while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
+}
+
+load_zones() { # the log names the time zone of each session, and the backup may be older than the zones
+  local statements
+  own "SELECT $HAS_ZONES"
+  [ "$answer" = 0 ] && statements=$(zone_statements) || return 0
+  own "SET GLOBAL super_read_only = OFF; $statements SET GLOBAL super_read_only = ON;"
+}
+# A MEMORY table is empty in a backup and after a restart, so the log may change rows that it lacks, or add rows that it has
+stopped_at_memory_table() {
+  local pattern="Could not execute [A-Za-z_]+ event on table ([^;]+); (Can't find record|Duplicate entry)"
+  [[ $(<"$LOG") =~ $pattern ]] || return
+  own "SELECT 1 FROM information_schema.TABLES WHERE ENGINE = 'MEMORY' AND CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}")"
+  [ -n "$answer" ]
+}
 
 # How many threads have something to do. The others say what they wait for
 read -r -d '' busy_threads <<'SQL' || :
@@ -34,9 +54,17 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
   # a month has more files than one command takes
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
   for size in "${sizes[@]}"; do total=$((total + size)); done
+  load_zones
   own "$(replay_log)"
   while own "SELECT WAIT_FOR_EXECUTED_GTID_SET($1, $LOOK)"; [ "$answer" != 0 ]; do
     look
+    if [ "$running" != Yes ] && stopped_at_memory_table; then
+      say 'the log changes a MEMORY table: missing and duplicate rows are tolerated from here on'
+      : >"$LOG"
+      own "$(resume_replay_idempotent)"
+      was_busy=yes
+      continue
+    fi
     [ "$running" = Yes ] || broken 'the log cannot be replayed' "channel 'restore'"
     say "replayed $((reached * 100 / total)) % of $((total / 1048576)) MiB"
     own "$busy_threads"

@@ -57,7 +57,7 @@ start_mysqld() {
     # performance_schema.clone_status would tell that data is missing
     mkdir -p "$DATA/#clone"
   fi
-  start_server "$@" || return 1
+  start_member "$@" || return 1
   [ -z "$ending" ] || end # the signal came before there was a process to pass it to
 }
 refused_setting() { # the first error that mysqld has with its settings: `kubectl get mysql` tells it, and not only the log
@@ -138,6 +138,7 @@ rm -f "$STATE"
 [ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then
   why=$(refused_setting)
+  [ -n "$why" ] || why=$(refused_zone)
   [ -z "$why" ] || give_up "mysqld does not take its settings: $why"
   ! lacks_room || give_up 'its volume is full: raise spec.storage.size'
   exit 1

@@ -71,6 +71,11 @@ can_open() { # can_open 8.4.3: data of that version, when there are no steps bet
   at_least "$1" || { [ "${MYSQLD_VERSION%.*}" = "${1%.*}" ] && at_least 8.0.35; }
 }
 
+# --- init_file
+compound_statement() { # compound_statement TEXT. Older servers know no DELIMITER there, and split only at the end of a line
+  if at_least 8.0.18; then printf '%s\n' 'DELIMITER $$' "$1 \$\$" 'DELIMITER ;'; else echo "${1//$'\n'/ };"; fi
+}
+
 # --- accounts
 identified_by() { # identified_by PASSWORD (a literal). An account of 5.7 keeps its old plugin through 8.0, and 8.4 does not load that any more
   if at_least 8.4.0; then echo "IDENTIFIED WITH caching_sha2_password BY $1"; else echo "IDENTIFIED BY $1"; fi
@@ -107,6 +112,10 @@ replay_log() {
 }
 replay_status() { if at_least 8.0.22; then echo "SHOW REPLICA STATUS FOR CHANNEL 'restore'"
   else echo "SHOW SLAVE STATUS FOR CHANNEL 'restore'"; fi; }
+resume_replay_idempotent() {
+  if at_least 8.0.26; then echo "SET GLOBAL replica_exec_mode = IDEMPOTENT; START REPLICA SQL_THREAD FOR CHANNEL 'restore'"
+  else echo "SET GLOBAL slave_exec_mode = IDEMPOTENT; START SLAVE SQL_THREAD FOR CHANNEL 'restore'"; fi
+}
 end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
 
 # --- TLS

@@ -5,6 +5,7 @@ set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/sessions.sh"
+. "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-offline.sh"
@@ -17,6 +18,9 @@ set -uo pipefail
 . "$SCRIPTS/agent-sessions.sh"
 . "$SCRIPTS/agent-route.sh"
 . "$SCRIPTS/agent-events.sh"
+. "$SCRIPTS/agent-time-zones.sh"
+. "$SCRIPTS/agent-peers.sh"
+. "$SCRIPTS/agent-init-sql.sh"
 . "$SCRIPTS/agent-storage.sh"
 . "$SCRIPTS/agent-purge.sh"
 . "$SCRIPTS/agent-writable.sh"
@@ -28,12 +32,15 @@ trap '' PIPE # writing to a client that has ended must not end this script: it c
 for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
   route_to_primary
+  confirm_time_zones
   leave_offline_mode
   kill_if_stalled
   write_probe_state
   close_stale_sessions
   trigger_archive
   manage_events
+  align_peers
+  run_init_sql
   manage_storage
   check_writable
   flush_published

@@ -48,6 +48,7 @@ const PLACES: Readonly<Record<string, string>> = {
   '/etc/mysql-credentials': 'CREDENTIALS',
   '/etc/mysql-tls': 'TLS',
   '/etc/mysql-pod': 'POD_INFO',
+  '/etc/mysql-init-sql': 'INIT_SQL',
   '/etc/backup-keys': 'BACKUP_KEYS',
   '/var/lib/mysql': 'VOLUME',
   '/var/run/mysqld': 'RUN',

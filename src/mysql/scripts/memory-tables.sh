@@ -1,0 +1,25 @@
+# shellcheck shell=bash
+# When a MEMORY table is first opened after a start, mysqld logs a TRUNCATE, even with super_read_only or without sql_log_bin. Outside the group that
+# is an errant transaction. A table that the init_file has truncated logs nothing.
+memory_table_statements() {
+  local body
+  read -r -d '' body <<'SQL' || :
+BEGIN
+  DECLARE name TEXT CHARACTER SET utf8mb4;
+  DECLARE found CURSOR FOR SELECT CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'), '`')
+    FROM information_schema.TABLES WHERE ENGINE = 'MEMORY' AND TABLE_TYPE = 'BASE TABLE';
+  DECLARE EXIT HANDLER FOR NOT FOUND, SQLEXCEPTION BEGIN END;
+  OPEN found;
+  LOOP
+    FETCH found INTO name;
+    BEGIN
+      DECLARE EXIT HANDLER FOR SQLEXCEPTION BEGIN END;
+      SET @statement = CONCAT('TRUNCATE TABLE ', name); PREPARE statement FROM @statement; EXECUTE statement;
+    END;
+  END LOOP;
+END
+SQL
+  echo 'DROP PROCEDURE IF EXISTS mysql.truncate_memory_tables;'
+  compound_statement "CREATE DEFINER = 'mysql'@'localhost' PROCEDURE mysql.truncate_memory_tables() SQL SECURITY INVOKER $body"
+  printf '%s\n' 'CALL mysql.truncate_memory_tables();' 'DROP PROCEDURE mysql.truncate_memory_tables;'
+}
