@@ -16,6 +16,7 @@ import {
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
+import { initializing, initSqlFailed } from './initializing.ts';
 import { invalidBut } from './invalid.ts';
 import { askingAgain, cloningAnew, joining, removingStray } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
@@ -97,6 +98,7 @@ export const rules: readonly Rule[] = [
   joining, // members are on their way into the group: wait for them
 
   // every member that stays is steady: one planned change at a time
+  initializing, // spec.initSql runs: do not interrupt it
   scalingDown, // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
   scalingUp, // more members: add them
@@ -107,6 +109,7 @@ export const rules: readonly Rule[] = [
 
   // nothing is planned, so these hold back no cure in the spec
   notWritable, // writes do not commit on the primary: name the cause and the way out
+  initSqlFailed, // spec.initSql cannot go on: the same
   storageDegraded, // the volume of a secondary is full or fails: the same
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   healthy, // nothing is left to do

@@ -8,6 +8,7 @@ import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { configStamp } from './config-digest.ts';
+import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupName } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
@@ -26,6 +27,7 @@ export function configMap(
     metadata: ownedMetadata(mysql, configMapName(name)),
     data: {
       ...settings.scripts,
+      ...initSqlSettings(mysql.spec),
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(
         liveGroupName ?? groupName(namespace, name),

@@ -93,6 +93,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'FullOutage',
   'Errant',
   'TablesDiffer',
+  'InitSqlFailed',
   'StorageDegraded',
 ]);
 

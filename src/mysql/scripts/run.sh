@@ -64,7 +64,7 @@ start_mysqld() {
     mkdir -p "$DATA/#clone"
   fi
   : >"$RUN/error"
-  if [ "${code:-}" = 1 ]; then start_server "$@" 2> >(keep_first_error); else start_server "$@"; fi || return 1
+  if [ "${code:-}" = 1 ]; then start_member "$@" 2> >(keep_first_error); else start_member "$@"; fi || return 1
   [ -z "$ending" ] || end # the signal came before there was a process to pass it to
 }
 keep_first_error() { # passes on the log of a mysqld that has failed before: `kubectl get mysql` tells why, and not only the log
@@ -151,6 +151,8 @@ rm -f "$STATE"
 if [ -z "$ending" ]; then
   why=$(<"$RUN/error")
   ! refuses_setting || give_up "mysqld does not take its settings: $why"
+  zone=$(refused_zone)
+  [ -z "$zone" ] || give_up "mysqld does not take its settings: $zone"
   ! lacks_room || give_up 'its volume is full: raise spec.storage.size'
   [ -z "$why" ] || give_up "$why"
   exit 1
