@@ -15,7 +15,7 @@ function derived({ memory = 64, cpus = 4, claim = 1_000, freeMib = 1_000_000, co
     'memory.max': memory ? memory * GIB : 'max',
     'cpu.max': `${cpus * 100_000} 100000`,
     storage: `${claim * GIB} 25`,
-    'shared.cnf': config,
+    'my.cnf': config,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), `${text}\n`);
   const script = `set -u; for name in env versions memory throughput; do . ./$name.sh; done

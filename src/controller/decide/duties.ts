@@ -22,8 +22,8 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
-import { memberToRebuild } from './rebuilding.ts';
 import { noteConfig } from './configuring.ts';
+import { memberToRebuild } from './rebuilding.ts';
 
 interface Plan {
   readonly membership: Membership;

@@ -23,7 +23,7 @@ throughput_options() { # none without a memory limit
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
   # the capacity would override these settings of spec.config
-  [[ $(<"$RUN/shared.cnf") =~ innodb_(log_file_size|log_files_in_group|dedicated_server) ]] ||
+  [[ $(<"$CONFIG/my.cnf") =~ innodb_(log_file_size|log_files_in_group|dedicated_server) ]] ||
     echo "loose_innodb_redo_log_capacity = $(redo_mib "$mib")M"
   # appliers mostly wait for the disk, and those that commit together share one sync
   ! can_apply_in_parallel || echo "replica_parallel_workers = $(between 4 "$(between 4 32 $((mib / 256)))" $((4 * $(cpu_count))))"
