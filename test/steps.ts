@@ -50,8 +50,15 @@ export function gate(parts: Parts): readonly Step[] {
   return [
     { script: 'test:integration' },
     ...oldest(server('test:tools')),
-    ...oldest(server('test:mysqld', '--only=install,routing,sessions,shutdown,users,tls')),
-    ...newest(server('test:mysqld', '--only=backup,binlog-purge,events,own-scripts,users,tls,writable')),
+    ...oldest(
+      server('test:mysqld', '--only=dumps,install,routing,sessions,standalone,tables,shutdown,users,tls'),
+    ),
+    ...newest(
+      server(
+        'test:mysqld',
+        '--only=writable,backup,binlog-purge,config,defaults,events,own-scripts,users,tls',
+      ),
+    ),
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
@@ -65,6 +72,7 @@ export function everything(parts: Parts): readonly Step[] {
     ...(['test:unit', 'test:integration', 'plans', 'mutants', 'soak'] as const).map((script) => ({ script })),
     ...oldest(server('test:tools')),
     ...server('test:mysqld'),
+    ...server('test:apps'),
     ...newest(server('test:register')),
     ...newest(image('test:cluster')),
     ...image('test:mysql'),
