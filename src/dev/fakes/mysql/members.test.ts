@@ -67,6 +67,7 @@ test('reports come in the order of the members; a member that does not answer is
     clonedAt: undefined,
     refused: undefined,
     users: undefined,
+    agent: { incompatible_tables: '0 ' },
     trouble: '',
   });
   assert.deepEqual(second, {
