@@ -15,7 +15,7 @@ export async function quickGroup(machine: Machine, size: number): Promise<[Opera
   const pods = await Promise.all(
     Array.from({ length: size }, async (_, ordinal) => {
       const pod = await machine.prepared(ordinal);
-      pod.variables = { TICK_SECONDS: '0.05', ALERT_SECONDS: '0', REJECTED_TICKS: '100' };
+      pod.variables = { TICK_SECONDS: '0.05', ALERT_SECONDS: '0', REJECTED_TICKS: '50' };
       pod.start();
       await answers(pod, 120);
       return pod;

@@ -87,6 +87,7 @@ test('reports come in the order of the members; a member that does not answer is
     clonedAt: undefined,
     refused: undefined,
     users: undefined,
+    agent: {},
     trouble: '',
   });
   assert.deepEqual(third, { answered: false, name: 'db-2', why: 'does not answer in time' });
