@@ -362,8 +362,8 @@ export const guards: readonly Guard[] = [
     name: 'history-has-begun',
     against: 'the next accepted loss goes on with the history of the last one',
     file: 'src/controller/facts/facts.ts',
-    find: 'const { history: _, ...rest } = record;\n  return rest;',
-    replace: 'return record;',
+    find: '{ history: _, standalone, ...rest }',
+    replace: '{ standalone, ...rest }',
     killers: ['src/controller/decide/full-outage.test.ts'],
   },
   {
@@ -729,8 +729,8 @@ export const guards: readonly Guard[] = [
     name: 'stack-of-the-group',
     against: 'an upgrade from before 8.0.27 stands at its first member',
     file: 'src/mysql/client.ts',
-    find: 'await this.#stackOf(seeds, access)',
-    replace: `'MYSQL'`,
+    find: '? group.stack',
+    replace: `? 'MYSQL'`,
     killers: ['src/mysql/client.test.ts'],
   },
   {

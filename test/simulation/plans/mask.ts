@@ -3,7 +3,7 @@
  * versions, times, passwords, addresses, GTIDs), and which member is the primary, because that is left to chance on purpose.
  */
 
-import { LABEL } from '../../../src/api/names.ts';
+import { ANNOTATION, LABEL } from '../../../src/api/names.ts';
 import {
   at,
   isObject,
@@ -116,6 +116,8 @@ function mask(value: Json, context: Context, key = ''): Json {
       ),
     };
   }
+  // which earlier revisions differ only in spec.config depends on the way here
+  if (key === ANNOTATION.revisions) return { ...JSON.parse(String(value)), alike: [] };
   if (key === 'observedGeneration')
     return value === at(context.object, 'metadata', 'generation') ? 'current' : 'old';
   if (typeof value === 'string' && key === 'message') {
