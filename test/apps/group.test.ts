@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { noMysqld, without } from '../mysqld/installation.ts';
+import { atLeast, noMysqld, without } from '../mysqld/installation.ts';
 import { eventually } from '../support/eventually.ts';
 import { DATABASES, testApplications } from './applications.ts';
 import { sql } from './database.ts';
@@ -37,6 +37,16 @@ describe('on three members', { skip: noMysqld }, () => {
     await assert.rejects(owner(insert), { errno: 3098 });
     const rows = await owner(blockWith('ALTER TABLE authors_books'), insert, 'SELECT * FROM authors_books');
     assert.deepEqual(rows, Array(2).fill({ author_id: 1, book_id: 2 }));
+  });
+
+  test('a child table without a key blocks updates of its parent', {
+    skip: !atLeast('9.7.0') && 'before MySQL 9.7',
+  }, async () => {
+    const update = 'UPDATE parent SET seen = 1';
+    await owner('CREATE TABLE parent (id INT PRIMARY KEY, seen INT)');
+    await owner('CREATE TABLE child (id INT NOT NULL, FOREIGN KEY (id) REFERENCES parent (id))');
+    await assert.rejects(owner(update), { errno: 3098 });
+    await owner('ALTER TABLE child ADD PRIMARY KEY (id)', update);
   });
 
   test('a unique key on NOT NULL columns is enough, and a temporary table needs none', async () => {

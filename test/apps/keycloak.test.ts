@@ -1,6 +1,7 @@
 /** Keycloak makes its schema, and keeps running while the primary is killed. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { parse } from 'yaml';
 import { noMysqld } from '../mysqld/installation.ts';
 import { eventually } from '../support/eventually.ts';
 import { sql } from './database.ts';
@@ -17,7 +18,8 @@ describe('Keycloak', { skip: noMysqld || notFetched('keycloak') }, () => {
     test(`${where}, keeps its users across a ${across}`, async (context) => {
       const sample = new Sample();
       context.after(() => sample.end());
-      await sample.create(size, ['keycloak']);
+      const spec = size > 1 ? parse(blockWith('innodb_native_foreign_keys')).spec : {};
+      await sample.create(size, ['keycloak'], spec);
       const database = sample.database('keycloak');
       if (size > 1) await sql(database, blockWith('CREATE TABLE DATABASECHANGELOG'));
       await using keycloak = new Keycloak(database);
