@@ -96,6 +96,7 @@ const CHANNEL = "FOR CHANNEL 'group_replication_recovery'";
 /** Each line that a function prints, with the versions that get it. A change of versions.sh shows here for which servers it changes something. */
 const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_apply_in_parallel: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
+  can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
   can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },

@@ -18,8 +18,10 @@ redo_mib() { # redo_mib MEMORY_MIB. The server allocates all of it at once, so i
   between 100 16384 "$mib"
 }
 
-throughput_options() { # none without a memory limit
+throughput_options() {
   local limit mib
+  # With few cores, handing each commit to other threads costs more than it saves
+  ! can_skip_log_writers || [ "$(cpu_count)" -ge 32 ] || echo 'innodb_log_writer_threads = OFF'
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
   # the capacity would override these settings of spec.config

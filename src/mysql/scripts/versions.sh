@@ -20,6 +20,7 @@ at_least() { # at_least 8.0.27: is the server of that version or a newer one?
 
 # --- abilities
 can_apply_in_parallel() { at_least 8.0.27; } # by default, and in commit order
+can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only tested from here on
 can_clone() { at_least 8.0.17; }
 can_count_errors() { at_least 8.0.0; } # by session, in performance_schema
 can_prove_role() { at_least 8.0.14; } # by group_replication_consistency
