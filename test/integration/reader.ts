@@ -45,7 +45,7 @@ const DEADLINE = 60_000;
 /** The one that the pages restore; the tests take that of a backup. */
 const MOMENT = '2026-12-17T14:02:59Z';
 /** Takes out a setting that the operator refuses. */
-const EDITOR = 'sed -i /server_id/d';
+const EDITOR = 'sed -i /^[[:space:]]*server_id:/d';
 
 /** Follows section after section, in a namespace of their own. `folder`: for files, and where the plugin is. `troubles`: by heading. */
 export async function aReader(
