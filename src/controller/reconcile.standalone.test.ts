@@ -34,6 +34,8 @@ test('it grows without a lost write or a reported outage, and then keeps its gro
   while (states.length < 200 && states.at(-1) !== 'Healthy') {
     writes(stage);
     states.push((await stage.pass()).state);
+    const servers = stage.cluster.model.clusterOf(REF.namespace, REF.name);
+    assert.ok(servers.filter(({ state }) => state === 'RECOVERING').length <= 1, 'one clone at a time');
     stage.advance(500);
   }
   assert.equal(stage.live('Mysql').status.nodes.length, 3);

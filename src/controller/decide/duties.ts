@@ -2,6 +2,7 @@
  * Work that is harmless whatever the state is. All of these are done in every pass, in this order. Paused allows none of them, an invalid spec
  * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
  */
+
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
@@ -24,6 +25,7 @@ import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
 import { memberToRebuild } from './rebuilding.ts';
+import { isOnlyDonor } from './standalone.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -139,7 +141,7 @@ const join: Duty = (facts) => {
   const { online, staying } = facts;
   const seeds = online.flatMap((standing) => standing.member ?? []);
   if (seeds.length === 0) return [];
-  return staying.flatMap((standing): Action[] => {
+  const orders = staying.flatMap((standing): Action[] => {
     const { answer, member } = standing;
     const mayJoin =
       answer &&
@@ -153,6 +155,8 @@ const join: Duty = (facts) => {
       !isErrant(standing);
     return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
   });
+  if (!isOnlyDonor(facts)) return orders;
+  return staying.some(({ state }) => state === 'RECOVERING') ? [] : orders.slice(0, 1);
 };
 
 /** Databases and users go to the primary when the spec or a password has changed. */

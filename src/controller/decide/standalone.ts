@@ -5,7 +5,7 @@ import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Answering } from '../facts/standing.ts';
+import { type Answering, holdsData } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { healthy } from './healthy.ts';
 
@@ -24,6 +24,12 @@ export const isStartingReplication = ({ record, size, replicas, observed }: Fact
   record !== undefined &&
   !record.standalone &&
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
+
+/** Empty members clone what it wrote while it was standalone, and a server serves one clone at a time. */
+export const isOnlyDonor = ({ online, primary, staying }: Facts): boolean =>
+  online.length === 1 &&
+  primary?.transactions.has(primary.answer?.uuid ?? '') === true &&
+  !staying.every(holdsData);
 
 /**
  * More members are wanted. The status first records that the next start is that of a group. Then the member stops serving, and the rules of the full
