@@ -15,6 +15,7 @@ async function logOf(step: string, seconds: number): Promise<string> {
   await mkdir(join(pod.data, 'mysql'), { recursive: true });
   const MYSQLD = join(pod.folder, 'mysqld');
   const script = `#!/bin/bash
+    [ "$2" != --print-defaults ] || exit 0
     exec 7<> <(:); trap 'ending=1' TERM; echo 'ready for connections'
     until ((ending || SECONDS > 60)); do read -r -t 0.1 -u 7; done
     for ((SECONDS = 0; SECONDS < ${seconds}; )); do ${step}; done
