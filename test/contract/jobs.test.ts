@@ -359,6 +359,11 @@ describe('a CronJob', () => {
     const [first] = await untilJobs('single', 1);
     const schedule = '0 0 2 1 *';
     const path = batch('cronjobs', 'single');
+    // an earlier patch would make the controller's status write conflict, and it would forget its Job
+    await until(
+      () => get(path),
+      ({ status }) => status.active?.length === 1,
+    );
     await wire.call('PATCH', path, { body: { spec: { schedule } }, type: MERGE });
     await lastStarted('single', `${year - 2}-06-01T00:00:00Z`);
     const query = { fieldSelector: `involvedObject.name=single,reason=JobAlreadyActive` };
