@@ -168,7 +168,13 @@ async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {
   progress('cleaning up');
   await kubectl('delete', 'namespace', '-l', TEST_LABEL, '--wait=false');
   const left = () => kubectl('get', 'namespace', '-l', TEST_LABEL, '-o', 'name');
-  await eventually('the namespaces of the stories are gone', 300, async () => (await left()) === '');
+  await eventually('the namespaces of the stories are gone', 300, async () => {
+    for (const namespace of (await left()).match(/(?<=\/).+/g) ?? []) {
+      // Kubernetes removes an empty one only after half of its pods' grace period
+      if (!keep || (await kubectl('get', 'pod,pvc', '-n', namespace, '-o', 'name')) !== '') return false;
+    }
+    return true;
+  });
   if (!keep)
     for (const folder of [overlay, 'crds'])
       await kubectl('delete', '-k', folder, '--ignore-not-found', '--timeout=120s');
