@@ -27,7 +27,7 @@ import {
   selectorLabels,
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
-import { digest } from './digest.ts';
+import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { initSqlParts } from './init-sql.ts';
 
 /** Uid and gid of the user mysql in the official image and in Debian's. */
@@ -67,12 +67,13 @@ const NEVER = 2 ** 31 - 1;
 
 export function podTemplate(mysql: Mysql): PodTemplateSpec {
   const { name } = mysql.metadata;
-  const { podTemplate: user = {}, config } = mysql.spec;
+  const { podTemplate: user = {} } = mysql.spec;
+  const config = configDigest(mysql.spec);
   const annotations = {
     // the cluster autoscaler takes an emptyDir for data, and would keep the node
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     ...withoutOwn(user.annotations),
-    ...(config && Object.keys(config).length > 0 ? { [ANNOTATION.config]: digest(config) } : {}),
+    ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
   return {
     metadata: {
