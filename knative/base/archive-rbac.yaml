@@ -12,7 +12,7 @@ metadata:
 rules:
   - apiGroups: [example.com]
     resources: [mysqls]
-    verbs: [get]
+    verbs: [get, list] # list: whether a prefix leads into another namespace's folder
   - apiGroups: ['']
     resources: [secrets] # of the members' accounts, of the store, and the key of encrypted backups
     verbs: [get]

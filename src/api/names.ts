@@ -79,6 +79,10 @@ export interface MysqlRef {
 /** The reference to a Mysql, from the object itself. */
 export const refOf = ({ metadata: { namespace, name } }: Named): MysqlRef => ({ namespace, name });
 
+/** A namespace is one RFC 1123 label (Kubernetes API reference, Names). */
+export const isNamespace = (text: string): boolean =>
+  text.length <= 63 && /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/.test(text);
+
 export const refKey = (ref: MysqlRef): string => `${ref.namespace}/${ref.name}`;
 
 export const statefulSetName = (cluster: string): string => cluster;

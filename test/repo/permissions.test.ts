@@ -5,6 +5,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
 import { PROGRESS_PORT } from '../../src/api/names.ts';
+import { leadsIntoForeignFolder } from '../../src/backup/archiver/foreign-folder.ts';
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
 import { newPassword } from '../../src/controller/function.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
@@ -170,6 +171,12 @@ describe('the role of the archive function', () => {
     const { requests } = bench.stage;
     requests.length = 0;
     await bench.pass();
+    await leadsIntoForeignFolder(
+      'default',
+      { bucket: 'b', prefix: 'prod' },
+      bench.stage.ports.cluster,
+      AbortSignal.timeout(10_000),
+    );
     // a patch of a live object: the client sends no other kind of it here
     const body = { metadata: { uid: 'live' } };
     const used = new Set(requests.flatMap((sent) => needed({ ...(sent as Request), body })));

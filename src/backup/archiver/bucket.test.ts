@@ -11,7 +11,8 @@ import { bucketOf } from './bucket.ts';
 
 const { signal } = new AbortController();
 const ROLE = { AWS_ROLE_ARN: 'arn:aws:iam::1:role/archive', AWS_WEB_IDENTITY_TOKEN_FILE: '/token' };
-const withCa = (ca = '') => ({ get: async () => ({ data: { 'ca.crt': btoa(ca) } }) }) as unknown as Cluster;
+const withCa = (ca = '') =>
+  ({ get: async () => ({ data: { 'ca.crt': btoa(ca) } }), list: async () => [] }) as unknown as Cluster;
 
 test('the AWS identity of the archiver is not offered to Azure', async () => {
   const store = { provider: 'azure', bucket: 'backups', endpoint: 'http://127.0.0.1:1' } as const;

@@ -8,7 +8,8 @@ import { ENCRYPTS, type Key, keyFrom, wantedKey } from '../repository/encryption
 import { storeFrom, stsAddress } from '../store/from-env.ts';
 import { proxyFrom } from '../store/proxy.ts';
 import { type Store, StoreError } from '../store/store.ts';
-import { originOf, refusalOf, usesOwnIdentity } from './confine.ts';
+import { isPinned, originOf, refusalOf, usesOwnIdentity } from './confine.ts';
+import { leadsIntoForeignFolder } from './foreign-folder.ts';
 
 export interface Bucket {
   readonly store: Store;
@@ -43,6 +44,15 @@ export async function bucketOf(
   const identity = usesOwnIdentity(store) ? fromOwnRole(own) : undefined;
   const refusal = refusalOf(store, policy);
   if (refusal) throw new StoreError('refused', refusal);
+  if (
+    identity &&
+    !isPinned(store, policy) &&
+    (await leadsIntoForeignFolder(namespace, store, cluster, signal))
+  )
+    throw new StoreError(
+      'refused',
+      "the prefix leads into another namespace's folder: correct spec.backup.store.prefix, or have it added to the archiver's IDENTITY_BUCKETS",
+    );
   // only the installer says whom the archiver trusts with its own identity
   const caSecret = identity ? undefined : store.caSecret;
   const read = (name: string | undefined): Promise<Secret | undefined> =>

@@ -3,7 +3,7 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { AMAZON, type StorePolicy } from '../../runtime/config.ts';
 import { startOf } from '../repository/names.ts';
 
-type Store = NonNullable<MysqlSpec['backup']>['store'];
+export type Store = NonNullable<MysqlSpec['backup']>['store'];
 
 const FIELD = 'spec.backup.store';
 const OWN_CREDENTIALS = `set ${FIELD}.credentialsSecret`;
@@ -24,7 +24,7 @@ export function refusalOf(store: Store, policy: StorePolicy): string | undefined
     return `the archiver's own identity is only for Amazon S3 over HTTPS and its IDENTITY_ENDPOINTS: have this endpoint added, ${OWN_CREDENTIALS}, or ${correct}`;
   if (identityBuckets.length > 0 && !identityBuckets.some((entry) => covers(entry, store)))
     return `this bucket and prefix are not among the archiver's IDENTITY_BUCKETS: have them added, ${OWN_CREDENTIALS}, or correct ${FIELD}.bucket and prefix`;
-  if (intrudes(store.prefix ?? ''))
+  if (intrudes(foldersOf(store)))
     return `the prefix could lead into a backup or the binlog archive of another Mysql: correct ${FIELD}.prefix`;
   return undefined;
 }
@@ -61,15 +61,24 @@ const covers = (entry: string, { bucket, prefix = '' }: Store): boolean =>
 
 const normal = (path: string): string => path.split('/').filter(Boolean).join('/');
 
+/** A store on a file system may take a backslash for a slash. */
+export const foldersOf = ({ prefix = '' }: Store): readonly string[] => prefix.split(/[/\\]/).filter(Boolean);
+
+/** Amazon's buckets have one name at all of its endpoints. */
+export const isSameBucket = (a: Store, b: Store): boolean =>
+  a.bucket === b.bucket && (isAmazon(a) ? isAmazon(b) : originOf(a) === originOf(b));
+
+/** The installer has named this very prefix, whatever a namespace is called. */
+export const isPinned = (store: Store, { identityBuckets }: StorePolicy): boolean =>
+  identityBuckets.some((entry) => entry.includes('/') && covers(entry, store));
+
 const TIMELINE = /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
 
 /**
  * Every key ends in namespace/name/kind/folder/object, so no prefix gives two Mysqls the same key. But one could add objects to a backup or a
  * timeline of another. A prefix like company/mysql/backups is an ordinary one, and the catalogues pass over what lies there.
  */
-function intrudes(prefix: string): boolean {
-  // a store on a file system may take a backslash for a slash
-  const folders = prefix.split(/[/\\]+/);
+function intrudes(folders: readonly string[]): boolean {
   return folders.some(
     (folder, index) =>
       folder === '.' ||

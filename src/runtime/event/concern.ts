@@ -2,7 +2,15 @@
  * Which Mysql does an event concern? The function takes only names from an event, checks that they are valid, and reads everything else
  * live. It finds a pod's Mysql by the pod's name: that costs no read, and works for a pod that is already gone.
  */
-import { API_VERSION, clusterOfJob, jobOfPod, KIND, type MysqlRef, parsePodName } from '../../api/names.ts';
+import {
+  API_VERSION,
+  clusterOfJob,
+  isNamespace,
+  jobOfPod,
+  KIND,
+  type MysqlRef,
+  parsePodName,
+} from '../../api/names.ts';
 
 /** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
 export interface Hint {
@@ -32,9 +40,8 @@ const KINDS: ReadonlyMap<string, string> = new Map([
 ]);
 const ADAPTER = /^dev\.knative\.apiserver\.(ref|resource)\.(add|update|delete)$/;
 
-/** A namespace is one RFC 1123 label. An object's name may be several of them, joined by dots (Kubernetes API reference, Names). */
+/** An object's name may be several RFC 1123 labels, joined by dots (Kubernetes API reference, Names). */
 const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
-const isLabel = (text: string): boolean => text.length <= 63 && LABEL.test(text);
 const isName = (text: string): boolean =>
   text.length <= 253 && text.split('.').every((part) => LABEL.test(part));
 
@@ -47,7 +54,7 @@ export function concernOf(hint: Hint): Concern {
 
 function fromSubject({ type, subject }: Hint): Concern {
   const [namespace = '', name = '', ...rest] = (subject ?? '').split('/');
-  if (rest.length > 0 || !isLabel(namespace) || !isName(name)) {
+  if (rest.length > 0 || !isNamespace(namespace) || !isName(name)) {
     return {
       is: 'malformed',
       why: `ce-subject must be namespace/name of a Mysql, not ${JSON.stringify(subject ?? '')}`,
@@ -63,7 +70,7 @@ function fromAdapter(hint: Hint): Concern {
   const apiVersion = hint.apiversion ?? path?.[1];
   const namespace = hint.namespace ?? path?.[2] ?? '';
   const name = hint.name ?? path?.[4] ?? '';
-  if (kind === undefined || !isLabel(namespace) || !isName(name)) {
+  if (kind === undefined || !isNamespace(namespace) || !isName(name)) {
     return { is: 'malformed', why: 'ce-kind, ce-namespace and ce-name (or ce-subject) must name an object' };
   }
   if (kind === KIND && apiVersion === API_VERSION)

@@ -1,0 +1,35 @@
+/** Whether a prefix leads into another namespace's folder. Only the cluster can tell that a part of it names one. */
+import type { Mysql } from '../../api/mysql.ts';
+import { isNamespace } from '../../api/names.ts';
+import { Permanent } from '../../errors.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import { foldersOf, isSameBucket, type Store } from './confine.ts';
+
+/** Throws Retryable. */
+export async function leadsIntoForeignFolder(
+  own: string,
+  store: Store,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<boolean> {
+  const folders = foldersOf(store);
+  for (const namespace of new Set(folders)) {
+    if (namespace === own || !isNamespace(namespace)) continue;
+    for (const { spec } of await mysqlsIn(namespace, cluster, signal)) {
+      const theirs = spec.backup?.store;
+      if (!theirs || !isSameBucket(theirs, store)) continue;
+      if ([...foldersOf(theirs), namespace].every((folder, index) => folders[index] === folder)) return true;
+    }
+  }
+  return false;
+}
+
+async function mysqlsIn(namespace: string, cluster: Cluster, signal: AbortSignal): Promise<readonly Mysql[]> {
+  try {
+    return await cluster.list('Mysql', namespace, {}, signal);
+  } catch (error) {
+    // an install for chosen namespaces serves no Mysql in the others
+    if (error instanceof Permanent && error.code === 403) return [];
+    throw error;
+  }
+}
