@@ -74,6 +74,7 @@ export const CONDITIONS = {
       ArchiveFailed: 'the binary log cannot be archived',
       ArchiveLate: 'binlog archiving is more than ten minutes behind',
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
+      BackupMissing: 'the last backup is missing from the bucket, or damaged',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       VerifyFailed: 'verification of the newest backup failed',

@@ -183,6 +183,30 @@ describe('a backup that cannot wait for the schedule', () => {
     assert.equal(jobs(stage).length, 2);
   });
 
+  for (const [fault, object] of [
+    ['has lost its manifest', 'manifest.json'],
+    ['has lost its data', 'model.json'],
+  ])
+    test(`is made when the last one ${fault}, and the Mysql is not protected until then`, async () => {
+      await using stage = await aProtected({ backup: { store } });
+      const { name } = last(stage);
+      assert.equal(await logs(stage, 1), false);
+      const shelf = stage.cluster.buckets.find(store.bucket) ?? assert.fail();
+      await shelf.remove(
+        (await shelf.names()).find((key) => key.includes(`${name}/${object}`)) ?? assert.fail(),
+      );
+      const { cluster, clock } = stage.ports;
+      const nudge = async () => void (await stage.pass());
+      await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, nudge }, signal());
+      await until(stage, () => {
+        const isDone = last(stage).name !== name;
+        assert.equal(protection(stage).reason, isDone ? 'Fresh' : 'BackupMissing');
+        return isDone;
+      });
+      assert.equal(await logs(stage, 1), false);
+      assert.equal(jobs(stage).length, 2);
+    });
+
   test('is not made for the log when that is turned off', async () => {
     await using stage = await aProtected({
       backup: { store, onLogGrowth: { enabled: false, minInterval: '1m' } },

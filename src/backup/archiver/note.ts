@@ -50,10 +50,11 @@ export const concernsStatus = (
     ? failure.name === 'Permanent' && before?.failed?.reason !== after.failed?.reason
     : before?.failed !== undefined);
 
-/** The same for a log that has grown too large. It is told until the status shows the answer. */
-export function concernsRestore({ recovery }: ArchiveRecord, mysql: Mysql, now: Date): boolean {
-  if (!recovery) return false;
+/** The same for a missing backup, and a log that has grown too large. It is told until the status shows the answer. */
+export function concernsRestore(record: ArchiveRecord, mysql: Mysql, now: Date): boolean {
+  const { recovery, missingBackup } = record;
   const isProtected = conditionOf(mysql.status, 'Protected')?.status === 'True';
+  if (!recovery) return isProtected && missingBackup !== undefined;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
   return now.getTime() >= (outgrownFrom(mysql, recovery) ?? Number.POSITIVE_INFINITY);
 }

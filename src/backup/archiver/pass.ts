@@ -9,12 +9,12 @@ import type { Post } from '../../runtime/event/post.ts';
 import type { Pass } from '../../runtime/server/pass.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
-import { type ArchiveRecord, formatRecord, type Recovery, recordOn } from '../status/record.ts';
+import { type ArchiveRecord, formatRecord, recordOn } from '../status/record.ts';
 import { StoreError } from '../store/store.ts';
 import { type BucketPorts, bucketOf } from './bucket.ts';
 import type { Log } from './log.ts';
 import { concernsRestore, concernsStatus, isNews, recordAfter, recordOfFailure } from './note.ts';
-import { recoveryAfter } from './recovery.ts';
+import { type Restorable, recoveryAfter } from './recovery.ts';
 import { type Shipment, type Shipped, ship } from './ship.ts';
 import { sourcesIn } from './sources.ts';
 import { readWanted, type Wanted } from './wanted.ts';
@@ -52,8 +52,8 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   let pass: Pass;
   try {
     const shipped = await bring(wanted, access, { sources, ask }, ports, signal);
-    const { isDone, pieces, point, recovery } = shipped;
-    after = { ...recordAfter(shipped, before, began), ...(recovery && { recovery }) };
+    const { isDone, pieces, point, restorable } = shipped;
+    after = { ...recordAfter(shipped, before, began), ...restorable };
     pass = passOf({
       uid,
       state: isDone ? 'Archived' : 'Archiving',
@@ -82,7 +82,7 @@ async function bring(
   { sources, ask }: Pick<Shipment, 'sources' | 'ask'>,
   ports: Ports,
   signal: AbortSignal,
-): Promise<Shipped & { readonly recovery: Recovery | undefined }> {
+): Promise<Shipped & { readonly restorable: Restorable }> {
   const { clock, read } = ports;
   const ref = refOf(mysql);
   const { store, key } = await bucketOf(ref.namespace, backup, ports, signal);
@@ -103,7 +103,7 @@ async function bring(
     signal,
   );
   const last = mysql.status?.backup?.lastSuccessfulBackup?.name;
-  return { ...shipped, recovery: await recoveryAfter(shipped, record?.recovery, last, catalogues, signal) };
+  return { ...shipped, restorable: await recoveryAfter(shipped, record ?? {}, last, catalogues, signal) };
 }
 
 /** Milliseconds that a member may take to come back. */

@@ -71,7 +71,7 @@ export async function* pointsIn(
 const BACKUP_AHEAD = 1_999;
 
 /** The archiver holds no more backups of a bucket in memory. */
-export const NEWEST_RUNS = 2_000;
+const NEWEST_RUNS = 2_000;
 
 /** Undefined when there is none of this history. */
 async function newestBackup(backups: Catalogue, history: string, signal: AbortSignal) {

@@ -1,37 +1,53 @@
-/** Keeps count of what a restore to the latest point would fetch: the last backup, and the log since. */
+/** Keeps track of what a restore to the latest point would fetch: the last backup, and the log since. */
 import { Permanent } from '../../errors.ts';
-import type { Recovery } from '../status/record.ts';
+import type { Catalogue } from '../repository/catalogue.ts';
+import type { Manifest } from '../repository/manifest.ts';
+import type { ArchiveRecord } from '../status/record.ts';
 import { StoreError } from '../store/store.ts';
-import { type Known, NEWEST_RUNS } from './points.ts';
+import type { Known } from './points.ts';
 import type { Shipped } from './ship.ts';
+
+export type Restorable = Pick<ArchiveRecord, 'recovery' | 'missingBackup'>;
 
 /** Indexes that are read to begin the count: a day of steady writes. Only a backup of an earlier release can have more behind it. */
 const MOST_COUNTED = 2_000;
 
-/** The bucket is asked once for each `backup`. Undefined when it cannot tell: that must not stop archiving. */
+/** `backup`: the one that the status names. A bucket that cannot tell changes no verdict, and must not stop archiving. */
 export async function recoveryAfter(
   { point, bytes }: Shipped,
-  before: Recovery | undefined,
+  { recovery, missingBackup }: Restorable,
   backup: string | undefined,
   { backups, log }: Pick<Known, 'backups' | 'log'>,
   signal: AbortSignal,
-): Promise<Recovery | undefined> {
-  if (backup === undefined) return undefined;
-  if (before?.backup === backup) return { ...before, logBytes: before.logBytes + bytes };
+): Promise<Restorable> {
+  if (backup === undefined) return {};
+  const counted = recovery?.backup === backup && {
+    recovery: { ...recovery, logBytes: recovery.logBytes + bytes },
+  };
   try {
-    const run = (await backups.runs(signal, NEWEST_RUNS)).find(
-      ({ name, complete }) => complete && name === backup,
-    );
-    if (!run) return undefined;
-    const { server, dataBytes, time } = await backups.manifestOf(run, signal);
-    let [logBytes, counted] = [0, 0];
+    const manifest = await intact(backups, backup, signal);
+    if (!manifest) return { missingBackup: backup };
+    if (counted) return counted;
+    const { server, dataBytes, time } = manifest;
+    let [logBytes, pieces] = [0, 0];
     for await (const { rawBytes, last } of log.pieces(point.history, new Date(time), signal)) {
       if (Date.parse(last) >= Date.parse(time)) logBytes += rawBytes;
-      if (++counted === MOST_COUNTED) break;
+      if (++pieces === MOST_COUNTED) break;
     }
-    return { backup, server: server.slice(0, 100), dataBytes, logBytes };
+    return { recovery: { backup, server: server.slice(0, 100), dataBytes, logBytes } };
   } catch (error) {
-    if (error instanceof StoreError || error instanceof Permanent) return undefined;
+    if (!(error instanceof StoreError || error instanceof Permanent)) throw error;
+    return counted || (missingBackup === backup ? { missingBackup } : {});
+  }
+}
+
+/** Undefined when the backup is gone or damaged. Throws StoreError. */
+async function intact(backups: Catalogue, name: string, signal: AbortSignal): Promise<Manifest | undefined> {
+  const run = await backups.backup(name, signal);
+  try {
+    return run && (await backups.manifestOf(run, signal));
+  } catch (error) {
+    if (error instanceof Permanent) return undefined;
     throw error;
   }
 }

@@ -40,9 +40,18 @@ export class Catalogue {
   }
 
   /** In the order of their start. `newest`: only so many, for a process that tenants share. */
-  async runs(signal: AbortSignal, newest: number = Number.POSITIVE_INFINITY): Promise<readonly Run[]> {
+  runs(signal: AbortSignal, newest: number = Number.POSITIVE_INFINITY): Promise<readonly Run[]> {
+    return this.#runsIn(this.#folder, newest, signal);
+  }
+
+  /** Undefined when there is no such backup. Lists only its own objects. */
+  async backup(name: string, signal: AbortSignal): Promise<Run | undefined> {
+    return (await this.#runsIn(this.key(name, ''), 1, signal)).find(({ complete }) => complete);
+  }
+
+  async #runsIn(prefix: string, newest: number, signal: AbortSignal): Promise<readonly Run[]> {
     const found = new Map<string, Run>();
-    for await (const { key, at, bytes } of this.#store.list(this.#folder, signal)) {
+    for await (const { key, at, bytes } of this.#store.list(prefix, signal)) {
       const [folder = '', object] = key.slice(this.#folder.length).split('/');
       // a copy: a slice would keep the whole key in memory
       const name = Buffer.from(folder).toString();

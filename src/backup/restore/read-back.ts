@@ -20,7 +20,7 @@ export async function assertOpens(backup: Manifest, { settings }: Pick<Job, 'set
 /** Finds the backup as a restore would, and begins to download it. Throws Permanent or StoreError. */
 export async function readBack(name: string, { settings, store, signal }: Job): Promise<void> {
   const catalogue = new Catalogue(store, settings.cluster);
-  const run = (await catalogue.runs(signal)).find((one) => one.name === name && one.complete);
+  const run = await catalogue.backup(name, signal);
   if (!run)
     throw new Permanent(
       `backup ${name} was uploaded, but ${settings.place} does not list it: ${settings.storeField} must list new objects at once`,

@@ -30,6 +30,8 @@ export interface ArchiveRecord {
   readonly at: string;
   /** Absent until the status names a backup. */
   readonly recovery?: Recovery;
+  /** In place of `recovery`: the backup that the status names, when it is gone from the bucket or damaged. */
+  readonly missingBackup?: string;
   /** Absent: the last pass did not fail. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';

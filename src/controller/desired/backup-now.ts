@@ -1,7 +1,7 @@
 /**
  * A backup that cannot wait for the schedule. The first one is made at once. So is one after each gap in the archive of the binary log, and in each new
  * history: without it, no restore could reach a later moment. And one that was missed is made up for, as when the cluster was hibernated at that time.
- * So is one after an upgrade to another series, and when the log has outgrown the data.
+ * So is one after an upgrade to another series, when the last one is gone, and when the log has outgrown the data.
  */
 
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
@@ -82,7 +82,10 @@ export function backupDueNow(
   const record = isArchived(mysql) ? recordOn(cronJob) : undefined;
   const cause =
     good &&
-    (upgraded(mysql, good) ?? missed(mysql, good, cronJob, now) ?? outgrown(mysql, good, record, now));
+    (lost(mysql, good, record) ??
+      upgraded(mysql, good) ??
+      missed(mysql, good, cronJob, now) ??
+      outgrown(mysql, good, record, now));
   const next = cause && { name: nameFor(cause.what), since: cause.since };
   if (record?.since) {
     const since = millisOf(record.since);
@@ -111,11 +114,18 @@ function upgraded({ status }: Mysql, { name, version }: NonNullable<Good>): Caus
   const online = status?.members?.filter(({ state }) => state === 'ONLINE') ?? [];
   const [series, ...others] = new Set(online.map((member) => seriesOf(member.version ?? '')));
   if (!version || !series || others.length > 0 || series === seriesOf(version)) return undefined;
-  return {
-    what: `${series} after ${name}`,
-    since: millisOf(conditionOf(status, 'Protected')?.lastTransitionTime),
-  };
+  return { what: `${series} after ${name}`, since: unprotectedSince(status) };
 }
+
+const lost = (
+  { status }: Mysql,
+  { name }: NonNullable<Good>,
+  record: ArchiveRecord | undefined,
+): Cause | undefined =>
+  record?.missingBackup === name ? { what: `lost ${name}`, since: unprotectedSince(status) } : undefined;
+
+const unprotectedSince = (status: Mysql['status']): number =>
+  millisOf(conditionOf(status, 'Protected')?.lastTransitionTime);
 
 function outgrown(
   mysql: Mysql,

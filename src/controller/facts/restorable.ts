@@ -1,4 +1,4 @@
-/** Whether this Mysql's own manifest would restore its last backup. The backup Job checked it then; image and size may have changed since. */
+/** Whether this Mysql's own manifest would restore its last backup. The backup Job checked it then; bucket, image and size may have changed since. */
 import { specSize } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { restoreVolume } from '../../backup/status/growth.ts';
@@ -32,6 +32,11 @@ export function obstacleToRestore(
   record: ArchiveRecord | undefined,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const { mysql } = observed;
+  if (record?.missingBackup === name)
+    return {
+      reason: 'BackupMissing',
+      message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
+    };
   const newest = versionsIn(observed).at(-1);
   if (version && newest && seriesOf(newest) !== seriesOf(version))
     return {

@@ -40,6 +40,7 @@ const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
   'ArchiveFailed',
   'StoreRefused',
   'Gap',
+  'BackupMissing',
   'VolumeTooSmall',
 ]);
 

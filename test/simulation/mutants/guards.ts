@@ -1458,4 +1458,20 @@ export const guards: readonly Guard[] = [
     replace: '  show_pair\n  echo "SET GLOBAL super_read_only = ON;"\n  exit\n',
     killers: ['test/integration/scripts.test.ts'],
   },
+  {
+    name: 'foreign-folder',
+    against: "a tenant has the archiver's identity write into another namespace's folder",
+    file: 'src/backup/archiver/foreign-folder.ts',
+    find: 'folders[index] === folder)) return true;',
+    replace: 'folders[index] === folder)) return false;',
+    killers: ['src/backup/archiver/foreign-folder.test.ts'],
+  },
+  {
+    name: 'missing-backup',
+    against: 'Protected stays True for a backup that is gone',
+    file: 'src/backup/archiver/recovery.ts',
+    find: 'if (!manifest) return { missingBackup: backup };',
+    replace: 'if (!manifest) return {};',
+    killers: ['src/controller/reconcile.backup.test.ts'],
+  },
 ];
