@@ -834,7 +834,7 @@ export const guards: readonly Guard[] = [
     name: 'names-in-events',
     against: 'text from the sender of an event gets into paths of the API server',
     file: 'src/runtime/event/concern.ts',
-    find: 'if (rest.length > 0 || !isLabel(namespace) || !isName(name)) {',
+    find: 'if (rest.length > 0 || !isNamespace(namespace) || !isName(name)) {',
     replace: 'if (rest.length > 0) {',
     killers: ['src/runtime/event/concern.test.ts'],
   },
