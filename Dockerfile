@@ -1,4 +1,4 @@
-# All programs in one image, as `npm run image` makes it without a daemon: Node, and dist/ with its code caches.
+# All programs in one image, as `npm run release` makes it without a daemon: Node, and dist/ with its code caches.
 FROM node:24-bookworm-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json .npmrc ./

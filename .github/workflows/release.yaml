@@ -41,7 +41,7 @@ jobs:
         id: image
         run: |
           docker login "$REGISTRY" --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
-          skopeo copy --preserve-digests --digestfile digest oci-archive:dist/release/mysql-operator-image.tar "docker://$IMAGE:$VERSION"
+          skopeo copy --all --preserve-digests --digestfile digest oci-archive:dist/release/mysql-operator-image.tar "docker://$IMAGE:$VERSION"
           grep -q "$(cat digest)" dist/release/mysql-operator.yaml
           echo "digest=$(cat digest)" >>"$GITHUB_OUTPUT"
         env:

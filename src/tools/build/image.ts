@@ -4,12 +4,14 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../command.ts';
-import { imageArchive } from './image-archive.ts';
+import { localImage } from './image-archive.ts';
 import { referenceTrouble } from './image-reference.ts';
+import { archiveOf } from './oci.ts';
 
 const HELP = `npm run image -- [options]
 
-Makes the function's image as an archive that docker load, podman load and ctr import take, and skopeo pushes. Builds dist/ first.
+Makes an image for a local cluster, as an archive that docker load, podman load and ctr import take. Builds dist/ first. It has this
+machine's architecture and libraries: npm run release makes the one to publish.
 
   --tag NAME:TAG  with its registry (dev.local/mysql-operator:latest)
   --output FILE   (dist/image.tar)
@@ -25,11 +27,10 @@ async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
   if (trouble) throw new Misused(`--tag ${tag}: ${trouble}`);
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   execFileSync(process.execPath, [join(root, 'src/tools/build/main.ts')], { stdio: 'inherit' });
-  const { bytes, compressed } = await imageArchive(process.execPath, join(root, 'dist'), tag);
+  const { bytes } = await archiveOf([await localImage(process.execPath, join(root, 'dist'))], tag);
   mkdirSync(dirname(output), { recursive: true });
   writeFileSync(output, bytes);
-  const megabytes = (size: number) => `${(size / 1e6).toFixed(1)} MB`;
-  console.log(`${output}  ${tag}  ${megabytes(bytes.length)}, ${megabytes(compressed)} compressed`);
+  console.log(`${output}  ${tag}  ${(bytes.length / 1e6).toFixed(1)} MB`);
   console.log(`load it with    docker load -i ${output}    or    kind load image-archive ${output}`);
 }
 

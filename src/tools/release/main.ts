@@ -5,35 +5,47 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import project from '../../../package.json' with { type: 'json' };
 import { command, type Values } from '../command.ts';
+import { type Architecture, BASE } from './image.ts';
+import { fetchPlatform } from './platform.ts';
 import { release } from './release.ts';
 
 const HELP = `npm run release -- [options]
 
 Writes all files of a release to dist/release, and removes what was there: the manifests with the image by its digest, the image, the
-Helm chart, kubectl mysql, a list of what is inside (SBOM), and checksums. Publishes nothing. Needs kubectl, which renders the manifests.
+Helm chart, kubectl mysql, a list of what is inside (SBOM), and checksums. Publishes nothing. The image is for amd64 and arm64.
+Needs kubectl, which renders the manifests, and skopeo, which fetches the base image.
 
   --image NAME    where you will push the image (registry.example.com/mysql-operator)
   --version X     (${project.version}, from package.json)
+  --base IMAGE    as skopeo names it: a mirror, a digest, or oci:FOLDER (docker://${BASE})
   --help          this text`;
 
 const OPTIONS = {
   image: { type: 'string', default: 'registry.example.com/mysql-operator' },
   version: { type: 'string', default: project.version },
+  base: { type: 'string', default: `docker://${BASE}` },
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   const output = join(root, 'dist/release');
-  const programs = mkdtempSync(join(tmpdir(), 'programs-'));
+  const work = mkdtempSync(join(tmpdir(), 'release-'));
+  const platformFor = (architecture: Architecture) => fetchPlatform(values.base, architecture, work);
   try {
-    const { image } = await release({ ...values, root, programs, output });
+    const { image } = await release({
+      ...values,
+      root,
+      programs: join(work, 'programs'),
+      platformFor,
+      output,
+    });
     for (const name of readdirSync(output))
       console.log(`dist/release/${name}  ${Math.ceil(statSync(join(output, name)).size / 1_000)} kB`);
     console.log(`
 Push the image as it is, before anybody installs the rest:
-  skopeo copy --preserve-digests oci-archive:dist/release/mysql-operator-image.tar docker://${image.split('@')[0]}`);
+  skopeo copy --all --preserve-digests oci-archive:dist/release/mysql-operator-image.tar docker://${image.split('@')[0]}`);
   } finally {
-    rmSync(programs, { recursive: true });
+    rmSync(work, { recursive: true });
   }
 }
 

@@ -3,13 +3,13 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { imageArchive } from '../build/image-archive.ts';
 import { referenceTrouble } from '../build/image-reference.ts';
 import { PROGRAM, pluginPackage } from '../build/plugin-package.ts';
 import { makePrograms } from '../build/programs.ts';
 import { tarball } from '../build/tarball.ts';
 import { Misused } from '../command.ts';
 import { chart } from './chart.ts';
+import { type Architecture, type Platform, publishedImage } from './image.ts';
 import { kustomize } from './kustomize.ts';
 import { sbom } from './sbom.ts';
 
@@ -20,6 +20,9 @@ export interface ReleaseOptions {
   /** Name without a tag. */
   readonly image: string;
   readonly version: string;
+  /** The name of the base image, for the SBOM. */
+  readonly base: string;
+  readonly platformFor: (architecture: Architecture) => Promise<Platform>;
   /** What is in it goes first. */
   readonly output: string;
 }
@@ -51,7 +54,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
   const policy = rendered('knative/policy');
   const bundles = await makePrograms(root, programs);
   const tag = `${options.image}:${version}`;
-  const archive = await imageArchive(process.execPath, programs, tag);
+  const archive = await publishedImage(options.platformFor, programs, tag);
   // the tag is for people: whoever pulls goes by the digest
   const image = `${tag}@${archive.digest}`;
   const released = operator.replaceAll(UNRELEASED, image);
@@ -75,7 +78,7 @@ export async function release(options: ReleaseOptions): Promise<Released> {
       [PROGRAM]: plugin.program,
       LICENSE: license,
     }),
-    'mysql-operator.cdx.json': sbom({ root, version, inputs, node: process.execPath }),
+    'mysql-operator.cdx.json': sbom({ root, version, inputs, base: options.base, digests: archive.bases }),
   };
   const sums = Object.entries(files).map(([name, content]) => `${sha256(content)}  ${name}\n`);
   rmSync(output, { recursive: true, force: true });

@@ -1,30 +1,30 @@
 /**
- * Lists what the release holds that others have made, as CycloneDX: the packages whose files esbuild has read, Node, and the shared
- * libraries that the image carries. What is only installed is not in it.
+ * Lists what the release holds that others have made, as CycloneDX: the packages whose files esbuild has read, Node, and the base
+ * image. What is only installed is not in it.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
-import { parseEnv } from 'node:util';
+import { join } from 'node:path';
 import { Builders, Factories } from '@cyclonedx/cyclonedx-library/Contrib/FromNodePackageJson';
 import { Factories as LicenseFactories } from '@cyclonedx/cyclonedx-library/Contrib/License';
 import { ComponentType } from '@cyclonedx/cyclonedx-library/Enums';
 import { Bom, Component } from '@cyclonedx/cyclonedx-library/Models';
 import { JSON as Json, JsonSerializer } from '@cyclonedx/cyclonedx-library/Serialize';
 import { Spec1dot6 } from '@cyclonedx/cyclonedx-library/Spec';
-import { librariesOf } from '../build/image-archive.ts';
+import project from '../../../package.json' with { type: 'json' };
 
 export interface SbomSource {
   readonly root: string;
   readonly version: string;
   /** Paths of the bundled files from `root`. */
   readonly inputs: readonly string[];
-  /** Path of the Node binary that the image has. */
-  readonly node: string;
+  /** The base image, and its digests by architecture. */
+  readonly base: string;
+  readonly digests: Readonly<Record<string, string>>;
 }
 
 /** Has neither a time nor a number of its own: the same content gives the same text. */
-export function sbom({ root, version, inputs, node }: SbomSource): string {
+export function sbom(source: SbomSource): string {
+  const { root, version, inputs } = source;
   const bom = new Bom();
   const own = new Component(ComponentType.Application, 'mysql-operator', {
     version,
@@ -34,7 +34,7 @@ export function sbom({ root, version, inputs, node }: SbomSource): string {
   for (const component of [
     ...packagesAmong(inputs).map(npmPackage(root)),
     nodeItself(),
-    ...libraries(node),
+    ...baseImages(source),
   ]) {
     component.bomRef.value = component.purl ?? component.name;
     bom.components.add(component);
@@ -67,7 +67,7 @@ const npmPackage = (root: string) => {
 };
 
 const nodeItself = (): Component => {
-  const { node: version } = process.versions;
+  const { node: version } = project.optionalDependencies;
   return new Component(ComponentType.Platform, 'node', {
     version,
     purl: `pkg:generic/node@${version}`,
@@ -75,21 +75,11 @@ const nodeItself = (): Component => {
   });
 };
 
-/** By the Debian packages that they come from, or by their file names where dpkg does not know them. */
-function libraries(node: string): readonly Component[] {
-  const paths = librariesOf(node);
-  const ask = (...args: readonly string[]) =>
-    spawnSync('dpkg-query', args, { encoding: 'utf8' }).stdout ?? '';
-  // a package may name a file in /lib that is found in /usr/lib, and the other way round
-  const found = ask('--search', ...paths, ...paths.map((path) => join('/usr', path)));
-  const owners = new Set(Array.from(found.matchAll(/^(\S+): /gm), ([, owner = '']) => owner));
-  if (owners.size === 0) return paths.map((path) => new Component(ComponentType.Library, basename(path)));
-  const { ID, VERSION_ID } = parseEnv(readFileSync('/etc/os-release', 'utf8'));
-  return Array.from(
-    ask('--show', ...owners).matchAll(/^([^:\s]+):?(\S*)\t(.+)$/gm),
-    ([, name = '', arch, version = '']) => {
-      const purl = `pkg:deb/${ID}/${name}@${encodeURIComponent(version)}?arch=${arch}&distro=${ID}-${VERSION_ID}`;
-      return new Component(ComponentType.Library, name, { version, purl });
-    },
-  );
-}
+/** The base lists its own Debian packages, where scanners find them. */
+const baseImages = ({ base, digests }: SbomSource): readonly Component[] =>
+  Object.entries(digests).map(([architecture, digest]) => {
+    const name = base.replace(/^docker:\/\//, '');
+    const last = name.split('/').at(-1)?.split(/[:@]/)[0] ?? name;
+    const purl = `pkg:oci/${last}@${encodeURIComponent(digest)}?arch=${architecture}`;
+    return new Component(ComponentType.Container, name, { version: digest, purl });
+  });

@@ -1,0 +1,45 @@
+/** Downloads what the image is built on: the base by skopeo, and Node from the npm package that the project itself runs on. */
+import { execFile } from 'node:child_process';
+import { mkdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import project from '../../../package.json' with { type: 'json' };
+import { Misused } from '../command.ts';
+import type { Architecture, Platform } from './image.ts';
+
+/** `base`: an image as skopeo names it. Throws Misused. */
+export async function fetchPlatform(
+  base: string,
+  architecture: Architecture,
+  work: string,
+): Promise<Platform> {
+  const folder = join(work, architecture);
+  mkdirSync(folder, { recursive: true });
+  console.error(`… fetching ${base} and Node for ${architecture}`);
+  const layout = join(folder, 'base');
+  await run('skopeo', [
+    '--override-os=linux',
+    `--override-arch=${architecture}`,
+    'copy',
+    '--quiet',
+    '--',
+    base,
+    `oci:${layout}:base`,
+  ]);
+  const node = `node-linux-${architecture === 'amd64' ? 'x64' : architecture}@${project.optionalDependencies.node}`;
+  const packed = await run('npm', ['pack', '--silent', `--pack-destination=${folder}`, node]);
+  await run('tar', ['-xzf', join(folder, packed.trim()), '-C', folder, 'package/bin/node']);
+  return { base: layout, node: readFileSync(join(folder, 'package/bin/node')) };
+}
+
+async function run(program: string, args: readonly string[]): Promise<string> {
+  try {
+    return (await promisify(execFile)(program, args)).stdout;
+  } catch (cause) {
+    const { code, stderr } = cause as { code: unknown; stderr: string };
+    if (code === 'ENOENT')
+      throw new Misused(`${program} is not on the PATH: it fetches a part of the image`, { cause });
+    const wayOut = program === 'skopeo' ? '. --base names another source of the base image' : '';
+    throw new Misused(`${program} ${args.join(' ')} has failed: ${stderr.trim()}${wayOut}`, { cause });
+  }
+}
