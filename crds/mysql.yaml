@@ -190,6 +190,82 @@ spec:
                   description: >-
                     Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The members present this certificate. By default the
                     operator issues one. In both cases the CA is under ca.crt in the Secret NAME-certificate.
+                certificate:
+                  type: object
+                  description: Further names in the certificate that the operator issues. A change restarts no member.
+                  properties:
+                    dnsNames:
+                      type: array
+                      maxItems: 100
+                      description: For example db.example.com or *.example.com.
+                      items:
+                        type: string
+                        maxLength: 253
+                        pattern: '^([*][.])?[A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9])?$'
+                    ipAddresses:
+                      type: array
+                      maxItems: 100
+                      description: IPv4 or IPv6 addresses.
+                      items: { type: string, maxLength: 45 }
+                services:
+                  type: object
+                  description: Exposes the Services beyond the Kubernetes cluster.
+                  properties:
+                    primary: &service
+                      type: object
+                      description: The Service NAME.
+                      properties:
+                        type: { type: string, enum: [ClusterIP, NodePort, LoadBalancer], description: 'As in a Service. Default: ClusterIP.' }
+                        labels: &labels
+                          type: object
+                          description: Additional labels.
+                          maxProperties: 200
+                          additionalProperties: { type: string, maxLength: 63 }
+                        annotations: &annotations
+                          type: object
+                          description: Additional annotations.
+                          maxProperties: 200
+                          additionalProperties: { type: string, maxLength: 65536 }
+                        loadBalancerSourceRanges:
+                          type: array
+                          maxItems: 1000
+                          description: The only clients that the load balancer admits, as CIDR ranges.
+                          items: { type: string, maxLength: 49, pattern: '^[0-9A-Fa-f:.]+/[0-9]{1,3}$' }
+                        loadBalancerClass: { type: string, maxLength: 317, description: As in a Service. }
+                        externalTrafficPolicy: { type: string, enum: [Cluster, Local], description: As in a Service. }
+                        nodePort: { type: integer, format: int32, minimum: 1, maximum: 65535, description: As in a Service's port. }
+                      x-kubernetes-validations:
+                        - rule: "!(has(self.loadBalancerSourceRanges) || has(self.loadBalancerClass)) || (has(self.type) && self.type == 'LoadBalancer')"
+                          message: "loadBalancerSourceRanges and loadBalancerClass need type: LoadBalancer"
+                        - rule: "!(has(self.externalTrafficPolicy) || has(self.nodePort)) || (has(self.type) && self.type != 'ClusterIP')"
+                          message: "externalTrafficPolicy and nodePort need type: NodePort or LoadBalancer"
+                    read: { <<: *service, description: The Service NAME-read. }
+                commonMetadata:
+                  type: object
+                  description: >-
+                    Labels and annotations for all objects of this Mysql and its volume claims. Pods take theirs from podTemplate, so a change
+                    restarts no member.
+                  properties:
+                    labels: *labels
+                    annotations: *annotations
+                metrics:
+                  type: object
+                  description: >-
+                    Adds mysqld_exporter to each member, on the port metrics (9104), with an account of its own. `metrics: {}` is enough. A
+                    change starts a rolling update.
+                  properties:
+                    image: { type: string, minLength: 1, maxLength: 1024, description: "mysqld_exporter 0.15 or later. Default: the installer's choice." }
+                    args:
+                      type: array
+                      maxItems: 100
+                      description: Further arguments, for example --collect.perf_schema.eventsstatements.
+                      items: { type: string, maxLength: 4096 }
+                    resources:
+                      type: object
+                      description: Of the exporter's container. By default it may use 64Mi.
+                      properties:
+                        requests: *quantities
+                        limits: *quantities
                 paused:
                   type: boolean
                   default: false
@@ -503,7 +579,7 @@ spec:
                         limits: *quantities
                 podTemplate:
                   type: object
-                  description: Metadata and scheduling of the pods. A change starts a rolling update.
+                  description: Metadata, scheduling and additions of the pods. A change starts a rolling update.
                   properties:
                     labels:
                       type: object
@@ -550,6 +626,64 @@ spec:
                       type: string
                       maxLength: 253
                       description: As in a pod. The pods need no RBAC permissions.
+                    securityContext:
+                      type: object
+                      description: >-
+                        As in a pod, for members and Jobs. It replaces the default runAsUser, runAsGroup and fsGroup of 999, so
+                        `securityContext: {}` leaves these to the platform, as OpenShift requires.
+                      x-kubernetes-preserve-unknown-fields: true
+                    containers: &containers
+                      type: array
+                      maxItems: 50
+                      description: Sidecars of each member, as in a pod.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name, image]
+                        x-kubernetes-preserve-unknown-fields: true
+                        properties:
+                          name: &podName { type: string, maxLength: 63, pattern: '^[a-z0-9]([-a-z0-9]*[a-z0-9])?$', description: Its name. }
+                          image: { type: string, minLength: 1, maxLength: 1024, description: Its image. }
+                    initContainers: { <<: *containers, description: 'Init containers of each member, as in a pod.' }
+                    env:
+                      type: array
+                      maxItems: 200
+                      description: Variables of the members' container mysqld, as in a pod.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name]
+                        x-kubernetes-preserve-unknown-fields: true
+                        properties:
+                          name: { type: string, minLength: 1, maxLength: 253, description: Its name. }
+                          value: { type: string, maxLength: 65536, description: 'Its value, unless it has valueFrom.' }
+                    volumes:
+                      type: array
+                      maxItems: 100
+                      description: Further volumes of each member, as in a pod.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [name]
+                      items:
+                        type: object
+                        required: [name]
+                        x-kubernetes-preserve-unknown-fields: true
+                        properties:
+                          name: *podName
+                    volumeMounts:
+                      type: array
+                      maxItems: 100
+                      description: Further mounts of the members' container mysqld, as in a pod.
+                      x-kubernetes-list-type: map
+                      x-kubernetes-list-map-keys: [mountPath]
+                      items:
+                        type: object
+                        required: [name, mountPath]
+                        x-kubernetes-preserve-unknown-fields: true
+                        properties:
+                          name: { <<: *podName, description: Name of the volume. }
+                          mountPath: { type: string, maxLength: 4096, pattern: '^/', description: An absolute path. }
               x-kubernetes-validations:
                 - rule: >-
                     (has(self.config) && has(self.config.innodb_data_file_path) ? string(self.config.innodb_data_file_path) : '') ==
@@ -563,6 +697,8 @@ spec:
                   message: >-
                     spec.config cannot change innodb_data_file_path, innodb_page_size, innodb_undo_tablespaces or lower_case_table_names:
                     they are fixed at initialization. Create another Mysql with them and move the data there
+                - rule: "!has(self.certificate) || !has(self.tlsSecret) || self.tlsSecret == ''"
+                  message: "spec.certificate is for the operator's own certificate: remove it, and add the names to the one in spec.tlsSecret"
                 - rule: "!has(self.primary) || self.size == 0 || self.primary < self.size"
                   message: "spec.primary must be below spec.size: members are numbered from 0"
                 - rule: "!has(self.restore) || has(self.restore.store) || has(self.restore.server) || has(self.backup)"
@@ -571,6 +707,8 @@ spec:
             status:
               type: object
               description: Observed state of the cluster. Written by the operator only.
+              # to Flux and other users of kstatus, an object without a status is healthy
+              default: { observedGeneration: -1 }
               properties:
                 nodes:
                   type: array
@@ -605,7 +743,7 @@ spec:
                 observedGeneration:
                   type: integer
                   format: int64
-                  description: The last reconciled generation of the spec.
+                  description: The last reconciled generation of the spec; -1 before the first reconcile.
                 bootstrap:
                   type: object
                   description: The member chosen to bootstrap the group. Recorded by compare-and-swap before the bootstrap.

@@ -5,6 +5,7 @@ import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
 import { MysqlMembers } from '../../src/mysql/client.ts';
+import { clusterDomainOf } from '../../src/runtime/cluster-domain.ts';
 import { functionVariables, help, readConfig, readFlags } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';
@@ -23,7 +24,9 @@ async function main(): Promise<void> {
     console.log(HELP);
     return;
   }
-  const config = readConfig(process.env, ownNamespace());
+  const namespace = ownNamespace();
+  const CLUSTER_DOMAIN = process.env.CLUSTER_DOMAIN || clusterDomainOf(namespace);
+  const config = readConfig({ ...process.env, CLUSTER_DOMAIN }, namespace);
   const log = createLog(config.logLevel);
   const clock = () => new Date();
   await serve(log, async () => {

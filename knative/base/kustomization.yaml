@@ -3,6 +3,7 @@ kind: Kustomization
 resources:
   - namespace.yaml
   - function-rbac.yaml
+  - list-rbac.yaml
   - archive-rbac.yaml
   - resync-rbac.yaml
   - source-rbac.yaml

@@ -1,4 +1,4 @@
-# The adapter of the ApiServerSource may watch these three kinds.
+# The adapter of the ApiServerSource may watch these kinds.
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -14,7 +14,7 @@ rules:
     resources: [mysqls]
     verbs: [get, list, watch]
   - apiGroups: ['']
-    resources: [pods]
+    resources: [pods, services]
     verbs: [get, list, watch]
   - apiGroups: [batch]
     resources: [jobs]

@@ -26,6 +26,18 @@ spec:
       selector:
         matchLabels:
           app.kubernetes.io/managed-by: mysql-operator
+    - apiVersion: v1
+      kind: Service
+      selector:
+        matchLabels:
+          app.kubernetes.io/managed-by: mysql-operator
+    # the adapter's own pods: when one is replaced, the function looks for the changes that neither of the two has reported
+    - apiVersion: v1
+      kind: Pod
+      selector:
+        matchLabels:
+          eventing.knative.dev/source: apiserver-source-controller
+          eventing.knative.dev/sourceName: mysql-operator
   sink:
     ref:
       apiVersion: serving.knative.dev/v1

@@ -85,6 +85,155 @@ credentialsSecret?: string
  */
 tlsSecret?: string
 /**
+ * Further names in the certificate that the operator issues. A change restarts no member.
+ */
+certificate?: {
+/**
+ * For example db.example.com or *.example.com.
+ * 
+ * @maxItems 100
+ */
+dnsNames?: string[]
+/**
+ * IPv4 or IPv6 addresses.
+ * 
+ * @maxItems 100
+ */
+ipAddresses?: string[]
+}
+/**
+ * Exposes the Services beyond the Kubernetes cluster.
+ */
+services?: {
+/**
+ * The Service NAME.
+ */
+primary?: {
+/**
+ * As in a Service. Default: ClusterIP.
+ */
+type?: ("ClusterIP" | "NodePort" | "LoadBalancer")
+/**
+ * Additional labels.
+ */
+labels?: {
+[k: string]: string
+}
+/**
+ * Additional annotations.
+ */
+annotations?: {
+[k: string]: string
+}
+/**
+ * The only clients that the load balancer admits, as CIDR ranges.
+ * 
+ * @maxItems 1000
+ */
+loadBalancerSourceRanges?: string[]
+/**
+ * As in a Service.
+ */
+loadBalancerClass?: string
+/**
+ * As in a Service.
+ */
+externalTrafficPolicy?: ("Cluster" | "Local")
+/**
+ * As in a Service's port.
+ */
+nodePort?: number
+}
+/**
+ * The Service NAME-read.
+ */
+read?: {
+/**
+ * As in a Service. Default: ClusterIP.
+ */
+type?: ("ClusterIP" | "NodePort" | "LoadBalancer")
+/**
+ * Additional labels.
+ */
+labels?: {
+[k: string]: string
+}
+/**
+ * Additional annotations.
+ */
+annotations?: {
+[k: string]: string
+}
+/**
+ * The only clients that the load balancer admits, as CIDR ranges.
+ * 
+ * @maxItems 1000
+ */
+loadBalancerSourceRanges?: string[]
+/**
+ * As in a Service.
+ */
+loadBalancerClass?: string
+/**
+ * As in a Service.
+ */
+externalTrafficPolicy?: ("Cluster" | "Local")
+/**
+ * As in a Service's port.
+ */
+nodePort?: number
+}
+}
+/**
+ * Labels and annotations for all objects of this Mysql and its volume claims. Pods take theirs from podTemplate, so a change restarts no member.
+ */
+commonMetadata?: {
+/**
+ * Additional labels.
+ */
+labels?: {
+[k: string]: string
+}
+/**
+ * Additional annotations.
+ */
+annotations?: {
+[k: string]: string
+}
+}
+/**
+ * Adds mysqld_exporter to each member, on the port metrics (9104), with an account of its own. `metrics: {}` is enough. A change starts a rolling update.
+ */
+metrics?: {
+/**
+ * mysqld_exporter 0.15 or later. Default: the installer's choice.
+ */
+image?: string
+/**
+ * Further arguments, for example --collect.perf_schema.eventsstatements.
+ * 
+ * @maxItems 100
+ */
+args?: string[]
+/**
+ * Of the exporter's container. By default it may use 64Mi.
+ */
+resources?: {
+/**
+ * Amounts by resource name (cpu, memory).
+ */
+requests?: {
+[k: string]: number | string
+}
+/**
+ * Amounts by resource name (cpu, memory).
+ */
+limits?: {
+[k: string]: number | string
+}
+}
+}
+/**
  * Pauses reconciliation. The status is still updated.
  */
 paused?: boolean
@@ -391,7 +540,7 @@ limits?: {
 }
 }
 /**
- * Metadata and scheduling of the pods. A change starts a rolling update.
+ * Metadata, scheduling and additions of the pods. A change starts a rolling update.
  */
 podTemplate?: {
 /**
@@ -453,6 +602,88 @@ name?: string
  * As in a pod. The pods need no RBAC permissions.
  */
 serviceAccountName?: string
+/**
+ * As in a pod, for members and Jobs. It replaces the default runAsUser, runAsGroup and fsGroup of 999, so `securityContext: {}` leaves these to the platform, as OpenShift requires.
+ */
+securityContext?: {
+[k: string]: unknown
+}
+/**
+ * Sidecars of each member, as in a pod.
+ * 
+ * @maxItems 50
+ */
+containers?: {
+/**
+ * Its name.
+ */
+name: string
+/**
+ * Its image.
+ */
+image: string
+[k: string]: unknown
+}[]
+/**
+ * Init containers of each member, as in a pod.
+ * 
+ * @maxItems 50
+ */
+initContainers?: {
+/**
+ * Its name.
+ */
+name: string
+/**
+ * Its image.
+ */
+image: string
+[k: string]: unknown
+}[]
+/**
+ * Variables of the members' container mysqld, as in a pod.
+ * 
+ * @maxItems 200
+ */
+env?: {
+/**
+ * Its name.
+ */
+name: string
+/**
+ * Its value, unless it has valueFrom.
+ */
+value?: string
+[k: string]: unknown
+}[]
+/**
+ * Further volumes of each member, as in a pod.
+ * 
+ * @maxItems 100
+ */
+volumes?: {
+/**
+ * Its name.
+ */
+name: string
+[k: string]: unknown
+}[]
+/**
+ * Further mounts of the members' container mysqld, as in a pod.
+ * 
+ * @maxItems 100
+ */
+volumeMounts?: {
+/**
+ * Name of the volume.
+ */
+name: string
+/**
+ * An absolute path.
+ */
+mountPath: string
+[k: string]: unknown
+}[]
 }
 }
 
@@ -502,7 +733,7 @@ replicas?: number
  */
 selector?: string
 /**
- * The last reconciled generation of the spec.
+ * The last reconciled generation of the spec; -1 before the first reconcile.
  */
 observedGeneration?: number
 /**

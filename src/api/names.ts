@@ -19,6 +19,14 @@ export const SQL_PORT = 3306;
 export const GROUP_PORT_57 = 33061;
 /** Where the download of a restore tells how far it is. */
 export const PROGRESS_PORT = 8_081;
+/** Of mysqld_exporter, with spec.metrics. */
+export const METRICS_PORT = 9_104;
+
+/** The container of a member's server. */
+export const SERVER_CONTAINER = 'mysqld';
+
+/** Labels and annotations under it are the operator's. */
+export const DOMAIN = 'mysql.example.com';
 
 export const LABEL = {
   app: 'app',
@@ -41,6 +49,8 @@ export const ANNOTATION = {
   applied: 'mysql.example.com/applied',
   /** On an owned object: the generation of the Mysql from which it was applied last. It shows a pass that it has read an older one. */
   generation: 'mysql.example.com/generation',
+  /** On Secrets and volume claims: the keys that spec.commonMetadata has put there, so that they can be removed again. */
+  commonMetadata: 'mysql.example.com/common-metadata',
   /** On the pod template: a digest of spec.config, and on a pod: of the one that its member has. */
   config: 'mysql.example.com/config',
   /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
@@ -117,6 +127,9 @@ export const jobOfPod = (pod: string): string | undefined => /^(.+)-[a-z0-9]{5}$
 /** The cluster in the name of a Job that is made from the names above. Works for a Job that is gone, too. */
 export const clusterOfJob = (job: string): string | undefined =>
   /^(.+)-(backup|verify|restore)(-[a-z0-9-]+)?$/.exec(job)?.[1];
+
+/** The cluster in the name of a Service. But `a-read` may also be the primary Service of a Mysql `a-read`. */
+export const clusterOfService = (service: string): string => service.replace(/-(read|nodes)$/, '');
 
 /** The stable DNS name of a member, by which the other members know it (`report_host`). */
 export const podHost = (ref: MysqlRef, pod: string): string =>

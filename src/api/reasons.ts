@@ -12,7 +12,7 @@ export const STATES = {
   Hibernating: '`spec.size` is 0, and members are being stopped',
   Restoring: 'the initial data is being restored from a backup or from another server',
   LockedOut: 'members run, but the operator cannot log in, so their state is unknown',
-  WaitingForPods: 'pods are missing or do not run',
+  WaitingForPods: 'pods are missing or do not run, or a sidecar is not ready',
   QuorumLost: 'the reachable members have no quorum, so writes are unavailable',
   FullOutage: 'no member is in a group, and it is not certain yet which one has every transaction',
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',

@@ -8,7 +8,12 @@ export const SECRET_KEY = {
   root: 'root-password',
   groupName: 'group-name',
 } as const;
-export type SecretKey = (typeof SECRET_KEY)[keyof typeof SECRET_KEY] | `password.${string}`;
+/** Only once spec.metrics has been set. */
+export const METRICS_KEY = 'metrics-password';
+export type SecretKey =
+  | (typeof SECRET_KEY)[keyof typeof SECRET_KEY]
+  | typeof METRICS_KEY
+  | `password.${string}`;
 
 /** Where the password of a user in spec.users stands. */
 export const passwordKey = (user: string): SecretKey => `password.${user}`;

@@ -6,6 +6,7 @@ import type { Cluster } from '../kubernetes/cluster.ts';
 import type { Members } from '../mysql/members.ts';
 import { readScripts } from '../mysql/scripts.ts';
 import type { Config } from '../runtime/config.ts';
+import { MISSED } from '../runtime/event/concern.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { issue } from './issuer.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
@@ -14,6 +15,7 @@ import { askProgress, type Progress } from './observe/progress.ts';
 import { Recent } from './observe/recent.ts';
 import type { Pass } from './pass.ts';
 import { reconcile } from './reconcile.ts';
+import { findMissed } from './resync/missed.ts';
 
 export interface FunctionOptions {
   readonly config: Config;
@@ -38,7 +40,7 @@ const pick = (letters: string): string => letters[randomInt(letters.length)] ?? 
 export const newPassword = (): string =>
   [...CLASSES.map(pick), '-', ...Array.from({ length: 21 }, () => pick(CLASSES.join('')))].join('');
 
-export function startFunction(options: FunctionOptions): Promise<RunningServer> {
+export async function startFunction(options: FunctionOptions): Promise<RunningServer> {
   const {
     config,
     cluster,
@@ -49,19 +51,41 @@ export function startFunction(options: FunctionOptions): Promise<RunningServer> 
     onPass,
     progress = askProgress,
   } = options;
-  const { image, namespace, instance, nudgeUrl, archiveUrl, memberRouting, jobProxy } = config;
-  const settings = { nudgeUrl, archiveUrl, memberRouting, jobProxy, scripts: readScripts(), newPassword };
+  const {
+    image,
+    namespace,
+    instance,
+    nudgeUrl,
+    archiveUrl,
+    memberRouting,
+    jobProxy,
+    podDefaults,
+    clusterDomain,
+  } = config;
+  const settings = {
+    nudgeUrl,
+    archiveUrl,
+    memberRouting,
+    jobProxy,
+    podDefaults,
+    clusterDomain,
+    scripts: readScripts(),
+    newPassword,
+  };
   const ownImage = image ? async () => image : ownImageFrom(cluster, { namespace, pod: instance });
   const ports = { cluster, members, clock, issue, settings, ownImage, progress, recent: new Recent() };
-  return startServer({
+  const server: RunningServer = await startServer({
     ...config,
     log,
     ...(host ? { host } : {}),
     jobOwner: jobOwnerFrom(cluster),
+    adapterNamespace: namespace,
     reconcile: async (ref, signal) => {
+      if (ref.name === MISSED) return findMissed(cluster, (one) => server.hint(one, 'missed event'), signal);
       const pass = await reconcile(ref, ports, signal);
       onPass?.(ref, pass);
       return pass;
     },
   });
+  return server;
 }

@@ -9,7 +9,7 @@ const VALID = { authority: 3_650 * DAY, member: 90 * DAY };
 /** Milliseconds by which the clock of a member or a client may be late. */
 const LATE = DAY;
 
-export const issue: Issue = async ({ name, hosts, authority, now }) => {
+export const issue: Issue = async ({ name, hosts, addresses = [], authority, now }) => {
   // Loaded on demand: only a new Mysql needs it, and then once in two months. The library does not start without the first one
   await import('reflect-metadata');
   const x509 = await import('@peculiar/x509');
@@ -48,7 +48,10 @@ export const issue: Issue = async ({ name, hosts, authority, now }) => {
       new x509.BasicConstraintsExtension(false, undefined, true),
       new x509.KeyUsagesExtension(x509.KeyUsageFlags.digitalSignature, true),
       new x509.ExtendedKeyUsageExtension([x509.ExtendedKeyUsage.serverAuth]),
-      new x509.SubjectAlternativeNameExtension(hosts.map((value) => ({ type: 'dns', value }))),
+      new x509.SubjectAlternativeNameExtension([
+        ...hosts.map((value) => ({ type: 'dns' as const, value })),
+        ...addresses.map((value) => ({ type: 'ip' as const, value })),
+      ]),
       await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
       await x509.AuthorityKeyIdentifierExtension.create(issuer.publicKey),
     ],

@@ -11,6 +11,7 @@ const NAMES = [
   'variables.sh',
   'reconfigure.sh',
   'server.sh',
+  'passwd.sh',
   'init.sh',
   'init-sql.sh',
   'time-zones.sh',

@@ -21,7 +21,7 @@ describe('the configuration of the function', () => {
   });
 
   test('lets the members post to the function’s own Knative Service and namespace', () => {
-    assert.equal(readConfig({ K_SERVICE: 'ours' }, 'db').nudgeUrl, 'http://ours.db.svc.cluster.local/');
+    assert.equal(readConfig({ K_SERVICE: 'ours' }, 'db').nudgeUrl, 'http://ours.db.svc/');
     assert.equal(
       readConfig({ K_SERVICE: 'ours', NUDGE_URL: 'http://10.0.0.1:80/' }, 'db').nudgeUrl,
       'http://10.0.0.1:80/',
@@ -30,7 +30,7 @@ describe('the configuration of the function', () => {
 
   test('lets the primary call for the archive at the Service beside it', () => {
     const { archiveUrl } = readConfig({ K_SERVICE: 'ours' }, 'db');
-    assert.equal(archiveUrl, 'http://ours-archive.db.svc.cluster.local/');
+    assert.equal(archiveUrl, 'http://ours-archive.db.svc/');
     assert.equal(readConfig({ ARCHIVE_URL: 'http://10.0.0.1/' }, 'db').archiveUrl, 'http://10.0.0.1/');
   });
 

@@ -28,6 +28,9 @@ export interface Config extends ServingConfig {
   readonly memberRouting: boolean;
   /** HTTP_PROXY, HTTPS_PROXY and NO_PROXY for the Jobs. Absent: none is set. */
   readonly jobProxy?: Environment;
+  readonly podDefaults: { readonly platformIds: boolean; readonly exporterImage: string | undefined };
+  /** Undefined: cluster.local. */
+  readonly clusterDomain: string | undefined;
 }
 
 export interface ArchiveConfig extends ServingConfig {
@@ -160,7 +163,17 @@ export function readConfig(env: Environment, namespace: string | undefined): Con
     namespace: namespace || OPERATOR,
     memberRouting: isTrue(env, 'MEMBER_ROUTING'),
     ...jobProxy(env),
+    podDefaults: { platformIds: isTrue(env, 'PLATFORM_IDS'), exporterImage: env.EXPORTER_IMAGE || undefined },
+    clusterDomain: clusterDomain(env),
   };
+}
+
+function clusterDomain({ CLUSTER_DOMAIN: text }: Environment): string | undefined {
+  if (!text) return undefined;
+  if (/^([\w-]+[.])*[\w-]+[.]?$/.test(text)) return text.replace(/[.]$/, '').toLowerCase();
+  throw new InvalidConfig(
+    `CLUSTER_DOMAIN must be a DNS name like cluster.local, not ${JSON.stringify(text)}`,
+  );
 }
 
 /** Not the proxy of this process: tenants can read what is passed on, and an injected address may hold a password. */
@@ -215,7 +228,7 @@ function functionUrl(
   service: string,
   namespace: string | undefined,
 ): string {
-  const url = env[variable] || `http://${service}.${namespace || OPERATOR}.svc.cluster.local/`;
+  const url = env[variable] || `http://${service}.${namespace || OPERATOR}.svc/`;
   httpUrl(variable, url, ['http:'], 'an http:// address (the pods post without TLS)');
   return url;
 }
@@ -332,10 +345,16 @@ export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
   ['MEMBER_ROUTING', 'true, as in the manifests: an elected primary moves the role labels itself (false)'],
   ['OPERATOR_IMAGE', "the operator's own image, for the backup Jobs (that of this pod)"],
+  [
+    'PLATFORM_IDS',
+    'true: pods without podTemplate.securityContext leave uid and gid to the platform, as on OpenShift (false)',
+  ],
+  ['EXPORTER_IMAGE', 'the default of spec.metrics.image (prom/mysqld-exporter:v0.18.0)'],
+  ['CLUSTER_DOMAIN', "the Kubernetes cluster's DNS domain, for certificates (from the pod's search domains)"],
   ['JOB_HTTPS_PROXY', 'the proxy between Jobs and https:// stores (none)'],
   ['JOB_HTTP_PROXY', 'the proxy between Jobs and http:// stores (none)'],
   ['JOB_NO_PROXY', 'hosts that Jobs reach without a proxy (none)'],
-  ['NUDGE_URL', 'where members post notifications (http://<K_SERVICE>.<namespace>.svc.cluster.local/)'],
+  ['NUDGE_URL', 'where members post notifications (http://<K_SERVICE>.<namespace>.svc/)'],
   ['ARCHIVE_URL', 'where members request binlog archiving (http://<K_SERVICE>-archive.…)'],
   ...COMMON,
 ];
@@ -343,7 +362,7 @@ export const functionVariables = (): readonly Variable[] => [
 export const archiveVariables = (): readonly Variable[] => [
   ...numberLines(ARCHIVE_NUMBERS),
   ['HTTPS_PROXY', 'with HTTP_PROXY and NO_PROXY: the proxy to stores and STS (none)'],
-  ['NUDGE_URL', 'the reconcile function (http://mysql-operator.<namespace>.svc.cluster.local/)'],
+  ['NUDGE_URL', 'the reconcile function (http://mysql-operator.<namespace>.svc/)'],
   [
     'AWS_ROLE_ARN',
     'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role for stores whose Mysqls name no credentials',

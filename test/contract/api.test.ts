@@ -426,7 +426,7 @@ describe('a custom resource', () => {
     const name = freshName();
     const first = await made(mysqls(), { ...aMysql(name), status: { primary: 'nobody' } });
     assert.equal(first.metadata.generation, 1);
-    assert.equal(first.status, undefined);
+    assert.deepEqual(first.status, { observedGeneration: -1 });
     const status = {
       apiVersion: 'example.com/v1alpha1',
       kind: 'Mysql',

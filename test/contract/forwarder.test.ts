@@ -4,6 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
+import { CRD } from '../../src/dev/paths.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ForwardedEvent, Forwarder, type ForwarderOptions } from '../../src/dev/fakes/knative/index.ts';
 import type { JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
@@ -52,7 +53,8 @@ async function aSink(...statuses: (number | 'drop')[]) {
 
 function aSource(sink: string, options: Partial<ForwarderOptions> = {}) {
   const cluster = new EmbeddedCluster();
-  cluster.installCrd();
+  // as it was when the requests were captured
+  cluster.applyYaml(readFileSync(CRD, 'utf8').replace('default: { observedGeneration: -1 }', ''));
   const { api } = cluster;
   const mysql = api.kindOf('example.com/v1alpha1', 'Mysql');
   const pod = api.kindOf('v1', 'Pod');

@@ -12,7 +12,10 @@ import { promisify } from 'node:util';
 import { parseAllDocuments } from 'yaml';
 import { KubernetesCluster, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { PROGRAMS } from '../../src/tools/build/bundle.ts';
+import { OWN_ARCHITECTURE } from '../../src/tools/build/image-archive.ts';
+import { BASE, publishedImage } from '../../src/tools/release/image.ts';
 import { type Released, release } from '../../src/tools/release/release.ts';
+import { aPlatform } from '../support/base-image.ts';
 import { requires, requiresKubectl } from '../support/requires.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
@@ -42,6 +45,8 @@ describe('before anything is touched, a release refuses', () => {
         root: '/nowhere',
         programs: '/nowhere',
         output: '/nowhere',
+        base: BASE,
+        platformFor: () => assert.fail('it has begun to download'),
       }),
       mistake,
     );
@@ -80,6 +85,8 @@ describe('the release', { skip: withoutKubectl }, () => {
       root,
       programs,
       output,
+      base: BASE,
+      platformFor: (architecture) => aPlatform(work, architecture),
       image: 'registry.example.com/mysql-operator',
       version: '1.2.3',
     });
@@ -112,9 +119,45 @@ describe('the release', { skip: withoutKubectl }, () => {
       assert.deepEqual(new Set(named), new Set([released.image]));
     });
 
+    const platforms = (): Manifest[] => json(blob(json('index.json').manifests[0].digest)).manifests;
+    const inflated = ({ digest }: Manifest) =>
+      execFileSync('gunzip', { input: unpacked(blob(digest)), maxBuffer: 1 << 30 });
+    const filesIn = (layer: Manifest) =>
+      execFileSync('tar', ['-t'], { input: inflated(layer), encoding: 'utf8' })
+        .split('\n')
+        .filter((path) => path && !path.endsWith('/'));
+
+    test('is the base, Node and the programs for amd64 and arm64, and no library of this machine', () => {
+      assert.deepEqual(
+        platforms().map(({ platform }) => platform),
+        [
+          { architecture: 'amd64', os: 'linux' },
+          { architecture: 'arm64', os: 'linux' },
+        ],
+      );
+      for (const { digest, platform } of platforms()) {
+        const { config, layers } = json(blob(digest));
+        const { architecture, rootfs, config: process } = json(blob(config.digest));
+        assert.deepEqual([architecture, process.User], [platform.architecture, '65532:65532']);
+        assert.deepEqual(process.Env, [
+          'SSL_CERT_FILE=/etc/ca.crt',
+          'PATH=/usr/local/bin:/usr/bin:/bin',
+          'NODE_ENV=production',
+        ]);
+        assert.deepEqual(layers.map(inflated).map(digestOf), rootfs.diff_ids);
+        const [base, node, app] = layers.map(filesIn);
+        assert.deepEqual([base, node], [['etc/base'], ['usr/local/bin/node']]);
+        // what the Dockerfile copies, but no code cache of another Node
+        const copied = dockerfileCopies(programs).filter(
+          (path) => architecture === OWN_ARCHITECTURE || !path.endsWith('.cache'),
+        );
+        assert.deepEqual(app.sort(), copied.sort());
+        for (const name of PROGRAMS) assert.ok(app.includes(`app/${name}.cjs`));
+      }
+    });
+
     test('has the same layers for registries and for docker load', () => {
-      const [{ digest }] = json('index.json').manifests;
-      const { config, layers } = json(blob(digest));
+      const { config, layers } = json(blob(platforms()[0].digest));
       const [{ Config, Layers, RepoTags }] = json('manifest.json');
       assert.deepEqual(RepoTags, ['registry.example.com/mysql-operator:1.2.3']);
       assert.equal(Config, blob(config.digest));
@@ -122,21 +165,14 @@ describe('the release', { skip: withoutKubectl }, () => {
         Layers,
         layers.map((layer: { digest: string }) => blob(layer.digest)),
       );
-      const { rootfs, config: process } = json(Config);
-      assert.equal(process.User, '65532:65532');
-      const [, app] = Layers;
-      assert.equal(
-        digestOf(execFileSync('gunzip', { input: unpacked(app), maxBuffer: 1 << 30 })),
-        rootfs.diff_ids[1],
-      );
     });
 
-    test('holds what the Dockerfile copies, at the same places, and all entry points', () => {
-      const [, app] = json('manifest.json')[0].Layers;
-      const listed = execFileSync('tar', ['-tz'], { input: unpacked(app), encoding: 'utf8' });
-      const files = listed.split('\n').filter((path) => path && !path.endsWith('/'));
-      assert.deepEqual(files.sort(), dockerfileCopies(programs).sort());
-      for (const name of PROGRAMS) assert.ok(files.includes(`app/${name}.cjs`));
+    test('is refused on a base that lacks an architecture', async () => {
+      const other = OWN_ARCHITECTURE === 'amd64' ? 'arm64' : 'amd64';
+      await assert.rejects(
+        publishedImage(() => aPlatform(work, other), programs, 'a:1'),
+        new RegExp(`--base has no image for ${OWN_ARCHITECTURE}`),
+      );
     });
   });
 
@@ -225,6 +261,18 @@ describe('the release', { skip: withoutKubectl }, () => {
         assert.partialDeepStrictEqual(objects[service].spec.template.spec.containers[0].env, [
           { name, value },
         ]);
+    });
+
+    test('tells the reconciler about the platform', async () => {
+      const objects = await template(
+        '--set',
+        'platformIds=true,clusterDomain=corp.test,exporterImage=own/exporter:1',
+      );
+      assert.partialDeepStrictEqual(objects['Service mysql-operator'].spec.template.spec.containers[0].env, [
+        { name: 'PLATFORM_IDS', value: 'true' },
+        { name: 'CLUSTER_DOMAIN', value: 'corp.test' },
+        { name: 'EXPORTER_IMAGE', value: 'own/exporter:1' },
+      ]);
     });
 
     test('turns member routing off on request, and not for the values of an earlier release', async () => {
@@ -323,6 +371,7 @@ describe('the release', { skip: withoutKubectl }, () => {
     assert.ok(bundled.length > 50);
     assert.deepEqual(purls.filter((purl) => purl.startsWith('pkg:npm/')).sort(), bundled.sort());
     assert.ok(purls.includes(`pkg:generic/node@${process.versions.node}`));
+    assert.equal(purls.filter((purl) => purl.startsWith('pkg:oci/cc-debian12@sha256:')).length, 2);
   });
 
   test('has kubectl mysql as an npm package', async () => {
@@ -405,6 +454,7 @@ describe('the Dockerfile', () => {
   test('starts what the image starts', () => {
     const text = readFileSync(join(root, 'Dockerfile'), 'utf8');
     assert.match(text, /^ENTRYPOINT \["\/usr\/local\/bin\/node", "\/app\/reconcile\.cjs"\]$/m);
-    assert.match(text, /^FROM gcr\.io\/distroless\/\S+:nonroot$/m);
+    assert.match(BASE, /^gcr\.io\/distroless\/\S+:nonroot$/);
+    assert.ok(text.includes(`\nFROM ${BASE}\n`));
   });
 });

@@ -161,7 +161,40 @@ describe('accounts.sh, which sets the accounts of a member', () => {
       cwd: '/',
       uid: 54_321,
     });
-    await assert.rejects(ran, /no user with uid 54321/);
+    await assert.rejects(ran, /no user with uid 54321.*spec\.podTemplate\.securityContext/);
+  });
+});
+
+describe('passwd.sh, the init container under another uid', {
+  skip: process.getuid?.() === 0 ? false : 'only root can run it as somebody else',
+}, () => {
+  async function asStranger(volumeMode: number, secretMode = 0o644) {
+    using pod = aPod();
+    for (const [name, text] of Object.entries(readScripts())) writeFileSync(join(pod.folder, name), text);
+    pod.secret('operator-password', 'x');
+    chmodSync(pod.folder, 0o755);
+    chmodSync(pod.env.RUN, 0o777);
+    chmodSync(pod.env.VOLUME, volumeMode);
+    chmodSync(join(pod.env.CREDENTIALS, 'operator-password'), secretMode);
+    await promisify(execFile)('bash', [join(pod.folder, 'passwd.sh')], {
+      env: pod.env,
+      cwd: '/',
+      uid: 54_321,
+      gid: 54_322,
+    });
+    return readFileSync(join(pod.env.RUN, 'passwd'), 'utf8');
+  }
+
+  test("adds a name for the uid to the image's users", async () => {
+    assert.equal(
+      await asStranger(0o777),
+      `${readFileSync('/etc/passwd', 'utf8')}uid54321:x:54321:54322::/tmp:/sbin/nologin\n`,
+    );
+  });
+
+  test('names fsGroup when the volume or the passwords belong to somebody else', async () => {
+    await assert.rejects(asStranger(0o755), /uid 54321 cannot write to .*: set fsGroup/);
+    await assert.rejects(asStranger(0o777, 0o640), /uid 54321 cannot read the passwords: set fsGroup/);
   });
 });
 

@@ -1,5 +1,5 @@
 /**
- * docs/user/metrics.md as a reader follows it: its blocks as they stand there, on real members and with a real exporter. `MYSQLD_EXPORTER` names the
+ * docs/user/metrics-deployment.md as a reader follows it: its blocks as they stand there, on real members and with a real exporter. `MYSQLD_EXPORTER` names the
  * one to test.
  */
 
@@ -26,7 +26,9 @@ import { Start } from './start.ts';
 const run = promisify(execFile);
 const { MYSQLD_EXPORTER = 'mysqld_exporter' } = process.env;
 
-const PAGE = readFileSync(new URL('../../docs/user/metrics.md', import.meta.url), 'utf8');
+const read = (page: string) => readFileSync(new URL(`../../docs/user/${page}`, import.meta.url), 'utf8');
+const PAGE = read('metrics-deployment.md');
+const ALERTS = read('metrics.md').split('## Suggested alerts')[1];
 const objects = [...PAGE.matchAll(/^```yaml\n(.*?)^```$/gms)].flatMap(([, block = '']) =>
   parseAllDocuments(block).map((document) => document.toJS() as { readonly kind: string }),
 );
@@ -135,7 +137,7 @@ describe('the exporter of the page on metrics', {
         assert.match(text, /^mysql_perf_schema_transactions_remote_in_applier_queue 0$/m);
         return new Set(text.match(/^mysql_\w+/gm));
       });
-      const named = new Set(PAGE.match(/\bmysql_\w+/g));
+      const named = new Set(`${PAGE}${ALERTS}`.match(/\bmysql_\w+/g));
       assert.deepEqual([...named.difference(series)], []);
     }
 

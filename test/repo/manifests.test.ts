@@ -25,8 +25,7 @@ const job = cronJob.spec.jobTemplate.spec;
 const container = service.spec.template.spec.containers[0];
 const resyncContainer = job.template.spec.containers[0];
 const archiveContainer = archive.spec.template.spec.containers[0];
-const addressOf = ({ metadata }: Manifest) =>
-  `http://${metadata.name}.${metadata.namespace}.svc.cluster.local/`;
+const addressOf = ({ metadata }: Manifest) => `http://${metadata.name}.${metadata.namespace}.svc/`;
 const address = addressOf(service);
 
 /** Seconds without a request after which Knative ends the pod. */

@@ -9,6 +9,7 @@ import { leadsIntoForeignFolder } from '../../src/backup/archiver/foreign-folder
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
 import { newPassword } from '../../src/controller/function.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
+import { findMissed } from '../../src/controller/resync/missed.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
@@ -163,6 +164,12 @@ describe('the role of the function', () => {
   });
 });
 
+test('the role that the function has in all namespaces allows the search for missed events', async () => {
+  const { used, client } = aClient();
+  await findMissed(client, () => undefined, AbortSignal.timeout(10_000));
+  assert.deepEqual([...used], allowed('list-rbac.yaml'));
+});
+
 describe('the role of the archive function', () => {
   test('allows what a pass reads, and the record', async () => {
     await using bench = await ArchiveBench.create();
@@ -204,7 +211,7 @@ describe('the role of the source', () => {
       const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
       return verbs.map((verb) => `${group}/${kind.toLowerCase()}s ${verb}`);
     });
-    assert.deepEqual(allowed('source-rbac.yaml'), wanted.sort());
+    assert.deepEqual(allowed('source-rbac.yaml'), [...new Set(wanted)].sort());
   });
 });
 
@@ -216,7 +223,13 @@ test('docs/security.md tells every right, and no other', () => {
     ([, role, resource, group = '', verbs = '']) =>
       verbs.split(', ').map((verb) => `${role} ${group}/${resource} ${verb}`),
   ).flat();
-  const files = { '': 'function', '-archive': 'archive', '-resync': 'resync', '-source': 'source' };
+  const files = {
+    '': 'function',
+    '-list': 'list',
+    '-archive': 'archive',
+    '-resync': 'resync',
+    '-source': 'source',
+  };
   const granted = Object.entries(files).flatMap(([suffix, file]) =>
     allowed(`${file}-rbac.yaml`).map((right) => `mysql-operator${suffix} ${right}`),
   );
@@ -228,7 +241,8 @@ test('docs/security.md tells every port that a pod listens on, and those of the 
   const told = Array.from(table.matchAll(/^\|[^|]+\|[^|]+\| ([\d, ]+) \|/gm), ([, ports = '']) =>
     ports.split(', ').map(Number),
   ).flat();
-  const members = podTemplate(aMysql()).spec?.containers.flatMap(({ ports = [] }) => ports) ?? [];
+  const members =
+    podTemplate(aMysql({ metrics: {} })).spec?.containers.flatMap(({ ports = [] }) => ports) ?? [];
   const listening = [...members.map(({ containerPort }) => containerPort), PROGRESS_PORT];
   assert.deepEqual(new Set(told), new Set([...listening, 80, 443]));
 });

@@ -10,7 +10,8 @@ export const steps = (verdict: Verdict): readonly string[] =>
 /** What is written: `apply Service/db`, `relabel db-1`. */
 export const writes = (verdict: Verdict): readonly string[] => verdict.actions.filter(isWrite).map(inWords);
 
-const isWrite = (action: Action): boolean => ['apply', 'create', 'relabel'].includes(action.do);
+const isWrite = (action: Action): boolean =>
+  ['apply', 'create', 'relabel', 'patchMetadata'].includes(action.do);
 
 /** The StatefulSet as it is written, when it is. */
 export function writtenSet(verdict: Verdict): StatefulSet | undefined {
@@ -26,7 +27,8 @@ function inWords(action: Action): string {
     case 'delete':
       return `delete ${action.target.kind}/${action.target.name}`;
     case 'relabel':
-      return `relabel ${action.target.name}`;
+    case 'patchMetadata':
+      return `${action.do} ${action.target.name}`;
     case 'annotate':
       return Object.entries(action.annotations)
         .map(([key, value]) => `${value === null ? 'remove' : 'set'} ${key} of ${action.target.name}`)

@@ -1,5 +1,5 @@
 # Both functions get their rights in the namespaces of bindings.yaml alone, and no others. The source and the resync still list Mysqls and pods everywhere,
-# but read no Secret and change nothing.
+# and the function Mysqls, but they read no Secret there and change nothing.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -15,6 +15,7 @@ interface Writes {
   readonly relabel: { readonly target: Identity; readonly labels: NonNullable<Marks['labels']> };
   /** Null: the annotation is to be absent. */
   readonly annotate: { readonly target: Identity; readonly annotations: NonNullable<Marks['annotations']> };
+  readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
 }
 type WriteOf<D extends keyof Writes> = { [K in D]: { readonly do: K } & Writes[K] }[D];
 export type Write = WriteOf<keyof Writes>;
@@ -56,6 +57,12 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
   annotate: {
     async carryOut({ target, annotations }, cluster, signal) {
       await cluster.patchMetadata(target, { annotations }, signal);
+      return true;
+    },
+  },
+  patchMetadata: {
+    async carryOut({ target, marks }, cluster, signal) {
+      await cluster.patchMetadata(target, marks, signal);
       return true;
     },
   },

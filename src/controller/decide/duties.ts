@@ -14,6 +14,7 @@ import { backupDueNow, backupNow, isPremature } from '../desired/backup-now.ts';
 import { binding } from '../desired/binding.ts';
 import { changeTo } from '../desired/change.ts';
 import { changes } from '../desired/changes.ts';
+import { withTrackedMetadata } from '../desired/common-metadata.ts';
 import { withDigest } from '../desired/digest.ts';
 import { type AllowedDuties, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
@@ -24,6 +25,7 @@ import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
+import { keepMetadata } from './metadata.ts';
 import { memberToRebuild } from './rebuilding.ts';
 import { isOnlyDonor } from './standalone.ts';
 
@@ -78,7 +80,10 @@ const restore: Duty = (facts, { membership, settings }) => {
   return changes(facts.observed, membership, settings).filter(
     ({ kind, object }) =>
       !facts.foreign.some(({ what }) => what === `${kind} ${object.metadata.name}`) &&
-      !(kind === 'StatefulSet' && (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet))),
+      !(
+        kind === 'StatefulSet' &&
+        (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, settings.podDefaults))
+      ),
   );
 };
 
@@ -176,7 +181,16 @@ const bind: Duty = ({ observed: { mysql, children, bindings }, users }) =>
     const wanted = binding(mysql, user, password, children.tls);
     const live = bindings[wanted.metadata.name];
     // one that an earlier Mysql left behind is in the way for some seconds: to create is to try again until it is gone
-    if (!live || !isOurs(mysql, live)) return [{ do: 'create', kind: 'Secret', object: withDigest(wanted) }];
+    if (!live || !isOurs(mysql, live)) {
+      const object = withDigest(wanted);
+      return [
+        {
+          do: 'create',
+          kind: 'Secret',
+          object: { ...object, metadata: withTrackedMetadata(mysql, object.metadata) },
+        },
+      ];
+    }
     const isTaken = users.areSet && !(fieldOf('users', user) in users.refused);
     const change = isTaken && changeTo(mysql, 'Secret', wanted, live);
     return change ? [change] : [];
@@ -219,6 +233,7 @@ const duties: readonly Duty[] = [
   restore,
   remove,
   bind,
+  keepMetadata,
   backUp,
   tidy,
   join,
@@ -228,7 +243,7 @@ const duties: readonly Duty[] = [
 ];
 
 /** Those that write objects. */
-const OBJECTS: ReadonlySet<Duty> = new Set([restore, remove, bind, backUp]);
+const OBJECTS: ReadonlySet<Duty> = new Set([restore, remove, bind, keepMetadata, backUp]);
 
 /** `allowed`: the duties that go on in this state. */
 export const dutiesOf = (facts: Facts, plan: Plan, allowed: AllowedDuties): readonly Action[] =>

@@ -1,6 +1,8 @@
 import { quantity } from '../../kubernetes/quantity.ts';
 import { refusedConfig } from '../../mysql/options.ts';
 import { obstacleTo } from '../../mysql/upgrade.ts';
+import { ipAddress } from '../desired/certificate-names.ts';
+import { clashesIn } from '../desired/clashes.ts';
 import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memory.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf, type Rule } from './conclusion.ts';
@@ -56,7 +58,18 @@ function faultsOf(facts: Facts): readonly string[] {
   if (spec.primary !== undefined && spec.size > 0 && !isOrdinalBelow(spec.primary, spec.size)) {
     faults.push('spec.primary must be a member below spec.size: members are numbered from 0');
   }
-  return [...faults, ...refusedUpgrade(facts), ...refusedMemory(facts), ...refusedConfig(spec.config)];
+  for (const address of spec.certificate?.ipAddresses ?? [])
+    if (!ipAddress(address))
+      faults.push(
+        `spec.certificate.ipAddresses: ${address} is no IP address: correct it, or move it to dnsNames`,
+      );
+  return [
+    ...faults,
+    ...refusedUpgrade(facts),
+    ...refusedMemory(facts),
+    ...refusedConfig(spec.config),
+    ...clashesIn(facts.observed.mysql),
+  ];
 }
 
 /**

@@ -31,7 +31,7 @@ export const restoring: Rule = (facts) => {
     case 'unstarted':
       return jobs.image
         ? says('Starting the restore.', [
-            { do: 'create', kind: 'Job', object: restoreJob(mysql, wish, jobs.image) },
+            { do: 'create', kind: 'Job', object: restoreJob(mysql, wish, jobs.image, observed.podDefaults) },
           ])
         : stuck(
             'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',

@@ -97,7 +97,9 @@ export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAIT
  * The members match the live StatefulSet, but this pass is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
  * edited, or that the API server stores in another form, still carries the digest of this spec.
  */
-export const newSpec: Rule = ({ membership, observed: { mysql, children } }) => {
+export const newSpec: Rule = ({ membership, observed: { mysql, children, podDefaults } }) => {
   const live = children.statefulSet;
-  return isAppliedFrom(statefulSet(mysql, membership, live), live) ? undefined : AWAITING_REVISION;
+  return isAppliedFrom(statefulSet(mysql, membership, live, podDefaults), live)
+    ? undefined
+    : AWAITING_REVISION;
 };

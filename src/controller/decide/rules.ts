@@ -30,6 +30,7 @@ import { restoring } from './restoring.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
+import { haltingRollout, unreadySidecars } from './sidecars.ts';
 import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
@@ -102,6 +103,7 @@ export const rules: readonly Rule[] = [
   scalingDown, // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
   scalingUp, // more members: add them
+  haltingRollout, // a new pod's sidecar is not ready: replace no further pod
   rollingOut, // outdated pods: replace the secondaries one by one, the primary last
   awaitingRevision, // which pods are outdated is not known yet: wait
   switchingOver, // spec.primary names another member: switch over
@@ -112,5 +114,6 @@ export const rules: readonly Rule[] = [
   initSqlFailed, // spec.initSql cannot go on: the same
   storageDegraded, // the volume of a secondary is full or fails: the same
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
+  unreadySidecars, // a sidecar keeps its member from the read Service: name it
   healthy, // nothing is left to do
 ];

@@ -48,11 +48,11 @@ export function agentRoleBinding(mysql: Mysql): Named<RoleBinding> {
 
 /** Kubernetes fills it in. A projected token can only be that of the pod's own account. */
 export function agentToken(mysql: Mysql): Named<Secret> {
-  const metadata = metadataOf(mysql);
+  const name = agentName(mysql.metadata.name);
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     type: 'kubernetes.io/service-account-token',
-    metadata: { ...metadata, annotations: { 'kubernetes.io/service-account.name': metadata.name } },
+    metadata: ownedMetadata(mysql, name, { annotations: { 'kubernetes.io/service-account.name': name } }),
   };
 }

@@ -8,7 +8,8 @@ import type { Named } from '../../api/live.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { backupName, verifyName } from '../../api/names.ts';
 import { type JobKind, jobTemplate, type Step } from './job.ts';
-import { ownedMetadata } from './owner.ts';
+import { ownedMetadata, withCommonMetadata } from './owner.ts';
+import type { PodDefaults } from './settings.ts';
 import { withTrust } from './trust.ts';
 import { withinSpec } from './volume-size.ts';
 
@@ -17,12 +18,19 @@ type Backup = NonNullable<MysqlSpec['backup']>;
 /** A CronJob must have a schedule, also when it is suspended. */
 const SOME_SCHEDULE = '0 3 * * *';
 
-export const backupJob = (mysql: Mysql, backup: Backup, image: string, canVerify = true): Named<CronJob> => {
+export const backupJob = (
+  mysql: Mysql,
+  backup: Backup,
+  image: string,
+  defaults?: PodDefaults,
+  canVerify = true,
+): Named<CronJob> => {
   const keep = backup.retentionPolicy;
   return cronJob(mysql, backup, {
     kind: 'backup',
     name: backupName(mysql.metadata.name),
     image,
+    defaults,
     schedule: backup.schedule,
     verifiesMembers: canVerify,
     steps: [
@@ -40,11 +48,17 @@ export const backupJob = (mysql: Mysql, backup: Backup, image: string, canVerify
 
 const onTrial = [{ name: 'ADOPT', value: 'verify' }];
 
-export const verifyJob = (mysql: Mysql, backup: Backup, image: string): Named<CronJob> =>
+export const verifyJob = (
+  mysql: Mysql,
+  backup: Backup,
+  image: string,
+  defaults?: PodDefaults,
+): Named<CronJob> =>
   cronJob(mysql, backup, {
     kind: 'verify',
     name: verifyName(mysql.metadata.name),
     image,
+    defaults,
     schedule: backup.verify,
     steps: [
       { name: 'facts', of: 'member', run: 'facts.sh', env: onTrial },
@@ -57,6 +71,7 @@ interface Runs {
   readonly kind: JobKind;
   readonly name: string;
   readonly image: string;
+  readonly defaults: PodDefaults | undefined;
   readonly schedule: string | undefined;
   readonly verifiesMembers?: boolean;
   readonly steps: readonly [Step, ...Step[]];
@@ -65,11 +80,11 @@ interface Runs {
 function cronJob(
   mysql: Mysql,
   backup: Backup,
-  { kind, name, image, schedule, verifiesMembers, steps }: Runs,
+  { kind, name, image, defaults, schedule, verifiesMembers, steps }: Runs,
 ): Named<CronJob> {
   const { store, encryptionSecret } = backup;
   const data = scratch(mysql, backup);
-  const job = jobTemplate({ mysql, kind, image, steps, data, store, encryptionSecret }, 1);
+  const job = jobTemplate({ mysql, kind, image, steps, data, store, encryptionSecret, defaults }, 1);
   return {
     apiVersion: 'batch/v1',
     kind: 'CronJob',
@@ -98,6 +113,7 @@ function scratch(mysql: Mysql, { storage }: Backup): Volume {
     name: 'data',
     ephemeral: {
       volumeClaimTemplate: {
+        ...(spec.commonMetadata && { metadata: withCommonMetadata(mysql) }),
         spec: {
           accessModes: ['ReadWriteOnce'],
           ...(storageClassName ? { storageClassName } : {}),

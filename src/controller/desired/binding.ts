@@ -14,7 +14,7 @@ import {
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { databasesOf, type User } from '../../api/users.ts';
-import { ownedMetadata } from './owner.ts';
+import { bareMetadata } from './owner.ts';
 
 /** `certificate`: the Secret with the CA of the members. */
 export function binding(
@@ -46,7 +46,7 @@ export function binding(
     apiVersion: 'v1',
     kind: 'Secret',
     type: 'servicebinding.io/mysql',
-    metadata: ownedMetadata(mysql, bindingName(name, user.name)),
+    metadata: bareMetadata(mysql, bindingName(name, user.name)),
     data: {
       ...Object.fromEntries(
         Object.entries(values).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),

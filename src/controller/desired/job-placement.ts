@@ -60,7 +60,8 @@ const without = (marks: Marks | undefined, isLeftOut: (key: string) => boolean):
   Object.fromEntries(Object.entries(marks ?? {}).filter(([key]) => !isLeftOut(key)));
 
 /** The CRD leaves affinity open. What is malformed is for the API server to refuse, and must not end a reconcile here. */
-const listOf = <Item>(list: Item[] | undefined): Item[] => (Array.isArray(list) ? list.filter(Boolean) : []);
+export const listOf = <Item>(list: Item[] | undefined): Item[] =>
+  Array.isArray(list) ? list.filter(Boolean) : [];
 
 const keysOf = (term: Selecting): string[] => [
   ...Object.keys(term?.labelSelector?.matchLabels ?? {}),

@@ -19,7 +19,10 @@ import { credentialKeys, storeEnv } from '../../api/store-env.ts';
 import { digest } from './digest.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
-import { memberMounts, memberVolumes, placement, podSecurity, restricted } from './pod-template.ts';
+import { withCommonMetadata } from './owner.ts';
+import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
+import { memberMounts, memberVolumes, placement } from './pod-template.ts';
+import type { PodDefaults } from './settings.ts';
 
 export type JobKind = 'backup' | 'verify' | 'restore';
 export type Store = NonNullable<MysqlSpec['backup']>['store'];
@@ -42,6 +45,7 @@ export interface JobWish {
   readonly data: Volume;
   readonly store: Store | undefined;
   readonly encryptionSecret: string | undefined;
+  readonly defaults?: PodDefaults | undefined;
 }
 
 /** Seconds. A run that hangs must not hold up the next one for ever; a run over terabytes must have its time. */
@@ -54,7 +58,7 @@ export const placeOf = ({
 }: Partial<Pick<JobWish, 'store' | 'encryptionSecret'>>): string => digest({ store, encryptionSecret });
 
 export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & { readonly spec: JobSpec } {
-  const { mysql, kind, steps, data, store, encryptionSecret } = wish;
+  const { mysql, kind, steps, data, store, encryptionSecret, defaults = {} } = wish;
   const { name } = mysql.metadata;
   const labels = {
     ...jobSelector(name),
@@ -63,9 +67,12 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
     [LABEL.instance]: name,
     [LABEL.managedBy]: FIELD_MANAGER,
   };
-  const containers = steps.map((step) => container(step, wish));
+  const own = steps.map((step) => container(step, wish));
+  const containers = needsPasswd(mysql.spec, defaults)
+    ? [container({ ...PASSWD, of: 'member' }, wish), ...own.map(withPasswd)]
+    : own;
   return {
-    metadata: { labels },
+    metadata: withCommonMetadata(mysql, { labels }),
     spec: {
       backoffLimit: retries,
       activeDeadlineSeconds: MOST_SECONDS,
@@ -80,7 +87,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
           enableServiceLinks: false,
           // the private server of a run needs some seconds to close its files
           terminationGracePeriodSeconds: 30,
-          securityContext: podSecurity,
+          securityContext: podSecurity(mysql.spec, defaults),
           affinity: jobAffinity(mysql, kind),
           ...placement(mysql),
           initContainers: containers.slice(0, -1),

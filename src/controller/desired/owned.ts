@@ -89,10 +89,10 @@ type Build = typeof backupJob;
 const scheduled = (name: (cluster: string) => string, build: Build): Owned<'CronJob'> => ({
   kind: 'CronJob',
   name,
-  change: ({ mysql, image, canVerify }, live) => {
+  change: ({ mysql, image, settings, canVerify }, live) => {
     const { backup } = mysql.spec;
     return backup && image
-      ? changeTo(mysql, 'CronJob', build(mysql, backup, image, canVerify), live)
+      ? changeTo(mysql, 'CronJob', build(mysql, backup, image, settings.podDefaults, canVerify), live)
       : undefined;
   },
   whenForeign: 'all',
@@ -153,7 +153,7 @@ const OWNED = {
   statefulSet: kept(
     'StatefulSet',
     statefulSetName,
-    ({ mysql, membership }, live) => statefulSet(mysql, membership, live),
+    ({ mysql, membership, settings }, live) => statefulSet(mysql, membership, live, settings.podDefaults),
     'none',
   ),
   backupJob: scheduled(backupName, backupJob),

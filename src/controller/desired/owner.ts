@@ -14,13 +14,33 @@ export const ownerReference = ({ metadata: { name, uid } }: Mysql): OwnerReferen
   blockOwnerDeletion: false,
 });
 
-/** The metadata of an object that goes with its Mysql. */
-export const ownedMetadata = (mysql: Mysql, name: string): ObjectMeta & Named['metadata'] => ({
+type Marked = Pick<ObjectMeta, 'labels' | 'annotations'>;
+
+/** spec.commonMetadata, with `own` on top. */
+export function withCommonMetadata({ spec: { commonMetadata: common } }: Mysql, own: Marked = {}): Marked {
+  const [labels, annotations] = [
+    { ...common?.labels, ...own.labels },
+    { ...common?.annotations, ...own.annotations },
+  ];
+  return {
+    ...(Object.keys(labels).length > 0 && { labels }),
+    ...(Object.keys(annotations).length > 0 && { annotations }),
+  };
+}
+
+/** The metadata of an object that goes with its Mysql, without spec.commonMetadata. */
+export const bareMetadata = (mysql: Mysql, name: string): ObjectMeta & Named['metadata'] => ({
   name,
   namespace: mysql.metadata.namespace,
   labels: ownedLabels(mysql.metadata.name),
   ownerReferences: [ownerReference(mysql)],
 });
+
+/** The same with spec.commonMetadata, and with what only this object has. */
+export function ownedMetadata(mysql: Mysql, name: string, own: Marked = {}): ObjectMeta & Named['metadata'] {
+  const bare = bareMetadata(mysql, name);
+  return { ...bare, ...withCommonMetadata(mysql, { ...own, labels: { ...own.labels, ...bare.labels } }) };
+}
 
 export const isOwnedBy = (mysql: Mysql, object: KubernetesObject): boolean =>
   object.metadata?.ownerReferences?.some((owner) => owner.uid === mysql.metadata.uid) ?? false;

@@ -20,6 +20,8 @@ export interface IssueWish {
   readonly name: string;
   /** The DNS names that it is good for. */
   readonly hosts: readonly string[];
+  /** The same for IP addresses. */
+  readonly addresses?: readonly string[];
   /** The CA that signs it. Undefined: a new one. */
   readonly authority: { readonly certificate: string; readonly key: string } | undefined;
   readonly now: Date;

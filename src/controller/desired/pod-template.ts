@@ -2,11 +2,9 @@
 import type {
   Affinity,
   Container,
-  PodSecurityContext,
   PodSpec,
   PodTemplateSpec,
   Probe,
-  SecurityContext,
   Toleration,
   TopologySpreadConstraint,
   Volume,
@@ -18,40 +16,26 @@ import {
   agentName,
   certificateName,
   configMapName,
+  DOMAIN,
   GROUP_PORT_57,
   LABEL,
   nodesServiceName,
   ownedLabels,
+  SERVER_CONTAINER,
   SQL_PORT,
   secretName,
   selectorLabels,
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
+import { exporter } from './exporter.ts';
 import { initSqlParts } from './init-sql.ts';
+import { withAdditions } from './pod-additions.ts';
+import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
+import type { PodDefaults } from './settings.ts';
 
-/** Uid and gid of the user mysql in the official image and in Debian's. */
-const MYSQL_ID = 999;
 /** Seconds. First stop.sh hands the primary over (it waits up to 15 s for each of two answers), then mysqld shuts down cleanly. */
 const GRACE_SECONDS = 120;
-
-/** Labels and annotations under it are the operator's. */
-const DOMAIN = 'mysql.example.com';
-
-/** Everything runs as mysqld's user, which owns the files of the data. */
-export const podSecurity: PodSecurityContext = {
-  runAsNonRoot: true,
-  runAsUser: MYSQL_ID,
-  runAsGroup: MYSQL_ID,
-  fsGroup: MYSQL_ID,
-  fsGroupChangePolicy: 'OnRootMismatch',
-  seccompProfile: { type: 'RuntimeDefault' },
-};
-export const restricted: SecurityContext = {
-  allowPrivilegeEscalation: false,
-  capabilities: { drop: ['ALL'] },
-  readOnlyRootFilesystem: true,
-};
 
 /**
  * Each run of a probe costs the node some 40 ms of CPU, most of it in the container runtime. So the pod is probed often only until its member is
@@ -65,7 +49,7 @@ const PROBE: Probe = {
 /** The kubelet restarts a container after so many failures of its startup probe. But a member may wait for days, for a clone or for a person. */
 const NEVER = 2 ** 31 - 1;
 
-export function podTemplate(mysql: Mysql): PodTemplateSpec {
+export function podTemplate(mysql: Mysql, defaults: PodDefaults = {}): PodTemplateSpec {
   const { name } = mysql.metadata;
   const { podTemplate: user = {} } = mysql.spec;
   const config = configDigest(mysql.spec);
@@ -80,31 +64,48 @@ export function podTemplate(mysql: Mysql): PodTemplateSpec {
       labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
       annotations,
     },
-    spec: {
-      automountServiceAccountToken: false,
-      enableServiceLinks: false,
-      terminationGracePeriodSeconds: GRACE_SECONDS,
-      securityContext: podSecurity,
-      // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
-      affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
-      ...placement(mysql),
-      ...(user.topologySpreadConstraints
-        ? {
-            topologySpreadConstraints:
-              user.topologySpreadConstraints as unknown as TopologySpreadConstraint[],
-          }
-        : {}),
-      containers: [container(mysql)],
-      volumes: [
-        ...memberVolumes(mysql),
-        tlsVolume(name),
-        POD_INFO,
-        agentVolume(name),
-        ...initSqlParts(mysql.spec).volumes,
-      ],
-    },
+    spec: withAdditions(ownPod(mysql, defaults), mysql.spec),
   };
 }
+
+/** Without the user's containers, variables and volumes. */
+export function ownPod(mysql: Mysql, defaults: PodDefaults): PodSpec {
+  const {
+    metadata: { name },
+    spec,
+  } = mysql;
+  const { podTemplate: user = {} } = spec;
+  const server = container(mysql);
+  const hasPasswd = needsPasswd(spec, defaults);
+  return {
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    terminationGracePeriodSeconds: GRACE_SECONDS,
+    securityContext: podSecurity(spec, defaults),
+    // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
+    affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
+    ...placement(mysql),
+    ...(user.topologySpreadConstraints
+      ? { topologySpreadConstraints: user.topologySpreadConstraints as unknown as TopologySpreadConstraint[] }
+      : {}),
+    ...(hasPasswd && { initContainers: [passwdFor(server)] }),
+    containers: [hasPasswd ? withPasswd(server) : server, ...exporter(mysql, defaults)],
+    volumes: [
+      ...memberVolumes(mysql),
+      tlsVolume(name),
+      POD_INFO,
+      agentVolume(name),
+      ...initSqlParts(spec).volumes,
+    ],
+  };
+}
+
+/** With the server's resources, which a quota asks for and the scheduler counts only once. */
+const passwdFor = ({ ports, startupProbe, readinessProbe, lifecycle, ...server }: Container): Container => ({
+  ...server,
+  name: PASSWD.name,
+  command: ['bash', `/etc/mysql-operator/${PASSWD.run}`],
+});
 
 /** Where the pods may run and as whom: the same for members and for the pods of backup Jobs. */
 export const placement = ({ spec: { podTemplate: user = {} } }: Mysql): Partial<PodSpec> => ({
@@ -189,7 +190,7 @@ export const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Recor
 function container(mysql: Mysql): Container {
   const { name } = mysql.metadata;
   return {
-    name: 'mysqld',
+    name: SERVER_CONTAINER,
     image: mysql.spec.image,
     command: ['bash', '/etc/mysql-operator/run.sh'],
     env: [
@@ -202,6 +203,7 @@ function container(mysql: Mysql): Container {
       { name: 'CLUSTER', value: name },
       { name: 'NODES_SERVICE', value: nodesServiceName(name) },
       ...initSqlParts(mysql.spec).env,
+      ...(mysql.spec.metrics ? [{ name: 'METRICS', value: 'on' }] : []),
     ],
     ports: [
       { name: 'mysql', containerPort: SQL_PORT, protocol: 'TCP' },

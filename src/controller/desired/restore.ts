@@ -7,6 +7,7 @@ import { ANNOTATION, claimName, LABEL, restoreName } from '../../api/names.ts';
 import { digest } from './digest.ts';
 import { jobTemplate, type Step } from './job.ts';
 import { ownedMetadata } from './owner.ts';
+import type { PodDefaults } from './settings.ts';
 import { claimTemplate } from './statefulset.ts';
 
 type Restore = NonNullable<MysqlSpec['restore']>;
@@ -29,18 +30,24 @@ export function restoredClaim(mysql: Mysql): Named<PersistentVolumeClaim> {
       ...template.metadata,
       namespace,
       name: claimName(name, 0),
-      annotations: { [ANNOTATION.restoring]: restoreId(mysql) },
+      annotations: { ...template.metadata?.annotations, [ANNOTATION.restoring]: restoreId(mysql) },
     },
   };
 }
 
-export function restoreJob(mysql: Mysql, restore: Restore, image: string): Named<Job> {
+export function restoreJob(
+  mysql: Mysql,
+  restore: Restore,
+  image: string,
+  defaults?: PodDefaults,
+): Named<Job> {
   const { name } = mysql.metadata;
   const { spec } = jobTemplate(
     {
       mysql,
       kind: 'restore',
       image,
+      defaults,
       steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),
       data: { name: 'data', persistentVolumeClaim: { claimName: claimName(name, 0) } },
       store: restore.server ? undefined : (restore.store ?? mysql.spec.backup?.store),
@@ -48,19 +55,16 @@ export function restoreJob(mysql: Mysql, restore: Restore, image: string): Named
     },
     3,
   );
-  const metadata = ownedMetadata(mysql, restoreName(name));
-  const labels = { ...metadata.labels, [LABEL.job]: 'restore' };
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
-    metadata: {
-      ...metadata,
-      labels,
+    metadata: ownedMetadata(mysql, restoreName(name), {
+      labels: { [LABEL.job]: 'restore' },
       annotations: {
         [ANNOTATION.restoring]: restoreId(mysql),
         [ANNOTATION.generation]: `${mysql.metadata.generation}`,
       },
-    },
+    }),
     // what was wrong may lie outside of the spec, as in a Secret: a failed restore is tried anew after an hour
     spec: { ...spec, ttlSecondsAfterFinished: 3_600 },
   };

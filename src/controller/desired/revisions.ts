@@ -6,11 +6,12 @@ import type { Mysql } from '../../api/mysql.ts';
 import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
 import { digest } from './digest.ts';
 import { podTemplate } from './pod-template.ts';
+import type { PodDefaults } from './settings.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
 const askedOfPods = ({
-  spec: { image, resources, config, credentialsSecret, podTemplate, initSql },
-}: Mysql): string => digest({ image, resources, config, credentialsSecret, podTemplate, initSql });
+  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics },
+}: Mysql): string => digest({ image, resources, config, credentialsSecret, podTemplate, initSql, metrics });
 
 export function revisionNote(
   mysql: Mysql,
@@ -47,8 +48,15 @@ function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): reado
 }
 
 /** The revision that belongs into the note is not known yet. Without it, the change would restart every database. */
-export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined): boolean {
+export function isTooEarly(
+  mysql: Mysql,
+  live: Live<StatefulSet> | undefined,
+  defaults?: PodDefaults,
+): boolean {
   if (!live || newestRevision(live) !== undefined) return false;
   const note = noteOn(live);
-  return note !== undefined && isOnlyOurs(mysql, note, revisionNote(mysql, podTemplate(mysql), live), live);
+  return (
+    note !== undefined &&
+    isOnlyOurs(mysql, note, revisionNote(mysql, podTemplate(mysql, defaults), live), live)
+  );
 }

@@ -9,14 +9,16 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ownedLabels, secretName } from '../../api/names.ts';
-import { passwordKey, SECRET_KEY, type SecretKey } from '../../api/secrets.ts';
+import { METRICS_KEY, passwordKey, SECRET_KEY, type SecretKey } from '../../api/secrets.ts';
 import { presentUsers } from '../../api/users.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Change } from './change.ts';
+import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import { isOwnedBy, ownerReference } from './owner.ts';
 
 const keysFor = (mysql: Mysql): readonly SecretKey[] => [
   ...Object.values(SECRET_KEY),
+  ...(mysql.spec.metrics ? ([METRICS_KEY] as const) : []),
   ...presentUsers(mysql).map(({ name }) => passwordKey(name)),
 ];
 
@@ -37,7 +39,12 @@ export function secretChange(
 
 /** Without an owner. A later apply adds one if the spec wants it, but could not remove one that a create has set. */
 export const newSecret = (mysql: Mysql, newPassword: () => string): Named<Secret> =>
-  secretWith({}, mysql, newPassword);
+  asCreated(mysql, secretWith({}, mysql, newPassword));
+
+export const asCreated = (mysql: Mysql, secret: Named<Secret>): Named<Secret> => ({
+  ...secret,
+  metadata: withTrackedMetadata(mysql, { ...secret.metadata, annotations: NEVER_PRUNED }),
+});
 
 /**
  * The Secret with the keys that the live one lacks and the owner that it should have; undefined when nothing is amiss. It contains all live values,

@@ -10,6 +10,9 @@ export interface DesiredSettings {
   readonly memberRouting?: boolean;
   /** The proxy variables of the Jobs (src/backup/job/proxy.ts). */
   readonly jobProxy?: Readonly<Record<string, string | undefined>> | undefined;
+  readonly podDefaults?: PodDefaults | undefined;
+  /** The DNS domain of the Kubernetes cluster. Undefined: cluster.local. */
+  readonly clusterDomain?: string | undefined;
   /** A fresh random password of letters, digits and a dash. */
   readonly newPassword: () => string;
 }
@@ -18,4 +21,11 @@ export interface DesiredSettings {
 export interface Membership {
   readonly replicas: number;
   readonly noted?: number;
+}
+
+/** What the installer has chosen for pods whose Mysql is silent about it. A change restarts no member. */
+export interface PodDefaults {
+  /** Pods name no uid and gid. */
+  readonly platformIds?: boolean | undefined;
+  readonly exporterImage?: string | undefined;
 }

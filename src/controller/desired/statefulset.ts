@@ -9,28 +9,29 @@ import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
+import { withTrackedMetadata } from './common-metadata.ts';
 import { ownedMetadata } from './owner.ts';
 import { podTemplate } from './pod-template.ts';
 import { revisionNote } from './revisions.ts';
-import type { Membership } from './settings.ts';
+import type { Membership, PodDefaults } from './settings.ts';
 
 export function statefulSet(
   mysql: Mysql,
   membership: Membership,
   live: Live<StatefulSet> | undefined,
+  defaults?: PodDefaults,
 ): Named<StatefulSet> {
   const { name } = mysql.metadata;
-  const template = podTemplate(mysql);
+  const template = podTemplate(mysql, defaults);
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
-    metadata: {
-      ...ownedMetadata(mysql, statefulSetName(name)),
+    metadata: ownedMetadata(mysql, statefulSetName(name), {
       annotations: {
         [ANNOTATION.revisions]: JSON.stringify(revisionNote(mysql, template, live)),
         ...(membership.noted === undefined ? {} : { [ANNOTATION.members]: `${membership.noted}` }),
       },
-    },
+    }),
     spec: {
       replicas: membership.replicas,
       serviceName: nodesServiceName(name),
@@ -46,15 +47,18 @@ export function statefulSet(
   };
 }
 
-/** The API server allows no change of it, so the live size and class stay. Claims are mended one by one (claims.ts). */
+/** The API server allows no change of it, so the live size, class and metadata stay. Claims are mended one by one (claims.ts). */
 export function claimTemplate(mysql: Mysql, live: StatefulSet | undefined): PersistentVolumeClaim {
-  const liveSpec = live?.spec?.volumeClaimTemplates?.find((claim) => claim.metadata?.name === 'data')?.spec;
+  const stored = live?.spec?.volumeClaimTemplates?.find((claim) => claim.metadata?.name === 'data');
+  const liveSpec = stored?.spec;
+  const { labels, annotations } =
+    stored?.metadata ?? withTrackedMetadata(mysql, { labels: selectorLabels(mysql.metadata.name) });
   const storage = liveSpec?.resources?.requests?.storage ?? mysql.spec.storage?.size ?? DEFAULT_STORAGE;
   const storageClassName = liveSpec ? liveSpec.storageClassName : mysql.spec.storage?.storageClassName;
   return {
     apiVersion: 'v1',
     kind: 'PersistentVolumeClaim',
-    metadata: { name: 'data', labels: selectorLabels(mysql.metadata.name) },
+    metadata: { name: 'data', ...(labels && { labels }), ...(annotations && { annotations }) },
     spec: {
       accessModes: ['ReadWriteOnce'],
       ...(storageClassName === undefined ? {} : { storageClassName }),

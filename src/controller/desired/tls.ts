@@ -7,18 +7,13 @@
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
-import {
-  certificateName,
-  nodesServiceName,
-  ownedLabels,
-  primaryServiceName,
-  readServiceName,
-} from '../../api/names.ts';
+import { certificateName, ownedLabels } from '../../api/names.ts';
 import { certificateIn, EARLIER, knownCertificates, PAIR_KEY, textIn } from '../../api/secrets.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
+import { hasNames, namesOf } from './certificate-names.ts';
 import type { Change } from './change.ts';
 import { fits, type IssueWish, type Pair, pairIn } from './pair.ts';
-import { livesAsLongAsData, livingAsLongAsData } from './secret.ts';
+import { asCreated, livesAsLongAsData, livingAsLongAsData } from './secret.ts';
 
 const DAY = 86_400_000;
 /** Milliseconds before its end in which the operator renews its own certificate. The hourly resync brings it here in time. */
@@ -39,6 +34,7 @@ export function duePair(
   live: Secret | undefined,
   given: Secret | undefined,
   now: Date,
+  clusterDomain?: string,
 ): DuePair {
   const wanted = given && pairIn(given, now);
   if (typeof wanted === 'object') return holds(live, wanted) ? undefined : { take: wanted };
@@ -46,8 +42,12 @@ export function duePair(
     (certificateIn(pem)?.validToDate.getTime() ?? 0) - now.getTime() > milliseconds;
   const authority = { certificate: textIn(live, PAIR_KEY.authority), key: textIn(live, AUTHORITY_KEY) };
   const isOwn = authority.key !== '';
+  const names = namesOf(mysql, clusterDomain);
   if (live && typeof pairIn(live, now) === 'object') {
-    const mayStay = isOwn ? lasts(textIn(live, PAIR_KEY.certificate), RENEWAL) : mysql.spec.tlsSecret;
+    const pem = textIn(live, PAIR_KEY.certificate);
+    const mayStay = isOwn
+      ? lasts(pem, RENEWAL) && hasNames(certificateIn(pem), mysql, names)
+      : mysql.spec.tlsSecret;
     if (mayStay) return undefined;
   }
   // clients know the CA, so it stays even when the certificate is lost
@@ -55,25 +55,13 @@ export function duePair(
     fits(certificateIn(authority.certificate), authority.key) &&
     lasts(authority.certificate, AUTHORITY_RENEWAL);
   const { name } = mysql.metadata;
-  return { issue: { name, hosts: hostsOf(mysql), authority: canSign ? authority : undefined, now } };
+  return { issue: { name, ...names, authority: canSign ? authority : undefined, now } };
 }
 
 const holds = (live: Secret | undefined, { certificate, key, authority }: Pair): boolean =>
   textIn(live, PAIR_KEY.certificate) === certificate &&
   textIn(live, PAIR_KEY.key) === key &&
   textIn(live, PAIR_KEY.authority) === authority;
-
-/** All names by which clients reach the members, whatever their search path. */
-function hostsOf({ metadata: { name, namespace } }: Mysql): readonly string[] {
-  const within = (service: string) =>
-    [namespace, `${namespace}.svc`, `${namespace}.svc.cluster.local`].map((zone) => `${service}.${zone}`);
-  const services = [primaryServiceName(name), readServiceName(name)];
-  return [
-    ...services.flatMap((service) => [service, ...within(service)]),
-    ...within(`*.${nodesServiceName(name)}`),
-    'localhost',
-  ];
-}
 
 /** Created and not applied while it is missing, as `<name>-credentials` is, and for the same reason. */
 export function tlsChange(
@@ -82,7 +70,10 @@ export function tlsChange(
   pair: Pair | undefined,
 ): Change<'Secret'> | undefined {
   const kind = 'Secret';
-  if (!live) return pair && { do: 'create', kind, object: secretWith(mysql, pair, []), live: undefined };
+  if (!live)
+    return (
+      pair && { do: 'create', kind, object: asCreated(mysql, secretWith(mysql, pair, [])), live: undefined }
+    );
   if (!pair && livesAsLongAsData(mysql, live)) return undefined;
   const object = pair
     ? secretWith(mysql, pair, knownCertificates(live).slice(0, MOST_EARLIER))

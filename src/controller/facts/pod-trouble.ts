@@ -1,5 +1,6 @@
 /** Why a pod's server cannot answer yet, in words for a person. */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
+import { SERVER_CONTAINER } from '../../api/names.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 
 export interface PodTrouble {
@@ -28,14 +29,19 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   }
   // not stuck: the node may come back, and its server may be serving all the while
   if (isOnLostNode(pod)) return { why: `is on a node that is not ready: ${outOfService(pod)}`, stuck: false };
-  for (const container of [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])]) {
-    const waiting = container.state?.waiting;
-    if (ranOutOfMemory(container)) return { why: outOfMemory(pod), stuck: true };
-    const said = lastWords(container);
-    if (said) return { why: `does not start: ${said}`, stuck: true };
-    if (waiting?.reason && !STARTING.has(waiting.reason)) {
-      return { why: `${waiting.reason}${waiting.message ? `: ${waiting.message}` : ''}`, stuck: true };
-    }
+  const server = status?.containerStatuses?.find(isServer);
+  // whatever its sidecars do, and the pod is Pending for as long as one of them lacks its image
+  if (server?.state?.running && status?.podIP) return undefined;
+  for (const container of status?.initContainerStatuses ?? []) {
+    const failure = container.state?.terminated?.exitCode === 0 ? undefined : failureOf(container);
+    if (failure)
+      return { why: `has an init container ${container.name} that fails: ${failure}`, stuck: true };
+  }
+  if (server) {
+    if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true };
+    const said = lastWords(server);
+    const why = said ? `does not start: ${said}` : waitingFor(server);
+    if (why) return { why, stuck: true };
   }
   const unscheduled = status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
@@ -47,6 +53,36 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (status?.phase === 'Pending' && warning) return { why: `is Pending: ${warning}`, stuck: true };
   if (status?.phase !== 'Running') return { why: `is ${status?.phase ?? 'Pending'}`, stuck: false };
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
+}
+
+/** Why a container beside the running server keeps the pod from being Ready, and so from the read Service. */
+export function sidecarTrouble({ spec, status }: Pod): PodTrouble | undefined {
+  const all = status?.containerStatuses ?? [];
+  if (!all.find(isServer)?.state?.running) return undefined;
+  const native = status?.initContainerStatuses?.filter(({ name }) =>
+    spec?.initContainers?.some((one) => one.name === name && one.restartPolicy === 'Always'),
+  );
+  const sidecar = [...all, ...(native ?? [])].find((container) => !isServer(container) && !container.ready);
+  if (!sidecar) return undefined;
+  const failure = failureOf(sidecar);
+  return {
+    why: `has a sidecar ${sidecar.name} that ${failure ? `fails: ${failure}` : 'is not ready'}`,
+    stuck: failure !== undefined,
+  };
+}
+
+const isServer = ({ name }: ContainerStatus): boolean => name === SERVER_CONTAINER;
+
+function failureOf(container: ContainerStatus): string | undefined {
+  const end = endOf(container);
+  return end
+    ? end.message || `exit code ${end.exitCode}${end.reason ? ` (${end.reason})` : ''}`
+    : waitingFor(container);
+}
+
+function waitingFor({ state }: ContainerStatus): string | undefined {
+  const { reason, message } = state?.waiting ?? {};
+  return reason && !STARTING.has(reason) ? `${reason}${message ? `: ${message}` : ''}` : undefined;
 }
 
 /** The node controller marks the pods of a silent node as not Ready, and leaves what the kubelet said last. So no right to read nodes is needed. */
@@ -79,9 +115,11 @@ function outOfMemory({ spec }: Pod): string {
   return `OOMKilled: limit ${limit}, give it ${more} in spec.resources.limits.memory`;
 }
 
-/** Only the image is at fault, as in ErrImagePull or InvalidImageName: another one brings the member back, with all of its data. */
+/** Only an image is at fault, as in ErrImagePull or InvalidImageName: another one brings the member back, with all of its data. */
 export const lacksImage = ({ status }: Pod): boolean =>
-  status?.containerStatuses?.some(({ state }) => state?.waiting?.reason?.includes('Image')) ?? false;
+  [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses?.filter(isServer) ?? [])].some(
+    ({ state }) => state?.waiting?.reason?.includes('Image'),
+  );
 
 /** Waiting reasons of every start, no complaint. */
 export const STARTING: ReadonlySet<string> = new Set(['PodInitializing', 'ContainerCreating']);

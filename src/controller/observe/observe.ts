@@ -36,7 +36,7 @@ export interface Sources extends JobSources {
   readonly clock: () => Date;
   /** Makes certificates. */
   readonly issue: Issue;
-  readonly settings?: Pick<DesiredSettings, 'memberRouting'>;
+  readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
   /** Without it, everything is read. */
   readonly recent?: Recent | undefined;
 }
@@ -86,6 +86,7 @@ export async function observe(
     warnings,
     jobs,
     dueBackup,
+    podDefaults: sources.settings?.podDefaults,
     at: clock(),
     isPartlyRemembered: known !== undefined,
   };
@@ -120,9 +121,9 @@ async function newPair(
   mysql: Mysql,
   live: Live<Secret> | undefined,
   given: Live<Secret> | undefined,
-  { issue, clock }: Sources,
+  { issue, clock, settings }: Sources,
 ): Promise<Pair | undefined> {
-  const due = duePair(mysql, live, given, clock());
+  const due = duePair(mysql, live, given, clock(), settings?.clusterDomain);
   return due && 'issue' in due ? issue(due.issue) : due?.take;
 }
 

@@ -5,6 +5,7 @@ import type { Live } from '../../kubernetes/cluster.ts';
 import type { Access, MemberReport } from '../../mysql/members.ts';
 import type { Children } from '../desired/owned.ts';
 import type { Pair } from '../desired/pair.ts';
+import type { PodDefaults } from '../desired/settings.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
 
 export interface Observed {
@@ -32,6 +33,7 @@ export interface Observed {
   readonly jobs: Jobs;
   /** A backup that cannot wait for the schedule. Undefined: none is due. */
   readonly dueBackup: SeenBackup | undefined;
+  readonly podDefaults?: PodDefaults | undefined;
   /** When this was observed (injected clock). */
   readonly at: Date;
   /** An earlier look read the children and the claims, some seconds ago (recent.ts). */

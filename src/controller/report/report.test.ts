@@ -51,7 +51,7 @@ describe('a report on a Mysql that was changed since it was read', () => {
     stage.apply({ size: 5 });
     const { writes, failures } = await tell();
     assert.deepEqual([writes, failures.map((failure) => failure.name)], [0, ['Retryable']]);
-    assert.equal(stage.live('Mysql').status, undefined);
+    assert.deepEqual(stage.live('Mysql').status, { observedGeneration: -1 });
     assert.deepEqual(eventsIn(stage), []);
   });
 
@@ -75,7 +75,7 @@ describe('a report on a Mysql that was changed since it was read', () => {
       (await tell()).failures.map((failure) => failure.name),
       ['Retryable'],
     );
-    assert.equal(stage.live('Mysql').status, undefined);
+    assert.deepEqual(stage.live('Mysql').status, { observedGeneration: -1 });
   });
 });
 

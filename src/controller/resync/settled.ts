@@ -7,14 +7,23 @@ import { ANNOTATION, podName } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Summary } from './summary.ts';
 
+/** What the user has asked for and the function has not answered yet. */
+export function unanswered({
+  metadata: { generation, annotations = {} },
+  status,
+}: Mysql): string | undefined {
+  if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';
+  return ANNOTATION.rebuild in annotations || ANNOTATION.acceptDataLoss in annotations
+    ? 'an annotation waits'
+    : undefined;
+}
+
 /** Why the Mysql may need a look; undefined when it is proven settled. */
 export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date): string | undefined {
   const { metadata, spec, status = {} } = mysql;
-  const { name, annotations = {}, uid } = metadata;
-  // did the function answer everything that the user asked for?
-  if (status.observedGeneration !== metadata.generation) return 'its spec has not been reconciled';
-  if (ANNOTATION.rebuild in annotations || ANNOTATION.acceptDataLoss in annotations)
-    return 'an annotation waits';
+  const { name, uid } = metadata;
+  const asked = unanswered(mysql);
+  if (asked) return asked;
   if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
   if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
   if (spec.primary !== undefined && spec.size > 0 && status.primary !== podName(name, spec.primary)) {

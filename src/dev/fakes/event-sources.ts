@@ -1,5 +1,5 @@
 /**
- * On a real cluster, two sources post events to the function all the time: Knative's ApiServerSource for changes of Mysqls, their pods and Jobs
+ * On a real cluster, two sources post events to the function all the time: Knative's ApiServerSource for changes of Mysqls, their pods, Jobs and Services
  * (knative/base/source.yaml), and the watch in each member's pod. The third source, the resync, is a process of its own (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
@@ -31,11 +31,11 @@ export class EventSources {
   ) {
     const mysqls = { kind: api.kindOf(API_VERSION, KIND) };
     const pods = { kind: api.kindOf('v1', 'Pod'), labelSelector: 'app=mysql' };
-    const jobs = {
-      kind: api.kindOf('batch/v1', 'Job'),
+    const ours = [api.kindOf('batch/v1', 'Job'), api.kindOf('v1', 'Service')].map((kind) => ({
+      kind,
       labelSelector: 'app.kubernetes.io/managed-by=mysql-operator',
-    };
-    this.#forwarder = new Forwarder({ ...options, api, resources: [mysqls, pods, jobs] });
+    }));
+    this.#forwarder = new Forwarder({ ...options, api, resources: [mysqls, pods, ...ours] });
     const nudge = (namespace: string, name: string) => {
       const headers = nudgeHeaders(namespace, name, randomUUID());
       const posted = this.#forwarder.post({ headers, body: '' });

@@ -12,20 +12,17 @@ secret() { # secret KEY: its value as a SQL string literal, without line breaks 
   [ -n "$value" ] || { say "the Secret has no $1"; return 1; }
   quoted "$value"
 }
-operating_system_user() {
-  local name uid
-  while IFS=: read -r name _ uid _; do [ "$uid" != "$EUID" ] || { printf '%s' "$name"; return; }; done </etc/passwd
-}
-account() { # account NAME PASSWORD (a SQL literal)
-  printf "CREATE USER IF NOT EXISTS '%s'@'%%';\n" "$1"
-  printf "ALTER USER '%s'@'%%' %s REQUIRE SSL %s;\n" "$1" "$(identified_by "$2")" "$(account_rules)"
+account() { # account NAME PASSWORD [HOST], the password as a SQL literal
+  printf "CREATE USER IF NOT EXISTS '%s'@'%s';\n" "$1" "${3:-%}"
+  printf "ALTER USER '%s'@'%s' %s REQUIRE SSL %s;\n" "$1" "${3:-%}" "$(identified_by "$2")" "$(account_rules)"
 }
 
 root_key='root-password'; [ ! -e "$CREDENTIALS/user-root-password" ] || root_key='user-root-password'
 # Read all passwords before printing anything: if one is missing, this script must fail and not print an account without a password
 operator=$(secret operator-password); replication=$(secret replication-password); root=$(secret "$root_key")
+metrics=''; [ -z "${METRICS:-}" ] || metrics=$(secret metrics-password)
 local_user=$(operating_system_user)
-[ -n "$local_user" ] || { say "this image has no user with uid $EUID in its /etc/passwd: nobody could ask mysqld how it is"; exit 1; }
+[ -n "$local_user" ] || give_up "this image has no user with uid $EUID in its /etc/passwd: set runAsUser and fsGroup in spec.podTemplate.securityContext"
 
 echo "SET SESSION sql_log_bin = 0;"
 echo "SET SESSION sql_mode = '';"
@@ -49,6 +46,15 @@ replication_privileges | while read -r privilege; do echo "GRANT $privilege ON *
 account root "$root"
 echo "GRANT ALL ON *.* TO 'root'@'%' WITH GRANT OPTION;"
 printf "ALTER USER IF EXISTS 'root'@'localhost' %s %s;\n" "$(identified_by "$root")" "$(account_rules)" # which some users drop
+exporter="'mysql_metrics'@'127.0.0.1'"
+if [ -n "$metrics" ]; then
+  account mysql_metrics "$metrics" 127.0.0.1
+  echo "ALTER USER $exporter WITH MAX_USER_CONNECTIONS 3;"
+  echo "GRANT PROCESS, REPLICATION CLIENT ON *.* TO $exporter;"
+  echo "GRANT SELECT ON performance_schema.* TO $exporter;"
+elif [ -e "$CREDENTIALS/metrics-password" ]; then
+  echo "DROP USER IF EXISTS $exporter;"
+fi
 
 if [ "$1" = start ]; then
   echo "SET GLOBAL offline_mode = OFF;"

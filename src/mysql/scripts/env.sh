@@ -32,6 +32,10 @@ quoted() { # quoted TEXT: as a literal for SQL, and for an option file of mysql
   local text=${1//\\/\\\\}; text=${text//\'/\\\'}
   printf "'%s'" "${text//$'\n'/\\n}"
 }
+operating_system_user() { # the name of this uid; nothing when it has none
+  local name uid
+  while IFS=: read -r name _ uid _; do [ "$uid" != "$EUID" ] || { printf '%s' "$name"; return; }; done </etc/passwd
+}
 # The server knows the local account by the operating system's user who connects (auth_socket): there is no password that could leak.
 # Without LANG, as in the official image, the client would speak latin1 and turn other names into question marks.
 CLIENT_COMMAND=("$MYSQL" --no-defaults --default-character-set=utf8mb4 --batch --skip-column-names --socket="$SOCKET" --user=mysql)

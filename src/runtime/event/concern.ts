@@ -5,6 +5,7 @@
 import {
   API_VERSION,
   clusterOfJob,
+  clusterOfService,
   isNamespace,
   jobOfPod,
   KIND,
@@ -23,9 +24,18 @@ export interface Hint {
   readonly namespace: string | undefined;
 }
 
-/** `job`: the Job that the event may be about, or whose pod. Its labels know better than its name. */
+/**
+ * `job`: the Job that the event may be about, or whose pod. Its labels know better than its name. `also`: another Mysql that could own an object
+ * of this name.
+ */
 export type Concern =
-  | { readonly is: 'mysql'; readonly ref: MysqlRef; readonly trigger: string; readonly job?: MysqlRef }
+  | {
+      readonly is: 'mysql';
+      readonly ref: MysqlRef;
+      readonly trigger: string;
+      readonly job?: MysqlRef;
+      readonly also?: MysqlRef;
+    }
   /** A valid event that concerns no Mysql: it is about another kind, or about a pod that is not a member. */
   | { readonly is: 'nobody'; readonly why: string; readonly job?: MysqlRef }
   | { readonly is: 'malformed'; readonly why: string };
@@ -37,6 +47,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   ['mysqls', KIND],
   ['pods', 'Pod'],
   ['jobs', 'Job'],
+  ['services', 'Service'],
 ]);
 const ADAPTER = /^dev\.knative\.apiserver\.(ref|resource)\.(add|update|delete)$/;
 
@@ -45,10 +56,14 @@ const LABEL = /^[a-z0-9]([-a-z0-9]*[a-z0-9])?$/;
 const isName = (text: string): boolean =>
   text.length <= 253 && text.split('.').every((part) => LABEL.test(part));
 
-export function concernOf(hint: Hint): Concern {
+/** In place of a name: all Mysqls whose events may have been lost. */
+export const MISSED = '*';
+
+/** `ownNamespace`: where the adapter runs. Undefined: its pods are like any others. */
+export function concernOf(hint: Hint, ownNamespace?: string): Concern {
   if (hint.type === NUDGE || hint.type === RESYNC) return fromSubject(hint);
   return ADAPTER.test(hint.type)
-    ? fromAdapter(hint)
+    ? fromAdapter(hint, ownNamespace)
     : { is: 'nobody', why: `events of type ${hint.type} are not ours` };
 }
 
@@ -64,7 +79,7 @@ function fromSubject({ type, subject }: Hint): Concern {
 }
 
 /** The extensions name the object. Where a sender left them out, the subject does: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`. */
-function fromAdapter(hint: Hint): Concern {
+function fromAdapter(hint: Hint, ownNamespace: string | undefined): Concern {
   const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(hint.subject ?? '');
   const kind = hint.kind ?? KINDS.get(path?.[3] ?? '');
   const apiVersion = hint.apiversion ?? path?.[1];
@@ -75,12 +90,25 @@ function fromAdapter(hint: Hint): Concern {
   }
   if (kind === KIND && apiVersion === API_VERSION)
     return { is: 'mysql', ref: { namespace, name }, trigger: hint.type };
+  const trigger = `${hint.type} ${kind}`;
+  if (kind === 'Service' && apiVersion === 'v1') {
+    const owner = clusterOfService(name);
+    return {
+      is: 'mysql',
+      ref: { namespace, name: owner },
+      trigger,
+      ...(owner !== name && { also: { namespace, name } }),
+    };
+  }
   const isPod = kind === 'Pod' && apiVersion === 'v1';
+  // a Deployment's pods end in five characters, and no ordinal has so many
+  if (isPod && namespace === ownNamespace && /^apiserversource-.*[a-z0-9]{5}$/.test(name))
+    return { is: 'mysql', ref: { namespace, name: MISSED }, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';
   const job = isJob ? name : isPod && jobOfPod(name);
   const cluster = job ? clusterOfJob(job) : isPod && parsePodName(name)?.cluster;
   const ofJob = job ? { job: { namespace, name: job } } : {};
   return cluster
-    ? { is: 'mysql', ref: { namespace, name: cluster }, trigger: `${hint.type} ${kind}`, ...ofJob }
+    ? { is: 'mysql', ref: { namespace, name: cluster }, trigger, ...ofJob }
     : { is: 'nobody', why: `${kind} ${namespace}/${name} belongs to no Mysql`, ...ofJob };
 }

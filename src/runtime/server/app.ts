@@ -22,6 +22,8 @@ export interface AppOptions {
   readonly promise?: 'taken' | 'finished';
   /** The Mysql that a Job works for. Where it gives none, the name in the event decides. */
   readonly jobOwner?: (job: MysqlRef) => Promise<MysqlRef | undefined>;
+  /** Where the adapter runs. An event about its pods is a hint for the name MISSED. */
+  readonly adapterNamespace?: string;
   readonly later?: Later;
 }
 
@@ -53,7 +55,7 @@ export function createApp(options: AppOptions): Express {
 
   async function outcomeOf(request: Request): Promise<Outcome> {
     const hint = parseEvent(request.headers, Buffer.isBuffer(request.body) ? request.body.toString() : '');
-    const named = concernOf(hint);
+    const named = concernOf(hint, options.adapterNamespace);
     if (named.is === 'malformed') throw new Malformed(named.why);
     const owner = named.job && (await options.jobOwner?.(named.job));
     const concern: Concern = owner ? { is: 'mysql', ref: owner, trigger: `${hint.type} Job` } : named;
@@ -61,6 +63,8 @@ export function createApp(options: AppOptions): Express {
       log.debug({ why: concern.why }, 'event ignored');
       return 'done';
     }
+    // its failure is in the log
+    if (concern.also) queue.hint(concern.also, concern.trigger).catch(() => undefined);
     return withinBudget(
       queue.hint(concern.ref, concern.trigger, traceOf(request)).then(outcomeAfter, (): Outcome => 'retry'),
       soFar,

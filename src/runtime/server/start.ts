@@ -2,6 +2,7 @@
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
+import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import { type AppOptions, createApp } from './app.ts';
 import { logged, type Reconcile } from './pass-log.ts';
@@ -10,7 +11,10 @@ import { Queue } from './queue.ts';
 import type { Later } from './timer.ts';
 import type { WorkerLimits } from './workers.ts';
 
-export interface ServerOptions extends Patience, WorkerLimits, Pick<AppOptions, 'promise' | 'jobOwner'> {
+export interface ServerOptions
+  extends Patience,
+    WorkerLimits,
+    Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace'> {
   readonly reconcile: Reconcile;
   readonly log: Logger;
   /** TCP port; 0 lets the kernel choose. */
@@ -26,6 +30,8 @@ export interface ServerOptions extends Patience, WorkerLimits, Pick<AppOptions, 
 
 export interface RunningServer {
   readonly port: number;
+  /** As an event about this Mysql would. */
+  hint(ref: MysqlRef, trigger: string): void;
   /** Takes no more events and waits for the passes that run or wait, at most for the drain deadline; true when all ended in time. */
   close(): Promise<boolean>;
 }
@@ -71,7 +77,9 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     server.closeAllConnections();
     return drained;
   };
-  return { port: (server.address() as AddressInfo).port, close };
+  // the failure of a pass is in the log
+  const hint = (ref: MysqlRef, trigger: string): void => void queue.hint(ref, trigger).catch(() => undefined);
+  return { port: (server.address() as AddressInfo).port, hint, close };
 }
 
 async function inTime(work: Promise<unknown>, deadline: number): Promise<boolean> {

@@ -107,6 +107,22 @@ export const VALUES = {
     default: false,
     schema: { type: 'boolean' },
   },
+  platformIds: {
+    about:
+      'Members and Jobs leave their uid and gid to the platform, unless the Mysql sets them. For OpenShift',
+    default: false,
+    schema: { type: 'boolean' },
+  },
+  clusterDomain: {
+    about: "The Kubernetes cluster's DNS domain, for certificates. Empty: that of the operator's own pod",
+    default: '',
+    schema: { type: 'string', pattern: '^([\\w-]+[.]?)*$' },
+  },
+  exporterImage: {
+    about: 'The mysqld_exporter of spec.metrics, for example from a mirror. Empty: that of the release',
+    default: '',
+    schema: { type: 'string', pattern: '^\\S*$' },
+  },
   identityEndpoints: {
     about:
       "Endpoints besides Amazon S3 that get the archiver's own identity, for example [https://s3.example.com]",
@@ -185,15 +201,23 @@ const LOST_NODE = ['unreachable', 'not-ready'].map((taint) => ({
   tolerationSeconds: 10,
 }));
 
+/** Nothing while the value is empty or false. */
+const variableFrom = (variable: string, value: string, text: string): string =>
+  `\n{{- with .Values.${value} }}\n        - name: ${variable}\n          value: {{ ${text} }}\n{{- end }}`;
+
 const ARCHIVER_ENV = '- /app/archive.cjs\n        env:';
 const STORE_POLICY = Object.entries({
   IDENTITY_ENDPOINTS: 'identityEndpoints',
   IDENTITY_BUCKETS: 'identityBuckets',
   ALLOWED_ENDPOINTS: 'allowedEndpoints',
-}).map(
-  ([variable, value]) =>
-    `\n{{- with .Values.${value} }}\n        - name: ${variable}\n          value: {{ join "," . | quote }}\n{{- end }}`,
-);
+}).map(([variable, value]) => variableFrom(variable, value, 'join "," . | quote'));
+
+const RECONCILER_ENV = '\n      - env:';
+const RECONCILER_SETTINGS = Object.entries({
+  PLATFORM_IDS: 'platformIds',
+  CLUSTER_DOMAIN: 'clusterDomain',
+  EXPORTER_IMAGE: 'exporterImage',
+}).map(([variable, value]) => variableFrom(variable, value, 'quote .'));
 
 /** Adds the proxy variables after this beginning of a container's env. */
 function withProxy(env: string, prefix: string): readonly [string, string] {
@@ -222,7 +246,8 @@ const operatorTemplate = ({ operator, image }: ChartSource): string => {
       `\n{{- if .Values.leaveLostNodes }}\n      tolerations: ${JSON.stringify(LOST_NODE)}\n{{- end }}\n      containerConcurrency:`,
     ],
     [ARCHIVER_ENV, ARCHIVER_ENV + STORE_POLICY.join('')],
-    withProxy('\n      - env:', 'JOB_'),
+    [RECONCILER_ENV, RECONCILER_ENV + RECONCILER_SETTINGS.join('')],
+    withProxy(RECONCILER_ENV, 'JOB_'),
     withProxy('/app/archive.cjs\n        env:', ''),
     ["schedule: '*/5 * * * *'", "schedule: '*/{{ .Values.resyncMinutes }} * * * *'"],
     [

@@ -18,6 +18,7 @@ export interface Suite {
   readonly nextMysqlImage?: string | undefined;
   /** An S3 server (versitygw) that the nodes have or can get: backups go there. */
   readonly s3Image?: string | undefined;
+  readonly exporterImage?: string | undefined;
   /** What the suite monitoring watches the operator with. */
   readonly prometheusImage: string;
   readonly stateMetricsImage: string;

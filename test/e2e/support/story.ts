@@ -84,7 +84,7 @@ export async function sourceKnows(namespace: string): Promise<void> {
   await eventually('one adapter runs', 60, async () => (await adapterPodNames()).length === 1);
 }
 
-function storyIn(namespace: string): Story {
+export function storyIn(namespace: string): Story {
   const here = (...args: readonly string[]) => kubectl('-n', namespace, ...args);
   const get: Story['get'] = async (resource, name) => {
     const text = await here('get', resource, name, '--ignore-not-found', '-o', 'json');

@@ -697,7 +697,7 @@ export const guards: readonly Guard[] = [
     name: 'skipped-series',
     against: 'an image whose server cannot open the data takes down the first member',
     file: 'src/controller/decide/invalid.ts',
-    find: '...refusedUpgrade(facts), ',
+    find: '...refusedUpgrade(facts),',
     replace: '',
     killers: ['src/controller/decide/invalid.test.ts'],
   },
@@ -1473,5 +1473,13 @@ export const guards: readonly Guard[] = [
     find: 'if (!manifest) return { missingBackup: backup };',
     replace: 'if (!manifest) return {};',
     killers: ['src/controller/reconcile.backup.test.ts'],
+  },
+  {
+    name: 'sidecar-halts-rollout',
+    against: 'a sidecar that fails is rolled out to all members, and the read Service is left without any',
+    file: 'src/controller/decide/sidecars.ts',
+    find: '  staying.some(({ outdated }) => outdated)\n',
+    replace: '  staying.length === 0\n',
+    killers: ['src/controller/decide/sidecars.test.ts'],
   },
 ];

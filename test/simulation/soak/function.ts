@@ -10,6 +10,9 @@ export interface Measured {
   /** MiB: resident memory of the process, and its heap after a garbage collection. */
   readonly rss: number;
   readonly heap: number;
+  /** MiB: the most resident memory so far. */
+  readonly peak: number;
+  readonly cpuSeconds: number;
   /** How many there are of each kind of libuv handle or request, and of `file descriptors`. */
   readonly handles: Readonly<Record<string, number>>;
 }
@@ -21,7 +24,14 @@ function measured(): Measured {
   globalThis.gc?.();
   const handles: Record<string, number> = { 'file descriptors': readdirSync('/proc/self/fd').length };
   for (const kind of process.getActiveResourcesInfo()) handles[kind] = (handles[kind] ?? 0) + 1;
-  return { rss: mebibytes(rss), heap: mebibytes(process.memoryUsage().heapUsed), handles };
+  const { maxRSS, userCPUTime, systemCPUTime } = process.resourceUsage();
+  return {
+    rss: mebibytes(rss),
+    heap: mebibytes(process.memoryUsage().heapUsed),
+    peak: mebibytes(maxRSS * 1_024),
+    cpuSeconds: (userCPUTime + systemCPUTime) / 1e6,
+    handles,
+  };
 }
 
 async function main(api: string): Promise<void> {

@@ -71,6 +71,7 @@ const OBJECT = 'model.json';
 
 /** By the name of the command or the script. */
 export const STEPS: Readonly<Record<string, Step>> = {
+  passwd: { takes: 100, run: async () => undefined },
   check: { takes: 1_000, patience: 600_000, run: check },
   clone: { takes: 6_000, patience: 60_000, run: clone },
   upload: { takes: 6_000, run: upload },

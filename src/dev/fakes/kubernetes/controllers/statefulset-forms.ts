@@ -50,6 +50,7 @@ export function podFor(set: JsonObject, ordinal: number): JsonObject {
 export const claimsFor = (set: JsonObject, ordinal: number): JsonObject[] =>
   objectsAt(set, 'spec', 'volumeClaimTemplates').map((template) => ({
     metadata: {
+      ...objectAt(template, 'metadata'),
       name: `${nameOf(template)}-${nameOf(set)}-${ordinal}`,
       labels: {
         ...objectAt(template, 'metadata', 'labels'),

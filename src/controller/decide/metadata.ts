@@ -1,0 +1,18 @@
+import { identityOf, type Kind, type Live } from '../../kubernetes/cluster.ts';
+import type { Action } from '../actions/action.ts';
+import { metadataPatch, NEVER_PRUNED } from '../desired/common-metadata.ts';
+import { isOurs } from '../desired/owner.ts';
+import type { Facts } from '../facts/facts.ts';
+
+/** A duty: Secrets and volume claims get the labels and annotations that other objects get by their apply. */
+export function keepMetadata({ observed: { mysql, children, bindings, claims } }: Facts): readonly Action[] {
+  const patch = (kind: Kind, live: Live | undefined, own?: typeof NEVER_PRUNED): Action[] => {
+    const marks = live && isOurs(mysql, live) && metadataPatch(mysql, live.metadata, own);
+    return marks ? [{ do: 'patchMetadata', target: identityOf(kind, live), marks }] : [];
+  };
+  return [
+    ...[children.secret, children.tls].flatMap((live) => patch('Secret', live, NEVER_PRUNED)),
+    ...Object.values(bindings).flatMap((live) => patch('Secret', live)),
+    ...claims.flatMap((live) => patch('PersistentVolumeClaim', live)),
+  ];
+}

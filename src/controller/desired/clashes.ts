@@ -1,0 +1,99 @@
+/** What a spec names that the operator needs for itself. Each is refused by its field, since one of the two would silently lose. */
+import { posix } from 'node:path';
+import type { Container } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { DOMAIN, ownedLabels } from '../../api/names.ts';
+import { listOf } from './job-placement.ts';
+import { ownPod } from './pod-template.ts';
+
+const FIELD = 'spec.podTemplate';
+
+/** What the scripts of a member read beside the variables that its container has. A test compares the two. */
+export const SCRIPT_VARIABLES: ReadonlySet<string> = new Set(
+  `ADOPT AGENT_TOKEN ALERT_SECONDS ARCHIVE_EVERY ARCHIVE_LATE AT_ONCE CGROUP CLONE_USER CONFIG CREDENTIALS DONORS_FILE EXTRA_CONFIG HOST_NAME INIT_SQL
+  INIT_SQL_KIND LOOK MEASURE_EVERY METRICS MYSQL MYSQLD MYSQLD_INIT_OPTIONS MYSQLD_VERSION POD_INFO POD_IP REJECTED_TICKS REPEAT ROUTE_LAG RUN
+  SHUTDOWN_IDLE SILENT SQL_PORT TERMINATION_LOG TICK_SECONDS TIMER_SLACK TLS TRUST TZINFO_TO_SQL USAGE_SETTLES VOLUME XCOM_PORT ZONEINFO`.split(
+    /\s+/,
+  ),
+);
+
+export const clashesIn = (mysql: Mysql): readonly string[] => [...inPod(mysql), ...inMetadata(mysql.spec)];
+
+function inPod(mysql: Mysql): readonly string[] {
+  const user = mysql.spec.podTemplate;
+  if (!user) return [];
+  const { env = [], volumes = [], volumeMounts = [] } = user;
+  // with /etc/passwd, whatever the installer has chosen
+  const own = ownPod(mysql, { platformIds: true });
+  const ownContainers = [...own.containers, ...(own.initContainers ?? [])];
+  const [server] = own.containers;
+  const ownVolumes = ['data', ...namesOf(own.volumes)];
+  const allVolumes = [...ownVolumes, ...namesOf(volumes)];
+  const taken = (field: string): string =>
+    `${FIELD}.${field} is a name that the operator uses: choose another one`;
+  const unknown = (field: string, mounts: Container['volumeMounts']): string[] =>
+    namesOf(listOf(mounts))
+      .filter((name) => !allVolumes.includes(name))
+      .map((name) => `${FIELD}.${field} names the volume ${name}: add it to ${FIELD}.volumes`);
+  const ofContainer = (list: string, { name, ports, volumeMounts: mounts }: Container): string[] => [
+    ...(namesOf(ownContainers).includes(name) ? [taken(`${list}[${name}]`)] : []),
+    ...listOf(ports)
+      .filter((port) => ownContainers.some((one) => one.ports?.some((ours) => isSamePort(ours, port))))
+      .map(
+        (port) =>
+          `${FIELD}.${list}[${name}] has the name or number of an operator's port (${port.containerPort}): choose another one`,
+      ),
+    ...unknown(`${list}[${name}].volumeMounts`, mounts),
+  ];
+  return [
+    ...(['containers', 'initContainers'] as const).flatMap(
+      (list) => user[list]?.flatMap((one) => ofContainer(list, one)) ?? [],
+    ),
+    ...namesOf(user.initContainers)
+      .filter((name) => namesOf(user.containers).includes(name))
+      .map((name) => `${FIELD}.initContainers[${name}] has the name of a sidecar: choose another one`),
+    ...namesOf(volumes).flatMap((name) => (ownVolumes.includes(name) ? taken(`volumes[${name}]`) : [])),
+    ...namesOf(env).flatMap((name) => {
+      if (SCRIPT_VARIABLES.has(name) || namesOf(server?.env).includes(name)) return taken(`env[${name}]`);
+      return name.startsWith('MYSQL_')
+        ? `${FIELD}.env[${name}] would be ignored, or misdirect the pod's own client: use spec.users, spec.databases, spec.credentialsSecret or spec.config`
+        : [];
+    }),
+    ...volumeMounts.flatMap(({ mountPath }) => {
+      const ours = server?.volumeMounts?.find((one) => overlap(one.mountPath, mountPath));
+      return ours
+        ? `${FIELD}.volumeMounts[${mountPath}] overlaps the operator's ${ours.mountPath}: choose another path`
+        : [];
+    }),
+    ...unknown('volumeMounts', volumeMounts),
+    ...(user.securityContext?.runAsUser === 0
+      ? [`${FIELD}.securityContext.runAsUser is 0, but mysqld does not run as root: choose another uid`]
+      : []),
+  ];
+}
+
+const namesOf = (items: readonly { readonly name: string }[] = []): string[] => items.map(({ name }) => name);
+
+type Port = NonNullable<Container['ports']>[number];
+const isSamePort = (ours: Port, { name, containerPort, protocol = 'TCP' }: Port): boolean =>
+  ours.name === name || (ours.containerPort === containerPort && protocol === 'TCP');
+
+function overlap(a: string, b: string): boolean {
+  const [one, other] = [posix.normalize(`${a}/`), posix.normalize(`${b}/`)];
+  return one.startsWith(other) || other.startsWith(one);
+}
+
+function inMetadata({ commonMetadata, services }: MysqlSpec): readonly string[] {
+  const places = { commonMetadata, 'services.primary': services?.primary, 'services.read': services?.read };
+  const isOurs = (key: string): boolean =>
+    key.startsWith(`${DOMAIN}/`) ||
+    Object.hasOwn(ownedLabels(''), key) ||
+    key.startsWith('kubernetes.io/service-account.');
+  return Object.entries(places).flatMap(([field, place]) =>
+    (['labels', 'annotations'] as const).flatMap((kind) =>
+      Object.keys(place?.[kind] ?? {})
+        .filter(isOurs)
+        .map((key) => `spec.${field}.${kind}[${key}] is set by the operator: remove it`),
+    ),
+  );
+}

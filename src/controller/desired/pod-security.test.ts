@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aMysql } from '../../../test/support/settings.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { backupJob, verifyJob } from './backup.ts';
+import { podTemplate } from './pod-template.ts';
+import { restoreJob } from './restore.ts';
+import type { PodDefaults } from './settings.ts';
+
+const backup = { store: { bucket: 'backups' } };
+const SAFE = {
+  runAsNonRoot: true,
+  fsGroupChangePolicy: 'OnRootMismatch',
+  seccompProfile: { type: 'RuntimeDefault' },
+};
+
+function podsOf(spec: Partial<MysqlSpec>, defaults?: PodDefaults) {
+  const mysql = aMysql({ backup, ...spec });
+  return [
+    podTemplate(mysql, defaults),
+    ...[backupJob, verifyJob].map(
+      (job) => job(mysql, backup, 'operator', defaults).spec?.jobTemplate.spec?.template,
+    ),
+    restoreJob(mysql, {}, 'operator', defaults).spec?.template,
+  ].map((template) => template?.spec ?? assert.fail());
+}
+
+test('members and Jobs run as the spec says, or else as the installer does', () => {
+  const own = { runAsUser: 1001, fsGroup: 1001 };
+  for (const [securityContext, platformIds, ids] of [
+    [undefined, false, { runAsUser: 999, runAsGroup: 999, fsGroup: 999 }],
+    [{}, false, {}],
+    [undefined, true, {}],
+    [own, true, own],
+  ] as const)
+    for (const pod of podsOf(
+      { podTemplate: { ...(securityContext && { securityContext }) } },
+      { platformIds },
+    ))
+      assert.deepEqual(pod.securityContext, { ...SAFE, ...ids });
+});
+
+test('under another uid, the first container writes the /etc/passwd of the others', () => {
+  for (const { initContainers = [], containers } of podsOf({ podTemplate: { securityContext: {} } })) {
+    const all = [...initContainers, ...containers];
+    assert.equal(all[0]?.command?.[1], '/etc/mysql-operator/passwd.sh');
+    assert.deepEqual(
+      all.map(({ volumeMounts }) => volumeMounts?.some(({ mountPath }) => mountPath === '/etc/passwd')),
+      all.map((_, index) => index > 0),
+    );
+  }
+  assert.doesNotMatch(JSON.stringify(podsOf({})), /passwd/);
+});

@@ -1,0 +1,13 @@
+#!/usr/bin/env bash
+# The init container of a pod whose uid the image may not know. It writes the /etc/passwd of the other containers: auth_socket admits only a uid
+# with a name.
+set -euo pipefail
+. "${BASH_SOURCE%/*}/env.sh"
+advice='set fsGroup in spec.podTemplate.securityContext'
+[ -r "$CREDENTIALS/operator-password" ] || give_up "uid $EUID cannot read the passwords: $advice"
+for folder in "$VOLUME" "$DATA"; do
+  [ ! -e "$folder" ] || [ -w "$folder" ] || give_up "uid $EUID cannot write to $folder: $advice, or run as the owner of these files"
+done
+entries=$(cat /etc/passwd 2>/dev/null) || :
+[ -n "$(operating_system_user)" ] || entries+=$'\n'"uid$EUID:x:$EUID:${GROUPS[0]}::/tmp:/sbin/nologin"
+printf '%s\n' "$entries" >"$RUN/passwd"

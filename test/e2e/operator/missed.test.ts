@@ -1,0 +1,63 @@
+/** Changes that Knative's adapter does not report, or did not. Prints how long each took; the resync is suspended throughout. */
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { setTimeout as pause } from 'node:timers/promises';
+import { spreadOf } from '../../support/spread.ts';
+import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { TEST_LABEL } from '../support/names.ts';
+import { atZero, scaleAdapter } from '../support/operator.ts';
+import { lightMysql } from '../support/samples.ts';
+import { type Story, story, storyIn } from '../support/story.ts';
+
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
+
+async function secondsUntil(at: Story, resource: string, name: string): Promise<number> {
+  const began = performance.now();
+  await eventually(`${resource} ${name} is there`, 60, () => at.get(resource, name));
+  return (performance.now() - began) / 1_000;
+}
+
+story('a Mysql that no adapter has seen is reconciled when the next one starts', async (at) => {
+  await scaleAdapter(0);
+  try {
+    await at.apply(lightMysql('unseen'));
+    assert.deepEqual((await at.get('mysql', 'unseen')).status, { observedGeneration: -1 });
+  } finally {
+    await scaleAdapter(1);
+  }
+  await at.until('unseen', 'WaitingForPods', 60);
+});
+
+story(
+  'a Mysql that comes with its namespace gets its objects',
+  async () => {
+    const seconds: number[] = [];
+    for (let round = 0; round < ROUNDS; round += 1) {
+      const name = `story-${randomBytes(4).toString('hex')}`;
+      const namespace = {
+        apiVersion: 'v1',
+        kind: 'Namespace',
+        metadata: { name, labels: { [TEST_LABEL]: '' } },
+      };
+      if (round % 10 === 0) await atZero();
+      await kubectlWith(JSON.stringify(namespace), 'apply', '-f', '-');
+      // across the seconds in which the adapter is replaced
+      await pause((round % 10) * 300);
+      const at = storyIn(name);
+      await at.apply(lightMysql('db', { size: 0 }));
+      seconds.push(await secondsUntil(at, 'secret', 'db-credentials'));
+    }
+    console.log(`seconds until the first object, of ${ROUNDS}: ${JSON.stringify(spreadOf(seconds))}`);
+  },
+  { minutes: 5 + ROUNDS },
+);
+
+story('a deleted Service comes back', async (at) => {
+  await at.apply(lightMysql('db', { size: 0 }));
+  await at.until('db', 'Hibernated', 60);
+  await atZero();
+  for (const name of ['db', 'db-read', 'db-nodes']) {
+    await at.kubectl('delete', 'service', name, '--wait=false');
+    console.log(`${name} is back after ${(await secondsUntil(at, 'service', name)).toFixed(1)} s`);
+  }
+});
