@@ -5,7 +5,7 @@ import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
 const SUITES: Readonly<Record<string, readonly string[]>> = {
   unit: ['test/{simulation,contract,repo}/**/*.test.ts', 'src/**/*.test.ts'],
-  integration: ['test/integration/**/*.test.ts'],
+  integration: ['test/{integration,gitops}/**/*.test.ts'],
   mysqld: ['test/mysqld/*.test.ts'],
   apps: ['test/apps/*.test.ts'],
   register: ['test/linearizability/*.test.ts'],

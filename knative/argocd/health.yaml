@@ -1,0 +1,26 @@
+# A health check for Argo CD: kubectl patch configmap argocd-cm --namespace argocd --patch-file health.yaml
+data:
+  resource.customizations.health.example.com_Mysql: |
+    local status = obj.status or {}
+    local conditions = {}
+    for _, condition in ipairs(status.conditions or {}) do
+      conditions[condition.type] = condition
+    end
+    local function holds(name)
+      return conditions[name] ~= nil and conditions[name].status == "True"
+    end
+    local ready = conditions.Ready
+    if ready == nil or status.observedGeneration ~= obj.metadata.generation then
+      return { status = "Progressing", message = "Waiting for the operator." }
+    end
+    if holds("Ready") then
+      return { status = "Healthy", message = ready.message }
+    end
+    if ready.reason == "Paused" then
+      return { status = "Suspended", message = ready.message }
+    end
+    -- a rolling update lacks a member, and must not fail the sync for that
+    if holds("Degraded") and not holds("Progressing") then
+      return { status = "Degraded", message = conditions.Degraded.message }
+    end
+    return { status = "Progressing", message = ready.message }
