@@ -41,6 +41,11 @@ test('npm run bench:tenants archives beside four stalled stores', { skip: noMysq
   assert.equal(archived, 1);
 });
 
+test('npm run bench:fleet counts the requests of its failovers', async () => {
+  const { mysqls, requests, peakMiB } = JSON.parse(await lastLineOf('bench:fleet', '--mysqls 2 --speed 20'));
+  assert.ok(mysqls === 2 && requests > 0 && peakMiB > 0);
+});
+
 test('npm run bench:sql has a ratio', { skip: noMysqld || noCgroup || noSysbench }, async () => {
   const { name, ratio } = JSON.parse(
     await lastLineOf('bench:sql', '--size 1 --rows 1000 --turns 1 --seconds 1'),
