@@ -107,7 +107,10 @@ describe('the archive', { concurrency: 1 }, () => {
         'CREATE TABLE app.big (id INT PRIMARY KEY, n INT, v LONGBLOB); INSERT INTO app.big VALUES (1, 0, NULL)',
       );
       await application.sql('UPDATE app.big SET n = n + 1, v = REPEAT(n % 10, 4000000);'.repeat(updates));
+      // when the interval ends, it is the next write that wakes the operator
+      await application.start();
       await next('a backup after the log has outgrown the data', upgraded);
+      await application.stop();
       await at.apply(realMysql('again', { ...spec, restore: { name: 'shop' } }));
       await at.until('again', 'Healthy', 300);
       assert.equal(Number(await (await workloadOn(at, 'again')).sql('SELECT n FROM app.big')), updates);
