@@ -4,6 +4,7 @@ import { obstacleTo } from '../../mysql/upgrade.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
 import { clashesIn } from '../desired/clashes.ts';
 import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memory.ts';
+import { faultsInMetadata } from '../desired/metadata-faults.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 
@@ -69,6 +70,7 @@ function faultsOf(facts: Facts): readonly string[] {
     ...refusedMemory(facts),
     ...refusedConfig(spec.config),
     ...clashesIn(facts.observed.mysql),
+    ...faultsInMetadata(spec),
   ];
 }
 

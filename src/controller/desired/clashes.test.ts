@@ -5,6 +5,7 @@ import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { readScripts } from '../../mysql/scripts.ts';
 import { clashesIn, SCRIPT_VARIABLES } from './clashes.ts';
+import { faultsInMetadata } from './metadata-faults.ts';
 
 const image = 'any:1';
 const own = { volumes: [{ name: 'own', emptyDir: {} }] };
@@ -54,6 +55,8 @@ const REFUSED: readonly (readonly [Partial<MysqlSpec>, string])[] = [
     { services: { read: { labels: { 'mysql.example.com/cluster': 'b' } } } },
     'services.read.labels[mysql.example.com/cluster]',
   ],
+  [{ commonMetadata: { labels: { team: 'check out' } } }, 'commonMetadata.labels[team]'],
+  [{ commonMetadata: { annotations: { 'my note': 'any text' } } }, 'commonMetadata.annotations[my note]'],
   [{ certificate: { ipAddresses: ['10.0.0.256'] } }, 'certificate.ipAddresses:'],
 ];
 
@@ -76,7 +79,7 @@ test('what only resembles a name of ours is no clash, nor is a malformed list an
     { podTemplate: { env: [{ name: 'TZ' }, { name: 'LD_PRELOAD' }, { name: 'TMPDIR' }] } },
     { commonMetadata: { labels: { 'app.kubernetes.io/part-of': 'shop', constructor: 'a' } } },
   ])
-    assert.deepEqual(clashesIn(aMysql(spec)), []);
+    assert.deepEqual([...clashesIn(aMysql(spec)), ...faultsInMetadata(aMysql(spec).spec)], []);
 });
 
 test('all variables that the scripts take from their environment are reserved', () => {

@@ -1,8 +1,7 @@
-/** What a spec names that the operator needs for itself. Each is refused by its field, since one of the two would silently lose. */
+/** What spec.podTemplate names that the operator needs for itself. Each is refused by its field, since one of the two would silently lose. */
 import { posix } from 'node:path';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
-import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
-import { DOMAIN, ownedLabels } from '../../api/names.ts';
+import type { Mysql } from '../../api/mysql.ts';
 import { listOf } from './job-placement.ts';
 import { ownPod } from './pod-template.ts';
 
@@ -17,9 +16,7 @@ export const SCRIPT_VARIABLES: ReadonlySet<string> = new Set(
   ),
 );
 
-export const clashesIn = (mysql: Mysql): readonly string[] => [...inPod(mysql), ...inMetadata(mysql.spec)];
-
-function inPod(mysql: Mysql): readonly string[] {
+export function clashesIn(mysql: Mysql): readonly string[] {
   const user = mysql.spec.podTemplate;
   if (!user) return [];
   const { env = [], volumes = [], volumeMounts = [] } = user;
@@ -81,19 +78,4 @@ const isSamePort = (ours: Port, { name, containerPort, protocol = 'TCP' }: Port)
 function overlap(a: string, b: string): boolean {
   const [one, other] = [posix.normalize(`${a}/`), posix.normalize(`${b}/`)];
   return one.startsWith(other) || other.startsWith(one);
-}
-
-function inMetadata({ commonMetadata, services }: MysqlSpec): readonly string[] {
-  const places = { commonMetadata, 'services.primary': services?.primary, 'services.read': services?.read };
-  const isOurs = (key: string): boolean =>
-    key.startsWith(`${DOMAIN}/`) ||
-    Object.hasOwn(ownedLabels(''), key) ||
-    key.startsWith('kubernetes.io/service-account.');
-  return Object.entries(places).flatMap(([field, place]) =>
-    (['labels', 'annotations'] as const).flatMap((kind) =>
-      Object.keys(place?.[kind] ?? {})
-        .filter(isOurs)
-        .map((key) => `spec.${field}.${kind}[${key}] is set by the operator: remove it`),
-    ),
-  );
 }

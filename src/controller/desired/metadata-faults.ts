@@ -1,0 +1,32 @@
+/** Labels and annotations of the spec that are the operator's own, or that the API server would refuse on each object without naming the field. */
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { DOMAIN, ownedLabels } from '../../api/names.ts';
+
+/** Kubernetes documentation, Labels and Selectors: syntax and character set. */
+const NAME = '[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?';
+const KEY = new RegExp(`^([A-Za-z0-9]([-A-Za-z0-9.]{0,251}[A-Za-z0-9])?/)?${NAME}$`);
+const VALUE = new RegExp(`^(${NAME})?$`);
+const SYNTAX = 'use up to 63 letters, digits, "-", "_" and ".", with a letter or digit at each end';
+
+const isOurs = (key: string): boolean =>
+  key.startsWith(`${DOMAIN}/`) ||
+  Object.hasOwn(ownedLabels(''), key) ||
+  key.startsWith('kubernetes.io/service-account.');
+
+function faultOf(kind: 'labels' | 'annotations', key: string, value: string): string | undefined {
+  if (isOurs(key)) return 'is set by the operator: remove it';
+  if (!KEY.test(key)) return `is not a valid key: after an optional prefix such as example.com/, ${SYNTAX}`;
+  return kind === 'labels' && !VALUE.test(value) ? `has an invalid value: ${SYNTAX}` : undefined;
+}
+
+export function faultsInMetadata({ commonMetadata, services }: MysqlSpec): readonly string[] {
+  const places = { commonMetadata, 'services.primary': services?.primary, 'services.read': services?.read };
+  return Object.entries(places).flatMap(([field, place]) =>
+    (['labels', 'annotations'] as const).flatMap((kind) =>
+      Object.entries(place?.[kind] ?? {}).flatMap(([key, value]) => {
+        const fault = faultOf(kind, key, value);
+        return fault ? `spec.${field}.${kind}[${key}] ${fault}` : [];
+      }),
+    ),
+  );
+}
