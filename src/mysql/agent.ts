@@ -13,8 +13,9 @@ const DDL_COUNTERS =
   " 'Com_create_index', 'Com_drop_index', 'Com_drop_db', 'Com_import')";
 
 export async function readPublished({ server }: Session): Promise<Readonly<Record<string, string>>> {
+  // performance_schema shows an empty text as NULL
   const published: Record<string, string> = Object.fromEntries(
-    (await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value)]),
+    (await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value ?? '')]),
   );
   if (!published.ddl_count) return published;
   // the agent takes seconds to notice DDL, and a standalone member must not grow on a list from before it
