@@ -39,6 +39,7 @@ if ! can_hand_over; then
 fi
 # the commit of a scheduled event would hold up the shutdown for a minute
 PATIENCE=2 ask 'SET GLOBAL event_scheduler = OFF'
+[ "$total" -gt 1 ] || exit 0
 # A cluster that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
 # each member then waits 30 s for it. So the others get the time to leave first. Clients are served meanwhile
 read -r -t "$COMPANY" _ <> <(:)
