@@ -1,5 +1,5 @@
 /**
- * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Jobs and CronJobs, garbage collector and one node. It runs in real time (`run`), or
+ * A Kubernetes cluster in one process: API server, controllers for StatefulSets, Deployments, Jobs and CronJobs, garbage collector and one node. It runs in real time (`run`), or
  * tests move it step by step (`settle`).
  */
 
@@ -7,6 +7,7 @@ import { Api, type ApiOptions } from './api/api.ts';
 import { type JsonObject, textAt } from './api/json.ts';
 import { ownerUids } from './api/store.ts';
 import { CronJobController } from './controllers/cron-job.ts';
+import { DeploymentController } from './controllers/deployment.ts';
 import { JobController } from './controllers/job.ts';
 import { Kubelet } from './controllers/kubelet.ts';
 import type { Runtime } from './controllers/runtime.ts';
@@ -25,6 +26,7 @@ const TICK = 50;
 export class KubernetesCluster {
   readonly api: Api;
   readonly #sets: StatefulSetController;
+  readonly #deployments: DeploymentController;
   readonly #jobs: JobController;
   readonly #cronJobs: CronJobController;
   readonly #kubelet: Kubelet;
@@ -36,6 +38,7 @@ export class KubernetesCluster {
     this.api = new Api({ ...options, clock });
     for (const name of ['default', 'kube-system']) this.#ensureNamespace(name);
     this.#sets = new StatefulSetController(this.api, clock);
+    this.#deployments = new DeploymentController(this.api);
     this.#jobs = new JobController(this.api, clock);
     this.#cronJobs = new CronJobController(this.api, clock);
     this.#kubelet = new Kubelet(this.api, clock, runtime);
@@ -53,7 +56,9 @@ export class KubernetesCluster {
   /** Lets the controllers and the garbage collector do all that they can do now. */
   settle(): void {
     for (let busy = true; busy; ) {
-      const steps = [this.#sets, this.#cronJobs, this.#jobs, this.#kubelet].map((one) => one.step());
+      const steps = [this.#sets, this.#deployments, this.#cronJobs, this.#jobs, this.#kubelet].map((one) =>
+        one.step(),
+      );
       busy = steps.includes(true) || this.#collectGarbage();
     }
   }

@@ -29,3 +29,4 @@ export { type Environments, environmentsOf } from './controllers/environment.ts'
 export { filesOf, type MountedFiles } from './controllers/mounts.ts';
 export type { Ended, Running, Runtime } from './controllers/runtime.ts';
 export { earliest } from './controllers/work.ts';
+export { endpointsOf } from './endpoints.ts';

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { pipeline } from 'node:stream/promises';
-import { type Api, at, isReady, type JsonObject, textAt } from '../kubernetes/index.ts';
+import { type Api, endpointsOf } from '../kubernetes/index.ts';
 import { HERE, type PortBook } from './ports.ts';
 
 export interface ServicePort extends AsyncDisposable {
@@ -48,17 +48,6 @@ export async function forward(
   };
 }
 
-/** Where the pods listen that are ready, or all of them when the Service publishes those that are not. */
-export function portsOf(api: Api, book: PortBook, namespace: string, name: string): number[] {
-  const service = api.find(api.kindOf('v1', 'Service'), namespace, name);
-  const selector = Object.entries(
-    (at(service, 'spec', 'selector') ?? {}) as Readonly<Record<string, string>>,
-  );
-  const isBehind = (pod: JsonObject) =>
-    selector.every(([key, value]) => textAt(pod, 'metadata', 'labels', key) === value) &&
-    (isReady(pod) || at(service, 'spec', 'publishNotReadyAddresses') === true);
-  return api
-    .list(api.kindOf('v1', 'Pod'), namespace)
-    .filter((pod) => selector.length > 0 && isBehind(pod))
-    .map((pod) => book.of(textAt(pod, 'status', 'podIP') ?? '').sql);
-}
+/** Where the pods behind a Service listen. */
+export const portsOf = (api: Api, book: PortBook, namespace: string, name: string): number[] =>
+  endpointsOf(api, namespace, name).map((address) => book.of(address).sql);

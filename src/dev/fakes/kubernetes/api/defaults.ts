@@ -64,6 +64,7 @@ const kindHasSpec = (kind: string): boolean =>
   [
     'Service',
     'StatefulSet',
+    'Deployment',
     'Pod',
     'PersistentVolumeClaim',
     'PodDisruptionBudget',

@@ -15,7 +15,7 @@ const MAPS: ReadonlySet<string> = new Set([
   'requests',
 ]);
 
-const WITH_PODS: ReadonlySet<string> = new Set(['StatefulSet', 'Job', 'CronJob', 'Pod']);
+const WITH_PODS: ReadonlySet<string> = new Set(['StatefulSet', 'Deployment', 'Job', 'CronJob', 'Pod']);
 
 /** Changes `object` in place. */
 export function dropEmpties({ kind }: Kind, object: JsonObject): void {

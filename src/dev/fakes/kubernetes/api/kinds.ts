@@ -81,6 +81,7 @@ export const BUILT_IN: readonly Kind[] = [
     status: true,
     scale: { specReplicas: '.spec.replicas', statusReplicas: '.status.replicas', selector: '.spec.selector' },
   }),
+  builtIn('apps/v1', 'Deployment', 'deployments', { shortNames: ['deploy'], categories: all, status: true }),
   builtIn('policy/v1', 'PodDisruptionBudget', 'poddisruptionbudgets', { shortNames: ['pdb'], status: true }),
   builtIn('rbac.authorization.k8s.io/v1', 'Role', 'roles'),
   builtIn('rbac.authorization.k8s.io/v1', 'RoleBinding', 'rolebindings'),

@@ -1,0 +1,67 @@
+/** Keeps one pod for each Deployment, and replaces it once its successor is ready. There are no ReplicaSets: the Deployment owns its pods. */
+import { hash } from 'node:crypto';
+import type { Api } from '../api/api.ts';
+import { at, type JsonObject, same } from '../api/json.ts';
+import { isLeaving, isReady, nameOf, uidOf } from '../api/objects.ts';
+import { controllerOf, fromTemplate } from './owner.ts';
+import { revisionOf } from './statefulset-forms.ts';
+import { Work } from './work.ts';
+
+const MANAGER = { manager: 'kube-controller-manager' };
+
+export class DeploymentController {
+  readonly #api: Api;
+  readonly #work = new Work((key) => this.#sync(key));
+
+  constructor(api: Api) {
+    this.#api = api;
+    api.onChange(({ stored: { resource, namespace, name, object } }) => {
+      if (resource === 'deployments.apps') this.#work.add(`${namespace}/${name}`);
+      const owner = resource === 'pods.' ? controllerOf(object) : undefined;
+      if (owner?.kind === 'Deployment') this.#work.add(`${namespace}/${String(owner.name)}`);
+    });
+  }
+
+  /** True: there was something to sync. */
+  step(): boolean {
+    return this.#work.drain();
+  }
+
+  #sync(key: string): void {
+    const api = this.#api;
+    const [namespace = '', name = ''] = key.split('/');
+    const [kind, podKind] = [api.kindOf('apps/v1', 'Deployment'), api.kindOf('v1', 'Pod')];
+    const deployment = api.find(kind, namespace, name);
+    if (!deployment || isLeaving(deployment)) return;
+    const owned = api.store
+      .ownedBy(uidOf(deployment))
+      .flatMap(({ resource, object }) => (resource === 'pods.' ? [object] : []));
+    const pods = owned.filter((pod) => !isLeaving(pod));
+    const prefix = `${revisionOf(deployment)}-`;
+    const isWanted = at(deployment, 'spec', 'replicas') !== 0;
+    const current = isWanted ? pods.find((pod) => nameOf(pod).startsWith(prefix)) : undefined;
+    if (isWanted && !current) {
+      const names = Array.from(
+        { length: owned.length + 1 },
+        (_, turn) => prefix + hash('sha256', `${turn}`).slice(0, 5),
+      );
+      const free = names.find((one) => !api.find(podKind, namespace, one));
+      if (free)
+        api.create(
+          podKind,
+          namespace,
+          fromTemplate(at(deployment, 'spec', 'template'), deployment, { name: free }),
+          MANAGER,
+        );
+    } else if (!current || isReady(current)) {
+      for (const pod of pods) if (pod !== current) api.delete(podKind, namespace, nameOf(pod));
+    }
+    const status: JsonObject = {
+      observedGeneration: at(deployment, 'metadata', 'generation') ?? 1,
+      replicas: pods.length,
+      readyReplicas: pods.filter(isReady).length,
+    };
+    if (!same(deployment.status, status))
+      api.update(kind, namespace, name, { ...deployment, status }, { ...MANAGER, subresource: 'status' });
+  }
+}
