@@ -266,6 +266,31 @@ spec:
                       properties:
                         requests: *quantities
                         limits: *quantities
+                sleep:
+                  type: object
+                  description: >-
+                    Stops the members while no client uses them. The next connection starts them, and is held meanwhile. Adding or removing it starts
+                    a rolling update.
+                  required: [afterIdle]
+                  properties:
+                    afterIdle:
+                      type: string
+                      maxLength: 10
+                      description: How long no client must have been connected to any member.
+                      x-kubernetes-validations:
+                        - rule: self.matches('^([0-9]+h)?([0-9]+m)?$') && self.matches('[1-9]')
+                          message: "afterIdle is in hours and minutes, at least 1m, for example 30m, 6h or 1h30m"
+                    ignoreUsers:
+                      type: array
+                      maxItems: 100
+                      description: Names of users whose connections do not keep it awake, such as that of a monitoring agent. The operator's own never do.
+                      items:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                        x-kubernetes-validations:
+                          - rule: "!self.matches('@.?(%|localhost).?$')"
+                            message: "name the user without its host, for example monitor"
                 paused:
                   type: boolean
                   default: false
@@ -778,6 +803,17 @@ spec:
                   type: string
                   enum: [Completed, Skipped]
                   description: The result of spec.initSql; Skipped if the data was not new. Until there is one, see the Ready condition.
+                sleep:
+                  type: object
+                  description: With spec.sleep.
+                  properties:
+                    phase: { type: string, description: 'FallingAsleep, Asleep or Waking. Absent while it is awake.' }
+                    since: { type: string, format: date-time, description: When that phase began. }
+                    idle: { type: boolean, description: No client has been connected for spec.sleep.afterIdle. }
+                    keptAwakeBy:
+                      type: array
+                      description: Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
+                      items: { type: string }
                 routing:
                   type: object
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.

@@ -20,6 +20,9 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, create, patch]
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, create, patch, delete] # the doorbell of spec.sleep
   - apiGroups: [policy]
     resources: [poddisruptionbudgets]
     verbs: [get, create, patch]

@@ -234,6 +234,21 @@ limits?: {
 }
 }
 /**
+ * Stops the members while no client uses them. The next connection starts them, and is held meanwhile. Adding or removing it starts a rolling update.
+ */
+sleep?: {
+/**
+ * How long no client must have been connected to any member.
+ */
+afterIdle: string
+/**
+ * Names of users whose connections do not keep it awake, such as that of a monitoring agent. The operator's own never do.
+ * 
+ * @maxItems 100
+ */
+ignoreUsers?: string[]
+}
+/**
  * Pauses reconciliation. The status is still updated.
  */
 paused?: boolean
@@ -788,6 +803,27 @@ volumes?: {
  * The result of spec.initSql; Skipped if the data was not new. Until there is one, see the Ready condition.
  */
 initSql?: ("Completed" | "Skipped")
+/**
+ * With spec.sleep.
+ */
+sleep?: {
+/**
+ * FallingAsleep, Asleep or Waking. Absent while it is awake.
+ */
+phase?: string
+/**
+ * When that phase began.
+ */
+since?: string
+/**
+ * No client has been connected for spec.sleep.afterIdle.
+ */
+idle?: boolean
+/**
+ * Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
+ */
+keptAwakeBy?: string[]
+}
 /**
  * Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
  */

@@ -19,6 +19,8 @@ export const SQL_PORT = 3306;
 export const GROUP_PORT_57 = 33061;
 /** Where the download of a restore tells how far it is. */
 export const PROGRESS_PORT = 8_081;
+/** Where a doorbell tells whether it rings. */
+export const DOORBELL_PORT = 8_081;
 /** Of mysqld_exporter, with spec.metrics. */
 export const METRICS_PORT = 9_104;
 
@@ -39,6 +41,8 @@ export const LABEL = {
   jobOf: 'mysql.example.com/job-of',
   /** On the same pods: `backup`, `verify` or `restore`. */
   job: 'mysql.example.com/job',
+  /** `true` on the pod of the doorbell, which also has the members' labels. */
+  doorbell: 'mysql.example.com/doorbell',
   name: 'app.kubernetes.io/name',
   instance: 'app.kubernetes.io/instance',
   managedBy: 'app.kubernetes.io/managed-by',
@@ -59,6 +63,8 @@ export const ANNOTATION = {
   revisions: 'mysql.example.com/revisions',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
   members: 'mysql.example.com/members',
+  /** On the StatefulSet: the phase of its sleep (sleep.ts). */
+  sleep: 'mysql.example.com/sleep',
   /**
    * On a volume claim: when its member was given up. The group that was started without this member gives the GTIDs of its last
    * transactions to other transactions. So the member's GTIDs prove nothing until it is cloned.
@@ -76,6 +82,8 @@ export const ANNOTATION = {
   routedBy: 'mysql.example.com/routed-by',
   /** On the Mysql, by the user: the errant member (pod name) that is to be replaced by a clone. */
   rebuild: 'mysql.example.com/rebuild',
+  /** On the Mysql, by the user: wake it without a connection. */
+  wake: 'mysql.example.com/wake',
   /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
 } as const;
@@ -99,6 +107,8 @@ export const statefulSetName = (cluster: string): string => cluster;
 export const primaryServiceName = (cluster: string): string => cluster;
 export const readServiceName = (cluster: string): string => `${cluster}-read`;
 export const nodesServiceName = (cluster: string): string => `${cluster}-nodes`;
+export const awakeServiceName = (cluster: string): string => `${cluster}-awake`;
+export const doorbellName = (cluster: string): string => `${cluster}-doorbell`;
 export const secretName = (cluster: string): string => `${cluster}-credentials`;
 /** The Secret with which an application connects. */
 export const bindingName = (cluster: string, user: string): string =>
@@ -129,7 +139,11 @@ export const clusterOfJob = (job: string): string | undefined =>
   /^(.+)-(backup|verify|restore)(-[a-z0-9-]+)?$/.exec(job)?.[1];
 
 /** The cluster in the name of a Service. But `a-read` may also be the primary Service of a Mysql `a-read`. */
-export const clusterOfService = (service: string): string => service.replace(/-(read|nodes)$/, '');
+export const clusterOfService = (service: string): string => service.replace(/-(read|nodes|awake)$/, '');
+
+/** The cluster in the name of a doorbell's pod, which Kubernetes may have cut short. */
+export const clusterOfDoorbell = (pod: string): string | undefined =>
+  /^(.+)-doorbell-[a-z0-9-]{7,}$/.exec(pod)?.[1];
 
 /** The stable DNS name of a member, by which the other members know it (`report_host`). */
 export const podHost = (ref: MysqlRef, pod: string): string =>
@@ -139,6 +153,11 @@ export const podHost = (ref: MysqlRef, pod: string): string =>
 export const selectorLabels = (cluster: string): Record<string, string> => ({
   [LABEL.app]: 'mysql',
   [LABEL.cluster]: cluster,
+});
+
+export const doorbellSelector = (cluster: string): Record<string, string> => ({
+  ...selectorLabels(cluster),
+  [LABEL.doorbell]: 'true',
 });
 
 /** The labels by which the pods of a Mysql's backup Jobs are found. */

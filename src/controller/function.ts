@@ -9,6 +9,7 @@ import type { Config } from '../runtime/config.ts';
 import { MISSED } from '../runtime/event/concern.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { issue } from './issuer.ts';
+import { type AskDoorbell, askDoorbell } from './observe/doorbells.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
 import { ownImageFrom } from './observe/own-image.ts';
 import { askProgress, type Progress } from './observe/progress.ts';
@@ -26,6 +27,8 @@ export interface FunctionOptions {
   readonly host?: string;
   /** How far a restore has come: the embedded cluster has no pods that could be asked over HTTP. */
   readonly progress?: Progress;
+  /** The same for doorbells. */
+  readonly doorbell?: AskDoorbell;
   /** Called after every pass, to show it. */
   readonly onPass?: (ref: MysqlRef, pass: Pass) => void;
 }
@@ -50,6 +53,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     host,
     onPass,
     progress = askProgress,
+    doorbell = askDoorbell,
   } = options;
   const {
     image,
@@ -73,7 +77,17 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     newPassword,
   };
   const ownImage = image ? async () => image : ownImageFrom(cluster, { namespace, pod: instance });
-  const ports = { cluster, members, clock, issue, settings, ownImage, progress, recent: new Recent() };
+  const ports = {
+    cluster,
+    members,
+    clock,
+    issue,
+    settings,
+    ownImage,
+    progress,
+    doorbell,
+    recent: new Recent(),
+  };
   const server: RunningServer = await startServer({
     ...config,
     log,

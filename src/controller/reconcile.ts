@@ -13,6 +13,7 @@ import { isPremature } from './desired/backup-now.ts';
 import type { DesiredSettings } from './desired/settings.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
 import { awaitsJobs } from './facts/pending-jobs.ts';
+import { isClientWaiting } from './facts/sleep.ts';
 import { membersHaveNews } from './observe/news.ts';
 import { observe, type Sources } from './observe/observe.ts';
 import type { Pass } from './pass.ts';
@@ -44,10 +45,11 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   }
   const { facts, verdict } = seen;
   const applied = await apply(verdict, facts.observed, ports, signal);
-  const relabelled = await followSwitchover(seen, ports, signal);
+  const relabelled = await followNewPrimary(seen, ports, signal);
   const told = await report(facts, verdict, applied.failures, ports.cluster, signal);
   const isUnderWay = verdict.transitional || applied.writes > 0;
   remember(seen, told, isUnderWay || told.writes > 0, ports);
+  const canPeek = verdict.transitional && applied.writes === 0 && waitsForMembers(facts);
   return {
     state: verdict.state,
     message: verdict.message,
@@ -58,25 +60,28 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       isUnderWay ||
       facts.tables.isUndecided ||
       awaitsJobs(facts.observed) ||
+      // no event tells when a doorbell has stopped ringing
+      (verdict.state === 'Healthy' && facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
       facts.observed.isPartlyRemembered ||
       // the backup that is due follows from the versions in the status
       (told.writes > 0 && facts.protection.reason === 'VersionChanged') ||
       isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...told.failures]),
-    ...(verdict.transitional && applied.writes === 0 && waitsForMembers(facts)
-      ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) }
-      : {}),
+    // while a pod is awaited, its event comes sooner than a look
+    ...(isClientWaiting(facts) && (canPeek || applied.writes + told.writes > 0) ? { isUrgent: true } : {}),
+    ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
   };
 }
 
 /** Clients cannot write until the labels have moved, so that does not wait for the status and the next pass. That pass repeats what fails here. */
-async function followSwitchover(
+async function followNewPrimary(
   { facts, verdict }: Seen,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<number> {
-  const { access } = facts.observed;
-  if (!access || !verdict.actions.some((action) => action.do === 'setPrimary')) return 0;
+  const { access, sleepNote } = facts.observed;
+  const order = sleepNote ? 'bootstrap' : 'setPrimary';
+  if (!access || !verdict.actions.some((action) => action.do === order)) return 0;
   const reports = await ports.members.report(
     facts.standings.flatMap(({ member }) => member ?? []),
     access,

@@ -13,6 +13,7 @@ import type {
   Live,
   Marks,
   Named,
+  SpecPatch,
 } from './cluster.ts';
 import type { Send } from './request.ts';
 import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resources.ts';
@@ -135,9 +136,22 @@ export class KubernetesClient implements Cluster {
     return asLive('Mysql', await this.#guarded(live, request, signal));
   }
 
-  async patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void> {
+  patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void> {
+    return this.#merge(live, marks, undefined, signal);
+  }
+
+  patchSpec(live: Identity, { spec, ...marks }: SpecPatch, signal: AbortSignal): Promise<void> {
+    return this.#merge(live, marks, spec, signal);
+  }
+
+  async #merge(live: Identity, marks: Marks, spec: object | undefined, signal: AbortSignal): Promise<void> {
     const { kind, uid, resourceVersion } = live;
-    const body = { apiVersion: apiVersionOf(kind), kind, metadata: { uid, resourceVersion, ...marks } };
+    const body = {
+      apiVersion: apiVersionOf(kind),
+      kind,
+      metadata: { uid, resourceVersion, ...marks },
+      ...(spec && { spec }),
+    };
     const path = objectPath(live.kind, live.namespace, live.name);
     const query = { fieldManager: FIELD_MANAGER };
     await this.#guarded(live, { method: 'PATCH', path, query, body, contentType: MERGE }, signal);

@@ -6,7 +6,7 @@
  * Retryable for 408/409/429/5xx, connection errors and an expired deadline, Permanent for the rest.
  */
 
-import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type {
   ConfigMap,
@@ -29,6 +29,7 @@ export type { KubernetesObject, Live, Named } from '../api/live.ts';
 export interface Kinds {
   readonly Mysql: Mysql;
   readonly StatefulSet: StatefulSet;
+  readonly Deployment: Deployment;
   readonly Service: Service;
   readonly ConfigMap: ConfigMap;
   readonly Secret: Secret;
@@ -56,6 +57,11 @@ export interface Identity {
 export interface Marks {
   readonly labels?: Readonly<Record<string, string | null>>;
   readonly annotations?: Readonly<Record<string, string | null>>;
+}
+
+/** A JSON merge patch. */
+export interface SpecPatch extends Pick<Marks, 'annotations'> {
+  readonly spec: object;
 }
 
 /** A Kubernetes Event to be recorded on a Mysql (events.k8s.io/v1). */
@@ -123,6 +129,9 @@ export interface Cluster {
    * apply could only remove what it has set itself, but these must go whoever set them.
    */
   patchMetadata(live: Identity, marks: Marks, signal: AbortSignal): Promise<void>;
+
+  /** The same for some fields of the spec, where an apply would have to bring all the others. */
+  patchSpec(live: Identity, patch: SpecPatch, signal: AbortSignal): Promise<void>;
 
   /**
    * Deletes that very incarnation in that very state (preconditions uid and resourceVersion). Its dependents go with it.

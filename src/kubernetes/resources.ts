@@ -10,6 +10,7 @@ interface Resource {
 const RESOURCES: Readonly<Record<Kind, Resource>> = {
   Mysql: { apiVersion: API_VERSION, plural: PLURAL },
   StatefulSet: { apiVersion: 'apps/v1', plural: 'statefulsets' },
+  Deployment: { apiVersion: 'apps/v1', plural: 'deployments' },
   Service: { apiVersion: 'v1', plural: 'services' },
   ConfigMap: { apiVersion: 'v1', plural: 'configmaps' },
   Secret: { apiVersion: 'v1', plural: 'secrets' },

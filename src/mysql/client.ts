@@ -66,7 +66,7 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history, standalone }: BeginningData,
+    { expected, history, standalone, logins = [] }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
     return this.#order('bootstrap', member, access, signal, async (session) => {
@@ -78,6 +78,13 @@ export class MysqlMembers implements Members {
           `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
         );
       }
+      // a user that is refused must not keep the others from their database
+      await Promise.allSettled(
+        logins.map(
+          ({ name: user, password }) =>
+            password && admits({ ...this.#target(member, access), user, password }),
+        ),
+      );
       if (history) await mark(session, history);
       if (standalone) return startStandalone(session);
       const stack = newestStack(session.dialect);

@@ -110,6 +110,8 @@ export interface BeginningData {
   readonly history?: string | undefined;
   /** The member becomes writable without Group Replication. */
   readonly standalone?: true;
+  /** These log in first: until then, caching_sha2_password refuses clients that have no TLS, and those are waiting already. */
+  readonly logins?: readonly Pick<WantedUser, 'name' | 'password'>[];
 }
 
 /** Privileges in MySQL's words, and where they hold: `*.*`, `app.*` or `app.orders`. */

@@ -41,6 +41,7 @@ const NAMES = [
   'agent-writable.sh',
   'agent-tables.sh',
   'agent-rejected.sh',
+  'agent-idle.sh',
   'probe.sh',
   'stop.sh',
   'route.sh',

@@ -354,7 +354,7 @@ export const functionVariables = (): readonly Variable[] => [
   ['JOB_HTTPS_PROXY', 'the proxy between Jobs and https:// stores (none)'],
   ['JOB_HTTP_PROXY', 'the proxy between Jobs and http:// stores (none)'],
   ['JOB_NO_PROXY', 'hosts that Jobs reach without a proxy (none)'],
-  ['NUDGE_URL', 'where members post notifications (http://<K_SERVICE>.<namespace>.svc/)'],
+  ['NUDGE_URL', 'where members and doorbells post notifications (http://<K_SERVICE>.<namespace>.svc/)'],
   ['ARCHIVE_URL', 'where members request binlog archiving (http://<K_SERVICE>-archive.…)'],
   ...COMMON,
 ];

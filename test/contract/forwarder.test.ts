@@ -4,10 +4,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
-import { CRD } from '../../src/dev/paths.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ForwardedEvent, Forwarder, type ForwarderOptions } from '../../src/dev/fakes/knative/index.ts';
 import type { JsonObject } from '../../src/dev/fakes/kubernetes/index.ts';
+import { CRD } from '../../src/dev/paths.ts';
 
 interface Received {
   readonly method: string;

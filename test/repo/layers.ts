@@ -7,6 +7,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   kubernetes: 'api',
   mysql: 'api',
   runtime: 'api kubernetes',
+  doorbell: 'api runtime',
 
   'backup/store': '',
   'backup/status': 'api kubernetes mysql',
@@ -27,7 +28,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api backup/status',
-  '../functions': 'api kubernetes mysql runtime backup/* controller/*',
+  '../functions': 'api kubernetes mysql runtime doorbell backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',

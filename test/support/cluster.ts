@@ -357,6 +357,8 @@ export class ClusterBuilder {
       ]),
       jobs: this.#jobs,
       dueBackup: this.#dueBackup,
+      sleepNote: undefined,
+      doorbells: [],
       at: NOW,
       isPartlyRemembered: false,
     };

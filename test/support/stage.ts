@@ -55,7 +55,7 @@ const OWNED = {
   PersistentVolumeClaim: 'v1',
   PodDisruptionBudget: 'policy/v1',
 } as const;
-const VERSIONS = { Mysql: API_VERSION, ...OWNED } as const;
+const VERSIONS = { Mysql: API_VERSION, Deployment: 'apps/v1', CronJob: 'batch/v1', ...OWNED } as const;
 
 /** All objects of Mysqls in the namespace of REF, sorted: `Pod db-0`. */
 export const objectsIn = ({ api }: EmbeddedCluster): string[] =>
@@ -84,6 +84,7 @@ export async function aStage(): Promise<Stage> {
     members: cluster.members,
     clock,
     issue: samePair,
+    doorbell: async (address) => cluster.clients.answerAt(address),
     settings: someSettings(),
   };
   const stage: Stage = {

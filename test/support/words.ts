@@ -29,6 +29,9 @@ function inWords(action: Action): string {
     case 'relabel':
     case 'patchMetadata':
       return `${action.do} ${action.target.name}`;
+    case 'patchSpec':
+    case 'stop':
+      return `${action.do} ${action.target.kind}/${action.target.name}`;
     case 'annotate':
       return Object.entries(action.annotations)
         .map(([key, value]) => `${value === null ? 'remove' : 'set'} ${key} of ${action.target.name}`)

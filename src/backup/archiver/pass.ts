@@ -1,6 +1,7 @@
 /** One pass over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
 
 import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
@@ -39,7 +40,7 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
     return passOf({ state: 'NotWanted', message: 'binlog archiving is not enabled for this Mysql' });
   const { mysql, access, members, record: before } = wanted;
   const { uid } = mysql.metadata;
-  if (mysql.spec.size === 0 && members.length === 0)
+  if ((mysql.spec.size === 0 || isAsleep(mysql)) && members.length === 0)
     return passOf({ uid, state: 'Hibernated', message: 'there are no members' });
   const ask = async () => access && sourcesIn(members, await ports.members.report(members, access, signal));
   const sources = await ask();

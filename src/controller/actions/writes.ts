@@ -1,5 +1,5 @@
 /** Writes to the API server. Each kind of write is spelled here and nowhere else: its data in `Writes`, its meaning in `WRITES`. */
-import type { Cluster, Identity, Kind, Kinds, Marks, Named } from '../../kubernetes/cluster.ts';
+import type { Cluster, Identity, Kind, Kinds, Marks, Named, SpecPatch } from '../../kubernetes/cluster.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Writes {
@@ -16,6 +16,9 @@ interface Writes {
   /** Null: the annotation is to be absent. */
   readonly annotate: { readonly target: Identity; readonly annotations: NonNullable<Marks['annotations']> };
   readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
+  readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };
+  /** A patch that takes all members out of service. */
+  readonly stop: Writes['patchSpec'];
 }
 type WriteOf<D extends keyof Writes> = { [K in D]: { readonly do: K } & Writes[K] }[D];
 export type Write = WriteOf<keyof Writes>;
@@ -23,6 +26,15 @@ export type Write = WriteOf<keyof Writes>;
 interface Definition<W> extends Safeguards {
   /** Returns whether anything changed. Throws Retryable or Permanent. */
   carryOut(write: W, cluster: Cluster, signal: AbortSignal): Promise<boolean>;
+}
+
+async function patchSpec(
+  { target, patch }: Writes['patchSpec'],
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<boolean> {
+  await cluster.patchSpec(target, patch, signal);
+  return true;
 }
 
 const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
@@ -66,6 +78,8 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
       return true;
     },
   },
+  patchSpec: { carryOut: patchSpec },
+  stop: { disruptive: true, carryOut: patchSpec },
 };
 
 export const definitionOfWrite = <D extends keyof Writes>(write: WriteOf<D>): Definition<WriteOf<D>> =>

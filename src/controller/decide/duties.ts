@@ -27,6 +27,8 @@ import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
 import { keepMetadata } from './metadata.ts';
 import { memberToRebuild } from './rebuilding.ts';
+import { dropNote, isHeldBack } from './sleep-note.ts';
+import { route } from './sleep-routes.ts';
 import { isOnlyDonor } from './standalone.ts';
 
 interface Plan {
@@ -78,19 +80,20 @@ function wantedLabels(facts: Facts, standing: Standing): Wanted | undefined {
 const restore: Duty = (facts, { membership, settings }) => {
   const { mysql, children } = facts.observed;
   return changes(facts.observed, membership, settings).filter(
-    ({ kind, object }) =>
-      !facts.foreign.some(({ what }) => what === `${kind} ${object.metadata.name}`) &&
+    (change) =>
+      !facts.foreign.some(({ what }) => what === `${change.kind} ${change.object.metadata.name}`) &&
+      !isHeldBack(facts, change) &&
       !(
-        kind === 'StatefulSet' &&
+        change.kind === 'StatefulSet' &&
         (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, settings.podDefaults))
       ),
   );
 };
 
-/** CronJobs that the spec no longer asks for. */
-const remove: Duty = ({ observed: { mysql, children } }) =>
+/** Objects that the spec no longer asks for. The doorbell stays while the Services lead to it. */
+const remove: Duty = ({ observed: { mysql, children, sleepNote } }) =>
   owned.flatMap(([child, { kind, isWanted }]): Action[] => {
-    const live = children[child];
+    const live = child === 'doorbell' && sleepNote ? undefined : children[child];
     return live && !(isWanted?.(mysql) ?? true) && isOurs(mysql, live)
       ? [{ do: 'delete', target: identityOf(kind, live) }]
       : [];
@@ -196,12 +199,22 @@ const bind: Duty = ({ observed: { mysql, children, bindings }, users }) =>
     return change ? [change] : [];
   });
 
-/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE with the primary's tables. */
-function finishedWishes({ group, online, acceptance, rebuildWish, tables }: Facts): readonly string[] {
+/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
+function finishedWishes({
+  group,
+  online,
+  acceptance,
+  rebuildWish,
+  tables,
+  size,
+  observed,
+}: Facts): readonly string[] {
   const rebuilt = online.some((one) => one.name === rebuildWish && !tables.differing.includes(one));
+  const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
   return [
     ...(group && acceptance ? [ANNOTATION.acceptDataLoss] : []),
     ...(rebuilt ? [ANNOTATION.rebuild] : []),
+    ...(isWoken && ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) ? [ANNOTATION.wake] : []),
   ];
 }
 
@@ -230,6 +243,8 @@ const without = (keys: readonly string[], target: Identity): Action => ({
 
 const duties: readonly Duty[] = [
   relabel,
+  route,
+  dropNote,
   restore,
   remove,
   bind,

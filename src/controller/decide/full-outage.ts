@@ -9,6 +9,7 @@ import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '.
 import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
+import { isWaking } from '../facts/sleep.ts';
 import type { Answering } from '../facts/standing.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
@@ -22,9 +23,12 @@ import { isStartingReplication, startsStandalone } from './standalone.ts';
 export const silentMembers: Rule = (facts) => {
   if (!facts.beginning || facts.silent.length === 0) return undefined;
   const { transitional, wayOut } = awaiting(facts, facts.silent);
+  const why = isWaking(facts.observed)
+    ? 'The members start after their sleep'
+    : 'No member is in a group, and all must answer before it can be bootstrapped. Still missing';
   return {
     state: 'FullOutage',
-    message: `No member is in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.${wayOut}`,
+    message: `${why}: ${troubles(facts.silent)}.${wayOut}`,
     transitional,
   };
 };
@@ -180,7 +184,7 @@ export const startingGroup: Rule = (facts) => {
 
 const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
 
-const bootstrap = ({ member, answer }: Answering, { record }: Facts) =>
+const bootstrap = ({ member, answer }: Answering, { record, users, observed }: Facts) =>
   ({
     do: 'bootstrap',
     member,
@@ -188,6 +192,7 @@ const bootstrap = ({ member, answer }: Answering, { record }: Facts) =>
       expected: answer.executed,
       history: record?.history,
       ...(record?.standalone ? { standalone: record.standalone } : {}),
+      ...(observed.sleepNote && users ? { logins: users.wanted.users } : {}),
     },
   }) as const;
 

@@ -1,12 +1,16 @@
 import type { Rule } from './conclusion.ts';
+import { route } from './sleep-routes.ts';
 
 /** `spec.paused`: nothing is changed, and the status goes on telling what is there. */
-export const paused: Rule = ({ spec }) =>
-  spec.paused
-    ? {
-        state: 'Paused',
-        message: 'spec.paused is true: nothing is changed until it is false again.',
-        transitional: false,
-        duties: 'none',
-      }
-    : undefined;
+export const paused: Rule = (facts) => {
+  if (!facts.spec.paused) return undefined;
+  const { sleepNote } = facts.observed;
+  return {
+    state: 'Paused',
+    message: `spec.paused is true: nothing is changed until it is false again.${sleepNote ? ' Until then no connection wakes it.' : ''}`,
+    transitional: false,
+    duties: 'none',
+    // the pause has called off a sleep, and the clients must get their members back
+    actions: sleepNote ? [] : route(facts),
+  };
+};

@@ -31,6 +31,7 @@ import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rollin
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
 import { haltingRollout, unreadySidecars } from './sidecars.ts';
+import { asleep, awake, fallingAsleep, startingToSleep, waking } from './sleeping.ts';
 import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
@@ -55,8 +56,12 @@ const outage: readonly Rule[] = [
 ];
 
 export const rules: readonly Rule[] = [
+  fallingAsleep, // spec.sleep: route the clients to the doorbell and stop the members, or call it off
+
   // the user wants nothing done, or something that cannot be
   paused, // spec.paused: change nothing, only report
+  asleep, // rest, or start the members as they were, whatever the spec says now
+  awake, // they serve again: route the clients back
   invalidBut(outage), // the spec cannot be: name the field, and change nothing but to end an outage
   nameConflict, // somebody else has an object of our name: leave it alone
   hibernated, // size 0 and no pod is left: rest
@@ -99,6 +104,7 @@ export const rules: readonly Rule[] = [
   joining, // members are on their way into the group: wait for them
 
   // every member that stays is steady: one planned change at a time
+  waking, // the clients still come through the doorbell: that ends first
   initializing, // spec.initSql runs: do not interrupt it
   scalingDown, // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
@@ -115,5 +121,6 @@ export const rules: readonly Rule[] = [
   storageDegraded, // the volume of a secondary is full or fails: the same
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   unreadySidecars, // a sidecar keeps its member from the read Service: name it
+  startingToSleep, // no client has come for spec.sleep.afterIdle: note it
   healthy, // nothing is left to do
 ];

@@ -9,6 +9,7 @@ import { type Answering, holdsData } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
+import { startingToSleep } from './sleeping.ts';
 
 export function startsStandalone(facts: Facts, { ordinal, answer, transactions, pod }: Answering): boolean {
   const { record, size, replicas } = facts;
@@ -39,7 +40,12 @@ export const isOnlyDonor = ({ online, primary, staying }: Facts): boolean =>
 export const growingStandalone: Rule = (facts) => {
   const { primary, record, size } = facts;
   if (!facts.standalone || !primary?.member || !record) return undefined;
-  const staying = size > 1 ? obstacle(facts) : (unreadySidecars(facts) ?? healthy(facts));
+  const staying =
+    size > 1
+      ? obstacle(facts)
+      : (unreadySidecars(facts) ??
+        (record.standalone ? startingToSleep(facts) : undefined) ??
+        healthy(facts));
   if (staying)
     return record.standalone ? staying : { ...staying, bootstrap: { ...record, standalone: true } };
   const { standalone, ...ofGroup } = record;

@@ -3,19 +3,22 @@ import type { State } from '../../api/reasons.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
+import { isWaking } from '../facts/sleep.ts';
 import type { Standing } from '../facts/standing.ts';
 import type { Conclusion } from './conclusion.ts';
 
 /** Milliseconds for a pod to get a node, and again for its server to answer. */
 const START_TIMEOUT = 300_000;
 
-export const stateOf = ({ state, transitional }: Conclusion, facts: Facts): State =>
-  state === 'FullOutage' &&
-  transitional &&
-  isPlannedStart(facts) &&
-  facts.silent.every((member) => isOnItsWay(member, facts.at))
+export function stateOf({ state, transitional }: Conclusion, facts: Facts): State {
+  if (!transitional) return state;
+  if (isWaking(facts.observed) && facts.size > 0) return 'Waking';
+  return state === 'FullOutage' &&
+    isPlannedStart(facts) &&
+    facts.silent.every((member) => isOnItsWay(member, facts.at))
     ? 'Starting'
     : state;
+}
 
 function isOnItsWay({ pod, stuck, deleting }: Standing, now: Date): boolean {
   if (!pod || deleting) return !stuck;

@@ -1,6 +1,6 @@
 /** Until when the schedule wants the next good backup. */
 import { Cron } from 'croner';
-import type { MysqlStatus } from '../../api/mysql.ts';
+import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
 
 export type Good = NonNullable<MysqlStatus['backup']>['lastSuccessfulBackup'];
@@ -19,4 +19,10 @@ export function dueBy(schedule: string | undefined, good: Good, since: number): 
     // the API server refuses a CronJob with such a schedule, and the condition Degraded says so
     return undefined;
   }
+}
+
+/** A backup that was missed during sleep starts at the wake, and has its time like any other. */
+export function afterWake({ spec, status }: Mysql, due: Date | undefined): Date | undefined {
+  const wokeAt = millisOf(conditionOf(status, 'Available')?.lastTransitionTime);
+  return due && spec.sleep && wokeAt + SLACK > due.getTime() ? new Date(wokeAt + SLACK) : due;
 }

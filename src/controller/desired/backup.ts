@@ -67,6 +67,11 @@ export const verifyJob = (
     ],
   });
 
+export const suspended = ({ spec, ...rest }: Named<CronJob>): Named<CronJob> => ({
+  ...rest,
+  ...(spec && { spec: { ...spec, suspend: true } }),
+});
+
 interface Runs {
   readonly kind: JobKind;
   readonly name: string;

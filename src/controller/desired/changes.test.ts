@@ -24,6 +24,8 @@ const NONE: Children = {
   tls: undefined,
   configMap: undefined,
   disruptionBudget: undefined,
+  doorbell: undefined,
+  awakeService: undefined,
   backupJob: undefined,
   verifyJob: undefined,
   agentAccount: undefined,

@@ -3,12 +3,14 @@
 import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { isStopped, type SleepNote } from '../../api/sleep.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
 import type { MemberReport } from '../../mysql/members.ts';
 import { canProve } from '../../mysql/pods.ts';
 import type { Change } from './change.ts';
 import { mendedClaim } from './claims.ts';
 import { type Children, owned } from './owned.ts';
+import { isOurs } from './owner.ts';
 import type { Pair } from './pair.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
 import { volumeSize } from './volume-size.ts';
@@ -21,17 +23,29 @@ interface Found {
   readonly reports?: readonly MemberReport[];
   readonly jobs: { readonly image: string | undefined };
   readonly pair: Pair | undefined;
+  readonly sleepNote?: SleepNote | undefined;
 }
 
 /** In the order in which they should be done; none when all is as desired. */
 export function changes(
-  { mysql, children, claims, pods = [], reports = [], jobs: { image }, pair }: Found,
+  { mysql, children, claims, pods = [], reports = [], jobs: { image }, pair, sleepNote }: Found,
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
   const groupName = valueIn(children.secret, SECRET_KEY.groupName);
   const canVerify = pods.every((pod) => canProve(mysql, pod));
-  const wish = { mysql, membership, settings, groupName, image, pair, canVerify };
+  const liveDoorbell = children.doorbell && isOurs(mysql, children.doorbell) ? children.doorbell : undefined;
+  const wish = {
+    mysql,
+    membership,
+    settings,
+    groupName,
+    image,
+    pair,
+    canVerify,
+    liveDoorbell,
+    isStopped: isStopped(sleepNote),
+  };
   const size = volumeSize(mysql, claims, reports);
   return [
     ...owned.flatMap(([child, { change }]) => change(wish, children[child]) ?? []),

@@ -8,6 +8,7 @@ import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { configStamp } from './config-digest.ts';
+import { idleSettings } from './idle.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupName } from './secret.ts';
@@ -37,6 +38,7 @@ export function configMap(
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
       // also without spec.backup: a kubelet may give the first Job the ConfigMap as it was a moment ago
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
+      ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
       'nudge-url': settings.nudgeUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

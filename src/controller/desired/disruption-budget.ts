@@ -3,11 +3,15 @@ import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { disruptionBudgetName, selectorLabels } from '../../api/names.ts';
+import { butDoorbell } from './members-only.ts';
 import { ownedMetadata } from './owner.ts';
 
-export const disruptionBudget = (mysql: Mysql): Named<PodDisruptionBudget> => ({
-  apiVersion: 'policy/v1',
-  kind: 'PodDisruptionBudget',
-  metadata: ownedMetadata(mysql, disruptionBudgetName(mysql.metadata.name)),
-  spec: { maxUnavailable: 1, selector: { matchLabels: selectorLabels(mysql.metadata.name) } },
-});
+export function disruptionBudget(mysql: Mysql): Named<PodDisruptionBudget> {
+  const selector = { matchLabels: selectorLabels(mysql.metadata.name) };
+  return {
+    apiVersion: 'policy/v1',
+    kind: 'PodDisruptionBudget',
+    metadata: ownedMetadata(mysql, disruptionBudgetName(mysql.metadata.name)),
+    spec: { maxUnavailable: 1, selector: mysql.spec.sleep ? butDoorbell(selector) : selector },
+  };
+}

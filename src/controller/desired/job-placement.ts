@@ -48,13 +48,15 @@ export function jobLabels({ spec: { podTemplate = {}, jobPodTemplate } }: Mysql,
   return withoutOwn({ ...inherited, ...jobPodTemplate?.labels });
 }
 
-export const jobAnnotations = ({ spec: { podTemplate, jobPodTemplate } }: Mysql): Marks =>
-  withoutOwn({
-    // the API server refuses an AppArmor profile for a container that the pod does not have
-    ...without(podTemplate?.annotations, (key) => key.endsWith('/mysqld')),
-    ...NATIVE_SIDECARS,
-    ...jobPodTemplate?.annotations,
-  });
+/** The API server refuses an AppArmor profile for a container that the pod does not have. */
+export const inheritedAnnotations = ({ spec }: Mysql): Marks =>
+  withoutOwn(without(spec.podTemplate?.annotations, (key) => key.endsWith('/mysqld')));
+
+export const jobAnnotations = (mysql: Mysql): Marks => ({
+  ...inheritedAnnotations(mysql),
+  ...NATIVE_SIDECARS,
+  ...withoutOwn(mysql.spec.jobPodTemplate?.annotations),
+});
 
 const without = (marks: Marks | undefined, isLeftOut: (key: string) => boolean): Marks =>
   Object.fromEntries(Object.entries(marks ?? {}).filter(([key]) => !isLeftOut(key)));

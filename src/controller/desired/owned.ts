@@ -4,14 +4,17 @@
  * and the permissions (knative/base).
  */
 
-import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
+import type { Secret, Service } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
   agentName,
+  awakeServiceName,
   backupName,
   certificateName,
   configMapName,
   disruptionBudgetName,
+  doorbellName,
   nodesServiceName,
   primaryServiceName,
   readServiceName,
@@ -21,10 +24,11 @@ import {
 } from '../../api/names.ts';
 import type { Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
 import { agentAccount, agentRole, agentRoleBinding, agentToken } from './agent.ts';
-import { backupJob, verifyJob } from './backup.ts';
+import { backupJob, suspended, verifyJob } from './backup.ts';
 import { type Change, changeTo } from './change.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
+import { awakeService, doorbell, hasDoorbell } from './doorbell.ts';
 import type { Pair } from './pair.ts';
 import { secretChange } from './secret.ts';
 import { nodesService, primaryService, readService } from './services.ts';
@@ -42,12 +46,15 @@ export interface BuildInput {
   readonly settings: DesiredSettings;
   /** The group's name as the live Secret has it. */
   readonly groupName: string | undefined;
-  /** The operator's own image. It is asked for only when a Job needs it; undefined when it cannot be known now. */
+  /** The operator's own image. It is asked for only when a Job or the doorbell needs it; undefined when it cannot be known now. */
   readonly image: string | undefined;
   /** The certificate that the members are to show from now on. Undefined: the one that they have. */
   readonly pair: Pair | undefined;
   /** False while a member runs that cannot show it. */
   readonly canVerify?: boolean;
+  /** The members sleep, or are not all back yet. */
+  readonly isStopped?: boolean;
+  readonly liveDoorbell?: Live<Deployment> | undefined;
 }
 
 /**
@@ -89,11 +96,11 @@ type Build = typeof backupJob;
 const scheduled = (name: (cluster: string) => string, build: Build): Owned<'CronJob'> => ({
   kind: 'CronJob',
   name,
-  change: ({ mysql, image, settings, canVerify }, live) => {
+  change: ({ mysql, image, settings, canVerify, isStopped }, live) => {
     const { backup } = mysql.spec;
-    return backup && image
-      ? changeTo(mysql, 'CronJob', build(mysql, backup, image, settings.podDefaults, canVerify), live)
-      : undefined;
+    if (!backup || !image) return undefined;
+    const wanted = build(mysql, backup, image, settings.podDefaults, canVerify);
+    return changeTo(mysql, 'CronJob', isStopped ? suspended(wanted) : wanted, live);
   },
   whenForeign: 'all',
   isWanted: hasBackups,
@@ -121,6 +128,9 @@ const ofAgent = <K extends Kind>(
   whenForeign: 'noObjects',
   mayExist: hasAgent,
 });
+
+/** status.sleep tells whether there may be a doorbell of an earlier spec. */
+const mayHaveDoorbell = ({ spec, status }: Mysql): boolean => (spec.sleep ?? status?.sleep) !== undefined;
 
 const OWNED = {
   secret: {
@@ -156,6 +166,27 @@ const OWNED = {
     ({ mysql, membership, settings }, live) => statefulSet(mysql, membership, live, settings.podDefaults),
     'none',
   ),
+  doorbell: {
+    kind: 'Deployment',
+    name: doorbellName,
+    change: ({ mysql, image, settings }: BuildInput, live: Live<Deployment> | undefined) =>
+      hasDoorbell(mysql) && image
+        ? changeTo(mysql, 'Deployment', doorbell(mysql, image, settings), live)
+        : undefined,
+    whenForeign: 'all',
+    isWanted: hasDoorbell,
+    mayExist: mayHaveDoorbell,
+  },
+  awakeService: {
+    kind: 'Service',
+    name: awakeServiceName,
+    change: ({ mysql, liveDoorbell }: BuildInput, live: Live<Service> | undefined) =>
+      hasDoorbell(mysql) && liveDoorbell
+        ? changeTo(mysql, 'Service', awakeService(mysql, liveDoorbell), live)
+        : undefined,
+    whenForeign: 'all',
+    mayExist: mayHaveDoorbell,
+  },
   backupJob: scheduled(backupName, backupJob),
   verifyJob: scheduled(verifyName, verifyJob),
 } satisfies Readonly<Record<string, Owned>>;

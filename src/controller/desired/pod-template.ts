@@ -30,6 +30,7 @@ import { PAIR_KEY } from '../../api/secrets.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { exporter } from './exporter.ts';
 import { initSqlParts } from './init-sql.ts';
+import { spreadAmongMembers } from './members-only.ts';
 import { withAdditions } from './pod-additions.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import type { PodDefaults } from './settings.ts';
@@ -59,12 +60,13 @@ export function podTemplate(mysql: Mysql, defaults: PodDefaults = {}): PodTempla
     ...withoutOwn(user.annotations),
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
+  const pod = withAdditions(ownPod(mysql, defaults), mysql.spec);
   return {
     metadata: {
       labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
       annotations,
     },
-    spec: withAdditions(ownPod(mysql, defaults), mysql.spec),
+    spec: mysql.spec.sleep ? spreadAmongMembers(pod) : pod,
   };
 }
 

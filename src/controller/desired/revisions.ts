@@ -10,8 +10,18 @@ import type { PodDefaults } from './settings.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
 const askedOfPods = ({
-  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics },
-}: Mysql): string => digest({ image, resources, config, credentialsSecret, podTemplate, initSql, metrics });
+  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics, sleep },
+}: Mysql): string =>
+  digest({
+    image,
+    resources,
+    config,
+    credentialsSecret,
+    podTemplate,
+    initSql,
+    metrics,
+    sleeps: sleep && true,
+  });
 
 export function revisionNote(
   mysql: Mysql,

@@ -37,7 +37,7 @@ export interface Facts {
   readonly size: number;
   /** Replicas of the live StatefulSet: the durable membership. 0 without one. */
   readonly replicas: number;
-  /** The number of members that a hibernated cluster has; undefined while it has replicas. */
+  /** The number of members that a hibernated or sleeping cluster has; undefined while it has replicas. */
   readonly noted: number | undefined;
   /** What the StatefulSet gets, unless a rule changes it. */
   readonly membership: Membership;
@@ -106,7 +106,8 @@ export function factsOf(observed: Observed): Facts {
   const { size } = spec;
   const replicas = children.statefulSet?.spec?.replicas ?? 0;
   const container = children.statefulSet?.spec?.template.spec?.containers[0];
-  const noted = notedMembers(children.statefulSet);
+  const noted =
+    notedMembers(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
   const reports = observed.reports.map(legible);
   const group = quorateGroup(reports, status?.bootstrap?.member);
   const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;

@@ -5,8 +5,9 @@
 
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
+import { isStopped } from '../../api/sleep.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { dueBy } from '../desired/backup-due.ts';
+import { afterWake, dueBy } from '../desired/backup-due.ts';
 import { isOfThisPlace } from '../desired/backup-now.ts';
 import { NOT_CONFIGURED } from '../desired/owned.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -44,8 +45,8 @@ export function protectionOf(observed: Observed, archive: Archive | undefined): 
   }
   const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
   const due =
-    mysql.spec.size > 0 && children.backupJob
-      ? dueBy(backup.schedule, told.lastSuccessfulBackup, since)
+    mysql.spec.size > 0 && children.backupJob && !isStopped(observed.sleepNote)
+      ? afterWake(mysql, dueBy(backup.schedule, told.lastSuccessfulBackup, since))
       : undefined;
   const { lastSuccessfulBackup: good } = told;
   const status = {

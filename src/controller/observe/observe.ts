@@ -16,15 +16,18 @@ import {
   selectorLabels,
   statefulSetName,
 } from '../../api/names.ts';
+import { isStopped, sleepNoteOn } from '../../api/sleep.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { accessOf } from '../../mysql/access.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
+import { isOurs } from '../desired/owner.ts';
 import type { Issue, Pair } from '../desired/pair.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
 import { readChildren } from './children.ts';
+import { type AskDoorbell, readDoorbells } from './doorbells.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed } from './observed.ts';
 import type { Recent, Surroundings } from './recent.ts';
@@ -37,6 +40,7 @@ export interface Sources extends JobSources {
   /** Makes certificates. */
   readonly issue: Issue;
   readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
+  readonly doorbell?: AskDoorbell | undefined;
   /** Without it, everything is read. */
   readonly recent?: Recent | undefined;
 }
@@ -65,10 +69,12 @@ export async function observe(
 
   const pods = ownPods(name, allPods, children.statefulSet);
   const access = accessOf(children.secret, children.tls);
+  const set = children.statefulSet;
+  const sleepNote = set && isOurs(mysql, set) ? sleepNoteOn(set) : undefined;
   const [warnings, reports, dueBackup, pair] = await Promise.all([
     warningsOf(children.statefulSet, pods, jobs.pods, cluster, clock(), signal),
     ask(mysql, pods, access, members, signal),
-    readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
+    isStopped(sleepNote) ? undefined : readDueBackup(mysql, children.backupJob, cluster, clock(), signal),
     // what is remembered was in order when it was read
     known ? undefined : newPair(mysql, children.tls, givenTls, sources),
   ]);
@@ -86,6 +92,8 @@ export async function observe(
     warnings,
     jobs,
     dueBackup,
+    sleepNote,
+    doorbells: await readDoorbells({ pods: allPods, note: sleepNote, reports }, sources.doorbell, signal),
     podDefaults: sources.settings?.podDefaults,
     at: clock(),
     isPartlyRemembered: known !== undefined,

@@ -1,11 +1,13 @@
 /** One live snapshot as plain data: a Mysql, the objects that it owns, and what its members say. Every verdict rests on it alone. */
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
+import type { SleepNote } from '../../api/sleep.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Access, MemberReport } from '../../mysql/members.ts';
 import type { Children } from '../desired/owned.ts';
 import type { Pair } from '../desired/pair.ts';
 import type { PodDefaults } from '../desired/settings.ts';
+import type { SeenDoorbell } from './doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
 
 export interface Observed {
@@ -33,6 +35,8 @@ export interface Observed {
   readonly jobs: Jobs;
   /** A backup that cannot wait for the schedule. Undefined: none is due. */
   readonly dueBackup: SeenBackup | undefined;
+  readonly sleepNote: SleepNote | undefined;
+  readonly doorbells: readonly SeenDoorbell[];
   readonly podDefaults?: PodDefaults | undefined;
   /** When this was observed (injected clock). */
   readonly at: Date;

@@ -1,34 +1,19 @@
 /** How far a restore has come. Its pod tells over HTTP while it downloads. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { PROGRESS_PORT } from '../../api/names.ts';
+import { askPod } from './http.ts';
 
 /** The share that is done, in percent; undefined when nobody answers. */
 export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;
 
 /** A pass must not wait for it: the answer is for people alone. */
 const PATIENCE = 500;
-/** Bytes of an answer. */
-const LONGEST = 1_024;
 
 export const askProgress: Progress = (address, signal) => askAt(address, PROGRESS_PORT, signal);
 
 export async function askAt(address: string, port: number, signal: AbortSignal): Promise<number | undefined> {
-  const host = address.includes(':') ? `[${address}]` : address;
-  try {
-    const answer = await fetch(`http://${host}:${port}/`, {
-      redirect: 'error',
-      signal: AbortSignal.any([signal, AbortSignal.timeout(PATIENCE)]),
-    });
-    let body = Buffer.alloc(0);
-    for await (const chunk of answer.body ?? []) {
-      body = Buffer.concat([body, chunk]);
-      if (body.length > LONGEST) return undefined;
-    }
-    const { percent } = JSON.parse(body.toString()) as { percent?: unknown };
-    return typeof percent === 'number' && percent >= 0 && percent <= 100 ? percent : undefined;
-  } catch {
-    return undefined;
-  }
+  const { percent } = (await askPod({ address, port, path: '/', timeout: PATIENCE }, signal)) ?? {};
+  return typeof percent === 'number' && percent >= 0 && percent <= 100 ? percent : undefined;
 }
 
 /** The address of the container that downloads; undefined while it does not run. */

@@ -30,7 +30,7 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
       note: verdict.message,
     });
   }
-  if (status.primary && status.primary !== mysql.status?.primary) {
+  if (status.primary && status.primary !== mysql.status?.primary && verdict.state !== 'Waking') {
     const before = mysql.status?.primary;
     all.push({
       regarding: mysql,
@@ -72,7 +72,7 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
 }
 
 /** A cluster may stay in these states. In any other state that does not change by itself, a person must act. */
-const QUIET: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', 'Paused']);
+const QUIET: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', 'Asleep', 'Paused']);
 
 /** A cluster that took writes, or whose start has failed, gets a warning although these may pass by themselves. */
 const OUTAGES: ReadonlySet<State> = new Set(['QuorumLost', 'FullOutage']);

@@ -23,9 +23,9 @@ export function conditions(
   const pending = facts.restore ? [] : facts.pendingJobs.map(({ message }) => message);
   const refused = refusal(facts, failures);
   const rejection = rejectionOf(facts);
-  const settled = verdict.state === 'Healthy' || verdict.state === 'Hibernated';
+  const settled = READY.has(verdict.state);
   // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
-  const isToServe = facts.group !== undefined || verdict.state === 'Paused';
+  const isToServe = !SLEEP.has(verdict.state) && (facts.group !== undefined || verdict.state === 'Paused');
   const broken =
     refused !== '' ||
     DEGRADED.has(verdict.state) ||
@@ -64,6 +64,8 @@ type Draft = {
  */
 function availability(facts: Facts, { state }: Verdict): Draft {
   const { primary, members, observed } = facts;
+  if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
+  if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
   if (primary && isCatchingUp(primary.answer))
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
@@ -87,6 +89,9 @@ function availability(facts: Facts, { state }: Verdict): Draft {
 
 const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
   conditionOf(observed.mysql.status, type)?.status;
+
+const SLEEP: ReadonlySet<State> = new Set(['FallingAsleep', 'Asleep', 'Waking']);
+const READY: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', ...SLEEP]);
 
 const DEGRADED: ReadonlySet<State> = new Set([
   'Invalid',

@@ -10,6 +10,7 @@ import type { Verdict } from '../decide/verdict.ts';
 import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
+import { sleepStatus } from '../facts/sleep.ts';
 import type { Standing } from '../facts/standing.ts';
 import { conditions } from './conditions.ts';
 import { routingOf } from './routing.ts';
@@ -19,6 +20,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
   const bootstrap = verdict.bootstrap ?? facts.record;
   const volumes = volumesWithData(facts);
   const routing = routingOf(facts);
+  const sleep = sleepStatus(facts, verdict.state);
   const [bound] = presentUsers(mysql);
   return withShortTexts({
     ...(verdict.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
@@ -34,6 +36,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),
     ...(routing ? { routing } : {}),
+    ...(sleep ? { sleep } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),
     ...(facts.tables.record ? { differingTables: facts.tables.record } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),

@@ -4,6 +4,7 @@
  */
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Summary } from './summary.ts';
 
@@ -13,7 +14,7 @@ export function unanswered({
   status,
 }: Mysql): string | undefined {
   if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';
-  return ANNOTATION.rebuild in annotations || ANNOTATION.acceptDataLoss in annotations
+  return [ANNOTATION.rebuild, ANNOTATION.acceptDataLoss, ANNOTATION.wake].some((key) => key in annotations)
     ? 'an annotation waits'
     : undefined;
 }
@@ -26,17 +27,19 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   if (asked) return asked;
   if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
   if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
-  if (spec.primary !== undefined && spec.size > 0 && status.primary !== podName(name, spec.primary)) {
+  if (status.sleep?.idle) return 'it is idle and awake';
+  const size = isAsleep(mysql) ? 0 : spec.size;
+  if (spec.sleep && spec.size > 0 && !summary?.hasDoorbell) return 'its doorbell is not ready';
+  if (spec.primary !== undefined && size > 0 && status.primary !== podName(name, spec.primary)) {
     return 'its primary is not the preferred one';
   }
   // are the live objects as the status says?
   if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
-  if (summary.settledReplicas !== spec.size) return 'its StatefulSet is at work';
+  if (summary.settledReplicas !== size) return 'its StatefulSet is at work';
   if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
-  if (summary.pods !== spec.size || summary.good !== spec.size)
-    return 'a pod is missing, not ready or without a role';
-  if (spec.size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
-  if ((status.nodes?.length ?? 0) !== spec.size) return 'members are not ONLINE';
+  if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
+  if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
+  if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';
   // when a server restarted inside its pod and every nudge was lost, only this shows that there was a failover
   if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
   if (now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS)

@@ -29,6 +29,8 @@ export interface Summary {
   changedAt: number;
   /** When a pod of its backup Jobs ended last, in milliseconds since 1970. */
   runEndedAt: number;
+  /** A pod of its doorbell is Ready. */
+  hasDoorbell?: true;
 }
 
 export class Summaries {
@@ -59,10 +61,13 @@ export class Summaries {
       summary.runEndedAt = Math.max(summary.runEndedAt, endOf(pod));
       return;
     }
+    const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
+    const ringsFor = metadata.labels?.[LABEL.doorbell] && metadata.labels[LABEL.cluster];
+    if (ringsFor && ready?.status === 'True' && !metadata.deletionTimestamp)
+      this.#summary(refKey({ namespace: metadata.namespace, name: ringsFor })).hasDoorbell = true;
     const of = parsePodName(metadata.name);
     if (!of || metadata.labels?.[LABEL.cluster] !== of.cluster) return;
     const summary = this.#summary(refKey({ namespace: metadata.namespace, name: of.cluster }));
-    const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
     const role = metadata.labels[LABEL.role];
     const revision = metadata.labels['controller-revision-hash'] ?? '';
     summary.pods += 1;

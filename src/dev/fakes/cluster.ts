@@ -3,6 +3,7 @@ import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CRD } from '../paths.ts';
 import { Buckets, ModelledJobs } from './backup/index.ts';
+import { ModelledClients } from './clients.ts';
 import { earliest, KubernetesCluster, type KubernetesOptions, type Runtime } from './kubernetes/index.ts';
 import { GroupModel, ModelledServers, ModelMembers, type ModelOptions } from './mysql/index.ts';
 
@@ -20,6 +21,7 @@ export class EmbeddedCluster extends KubernetesCluster {
   readonly jobs: ModelledJobs;
   readonly buckets: Buckets;
   readonly members: ModelMembers;
+  readonly clients: ModelledClients;
   readonly #clock: () => Date;
 
   constructor(options: EmbeddedOptions = {}) {
@@ -27,15 +29,18 @@ export class EmbeddedCluster extends KubernetesCluster {
     const model = new GroupModel({ ...options, uuid: uid, now: clock().getTime() });
     const { buckets = new Buckets(), processes } = options;
     const jobs = new ModelledJobs({ ...options, model, buckets });
+    const clients = new ModelledClients(model, () => this.api);
     super({
       ...options,
       clock,
-      runtime: together(...(processes ? [processes] : []), new ModelledServers(model), jobs),
+      runtime: together(...(processes ? [processes] : []), new ModelledServers(model), clients, jobs),
     });
     this.model = model;
     this.jobs = jobs;
     this.buckets = buckets;
     this.members = new ModelMembers(model);
+    this.clients = clients;
+    clients.watchSettings();
     this.#clock = clock;
   }
 

@@ -26,7 +26,7 @@ export class EventSources {
   #stopped = false;
 
   constructor(
-    { api, model }: EmbeddedCluster,
+    { api, model, clients }: EmbeddedCluster,
     { onNudged, archive = async () => false, ...options }: EventSourcesOptions,
   ) {
     const mysqls = { kind: api.kindOf(API_VERSION, KIND) };
@@ -42,6 +42,7 @@ export class EventSources {
       // the end of the forwarder closes the connections of nudges that are under way
       void posted.then((status) => this.#stopped || onNudged?.({ namespace, name }, status));
     };
+    clients.onNudge(nudge);
     const watch = nudging({ model, send: nudge });
     const callForArchive = callingForArchive({
       model,

@@ -28,6 +28,7 @@ set -uo pipefail
 . "$SCRIPTS/agent-writable.sh"
 . "$SCRIPTS/agent-tables.sh"
 . "$SCRIPTS/agent-rejected.sh"
+. "$SCRIPTS/agent-idle.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -50,6 +51,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   check_writable
   watch_tables
   report_rejected
+  watch_idle
   flush_published
   notify_operator
   rotate_passwords

@@ -4,6 +4,7 @@
  */
 import {
   API_VERSION,
+  clusterOfDoorbell,
   clusterOfJob,
   clusterOfService,
   isNamespace,
@@ -106,7 +107,8 @@ function fromAdapter(hint: Hint, ownNamespace: string | undefined): Concern {
     return { is: 'mysql', ref: { namespace, name: MISSED }, trigger };
   const isJob = kind === 'Job' && apiVersion === 'batch/v1';
   const job = isJob ? name : isPod && jobOfPod(name);
-  const cluster = job ? clusterOfJob(job) : isPod && parsePodName(name)?.cluster;
+  const cluster =
+    (job ? clusterOfJob(job) : isPod && parsePodName(name)?.cluster) || (isPod && clusterOfDoorbell(name));
   const ofJob = job ? { job: { namespace, name: job } } : {};
   return cluster
     ? { is: 'mysql', ref: { namespace, name: cluster }, trigger, ...ofJob }

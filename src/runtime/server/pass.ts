@@ -11,6 +11,8 @@ export interface Pass {
   readonly writes: number;
   /** True when something is under way or was just changed: look again soon. */
   readonly again: boolean;
+  /** Clients wait for what is under way: look again at once. */
+  readonly isUrgent?: true;
   /**
    * Asks the members alone whether another pass would find anything new. Present when this pass changed nothing and waits for members that
    * all have an address: then most looks need not read the API.

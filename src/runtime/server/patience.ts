@@ -42,6 +42,9 @@ const GROWTH = 1.015;
 /** Milliseconds. */
 const LONGEST = 5_000;
 
+/** Milliseconds. Such looks are not counted. */
+const URGENT = 50;
+
 /** The next look after `pass`; undefined when the function can wait for the next hint. */
 export function nextLook(
   pass: Pass,
@@ -52,6 +55,8 @@ export function nextLook(
   const refusals = pass.failure?.name === 'Permanent' && pass.writes === 0 ? so.refusals + 1 : 0;
   const wanted = (pass.again && refusals <= MOST_REFUSALS) || (failures > 0 && failures <= MOST_FAILURES);
   if (!wanted || so.looks >= mostLooks) return undefined;
+  if (pass.isUrgent && !pass.failure)
+    return { ...NO_LOOKS, looks: so.looks, after: Math.min(URGENT, lookAgainAfter) };
   const pause = failures > 0 ? lookAgainAfter * 2 ** (failures - 1) : lookAgainAfter * GROWTH ** so.looks;
   return {
     after: Math.min(pause, Math.max(LONGEST, lookAgainAfter)),

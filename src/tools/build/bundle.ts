@@ -5,8 +5,8 @@ import { build, type Plugin } from 'esbuild';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
-/** What the image holds: the functions, and the program of the Jobs that make and fetch backups. */
-export const PROGRAMS = [...FUNCTIONS, 'backup'] as const;
+/** What the image holds: the functions, the program of the Jobs that make and fetch backups, and the doorbell. */
+export const PROGRAMS = [...FUNCTIONS, 'backup', 'doorbell'] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**
@@ -26,10 +26,11 @@ type OnDemand = keyof typeof ON_DEMAND;
 
 /** The most bytes that each bundle may have: those of the programs, and those that are loaded on demand. */
 export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
-  reconcile: 560_000,
+  reconcile: 600_000,
   archive: 500_000,
   resync: 200_000,
   backup: 150_000,
+  doorbell: 10_000,
   aws: 500_000,
   azure: 700_000,
   mysql2: 500_000,

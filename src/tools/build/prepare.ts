@@ -27,6 +27,7 @@ async function main(): Promise<void> {
     local: 'src/dev/local/main.ts',
     resync: 'functions/resync/main.ts',
     backup: 'functions/backup/main.ts',
+    doorbell: 'functions/doorbell/main.ts',
   };
   const [plugin] = await Promise.all([
     pluginPackage(root, project.version),

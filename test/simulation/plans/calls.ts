@@ -54,6 +54,8 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(about('applyStatus', live), (on = cluster) => on.applyStatus(live, status, signal)),
     patchMetadata: (live, marks, signal) =>
       around(about('patchMetadata', live), (on = cluster) => on.patchMetadata(live, marks, signal)),
+    patchSpec: (live, patch, signal) =>
+      around(about('patchSpec', live), (on = cluster) => on.patchSpec(live, patch, signal)),
     delete: (live, signal) => around(about('delete', live), (on = cluster) => on.delete(live, signal)),
     announce: (announcement, signal) =>
       around(

@@ -2,6 +2,7 @@
 
 import { type MysqlRef, refKey } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
+import type { AskDoorbell } from '../../../src/controller/observe/doorbells.ts';
 import { Recent } from '../../../src/controller/observe/recent.ts';
 import type { Pass } from '../../../src/controller/pass.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
@@ -33,6 +34,7 @@ export interface InstanceOptions {
   readonly time: VirtualTime;
   readonly cluster: Cluster;
   readonly members: Members;
+  readonly doorbell: AskDoorbell;
   readonly settings: DesiredSettings;
   /** False: the function never looks again by itself, as if its pod went away after every answer. */
   readonly looks: boolean;
@@ -116,6 +118,7 @@ export class Instance {
       issue: samePair,
       settings,
       ownImage: async () => 'mysql-operator',
+      doorbell: this.#options.doorbell,
       recent: this.#recent,
     };
     const pass = await reconcile(ref, ports, signal);

@@ -26,6 +26,7 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'creationTimestamp',
   'generation',
   'lastTransitionTime',
+  'since',
   'startTime',
   'startedAt',
   'podIP',
@@ -118,6 +119,7 @@ function mask(value: Json, context: Context, key = ''): Json {
   }
   // which earlier revisions differ only in spec.config depends on the way here
   if (key === ANNOTATION.revisions) return { ...JSON.parse(String(value)), alike: [] };
+  if (key === ANNOTATION.sleep) return mask(JSON.parse(String(value)), context);
   if (key === 'observedGeneration')
     return value === at(context.object, 'metadata', 'generation') ? 'current' : 'old';
   if (typeof value === 'string' && key === 'message') {

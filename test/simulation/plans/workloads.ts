@@ -82,6 +82,19 @@ function hang(world: World, ordinal: number, hangs = true): void {
   if (server) world.cluster.model.hang(server, hangs);
 }
 
+const sleepy = (afterIdle: string, spec = SPEC): JsonObject => ({ ...spec, sleep: { afterIdle } });
+const ASLEEP_WITHIN = 240_000;
+const visit = (most: number): Step => ({
+  say: 'a client connects, writes and leaves',
+  most,
+  act: (world) =>
+    world.cluster.clients.connect(DB, 'app', (client) => {
+      write(world);
+      client.close();
+      if (client.state !== 'served') world.violations.push('a client was not served');
+    }),
+});
+
 export const WORKLOADS: readonly Workload[] = [
   {
     name: 'create',
@@ -137,6 +150,18 @@ export const WORKLOADS: readonly Workload[] = [
         users: [APP, { name: 'other', grants: [{ privileges: ['PROCESS'], level: '*.*' }] }],
       }),
     ],
+  },
+  {
+    name: 'sleep',
+    about: 'it falls asleep, a client wakes it, and it falls asleep again',
+    before: (world) => world.apply(DB, sleepy('24h')),
+    steps: [apply('sleep after a minute', sleepy('1m'), ASLEEP_WITHIN), visit(ASLEEP_WITHIN)],
+  },
+  {
+    name: 'sleep-called-off',
+    about: 'a client comes while the Services lead to the doorbell and the members still run',
+    before: (world) => world.apply(DB, sleepy('24h')),
+    steps: [apply('sleep after a minute', sleepy('1m'), 65_000), visit(ASLEEP_WITHIN), visit(ASLEEP_WITHIN)],
   },
   {
     name: 'bad-image',

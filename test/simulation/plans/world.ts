@@ -433,6 +433,7 @@ export class World {
       time: this.time,
       cluster,
       members: this.cluster.members,
+      doorbell: async (address) => this.cluster.clients.answerAt(address),
       settings,
       looks: this.#looks,
       begin: (ref) => this.#begin(ref, mark),

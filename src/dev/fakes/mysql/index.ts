@@ -1,5 +1,6 @@
 /** A model of MySQL servers in Group Replication, in memory. */
 export { callingForArchive } from './archive-calls.ts';
+export { IdleWatch } from './idle.ts';
 export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
 export { nudgeHeaders, nudging } from './nudges.ts';

@@ -123,7 +123,7 @@ export class ModelMembers implements Members {
           ? { times: server.refusals, secondsAgo: (this.#model.now - server.startedAt) / 1_000 }
           : undefined,
       users: this.#model.usersOf(server),
-      agent: publishedBy(server),
+      agent: { ...publishedBy(server), ...server.idleness },
       trouble: server.trouble,
     };
   }

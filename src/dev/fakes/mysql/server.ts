@@ -72,6 +72,8 @@ export class Server {
   lags = false;
   /** Tables without a primary key, as `shop.shelf`. Undefined: its agent has yet to scan them. */
   keylessTables: readonly string[] | undefined = [];
+  /** What its agent publishes about clients (idle.ts). */
+  idleness: Readonly<Record<string, string>> = {};
   /** Since when the other members have not heard from it; undefined: they hear it. */
   silentSince: number | undefined;
   /** Goes up when the process ends or leaves its group. Work that was under way in an earlier life is void. */

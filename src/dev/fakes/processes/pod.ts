@@ -26,7 +26,8 @@ import { Mount } from './mount.ts';
 import { HERE, type PortBook } from './ports.ts';
 import type { ProcessesOptions } from './runtime.ts';
 
-export interface PodOptions extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'env'> {
+export interface PodOptions
+  extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'reach' | 'env'> {
   readonly pod: JsonObject;
   readonly address: string;
   readonly book: PortBook;
@@ -57,6 +58,7 @@ const PLACES: Readonly<Record<string, string>> = {
 };
 const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/backup.cjs': programPath('backup'),
+  '/app/doorbell.cjs': programPath('doorbell'),
 };
 /** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
 const MEMORY = 512 * 2 ** 20;
@@ -79,6 +81,8 @@ export class PodProcesses implements Running {
   #isGone = false;
   #cleared: Promise<void> | undefined;
   #container: Container | undefined;
+  /** For a doorbell: the local address of its Service. */
+  #primary: string | undefined;
   /** What `kubectl exec` runs here. */
   readonly #execs = new Set<ChildProcess>();
 
@@ -232,7 +236,8 @@ export class PodProcesses implements Running {
     const periodOf = (probe: string) => Number(at(container, probe, 'periodSeconds') ?? 10) * 1_000;
     const command = textsAt(container, 'readinessProbe', 'exec', 'command');
     for (let wasReady = false; running.running; ) {
-      const isReady = (await this.#run(container, command).ended) === 0;
+      const isReady =
+        command.length > 0 ? (await this.#run(container, command).ended) === 0 : await this.#answers();
       if (isReady !== this.ready && running.running) {
         this.ready = isReady;
         this.#options.changed();
@@ -243,10 +248,23 @@ export class PodProcesses implements Running {
     }
   }
 
+  #answers(): Promise<boolean> {
+    const { book, address } = this.#options;
+    return fetch(`http://${HERE}:${book.of(address).progress}/`, {
+      method: 'HEAD',
+      signal: AbortSignal.timeout(5_000),
+    }).then(
+      ({ ok }) => ok,
+      () => false,
+    );
+  }
+
   /** What the container finds when it starts. */
   async #prepare(): Promise<void> {
-    const { folder, address, book, isFree } = this.#options;
+    const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
+    const [service, namespace] = environments.doorbell?.PRIMARY?.split('.') ?? [];
+    if (service && namespace && reach) this.#primary = `${HERE}:${await reach(namespace, service)}`;
     if (!this.#container) await book.assign(address);
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
     await rm(join(folder, 'run', 'shared.cnf.new'), { force: true });
@@ -265,7 +283,10 @@ export class PodProcesses implements Running {
     return new Container({
       command: [
         program === 'node' ? process.execPath : program,
-        ...args.map((arg) => PROGRAMS[arg] ?? this.#here(container, arg)),
+        // Node needs WebAssembly to run TypeScript
+        ...args
+          .filter((arg) => arg !== '--jitless')
+          .map((arg) => PROGRAMS[arg] ?? this.#here(container, arg)),
       ],
       env: this.#environment(container),
       log: (text) => void this.#logs.set(name, ((this.#logs.get(name) ?? '') + text).slice(-LOG)),
@@ -291,6 +312,7 @@ export class PodProcesses implements Running {
       XCOM_PORT: `${ports.group}`,
       PROGRESS_HOST: HERE,
       PROGRESS_PORT: `${ports.progress}`,
+      ...(this.#primary && { PRIMARY: this.#primary, LISTEN_HOST: HERE, STATUS_PORT: `${ports.progress}` }),
       MYSQLD: installation.mysqld,
       MYSQL: installation.mysql,
       MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),

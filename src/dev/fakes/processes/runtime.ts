@@ -31,6 +31,8 @@ export interface ProcessesOptions {
   readonly volumes: string;
   /** Puts addresses in place of names. */
   readonly resolve: (text: string) => string;
+  /** A port of this machine that follows the selector of a Service. */
+  readonly reach?: (namespace: string, service: string) => Promise<number>;
   /** More variables for all containers. */
   readonly env: () => Readonly<Record<string, string>>;
 }
@@ -118,7 +120,8 @@ export class Processes implements Runtime, AsyncDisposable {
 const isOperators = (pod: JsonObject): boolean => {
   const command = textsAt(objectsAt(pod, 'spec', 'containers')[0], 'command');
   return (
-    /^(\/etc\/mysql-operator\/|\/app\/)/.test(command[1] ?? '') &&
-    textAt(pod, 'spec', 'hostNetwork') === undefined
+    /^(\/etc\/mysql-operator\/|\/app\/)/.test(
+      command.slice(1).find((part) => !part.startsWith('--')) ?? '',
+    ) && textAt(pod, 'spec', 'hostNetwork') === undefined
   );
 };

@@ -1,0 +1,109 @@
+/** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { endOf } from '../../api/ended.ts';
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION, doorbellName, LABEL } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { idleSettings } from '../desired/idle.ts';
+import type { Observed } from '../observe/observed.ts';
+import type { Facts } from './facts.ts';
+import { podTrouble } from './pod-trouble.ts';
+
+/** Milliseconds: as long as the doorbell holds a client. */
+const WAKE_TIMEOUT = 120_000;
+const MOST_NAMED = 10;
+
+export const isReady = ({ metadata, status }: Pod): boolean =>
+  !metadata?.deletionTimestamp &&
+  (status?.conditions ?? []).some(({ type, status }) => type === 'Ready' && status === 'True');
+
+/** Milliseconds in the present phase. */
+const timeInPhase = ({ sleepNote, at }: Observed): number => at.getTime() - millisOf(sleepNote?.since);
+
+/** A wake that is still within its time. After that, the status shows what it waits for, and the spec applies again. */
+export const isWaking = (observed: Observed): boolean =>
+  observed.sleepNote?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT;
+
+/** Nearly every wake has its primary by then. */
+export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
+  observed.sleepNote?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
+
+/** No member has had a client for spec.sleep.afterIdle, by the settings that the spec has now. */
+export const isIdle = ({ spec, members }: Facts): boolean =>
+  spec.sleep !== undefined &&
+  members.length > 0 &&
+  members.every(({ answer }) => answer?.agent?.idle === 'yes' && answer.agent.sleep === idleSettings(spec));
+
+/** Why the members must run, whatever they say themselves. Undefined: they need not. */
+export function causeToWake({ observed }: Facts): string | undefined {
+  const { mysql, sleepNote: note, doorbells, jobs } = observed;
+  if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
+  if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
+  if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
+    return `the annotation ${ANNOTATION.wake} is set`;
+  if (jobs.pods.some((pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0))
+    return 'a backup is running';
+  return doorbellTrouble(observed);
+}
+
+/** Without a doorbell, nobody could wake it. */
+function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string | undefined {
+  const ready = doorbells.filter(({ pod }) => isReady(pod));
+  const name = doorbellName(mysql.metadata.name);
+  if (ready.length === 0) {
+    const [why] = doorbells.flatMap(({ pod }) => podTrouble(pod, at)?.why ?? []);
+    return why ? `the pod of ${name} ${why}` : `Deployment ${name} has no ready pod`;
+  }
+  const policy = 'check the NetworkPolicies';
+  if (ready.some(({ answer }) => !answer)) return `the operator cannot reach ${name}: ${policy}`;
+  if (sleepNote) return undefined;
+  if (ready.some(({ answer }) => !answer?.reachesPrimary))
+    return `${name} cannot reach the primary: ${policy}`;
+  return ready.some(({ answer }) => !answer?.reachesFunction)
+    ? `${name} cannot reach the operator: ${policy}`
+    : undefined;
+}
+
+/** Accounts and reasons, for a person. Empty: a healthy Mysql may fall asleep. */
+export function keptAwakeBy(facts: Facts): readonly string[] {
+  if (!isIdle(facts)) return usersOfMembers(facts);
+  const { spec, members, protection, users, observed } = facts;
+  return [
+    causeToWake(facts),
+    spec.backup && !protection.holds && `Protected is False (${protection.reason})`,
+    observed.dueBackup && 'a backup is due',
+    users && !users.areSet && 'spec.users is being applied',
+    members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
+  ].filter((reason) => typeof reason === 'string');
+}
+
+function usersOfMembers({ spec, members }: Facts): readonly string[] {
+  const published = members.flatMap(({ answer }) => answer?.agent?.used_by?.split(' ') ?? []);
+  const users = [...new Set(published)].filter(Boolean).map(inWords).sort();
+  if (users.length > 0) return users.slice(0, MOST_NAMED);
+  return [`the idle time of ${spec.sleep?.afterIdle}, which has not passed yet`];
+}
+
+/** Of scripts/agent-idle.sh. Any other word is a user's name in hex. */
+const WORDS: ReadonlyMap<string, string> = new Map([
+  ['local', 'a session inside a pod, or a running event'],
+  ['lost', 'users beyond performance_schema_users_size'],
+  ['unknown', 'connections cannot be counted: performance_schema must be on'],
+]);
+const inWords = (word: string): string =>
+  WORDS.get(word) ?? `user ${Buffer.from(word.slice(0, 256), 'hex').toString()}`;
+
+/** It stays until the doorbell is gone: the next look must ask for that. */
+export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
+  const {
+    spec,
+    observed: { sleepNote: note, children },
+  } = facts;
+  if (note) return { phase: note.phase, since: note.since };
+  if (!spec.sleep || spec.size === 0) return children.doorbell && { keptAwakeBy: [] };
+  return {
+    ...(isIdle(facts) && { idle: true }),
+    keptAwakeBy:
+      state === 'Healthy' || state === 'FallingAsleep' ? [...keptAwakeBy(facts)] : [`it is ${state}`],
+  };
+}

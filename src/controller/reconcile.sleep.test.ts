@@ -1,0 +1,339 @@
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { describe, test } from 'node:test';
+import { GROUP_NAME } from '../../test/contract/group.ts';
+import { deleteObject, editObject, primaryOf } from '../../test/support/hands.ts';
+import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { conditionOf, type MysqlSpec } from '../api/mysql.ts';
+import { ANNOTATION, API_VERSION, KIND, LABEL, refKey } from '../api/names.ts';
+import { archive } from '../backup/archiver/pass.ts';
+import { recordOn } from '../backup/status/record.ts';
+import { archiveOn } from '../dev/fakes/archive.ts';
+import { formatGtidSet } from '../mysql/gtid.ts';
+import { issue } from './issuer.ts';
+import { doubtAbout } from './resync/settled.ts';
+import { Summaries } from './resync/summary.ts';
+
+const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
+const [MINUTE, DAY] = [60_000, 86_400_000];
+const condition = (stage: Stage, type: string) => conditionOf(stage.live('Mysql').status, type);
+const stateOf = (stage: Stage) => condition(stage, 'Ready')?.reason;
+const keptAwakeBy = (stage: Stage) => stage.live('Mysql').status.sleep.keptAwakeBy;
+const replicas = (stage: Stage) => stage.live('StatefulSet').spec.replicas;
+const isRouted = (stage: Stage) =>
+  ['db', 'db-read'].map((name) => LABEL.doorbell in stage.live('Service', name).spec.selector);
+const write = ({ cluster }: Stage) =>
+  cluster.model.write(primaryOf(cluster, REF) ?? assert.fail('no primary'), GROUP_NAME);
+const connect = (stage: Stage, user = 'app', service = 'db') =>
+  stage.cluster.clients.connect(REF, user, undefined, service);
+const eventsOf = ({ cluster: { api } }: Stage) =>
+  api.list(api.kindOf('v1', 'Event')).map(({ type, reason }) => `${type} ${reason}`);
+
+async function awake(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
+  const stage = await aStage();
+  Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
+  stage.apply({ sleep, ...spec });
+  await stage.settled();
+  return stage;
+}
+
+/** Lets the idle time pass. */
+async function rest(stage: Stage) {
+  stage.advance(MINUTE);
+  return (await stage.settled()).state;
+}
+
+async function asleep(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
+  const stage = await awake(spec);
+  write(stage);
+  assert.equal(await rest(stage), 'Asleep');
+  return stage;
+}
+
+/** The states on the way. */
+async function until(stage: Stage, isSo: () => unknown): Promise<string[]> {
+  const states = new Set<string>();
+  for (let passes = 0; !isSo(); passes += 1) {
+    assert.ok(passes < 600, JSON.stringify(stage.live('Mysql').status));
+    await stage.cluster.jobs.rested();
+    states.add((await stage.pass()).state);
+    stage.advance(500);
+  }
+  return [...states];
+}
+
+function doubtOf(stage: Stage) {
+  const { api } = stage.cluster;
+  const summaries = new Summaries();
+  summaries.addStatefulSet(stage.live('StatefulSet'));
+  for (const pod of api.list(api.kindOf('v1', 'Pod'))) summaries.addPod(pod as never);
+  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock());
+}
+
+for (const size of [1, 3])
+  test(`an idle Mysql of ${size} rests with its spec untouched, and one wake serves fifty clients of both Services`, async () => {
+    await using stage = await asleep({ size });
+    assert.deepEqual([replicas(stage), isRouted(stage)], [0, [true, true]]);
+    assert.deepEqual(
+      ['Ready', 'Available', 'Degraded', 'Progressing'].map((type) => condition(stage, type)?.status),
+      ['True', 'False', 'False', 'False'],
+    );
+    assert.equal(doubtOf(stage), undefined);
+    stage.apply({ size, sleep });
+    stage.requests.length = 0;
+    assert.equal((await stage.pass()).state, 'Asleep', 'a nudge without a client wakes nothing');
+    assert.deepEqual(stage.requests.filter(isWrite), []);
+    assert.equal(stage.live('Mysql').metadata.generation, 1);
+
+    const clients = Array.from({ length: 50 }, (_, index) =>
+      connect(stage, 'app', index % 2 ? 'db' : 'db-read'),
+    );
+    const states = await until(stage, () => {
+      assert.deepEqual(
+        [condition(stage, 'Ready')?.status, condition(stage, 'Degraded')?.status],
+        ['True', 'False'],
+      );
+      return stateOf(stage) === 'Healthy';
+    });
+    assert.deepEqual(states, ['Waking', 'Healthy']);
+    assert.deepEqual(new Set(clients.map(({ state }) => state)), new Set(['served']));
+    assert.deepEqual([replicas(stage), isRouted(stage)], [size, [false, false]]);
+    assert.equal(stage.server(0).view?.standalone === true, size === 1);
+    assert.equal(stage.cluster.model.lostWrites(REF.namespace, REF.name), '');
+    assert.deepEqual(
+      eventsOf(stage).filter((event) => event.startsWith('Warning')),
+      [],
+    );
+  });
+
+test('a client that comes at any step of falling asleep is served, and keeps its connection', async () => {
+  for (const passes of [0, 1, 2, 3, 4, 21, 22, 23, 24, 25]) {
+    await using stage = await awake();
+    stage.advance(MINUTE);
+    for (let pass = 0; pass < passes; pass += 1) {
+      await stage.pass();
+      stage.advance(500);
+    }
+    const client = connect(stage);
+    await until(stage, () => client.state !== 'held');
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.ok(client.server?.believesWritable, `after ${passes} passes`);
+    assert.deepEqual([isRouted(stage), keptAwakeBy(stage)], [[false, false], ['user app']]);
+  }
+});
+
+test('a client that a slow kube-proxy still sends to a member calls the sleep off', async () => {
+  await using stage = await awake();
+  stage.advance(MINUTE);
+  await until(stage, () => isRouted(stage)[0]);
+  for (let pass = 0; pass < 16; pass += 1) {
+    await stage.pass();
+    stage.advance(500);
+  }
+  const client = connect(stage, 'app', 'db-nodes');
+  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.ok(client.server?.answers);
+});
+
+test('a reader of a secondary and a short login keep it awake and are named; an ignored user does not', async () => {
+  await using stage = await awake();
+  connect(stage, 'monitor');
+  const reader = connect(stage, 'reports', 'db-read');
+  assert.equal(reader.server?.role, 'SECONDARY');
+  assert.deepEqual([await rest(stage), keptAwakeBy(stage)], ['Healthy', ['user reports']]);
+  reader.close();
+  stage.advance(MINUTE - 1_000);
+  connect(stage, 'cron').close();
+  stage.advance(MINUTE - 1_000);
+  assert.deepEqual([(await stage.settled()).state, keptAwakeBy(stage)], ['Healthy', ['user cron']]);
+  assert.equal(await rest(stage), 'Asleep');
+});
+
+test('it stays awake, and says why, while a NetworkPolicy blocks its doorbell', async () => {
+  await using stage = await awake();
+  for (const [blocked, why] of [
+    ['primary', /db-doorbell cannot reach the primary/],
+    ['function', /db-doorbell cannot reach the operator/],
+    ['status', /the operator cannot reach db-doorbell/],
+  ] as const) {
+    stage.cluster.clients.blocked = blocked;
+    assert.equal(await rest(stage), 'Healthy');
+    assert.match(keptAwakeBy(stage).join(), why);
+    assert.equal(doubtOf(stage), 'it is idle and awake');
+  }
+});
+
+test('a bad image that is set during sleep disturbs one member, and clients are served', async () => {
+  await using stage = await asleep();
+  stage.apply({ sleep, image: 'bad:8.4' });
+  const client = connect(stage);
+  await stage.settled();
+  assert.ok(client.server?.believesWritable);
+  assert.equal(stage.live('Mysql').status.nodes.length, 2);
+});
+
+test('when a member cannot start, clients get an error and the status names it after two minutes', async () => {
+  await using stage = await asleep();
+  const client = connect(stage);
+  await until(stage, () => replicas(stage) === 3);
+  stage.cluster.model.hang(stage.server(1));
+  await until(stage, () => condition(stage, 'Ready')?.status === 'False');
+  assert.equal(client.state, 'failed');
+  assert.match(condition(stage, 'Ready')?.message ?? '', /db-1/);
+  stage.cluster.model.hang(stage.server(1), false);
+  assert.equal((await stage.settled()).state, 'Healthy');
+});
+
+describe('a sleeping Mysql', () => {
+  const causes: Record<string, (stage: Stage) => void> = {
+    'the annotation': ({ cluster }) =>
+      editObject(cluster, API_VERSION, KIND, REF, {
+        metadata: { annotations: { [ANNOTATION.wake]: 'true' } },
+      }),
+    'a doorbell that does not answer': ({ cluster }) => Object.assign(cluster.clients, { blocked: 'status' }),
+    'a StatefulSet that is scaled by hand': ({ cluster }) =>
+      editObject(cluster, 'apps/v1', 'StatefulSet', REF, { spec: { replicas: 1 } }),
+    'a StatefulSet that is deleted': ({ cluster }) => deleteObject(cluster, 'apps/v1', 'StatefulSet', REF),
+  };
+  for (const [cause, act] of Object.entries(causes))
+    test(`wakes for ${cause}`, async () => {
+      await using stage = await asleep();
+      act(stage);
+      assert.equal((await stage.settled()).state, 'Healthy');
+      assert.deepEqual([replicas(stage), isRouted(stage)], [3, [false, false]]);
+      assert.equal(stage.live('Mysql').metadata.annotations?.[ANNOTATION.wake], undefined);
+      assert.ok(!eventsOf(stage).includes('Warning FullOutage'));
+    });
+
+  test('wakes when spec.sleep is removed, and nothing of it is left', async () => {
+    await using stage = await asleep();
+    stage.apply();
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.deepEqual(
+      stage.objects().filter((name) => /doorbell|awake/.test(name)),
+      [],
+    );
+    assert.equal(stage.live('Mysql').status.sleep, undefined);
+  });
+
+  test('serves with an invalid spec, and says so then', async () => {
+    await using stage = await asleep();
+    stage.apply({ sleep, config: { server_id: '7' } });
+    assert.equal((await stage.settled()).state, 'Invalid');
+    assert.equal(connect(stage).state, 'served');
+  });
+
+  test('is not woken while it is paused', async () => {
+    await using stage = await asleep();
+    stage.apply({ sleep, paused: true });
+    connect(stage);
+    assert.match((await stage.settled()).message, /no connection wakes it/);
+    assert.equal(replicas(stage), 0);
+  });
+
+  test('hibernates without a start, and remembers its members', async () => {
+    await using stage = await asleep();
+    stage.apply({ sleep, size: 0 });
+    assert.match((await stage.settled()).message, /the data of 3 members is kept/);
+    assert.deepEqual(
+      stage.objects().filter((name) => name.startsWith('Pod ')),
+      [],
+    );
+    stage.apply({ sleep });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal(stage.live('StatefulSet').metadata.annotations[ANNOTATION.members], undefined);
+  });
+});
+
+test('a pause while it falls asleep gives the clients their members back', async () => {
+  await using stage = await awake();
+  stage.advance(MINUTE);
+  await until(stage, () => isRouted(stage)[0]);
+  stage.apply({ sleep, paused: true });
+  assert.equal((await stage.settled()).state, 'Paused');
+  assert.equal(connect(stage).state, 'served');
+});
+
+test('with backups, it stops only once its last write is archived, and after 100 days it is Protected with a valid certificate', async () => {
+  await using stage = await aStage();
+  Object.assign(stage.ports, { ownImage: async () => 'operator:1', issue });
+  const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
+  stage.cluster.applyYaml(
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
+  );
+  stage.apply({
+    sleep,
+    backup: { store: { bucket: 'backups', credentialsSecret: 's3' }, schedule: '0 3 * * *' },
+  });
+  await stage.settled();
+  assert.deepEqual(
+    [await rest(stage), keptAwakeBy(stage)],
+    ['Healthy', ['Protected is False (FirstBackup)']],
+  );
+  const bringLog = () =>
+    archive(
+      REF,
+      {
+        ...archiveOn(stage.cluster),
+        cluster: stage.ports.cluster,
+        clock: stage.ports.clock,
+        nudge: async () => undefined,
+      } as never,
+      signal(),
+    );
+  await bringLog();
+  await until(stage, () => stateOf(stage) === 'FallingAsleep');
+  write(stage);
+  const executed = formatGtidSet(stage.server(0).volume.executed);
+  await until(
+    stage,
+    () => /last writes are archived/.test(condition(stage, 'Ready')?.message ?? '') || replicas(stage) === 0,
+  );
+  assert.equal(replicas(stage), 3);
+  await bringLog();
+  assert.equal((await stage.settled()).state, 'Asleep');
+  assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, executed);
+  assert.equal((await bringLog()).failure, undefined);
+
+  const last = () => stage.live('Mysql').status.backup.lastSuccessfulBackup.name;
+  const before = last();
+  for (let days = 0; days < 100; days += 10) {
+    stage.advance(10 * DAY);
+    assert.equal((await stage.settled()).state, 'Asleep');
+  }
+  assert.deepEqual(
+    [condition(stage, 'Protected')?.status, last(), doubtOf(stage)],
+    ['True', before, undefined],
+  );
+  const { validToDate } = new X509Certificate(
+    Buffer.from(stage.live('Secret', 'db-certificate').data['tls.crt'], 'base64'),
+  );
+  assert.ok(validToDate > stage.ports.clock());
+
+  connect(stage);
+  await until(stage, () => last() !== before);
+  assert.deepEqual(
+    eventsOf(stage).filter((event) => event.includes('BackupLate')),
+    [],
+  );
+});
+
+test('the API server refuses an idle time that is too short, and a user with a host', async () => {
+  await using stage = await aStage();
+  for (const afterIdle of ['30s', '0m', '1d'])
+    assert.throws(() => stage.apply({ sleep: { afterIdle } }), /at least 1m/);
+  for (const user of ['app@%', "'app'@'localhost'"])
+    assert.throws(() => stage.apply({ sleep: { afterIdle: '1m', ignoreUsers: [user] } }), /without its host/);
+  stage.apply({ sleep: { afterIdle: '1h30m', ignoreUsers: ['kim@example.com'] } });
+});
+
+test('after an ignored user has called a sleep off, it falls asleep without another event', async () => {
+  await using stage = await awake();
+  stage.advance(MINUTE);
+  await until(stage, () => isRouted(stage)[0]);
+  connect(stage, 'monitor');
+  await stage.pass();
+  await stage.pass();
+  assert.partialDeepStrictEqual(await stage.pass(), { state: 'Healthy', again: true });
+  assert.equal((await stage.settled()).state, 'Asleep');
+});

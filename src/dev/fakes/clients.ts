@@ -1,0 +1,144 @@
+/** Clients of modelled servers: they come through the Services, and a modelled doorbell holds them as src/doorbell does. */
+import {
+  awakeServiceName,
+  configMapName,
+  LABEL,
+  type MysqlRef,
+  primaryServiceName,
+} from '../../api/names.ts';
+import type { DoorbellAnswer } from '../../api/sleep.ts';
+import {
+  type Api,
+  endpointsOf,
+  type JsonObject,
+  namespaceOf,
+  type Running,
+  type Runtime,
+  textAt,
+} from './kubernetes/index.ts';
+import { type GroupModel, IdleWatch, type Server } from './mysql/index.ts';
+
+export interface Client {
+  state: 'held' | 'served' | 'failed';
+  /** The one that serves it. */
+  server?: Server;
+  close(): void;
+}
+
+interface Doorbell {
+  readonly mysql: MysqlRef;
+  held: number;
+}
+
+/** Milliseconds. */
+const [DIAL_EVERY, HOLD, LONGEST_PAUSE] = [250, 120_000, 15_000];
+
+export class ModelledClients implements Runtime {
+  /** What a NetworkPolicy might keep from the doorbells. */
+  blocked: 'primary' | 'function' | 'status' | undefined;
+  readonly #model: GroupModel;
+  readonly #api: () => Api;
+  readonly #idle: IdleWatch;
+  readonly #doorbells = new Map<string, Doorbell>();
+  #nudge = (_namespace: string, _name: string): void => {};
+
+  constructor(model: GroupModel, api: () => Api) {
+    this.#model = model;
+    this.#api = api;
+    this.#idle = new IdleWatch(
+      model,
+      ({ namespace, cluster }) =>
+        textAt(
+          api().find(api().kindOf('v1', 'ConfigMap'), namespace, configMapName(cluster)),
+          'data',
+          'sleep',
+        ) ?? '',
+      ({ namespace, cluster }) => this.#nudge(namespace, cluster),
+    );
+  }
+
+  /** Call it once the API is there. */
+  watchSettings(): void {
+    this.#api().onChange(({ stored: { resource, namespace, object } }) => {
+      const cluster = resource === 'configmaps.' && textAt(object, 'metadata', 'labels', LABEL.cluster);
+      if (cluster) for (const server of this.#model.clusterOf(namespace, cluster)) this.#idle.review(server);
+    });
+  }
+
+  /** Of agents whose member has become idle or busy, and of doorbells. */
+  onNudge(nudge: (namespace: string, name: string) => void): void {
+    this.#nudge = nudge;
+  }
+
+  connect(
+    { namespace, name }: MysqlRef,
+    user: string,
+    served?: (client: Client) => void,
+    service = primaryServiceName(name),
+  ): Client {
+    const client: Client = { state: 'held', close: () => undefined };
+    const serve = (server: Server | undefined): void => {
+      client.state = server ? 'served' : 'failed';
+      if (server) Object.assign(client, { server, close: this.#idle.login(server, user) });
+      served?.(client);
+    };
+    const [address = ''] = endpointsOf(this.#api(), namespace, service);
+    const doorbell = this.#doorbells.get(address);
+    if (doorbell) this.#hold(doorbell, serve);
+    else serve(this.#greeting(address));
+    return client;
+  }
+
+  /** What the doorbell at this address tells the function. */
+  answerAt(address: string): DoorbellAnswer | undefined {
+    const doorbell = this.#doorbells.get(address);
+    if (!doorbell || this.blocked === 'status') return undefined;
+    return {
+      ringing: doorbell.held > 0,
+      reachesPrimary: this.#primaryOf(doorbell) !== undefined,
+      reachesFunction: this.blocked !== 'function',
+    };
+  }
+
+  start(pod: JsonObject, address: string): Running | undefined {
+    if (!textAt(pod, 'metadata', 'labels', LABEL.doorbell)) return undefined;
+    const name = textAt(pod, 'metadata', 'labels', LABEL.cluster) ?? '';
+    this.#doorbells.set(address, { mysql: { namespace: namespaceOf(pod), name }, held: 0 });
+    const end = (): boolean => this.#doorbells.delete(address) || true;
+    return { ready: true, stop: end, vanish: end };
+  }
+
+  removeVolume(): void {}
+  onChange(): void {}
+
+  #hold(doorbell: Doorbell, serve: (server: Server | undefined) => void): void {
+    const began = this.#model.now;
+    let [nudgeAt, pause] = [began, 1_000];
+    const dial = (): void => {
+      const { now } = this.#model;
+      const primary = this.#primaryOf(doorbell);
+      if (primary || now - began >= HOLD) {
+        doorbell.held -= 1;
+        serve(primary);
+        return;
+      }
+      if (now >= nudgeAt) {
+        this.#nudge(doorbell.mysql.namespace, doorbell.mysql.name);
+        [nudgeAt, pause] = [now + pause, Math.min(2 * pause, LONGEST_PAUSE)];
+      }
+      this.#model.after(DIAL_EVERY, dial);
+    };
+    doorbell.held += 1;
+    dial();
+  }
+
+  #primaryOf({ mysql: { namespace, name } }: Doorbell): Server | undefined {
+    const [address = ''] = endpointsOf(this.#api(), namespace, awakeServiceName(name));
+    return this.blocked === 'primary' ? undefined : this.#greeting(address);
+  }
+
+  #greeting(address: string): Server | undefined {
+    const server = this.#model.serverAt(address);
+    return server?.answers ? server : undefined;
+  }
+}

@@ -1,0 +1,56 @@
+/** Rings until the primary greets, also when the client has given up by then: its next try should find the database awake. */
+import { setTimeout as pause } from 'node:timers/promises';
+
+export interface BellOptions {
+  readonly greets: () => Promise<boolean>;
+  readonly nudge: () => Promise<unknown>;
+  /** Milliseconds that it rings on after the last client came. */
+  readonly timeout: number;
+  readonly log: (message: string) => void;
+}
+
+/** Milliseconds. One loop dials for all clients. */
+const DIAL_EVERY = 50;
+/** Milliseconds between nudges, doubled each time: any of them may be lost. */
+const [FIRST_PAUSE, LONGEST_PAUSE] = [1_000, 15_000];
+
+export class Bell {
+  readonly #options: BellOptions;
+  #ringing: Promise<void> | undefined;
+  #until = 0;
+
+  constructor(options: BellOptions) {
+    this.#options = options;
+  }
+
+  get isRinging(): boolean {
+    return this.#ringing !== undefined;
+  }
+
+  /** Resolves when the primary has greeted, or the bell gives up. */
+  ring(): Promise<void> {
+    this.#until = performance.now() + this.#options.timeout;
+    this.#ringing ??= this.#ringOn().finally(() => {
+      this.#ringing = undefined;
+    });
+    return this.#ringing;
+  }
+
+  stop(): void {
+    this.#until = 0;
+  }
+
+  async #ringOn(): Promise<void> {
+    const { greets, nudge, log } = this.#options;
+    const began = performance.now();
+    log('a client waits: asking the operator to wake the database');
+    for (let [nudgeAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; await pause(DIAL_EVERY)) {
+      if (performance.now() >= nudgeAt) {
+        void nudge();
+        [nudgeAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
+      }
+      if (await greets()) return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
+    }
+    log('the primary did not answer');
+  }
+}

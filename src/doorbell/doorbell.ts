@@ -1,0 +1,72 @@
+/** The listener behind the Services of a sleeping Mysql. It decides nothing, and has neither a token nor a password. */
+import { once } from 'node:events';
+import { createServer as createHttpServer } from 'node:http';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import type { DoorbellAnswer } from '../api/sleep.ts';
+import { Bell } from './bell.ts';
+import { nudge, reachesFunction } from './function.ts';
+import { hold, refuse } from './hold.ts';
+import { Primary } from './primary.ts';
+import type { Settings } from './settings.ts';
+
+const TIMEOUT = 120_000;
+const MOST_HELD = 1_000;
+
+export interface Doorbell extends AsyncDisposable {
+  readonly sqlPort: number;
+  readonly statusPort: number;
+  /** Held and relayed. */
+  readonly clients: number;
+}
+
+export async function startDoorbell(settings: Settings, log: (message: string) => void): Promise<Doorbell> {
+  const { mysql, host, timeout = TIMEOUT, mostHeld = MOST_HELD } = settings;
+  const primary = new Primary(settings.primary);
+  const bell = new Bell({ greets: () => primary.greets(), nudge: () => nudge(settings), timeout, log });
+  const [namespace, name] = mysql.split('/');
+  const clients = new Set<Socket>();
+  let held = 0;
+
+  const sql = createServer({ noDelay: true, keepAlive: true }, async (client) => {
+    clients.add(client);
+    client.on('error', () => undefined).once('close', () => clients.delete(client));
+    if (held >= mostHeld)
+      return refuse(client, `Mysql ${mysql} is waking, and ${held} connections wait already. Try again`);
+    held += 1;
+    const isInTime = await hold(client, primary, bell, timeout);
+    held -= 1;
+    if (!isInTime)
+      refuse(
+        client,
+        `Mysql ${mysql} did not wake within ${timeout / 1_000} s. See: kubectl describe mysql ${name} -n ${namespace}`,
+      );
+  });
+
+  const check = async (): Promise<DoorbellAnswer> => {
+    const [toPrimary, toFunction] = await Promise.all([primary.greets(), reachesFunction(settings)]);
+    return { ringing: bell.isRinging, reachesPrimary: toPrimary, reachesFunction: toFunction };
+  };
+  const status = createHttpServer(async ({ url }, response) => {
+    const answer = url === '/check' ? await check() : { ringing: bell.isRinging };
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(answer));
+  });
+
+  const listen = async (server: Server, port: number): Promise<number> => {
+    await once(server.listen({ port, host, backlog: mostHeld }), 'listening');
+    return (server.address() as AddressInfo).port;
+  };
+  return {
+    // first, as the other one says that it is ready
+    sqlPort: await listen(sql, settings.sqlPort),
+    statusPort: await listen(status, settings.statusPort),
+    get clients() {
+      return clients.size;
+    },
+    async [Symbol.asyncDispose]() {
+      bell.stop();
+      for (const client of clients) client.destroy();
+      status.closeAllConnections();
+      await Promise.all([sql, status].map((server) => once(server.close(), 'close')));
+    },
+  };
+}
