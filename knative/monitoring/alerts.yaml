@@ -17,11 +17,14 @@ spec:
               or max by (namespace, name) (label_replace(kube_statefulset_status_replicas_ready, "name", "$1", "statefulset", "(.*)") == 0)
             )
             and on (namespace, name) (time() - max by (namespace, name) (mysql_cluster_created) > 900)
+            unless on (namespace, name) (
+              mysql_cluster_sleep_info{phase!=""} and on (namespace, name) mysql_cluster_condition_since{type="Ready", status="True"}
+            )
           for: 3m
           labels: { severity: critical }
           annotations:
             summary: Writes are unavailable on the Mysql {{ $labels.namespace }}/{{ $labels.name }}
-            description: For three minutes, the condition Available has not been True, or no pod has been ready. A Mysql that hibernates or is younger than 15 minutes does not count
+            description: For three minutes, the condition Available has not been True, or no pod has been ready. A Mysql that hibernates, sleeps or is younger than 15 minutes does not count
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlunavailable
         - alert: MysqlNotReady
           expr: |

@@ -32,6 +32,9 @@ spec:
               path: [status, conditions]
               labelsFromPath: { type: [type], status: [status] }
               valueFrom: [lastTransitionTime]
+        - name: sleep_info
+          help: 1 for each Mysql with spec.sleep; it has a phase unless it is awake
+          each: { type: Info, info: { path: [status, sleep], labelsFromPath: { phase: [phase] } } }
         - name: backup_info
           help: 1 for each Mysql with spec.backup
           each: { type: Info, info: { path: [spec, backup, store], labelsFromPath: { bucket: [bucket] } } }

@@ -44,6 +44,7 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       : `kubectl mysql connect ${name}`,
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
   Hibernated: (_, name) => `kubectl scale mysql ${name} --replicas 3`,
+  Asleep: (_, name) => `kubectl mysql connect ${name}`,
   Invalid: (_, name) => `kubectl edit mysql ${name}`,
   InitSqlFailed: ({ spec: { initSql } }) =>
     initSql &&

@@ -33,6 +33,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   members: mysql.status?.members ?? [],
   storage: mysql.status?.storage,
   routing: mysql.status?.routing,
+  sleep: mysql.status?.sleep,
   writesRejected: rejectionOf(mysql),
   next,
 });
@@ -102,6 +103,7 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
     ...(status?.routing ? [routingLine(status.routing)] : []),
+    ...sleepLines(mysql, now),
     `An application connects with the Secret ${status?.binding?.name ?? 'of a user in spec.users: there is none yet'}.`,
     '',
     typeof events === 'string'
@@ -116,6 +118,14 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
     `Next:  ${paint('bold', next)}`,
   ];
   return lines.join('\n');
+}
+
+function sleepLines({ spec, status }: Mysql, now: Date): string[] {
+  const { phase, since = '', keptAwakeBy = [] } = status?.sleep ?? {};
+  if (phase) return [`${phase} for ${age(now.getTime() - Date.parse(since))}.`];
+  return spec.sleep && keptAwakeBy.length > 0
+    ? [`Sleep: after ${spec.sleep.afterIdle} without a client. Kept awake by: ${keptAwakeBy.join('; ')}.`]
+    : [];
 }
 
 const routingLine = ({ mode, message }: NonNullable<MysqlStatus['routing']>): string =>

@@ -15,6 +15,7 @@ import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { paintFor, table } from './text.ts';
 import { untilArchived } from './until-archived.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
+import { awake } from './wake.ts';
 
 export interface Order {
   readonly kubectl: Kubectl;
@@ -69,7 +70,7 @@ async function status({ kubectl, args: [name], json, allNamespaces }: Order): Pr
 
 async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
-  const { status: { members = [], primary } = {} } = await kubectl.json<Mysql>('get', 'mysql', name);
+  const { status: { members = [], primary } = {} } = await awake(kubectl, name);
   const secondary = members.find(({ role, state }) => role === 'SECONDARY' && state === 'ONLINE')?.name;
   const pod = read ? (secondary ?? primary) : primary;
   if (!pod)
@@ -112,6 +113,7 @@ async function backup({ kubectl, args }: Order): Promise<number> {
   const { spec } = await kubectl.json<Mysql>('get', 'mysql', name);
   if (!spec.backup)
     throw new Trouble(`${name} has no spec.backup: ${kubectl.typed('kubectl explain mysql.spec.backup')}`);
+  if (spec.sleep) await awake(kubectl, name);
   const cronJob = backupName(name);
   const job = `${cronJob}-${Date.now().toString(36)}`;
   await kubectl.text(['create', 'job', job, `--from=cronjob/${cronJob}`]);
@@ -216,7 +218,7 @@ function refuseMore([extra]: readonly string[]): void {
 }
 
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
-  kubectl.json<Mysql>('get', 'mysql', required(name, 'the name of the Mysql'));
+  awake(kubectl, required(name, 'the name of the Mysql'));
 
 async function importFile({ kubectl, args: [name, file, ...more], rest, database }: Order): Promise<number> {
   refuseMore([...more, ...rest]);
@@ -271,7 +273,7 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   connect: {
     usage: 'connect NAME [--read] [-- ARGUMENTS OF mysql]',
     does: 'SQL on the primary, or with --read on a secondary',
-    needs: 'get mysqls; create pods/exec',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: connect,
   },
   primary: {
@@ -289,7 +291,7 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   backup: {
     usage: 'backup NAME',
     does: 'makes a backup now, and waits until it is complete',
-    needs: 'get mysqls and cronjobs; get and create jobs',
+    needs: 'get mysqls and cronjobs; get and create jobs; to wake one, patch mysqls',
     run: backup,
   },
   restore: {
@@ -301,19 +303,19 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   import: {
     usage: 'import NAME FILE [--database DB]',
     does: 'loads a dump of MySQL, MariaDB or phpMyAdmin, plain or gzip; - is standard input',
-    needs: 'get mysqls; create pods/exec',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: importFile,
   },
   export: {
     usage: 'export NAME FILE [--database DB] [-- OPTIONS]',
     does: 'runs mysqldump; compresses if FILE ends in .gz; - is standard output',
-    needs: 'get mysqls; create pods/exec',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: exportFile,
   },
   checksum: {
     usage: 'checksum NAME [--database DB]',
     does: 'compares the rows of all members',
-    needs: 'get mysqls; create pods/exec',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: checksum,
   },
   check: {

@@ -77,6 +77,11 @@ const turned = (type: string, minutes: number) => ({
   [condition(type, 'True')]: undefined,
   [condition(type, 'False')]: since(minutes),
 });
+const sleeping = (phase: string) => ({
+  ...turned('Available', 600),
+  'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(0),
+  [`mysql_cluster_sleep_info{${SHOP}${phase && `, phase="${phase}"`}}`]: always(1),
+});
 /** Nothing until the last minutes, and then this. */
 const lately = (minutes: number, value: number): string => `_x${MINUTES - minutes} ${value}x${minutes}`;
 
@@ -93,6 +98,13 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ ...turned('Available', 600), [`mysql_cluster_size{${SHOP}}`]: always(0) }),
     [],
   ],
+  ['a cluster that is asleep', but(sleeping('Asleep')), []],
+  [
+    'a cluster that does not wake',
+    but({ ...sleeping('Waking'), ...turned('Ready', 10) }),
+    ['MysqlUnavailable'],
+  ],
+  ['a cluster that could sleep, is awake and takes no writes', but(sleeping('')), ['MysqlUnavailable']],
   [
     'a cluster that has slept for hours and wakes',
     but({

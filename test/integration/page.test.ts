@@ -77,6 +77,14 @@ describe('the page of npm start', {
     await copy.getByText('Healthy', { exact: true }).waitFor({ timeout: 120_000 });
   });
 
+  test('connects, and shows who keeps a Mysql awake', async () => {
+    await card().getByRole('button', { name: 'Sleep when idle' }).click();
+    await card().getByText('Kept awake by: the idle time of 1m').waitFor({ timeout: 120_000 });
+    await card().getByRole('button', { name: 'Connect' }).click();
+    await page.getByText(/Done: The primary answered after/).waitFor();
+    await card().getByText('Kept awake by: user you').waitFor();
+  });
+
   test('posts an event, and gives the command that does the same', async () => {
     await page.getByLabel('Mysql, as namespace/name').fill('default/another');
     await press('Post');

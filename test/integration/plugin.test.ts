@@ -16,6 +16,7 @@ import { formatRecord } from '../../src/backup/status/record.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
 import { requiresKubectl } from '../support/requires.ts';
 import { aSettledStage, REF, type Stage, signal } from '../support/stage.ts';
@@ -273,5 +274,27 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     await stage.settled();
     const { output } = await mysql('status', 'db', '-n', 'default');
     assert.match(output, /rebuild=db-2 -n default {4}# gives up what only db-2 has\n$/);
+  });
+
+  test('says who keeps a Mysql awake, and wakes one that sleeps before it connects', async () => {
+    await using sleeper = await aSettledStage();
+    Object.assign(sleeper.ports, { ownImage: async () => 'operator:1' });
+    sleeper.apply({ sleep: { afterIdle: '1m' } });
+    await sleeper.settled();
+    const own = await serveApi(sleeper.cluster.api);
+    try {
+      const plugin = (...args: string[]) => mysql(...args, 'db', '--kubeconfig', own.kubeconfig);
+      sleeper.cluster.clients.connect(REF, 'app').close();
+      await sleeper.settled();
+      assert.match((await plugin('status')).output, /Kept awake by: user app/);
+      sleeper.advance(60_000);
+      await sleeper.settled();
+      assert.match((await plugin('status')).output, /^db {2}Asleep$/m);
+      const connecting = plugin('connect');
+      await eventually('it is awake', 60, async () => (await sleeper.settled()).state === 'Healthy');
+      assert.match((await connecting).output, /db is asleep: waking it.*connected to db-0/s);
+    } finally {
+      await own.close();
+    }
   });
 });

@@ -28,6 +28,7 @@ import {
 } from '../fakes/kubernetes/index.ts';
 import { resyncEvery } from '../fakes/resync-job.ts';
 import { serveCluster } from '../fakes/served.ts';
+import { connectOnce } from './connect.ts';
 import { lock } from './lock.ts';
 import { losable } from './losable.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
@@ -84,6 +85,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
   const server = await startFunction({
     config,
     progress: servers?.progress ?? (async (address) => cluster.jobs.percentAt(address)),
+    doorbell: servers?.doorbell ?? (async (address) => cluster.clients.answerAt(address)),
     log: show.log,
     clock,
     host: '127.0.0.1',
@@ -143,6 +145,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
     show,
     sink,
     port: options.pagePort,
+    connect: (ref) => connectOnce(ref, cluster, servers),
     loseSource: (milliseconds) => sources.lose(milliseconds),
   }).catch((cause: Error) => {
     throw new InvalidOption(`--page-port ${options.pagePort}: ${cause.message}`, { cause });

@@ -1,9 +1,10 @@
 /** Real MySQL servers for `npm start`, and a real client's way to their primary. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type MysqlRef, primaryServiceName, refKey } from '../../api/names.ts';
+import { type MysqlRef, primaryServiceName } from '../../api/names.ts';
 import { readFrom } from '../../backup/archiver/function.ts';
 import type { Ports as ArchivePorts } from '../../backup/archiver/pass.ts';
+import { type AskDoorbell, askDoorbellAt } from '../../controller/observe/doorbells.ts';
 import { askAt, type Progress } from '../../controller/observe/progress.ts';
 import type { Members } from '../../mysql/members.ts';
 import type { Buckets } from '../fakes/backup/index.ts';
@@ -30,6 +31,7 @@ export interface Servers extends AsyncDisposable {
   readonly processes: Processes;
   readonly members: Members;
   readonly progress: Progress;
+  readonly doorbell: AskDoorbell;
   readonly read: ArchivePorts['read'];
   /** From now on, pods find the Services of this cluster, and these addresses in place of the given names. */
   connect(api: Api, names: Readonly<Record<string, string>>): void;
@@ -55,6 +57,14 @@ async function startServers(
   cleanup.defer(() => rmSync(folder, { recursive: true, force: true }));
   const store = cleanup.use(await serveStore({ buckets: (name) => buckets.find(name) }));
   let [api, names]: [Api | undefined, Readonly<Record<string, string>>] = [undefined, {}];
+  const ports = new Map<string, Promise<ServicePort>>();
+  const reach = async (namespace: string, service: string, first = 0): Promise<number> => {
+    if (!api) throw new Error('there is no cluster yet');
+    const key = `${namespace}/${service}`;
+    const port = ports.get(key) ?? forward(api, processes.book, namespace, service, first);
+    ports.set(key, port);
+    return (await port).port;
+  };
   const processes: Processes = cleanup.use(
     new Processes({
       installation,
@@ -69,10 +79,10 @@ async function startServers(
           return ports.map((port) => `${HERE}:${port}`).join() || whole;
         });
       },
+      reach,
       env: () => ({ STORE_ENDPOINT: store.url }),
     }),
   );
-  const ports = new Map<string, Promise<ServicePort>>();
   const resources = cleanup.move();
   return {
     version: installation.version,
@@ -80,20 +90,13 @@ async function startServers(
     processes,
     members: membersHere(processes.book),
     progress: (address, signal) => askAt(HERE, processes.book.of(address).progress, signal),
+    doorbell: (address, ...rest) => askDoorbellAt(HERE, processes.book.of(address).progress, ...rest),
     read: (member, ...rest) =>
       readFrom(() => processes.book.of(member.address).sql)({ ...member, address: HERE }, ...rest),
     connect(served, known) {
       [api, names] = [served, known];
     },
-    async primaryPort(ref) {
-      if (!api) throw new Error('there is no cluster yet');
-      const key = refKey(ref);
-      const port =
-        ports.get(key) ??
-        forward(api, processes.book, ref.namespace, primaryServiceName(ref.name), FIRST_PORT + ports.size);
-      ports.set(key, port);
-      return (await port).port;
-    },
+    primaryPort: ({ namespace, name }) => reach(namespace, primaryServiceName(name), FIRST_PORT),
     async [Symbol.asyncDispose]() {
       for (const port of ports.values()) await (await port)[Symbol.asyncDispose]();
       await resources.disposeAsync();

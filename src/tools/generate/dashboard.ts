@@ -36,10 +36,10 @@ const holds = (type: string, asked: string): string => `
   )
   and on (namespace, name) ${asked}`;
 
-const words = (no: string, yes: string): ValueMapping[] => [
+const words = (no: string, yes: string, colourOfNo = 'red'): ValueMapping[] => [
   {
     type: MappingType.ValueToText,
-    options: { 0: { text: no, color: 'red', index: 0 }, 1: { text: yes, color: 'green', index: 1 } },
+    options: { 0: { text: no, color: colourOfNo, index: 0 }, 1: { text: yes, color: 'green', index: 1 } },
   },
 ];
 
@@ -88,7 +88,13 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
     bars(
       'Takes writes',
       HALF,
-      query(holds('Available', 'mysql_cluster_size > 0'), '{{namespace}}/{{name}}'),
+      query(
+        holds(
+          'Available',
+          '(mysql_cluster_size > 0 unless on (namespace, name) mysql_cluster_sleep_info{phase="Asleep"})',
+        ),
+        '{{namespace}}/{{name}}',
+      ),
     ).mappings(words('no', 'yes')),
   )
   .withPanel(
@@ -97,6 +103,17 @@ export const dashboard: Dashboard = new DashboardBuilder('MySQL clusters')
       HALF,
       query(holds('Protected', 'mysql_cluster_backup_info'), '{{namespace}}/{{name}}'),
     ).mappings(words('no', 'yes')),
+  )
+
+  .withPanel(
+    bars(
+      'Asleep',
+      2 * HALF,
+      query(
+        'max by (namespace, name) (mysql_cluster_sleep_info{phase="Asleep"} or 0 * mysql_cluster_sleep_info)',
+        '{{namespace}}/{{name}}',
+      ),
+    ).mappings(words('awake', 'asleep', 'blue')),
   )
 
   .withRow(new RowBuilder('$namespace/$name'))

@@ -58,7 +58,10 @@ describe('Prometheus', { concurrency: 1 }, () => {
   }, async () => {
     const storage = { size: '1Gi', ...(await measuredVolumes(3)) };
     const backup = { store: { bucket: 'backups', region: 'nowhere' }, schedule: '0 3 * * *' };
-    await at.apply(realMysql('shop', { storage }), lightMysql('asleep', { size: 0, backup }));
+    await at.apply(
+      realMysql('shop', { storage, sleep: { afterIdle: '1h' } }),
+      lightMysql('asleep', { size: 0, backup }),
+    );
     await at.until('shop', 'Healthy', 300);
     await resyncNow();
     const { rules, dashboard } = await manifests();

@@ -9,12 +9,16 @@ import { applyCommand, samplePath } from '../../paths.ts';
 /** Takes what it does and says in a line what it has done. Throws an Error with the way out. */
 export type Deed = (ref: MysqlRef) => string | Promise<string>;
 
+/** Resolves with whether a server has answered. */
+export type Connect = (ref: MysqlRef) => Promise<boolean>;
+
 const MOST = 9;
 /** Milliseconds. */
 const SOURCE_AWAY = 60_000;
 
 export function deedsOn(
   cluster: EmbeddedCluster,
+  connect: Connect,
   loseSource: (milliseconds: number) => Promise<void>,
 ): Readonly<Record<string, Deed>> {
   const { api } = cluster;
@@ -49,6 +53,16 @@ export function deedsOn(
       const config = { max_connections: `${before + 1}` };
       change(ref, { config });
       return `kubectl patch mysql ${ref.name} --type merge -p '${JSON.stringify({ spec: { config } })}'`;
+    },
+    sleep: (ref) => {
+      const sleep = { afterIdle: '1m' };
+      change(ref, { sleep });
+      return `kubectl patch mysql ${ref.name} --type merge -p '${JSON.stringify({ spec: { sleep } })}'`;
+    },
+    connect: async (ref) => {
+      const began = performance.now();
+      if (!(await connect(ref))) throw new Error('no server has answered: see its status');
+      return `The primary answered after ${((performance.now() - began) / 1_000).toFixed(1)} s.`;
     },
     'lose-source': async () => {
       await loseSource(SOURCE_AWAY);

@@ -9,7 +9,7 @@ import type { Members } from '../../../mysql/members.ts';
 import type { EmbeddedCluster } from '../../fakes/cluster.ts';
 import { conditionOf, isFromHere, textAt } from '../../fakes/kubernetes/index.ts';
 import type { Row, Show } from '../show/show.ts';
-import { deedsOn } from './deeds.ts';
+import { type Connect, deedsOn } from './deeds.ts';
 import { type Lag, lagOf } from './lag.ts';
 import { type Answered, followRequests } from './requests.ts';
 import { Sleep, WINDOW } from './sleep.ts';
@@ -21,6 +21,7 @@ export interface PageOptions {
   /** The address of the function. */
   readonly sink: string;
   readonly port: number;
+  readonly connect: Connect;
   readonly loseSource: (milliseconds: number) => Promise<void>;
 }
 
@@ -50,7 +51,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
   const lags = new Map<string, Lag>();
   const watchers = new Set<ServerResponse>();
   let sourceAwayUntil = 0;
-  const deeds = deedsOn(cluster, async (milliseconds) => {
+  const deeds = deedsOn(cluster, options.connect, async (milliseconds) => {
     sourceAwayUntil = Date.now() + milliseconds;
     await options.loseSource(milliseconds);
   });
@@ -75,6 +76,8 @@ export async function servePage(options: PageOptions): Promise<Page> {
           isReady: condition('Ready')?.status === 'True',
           message: textAt(condition('Ready'), 'message') ?? 'The function has not seen it yet.',
           protection: textAt(condition('Protected'), 'message'),
+          sleeps: spec.sleep !== undefined,
+          keptAwakeBy: status?.sleep?.keptAwakeBy?.join('; '),
           client: show.clients.get(key),
           members: (status?.members ?? []).map((member) => ({
             ...member,

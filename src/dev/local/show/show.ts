@@ -1,6 +1,6 @@
 /** Prints one line for everything that happens: text for a person, or JSON. */
 import { styleText } from 'node:util';
-import { type MysqlRef, refKey } from '../../../api/names.ts';
+import { clusterOfService, type MysqlRef, refKey } from '../../../api/names.ts';
 import type { Pass } from '../../../controller/pass.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
@@ -80,6 +80,8 @@ export class Show {
   }
 
   pass(ref: MysqlRef, { state, message, writes, failure }: Pass): void {
+    // the event of a Service also asks for a Mysql of the Service's own name
+    if (state === 'Gone' && clusterOfService(ref.name) !== ref.name) return;
     const key = refKey(ref);
     const colour = failure ? 'red' : state === 'Healthy' ? 'green' : 'yellow';
     const text = `${state}: ${message}${failure ? ` (${failure.message})` : ''}`;

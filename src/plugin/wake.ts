@@ -1,0 +1,20 @@
+/** The plugin reaches members by `kubectl exec`, past the doorbell. So it asks the operator to wake a sleeping Mysql. */
+import type { Mysql } from '../api/mysql.ts';
+import { ANNOTATION } from '../api/names.ts';
+import type { Kubectl } from './kubectl.ts';
+import { stateMessageOf, waitFor } from './wait.ts';
+
+export async function awake(kubectl: Kubectl, name: string): Promise<Mysql> {
+  const read = (): Promise<Mysql> => kubectl.json<Mysql>('get', 'mysql', name);
+  const mysql = await read();
+  if (!mysql.status?.sleep?.phase || mysql.spec.paused) return mysql;
+  console.error(`${name} is asleep: waking it`);
+  await kubectl.text(['annotate', 'mysql', name, '--overwrite', `${ANNOTATION.wake}=true`]);
+  return waitFor({
+    read,
+    seconds: 180,
+    isDone: (live) =>
+      live.status?.primary && (live.status.sleep?.phase ?? 'Waking') === 'Waking' ? live : undefined,
+    says: stateMessageOf,
+  });
+}
