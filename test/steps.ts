@@ -51,7 +51,10 @@ export function gate(parts: Parts): readonly Step[] {
     { script: 'test:integration' },
     ...oldest(server('test:tools')),
     ...oldest(
-      server('test:mysqld', '--only=dumps,install,routing,sessions,standalone,tables,shutdown,users,tls'),
+      server(
+        'test:mysqld',
+        '--only=dumps,idle,install,routing,sessions,standalone,tables,shutdown,users,tls',
+      ),
     ),
     ...newest(
       server(
@@ -62,7 +65,9 @@ export function gate(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster', '--keep', '--only=contract')),
     ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
     ...image('test:upgrade', '--keep', '--only=compatibility'),
-    ...oldest(image('test:mysql', '--keep', '--only=token,full-primary,pool-switchover,node-power')),
+    ...oldest(
+      image('test:mysql', '--keep', '--only=token,sleep-wake,full-primary,pool-switchover,node-power'),
+    ),
   ];
 }
 

@@ -13,6 +13,7 @@ import { onNode } from '../e2e/support/tools.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfRest } from './rest.ts';
+import { costOfSleep } from './sleep.ts';
 
 const HELP = `npm run bench:cluster -- [options]
 
@@ -24,8 +25,9 @@ into the namespace ${NAMESPACE} and leaves it there.
   --rounds N          (20)
   --only rest         only what members at rest cost the node, in percent of a core; needs CLUSTER_NODE
   --only backup       only what a backup costs: its containers, the writers beside it, and the restore; needs CLUSTER_NODE
+  --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
   --gb N              of data for that (2)
-  --mysql-image NAME  for both (mysql:8.4)
+  --mysql-image NAME  for these (mysql:8.4)
   --s3-image NAME     for backups: versitygw
   --json              one JSON object instead of a table
   --help              this text
@@ -65,8 +67,8 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  if (values.only !== undefined && values.only !== 'rest' && values.only !== 'backup')
-    throw new Misused(`--only knows rest and backup, not ${values.only}`);
+  if (values.only !== undefined && !['rest', 'backup', 'sleep'].includes(values.only))
+    throw new Misused(`--only knows rest, backup and sleep, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const rounds = wholeNumber('rounds', values.rounds);
   const gigabytes = wholeNumber('gb', values.gb);
@@ -78,10 +80,14 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   // standard output is for the result only
   const tell = (text: string) => console.error(text);
   await install(writeOverlay(join(work, 'overlay'), image));
-  if (values.only === 'backup') {
-    process.env.CLUSTER_SUITE = JSON.stringify({ mysqlImage, s3Image });
+  if (values.only === 'backup' || values.only === 'sleep') {
+    process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image });
     const at = await freshNamespace();
     try {
+      if (values.only === 'sleep')
+        return console.log(
+          JSON.stringify(await costOfSleep(at, rounds, tell), undefined, values.json ? 0 : 2),
+        );
       const cost = await costOfBackup(at, gigabytes, tell);
       console.log(values.json ? JSON.stringify(cost) : backupTable(cost));
     } finally {

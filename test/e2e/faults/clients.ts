@@ -1,12 +1,10 @@
 /** Applications that write to the Mysql `m` through its primary Service, and how long each of them could not. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import { build } from 'esbuild';
 import { spreadOf } from '../../support/spread.ts';
-import { eventually, kubectlLines, kubectlWith } from '../support/kubectl.ts';
+import { clientPod } from '../support/client-pod.ts';
+import { eventually, kubectlLines } from '../support/kubectl.ts';
 import { local, primaryOf } from '../support/members.ts';
-import { suite } from '../support/names.ts';
-import { firstNode } from '../support/nodes.ts';
 import type { Story } from '../support/story.ts';
 
 export const APP = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
@@ -70,59 +68,12 @@ export async function clientsOf(at: Story, names: readonly string[]) {
   };
 }
 
-/** Makes their pod, and returns the kubectl commands that print their rows. pools.ts runs in the function's image, which has Node. */
+/** Makes their pod, and returns the kubectl commands that print their rows. */
 async function start(at: Story, names: readonly string[]): Promise<string[][]> {
-  const { outputFiles } = await build({
-    entryPoints: [join(import.meta.dirname, 'pools.ts')],
-    bundle: true,
-    write: false,
-    platform: 'node',
-    // the drivers of other databases
-    external: [
-      'pg',
-      'pg-hstore',
-      'pg-query-stream',
-      'sqlite3',
-      'better-sqlite3',
-      'tedious',
-      'oracledb',
-      'mysql',
-      'mariadb',
-    ],
-  });
-  const node = '/usr/local/bin/node';
   const hasHikari = names.includes('hikari');
-  const shared = {
-    envFrom: [{ secretRef: { name: 'm-app' } }],
-    volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }],
-  };
-  await at.apply({
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { name: 'clients' },
-    spec: {
-      nodeName: await firstNode(),
-      terminationGracePeriodSeconds: 0,
-      automountServiceAccountToken: false,
-      containers: [
-        {
-          name: 'node',
-          image: suite().image,
-          command: [node, '-e', 'setTimeout(() => {}, 7_200_000)'],
-          ...shared,
-        },
-        ...(hasHikari ? [{ name: 'hikari', image: HIKARI_IMAGE, ...shared }] : []),
-      ],
-      volumes: [{ name: 'tmp', emptyDir: {} }],
-    },
+  const run = await clientPod(at, join(import.meta.dirname, 'pools.ts'), {
+    secret: 'm-app',
+    others: hasHikari ? [{ name: 'hikari', image: HIKARI_IMAGE }] : [],
   });
-  await at.kubectl('wait', '--for=condition=Ready', 'pod/clients', '--timeout=60s');
-  const exec = ['exec', '-i', 'clients', '-c', 'node', '--', node];
-  // too large for a ConfigMap
-  const save = "process.stdin.pipe(fs.createWriteStream('/tmp/pools.cjs'))";
-  await kubectlWith(outputFiles[0]?.text ?? '', '-n', at.namespace, ...exec, '-e', save);
-  return [
-    [...exec, '/tmp/pools.cjs', ...names],
-    ...(hasHikari ? [['logs', '-f', 'clients', '-c', 'hikari']] : []),
-  ];
+  return [[...run, ...names], ...(hasHikari ? [['logs', '-f', 'clients', '-c', 'hikari']] : [])];
 }

@@ -1,0 +1,116 @@
+/** How long a client waits for a sleeping Mysql while the function is at zero, where that time goes, and what the Mysql costs at rest. */
+import { ANNOTATION } from '../../src/api/names.ts';
+import { sleepersOn, untilState } from '../e2e/faults/sleepers.ts';
+import { kubectl, kubectlLines } from '../e2e/support/kubectl.ts';
+import { NAMESPACE } from '../e2e/support/names.ts';
+import { asleep, atZero, ready, staysAsleep } from '../e2e/support/operator.ts';
+import type { Story } from '../e2e/support/story.ts';
+import { spreadOf } from '../support/spread.ts';
+
+const SIZES = { one: 1, three: 3 };
+
+/** Seconds from the connect until: the first pod exists, all have an address, one is labelled primary, and the client has its row. */
+type Way = Record<'created' | 'running' | 'labelled' | 'row', number>;
+
+export async function costOfSleep(at: Story, rounds: number, tell: (text: string) => void) {
+  await setWindow('6s');
+  const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
+  const ways = new Map<string, Way[]>();
+  const seen: { at: number; name: string; address: string; role: string }[] = [];
+  const template = '{.metadata.name},{.status.podIP},{.metadata.labels.mysql\\.example\\.com/role}{"\\n"}';
+  const watch = kubectlLines(
+    ['-n', at.namespace, 'get', 'pods', '--watch-only', '-o', `jsonpath=${template}`],
+    (line) => {
+      const [name = '', address = '', role = ''] = line.split(',');
+      seen.push({ at: Date.now(), name, address, role });
+    },
+  );
+  try {
+    const awake = await workingSets(at);
+    for (let round = 1; round <= rounds; round += 1) {
+      await stopAll(at);
+      for (const [name, size] of Object.entries(SIZES)) {
+        await atZero();
+        seen.length = 0;
+        const [{ began = 0, seconds: row = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
+        const when = (isIt: (one: (typeof seen)[number]) => unknown) =>
+          ((seen.find(isIt)?.at ?? Number.NaN) - began) / 1_000;
+        const running = Math.max(
+          ...Array.from({ length: size }, (_, ordinal) =>
+            when((one) => one.name === `${name}-${ordinal}` && one.address),
+          ),
+        );
+        const way = {
+          created: when(() => true),
+          running,
+          labelled: when(({ role }) => role === 'primary'),
+          row,
+        };
+        ways.set(name, [...(ways.get(name) ?? []), way]);
+        tell(`round ${round}, size ${size}: ${JSON.stringify(way)}`);
+        await untilState(at, name, 'Healthy');
+      }
+    }
+    await stopAll(at);
+    await asleep();
+    await staysAsleep(30);
+    const spreads = (all: Way[]) =>
+      Object.fromEntries(
+        (['created', 'running', 'labelled', 'row'] as const).map((step) => [
+          step,
+          spreadOf(all.map((way) => way[step])),
+        ]),
+      );
+    return {
+      seconds: Object.fromEntries([...ways].map(([name, all]) => [name, spreads(all)])),
+      workingSetMiB: { awake, asleep: await workingSets(at) },
+    };
+  } finally {
+    watch.stop();
+  }
+}
+
+/** The function is at zero sooner, and starts no sooner. The next installation undoes it. */
+async function setWindow(window: string): Promise<void> {
+  const patch = {
+    spec: { template: { metadata: { annotations: { 'autoscaling.knative.dev/window': window } } } },
+  };
+  await kubectl(
+    'patch',
+    'ksvc',
+    '-n',
+    NAMESPACE,
+    'mysql-operator',
+    '--type=merge',
+    '-p',
+    JSON.stringify(patch),
+  );
+  await ready('ksvc', 120);
+}
+
+/** The operator's own last write of falling asleep. It spares each round the idle time. */
+async function stopAll(at: Story): Promise<void> {
+  await Promise.all(
+    Object.entries(SIZES).map(async ([name, members]) => {
+      const note = { phase: 'Asleep', since: new Date().toISOString(), generation: 1, members };
+      const patch = {
+        metadata: { annotations: { [ANNOTATION.sleep]: JSON.stringify(note) } },
+        spec: { replicas: 0 },
+      };
+      await at.kubectl('patch', 'statefulset', name, '--type=merge', '-p', JSON.stringify(patch));
+      await untilState(at, name, 'Asleep');
+    }),
+  );
+}
+
+/** By pod, as the kubelets tell it. */
+async function workingSets({ namespace, list }: Story): Promise<Record<string, number>> {
+  const sets: Record<string, number> = {};
+  for (const node of new Set((await list('pod', 'app=mysql')).map(({ spec }) => spec.nodeName))) {
+    const { pods } = JSON.parse(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/stats/summary`));
+    for (const { podRef, memory } of pods)
+      if (podRef.namespace === namespace && podRef.name !== 'clients')
+        sets[podRef.name] = Math.round((memory?.workingSetBytes / 2 ** 20) * 10) / 10;
+  }
+  return sets;
+}

@@ -1,0 +1,70 @@
+/** Mysqls with spec.sleep, and clients that come to them through their Services. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { clientPod } from '../support/client-pod.ts';
+import { kubectlWith } from '../support/kubectl.ts';
+import { realMysql } from '../support/samples.ts';
+import type { Story } from '../support/story.ts';
+import { APP } from './clients.ts';
+import type { Visit, Visited } from './visitors.ts';
+
+export interface Wish {
+  readonly sql: string;
+  readonly delay?: number;
+  readonly reads?: boolean;
+  /** It verifies the server's name. Otherwise it has no TLS. */
+  readonly verifies?: boolean;
+}
+
+/** `sizes`: by name. Returns a way to visit one of them, which throws when a visit fails. */
+export async function sleepersOn(
+  at: Story,
+  sizes: Readonly<Record<string, number>>,
+  sleep: NonNullable<MysqlSpec['sleep']>,
+) {
+  await at.apply(...Object.entries(sizes).map(([name, size]) => realMysql(name, { ...APP, size, sleep })));
+  const run = await clientPod(at, join(import.meta.dirname, 'visitors.ts'));
+  const secrets = new Map<string, Record<string, string>>();
+  const visit = async (name: string, wishes: readonly Wish[]): Promise<Visited[]> => {
+    const value = (key: string) => Buffer.from(secrets.get(name)?.[key] ?? '', 'base64').toString();
+    const visits = wishes.map(
+      ({ sql, delay = 0, reads, verifies }): Visit => ({
+        sql,
+        delay,
+        options: {
+          host: `${name}${reads ? '-read' : ''}.${at.namespace}.svc`,
+          user: 'app',
+          password: value('password'),
+          database: 'orders',
+          ...(verifies && { ssl: { ca: value('ca.crt'), verifyIdentity: true } }),
+        },
+      }),
+    );
+    const visited: Visited[] = JSON.parse(
+      await kubectlWith(JSON.stringify(visits), '-n', at.namespace, ...run),
+    );
+    assert.deepEqual(
+      visited.filter(({ error }) => error),
+      [],
+    );
+    return visited;
+  };
+  for (const name of Object.keys(sizes)) {
+    await at.until(name, 'Healthy', 300);
+    secrets.set(name, (await at.get('secret', `${name}-app`)).data);
+    await visit(name, [{ sql: 'CREATE TABLE visits (id INT AUTO_INCREMENT PRIMARY KEY)', verifies: true }]);
+  }
+  return visit;
+}
+
+export const WRITE = 'INSERT INTO visits VALUES ()';
+
+/** It watches, because polling would take CPU from what is measured. */
+export const untilState = (at: Story, name: string, state: string): Promise<string> =>
+  at.kubectl(
+    'wait',
+    `mysql/${name}`,
+    `--for=jsonpath={.status.conditions[?(@.type=="Ready")].reason}=${state}`,
+    '--timeout=280s',
+  );

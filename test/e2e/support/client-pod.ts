@@ -1,0 +1,63 @@
+/** The pod `clients`, with a program of the tests in it. That runs in the function's image, which has Node. */
+import { build } from 'esbuild';
+import { kubectlWith } from './kubectl.ts';
+import { suite } from './names.ts';
+import { firstNode } from './nodes.ts';
+import type { Story } from './story.ts';
+
+/** Returns the arguments of kubectl that run the program. `secret` becomes the environment. */
+export async function clientPod(
+  at: Story,
+  program: string,
+  { secret = '', others = [] as object[] } = {},
+): Promise<string[]> {
+  const { outputFiles } = await build({
+    entryPoints: [program],
+    bundle: true,
+    write: false,
+    platform: 'node',
+    // the drivers of other databases
+    external: [
+      'pg',
+      'pg-hstore',
+      'pg-query-stream',
+      'sqlite3',
+      'better-sqlite3',
+      'tedious',
+      'oracledb',
+      'mysql',
+      'mariadb',
+    ],
+  });
+  const node = '/usr/local/bin/node';
+  const shared = {
+    envFrom: secret ? [{ secretRef: { name: secret } }] : [],
+    volumeMounts: [{ name: 'tmp', mountPath: '/tmp' }],
+  };
+  await at.apply({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'clients' },
+    spec: {
+      nodeName: await firstNode(),
+      terminationGracePeriodSeconds: 0,
+      automountServiceAccountToken: false,
+      containers: [
+        {
+          name: 'node',
+          image: suite().image,
+          command: [node, '-e', 'setTimeout(() => {}, 7_200_000)'],
+          ...shared,
+        },
+        ...others.map((container) => ({ ...container, ...shared })),
+      ],
+      volumes: [{ name: 'tmp', emptyDir: {} }],
+    },
+  });
+  await at.kubectl('wait', '--for=condition=Ready', 'pod/clients', '--timeout=60s');
+  const exec = ['exec', '-i', 'clients', '-c', 'node', '--', node];
+  // too large for a ConfigMap
+  const save = "process.stdin.pipe(fs.createWriteStream('/tmp/client.cjs'))";
+  await kubectlWith(outputFiles[0]?.text ?? '', '-n', at.namespace, ...exec, '-e', save);
+  return [...exec, '/tmp/client.cjs'];
+}
