@@ -149,6 +149,9 @@ describe('the role of the function', () => {
       `{ size: 3, image: "mysql:9.0", storage: { size: 20Gi }, backup: ${backup}, schedule: "@daily" } }`,
     );
     await change('{ size: 3, image: "mysql:9.0", storage: { size: 20Gi } }');
+    // the doorbell comes and goes with spec.sleep
+    await change('{ size: 3, image: "mysql:9.0", storage: { size: 20Gi }, sleep: { afterIdle: 1h } }');
+    await change('{ size: 3, image: "mysql:9.0", storage: { size: 20Gi } }');
     // a restore whose spec changes after its Job was made
     cluster.applyYaml(
       '{ apiVersion: v1, kind: Secret, metadata: { name: old }, stringData: { username: me, password: x } }',
