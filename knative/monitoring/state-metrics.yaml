@@ -33,8 +33,9 @@ spec:
               labelsFromPath: { type: [type], status: [status] }
               valueFrom: [lastTransitionTime]
         - name: sleep_info
-          help: 1 for each Mysql with spec.sleep; it has a phase unless it is awake
-          each: { type: Info, info: { path: [status, sleep], labelsFromPath: { phase: [phase] } } }
+          help: 1 for each Mysql with spec.sleep; unless it is awake, the label phase is FallingAsleep, Asleep or Waking
+          labelsFromPath: { phase: [status, sleep, phase] }
+          each: { type: Info, info: { path: [spec, sleep], labelsFromPath: { after_idle: [afterIdle] } } }
         - name: backup_info
           help: 1 for each Mysql with spec.backup
           each: { type: Info, info: { path: [spec, backup, store], labelsFromPath: { bucket: [bucket] } } }
