@@ -131,6 +131,7 @@ test('a client that a slow kube-proxy still sends to a member calls the sleep of
     stage.advance(500);
   }
   const client = connect(stage, 'app', 'db-nodes');
+  assert.deepEqual([replicas(stage), client.state], [3, 'served']);
   assert.equal((await stage.settled()).state, 'Healthy');
   assert.ok(client.server?.answers);
 });
