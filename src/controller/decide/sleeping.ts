@@ -2,11 +2,12 @@
  * spec.sleep (docs/adr/0032). To fall asleep: route the clients to the doorbell, look again, and only then stop. To wake: start the members,
  * and let the rules of a full outage bootstrap the group.
  */
+import { isReady } from '../../api/ready.ts';
 import type { SleepNote } from '../../api/sleep.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Facts } from '../facts/facts.ts';
-import { causeToWake, isReady, isWaking, keptAwakeBy } from '../facts/sleep.ts';
+import { causeToWake, isWaking, keptAwakeBy } from '../facts/sleep.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 import { writeNote } from './sleep-note.ts';

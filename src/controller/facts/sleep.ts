@@ -1,8 +1,8 @@
 /** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
-import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, doorbellName, LABEL } from '../../api/names.ts';
+import { isReady } from '../../api/ready.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { idleSettings } from '../desired/idle.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -12,10 +12,6 @@ import { podTrouble } from './pod-trouble.ts';
 /** Milliseconds: as long as the doorbell holds a client. */
 const WAKE_TIMEOUT = 120_000;
 const MOST_NAMED = 10;
-
-export const isReady = ({ metadata, status }: Pod): boolean =>
-  !metadata?.deletionTimestamp &&
-  (status?.conditions ?? []).some(({ type, status }) => type === 'Ready' && status === 'True');
 
 /** Milliseconds in the present phase. */
 const timeInPhase = ({ sleepNote, at }: Observed): number => at.getTime() - millisOf(sleepNote?.since);

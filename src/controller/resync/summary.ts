@@ -8,6 +8,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/names.ts';
+import { isReady } from '../../api/ready.ts';
 import { revisionsAsAsked } from '../../api/revisions.ts';
 import { millisOf } from '../../api/timestamp.ts';
 
@@ -61,18 +62,18 @@ export class Summaries {
       summary.runEndedAt = Math.max(summary.runEndedAt, endOf(pod));
       return;
     }
-    const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
     const ringsFor = metadata.labels?.[LABEL.doorbell] && metadata.labels[LABEL.cluster];
-    if (ringsFor && ready?.status === 'True' && !metadata.deletionTimestamp)
+    if (ringsFor && isReady(pod))
       this.#summary(refKey({ namespace: metadata.namespace, name: ringsFor })).hasDoorbell = true;
     const of = parsePodName(metadata.name);
     if (!of || metadata.labels?.[LABEL.cluster] !== of.cluster) return;
     const summary = this.#summary(refKey({ namespace: metadata.namespace, name: of.cluster }));
+    const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
     const role = metadata.labels[LABEL.role];
     const revision = metadata.labels['controller-revision-hash'] ?? '';
     summary.pods += 1;
     if (!summary.revisions.includes(revision)) summary.revisions = [...summary.revisions, revision];
-    if (ready?.status === 'True' && role !== undefined && !metadata.deletionTimestamp) summary.good += 1;
+    if (isReady(pod) && role !== undefined) summary.good += 1;
     if (role === 'primary') summary.primary = summary.primary === undefined ? metadata.name : SEVERAL;
     summary.changedAt = Math.max(summary.changedAt, millisOf(ready?.lastTransitionTime));
   }
