@@ -5,8 +5,8 @@ import { noCgroup } from '../mysqld/cgroup.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
+import { noSysbench } from '../support/sysbench.ts';
 import { noReplay } from './replay.ts';
-import { noSysbench } from './sysbench.ts';
 
 const leavesOf = (value: unknown): unknown[] =>
   typeof value === 'object' && value ? Object.values(value).flatMap(leavesOf) : [value];

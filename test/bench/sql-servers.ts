@@ -9,7 +9,7 @@ import { ACCESS, answers, type Machine, membersOf } from '../mysqld/group.ts';
 import { INSTALLED } from '../mysqld/installation.ts';
 import { freePorts, type Pod, removeFolder, sqlAs } from '../mysqld/pod.ts';
 import { eventually } from '../support/eventually.ts';
-import { sysbench, TABLES, USER } from './sysbench.ts';
+import { sysbench, TABLES, USER } from '../support/sysbench.ts';
 
 /** The primary's comes first. */
 export type Ports = readonly number[];

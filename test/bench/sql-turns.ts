@@ -1,7 +1,7 @@
 /** Runs a workload on several servers in turns, so that a change in the machine's speed meets all of them. */
 import { spreadOf } from '../support/spread.ts';
+import { sysbench, TABLES, transactionsIn, WORKLOADS } from '../support/sysbench.ts';
 import { type Ports, sqlOn } from './sql-servers.ts';
-import { sysbench, TABLES, transactionsIn, WORKLOADS } from './sysbench.ts';
 
 export interface Plan {
   readonly rows: number;

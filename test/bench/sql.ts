@@ -3,9 +3,9 @@ import { command, Misused, type Values, wholeNumber } from '../../src/tools/comm
 import { noCgroup } from '../mysqld/cgroup.ts';
 import { Machine } from '../mysqld/group.ts';
 import { INSTALLED, noMysqld } from '../mysqld/installation.ts';
+import { noSysbench } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';
-import { noSysbench } from './sysbench.ts';
 
 const HELP = `npm run bench:sql -- [options]
 

@@ -1,7 +1,7 @@
 /** sysbench against one port of this machine. */
 import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
-import { requires } from '../support/requires.ts';
+import { requires } from './requires.ts';
 
 export const noSysbench: string | false = requires('sysbench', '--version');
 
