@@ -71,6 +71,14 @@ spec:
               message: >-
                 spec.restore is for a Mysql without data, and this one has some. Create another Mysql with it, look at its data, then move your
                 clients there
+            - rule: "!has(self.spec.follow) || !has(self.spec.restore)"
+              message: "spec.follow and spec.restore both bring the first data: remove one"
+            - rule: "!has(self.spec.follow) || has(oldSelf.spec.follow) || !has(self.status) || !has(self.status.bootstrap)"
+              message: "spec.follow is for a new Mysql, and this one has data: create another Mysql with it"
+            - rule: >-
+                has(self.spec.follow) || !has(oldSelf.spec.follow) || !has(self.status) || !has(self.status.bootstrap) ||
+                !has(self.status.follow) || has(self.status.follow.promotedAt)
+              message: "spec.follow may be removed only after the promotion: set spec.follow.promote to true first"
             - rule: "!has(self.spec.tlsSecret) || self.spec.tlsSecret != self.metadata.name + '-certificate'"
               message: "spec.tlsSecret may not be NAME-certificate, as the operator keeps its own copy there: give your Secret another name"
           properties:
@@ -582,6 +590,33 @@ spec:
                       message: "spec.restore takes its data from a server or from a store: remove the one or the other"
                     - rule: "[has(self.backup), has(self.targetTime), has(self.beforeGtid)].filter(given, given).size() < 2"
                       message: "spec.restore takes one of backup, targetTime and beforeGtid: remove the others"
+                follow:
+                  type: object
+                  description: >-
+                    Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. The source needs
+                    GTIDs, and MySQL 8.0 or later of this series or the one before.
+                  required: [host, credentialsSecret]
+                  properties:
+                    host: { type: string, maxLength: 253, pattern: '^[A-Za-z0-9][A-Za-z0-9_.-]*$', description: DNS name or IPv4 address of the source. }
+                    port: { type: integer, format: int32, minimum: 1, maximum: 65535, description: Its port; 3306 by default. }
+                    credentialsSecret:
+                      type: string
+                      maxLength: 253
+                      pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+                      description: >-
+                        Secret with the keys username and password. The account needs SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES,
+                        REPLICATION SLAVE and REPLICATION CLIENT on *.*, and BACKUP_ADMIN for a clone.
+                    caSecret:
+                      type: string
+                      maxLength: 253
+                      pattern: '^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$'
+                      description: Secret with the key ca.crt, by which the source's certificate is verified. Without it, TLS only encrypts.
+                    promote:
+                      type: boolean
+                      description: Waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
+                readOnly:
+                  type: boolean
+                  description: Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
                 jobPodTemplate:
                   type: object
                   description: Overrides for the pods of backup, verification and restore Jobs. A change restarts a running restore, but no member.
@@ -741,7 +776,7 @@ spec:
                   items: { type: string }
                 primary:
                   type: string
-                  description: Name of the member that accepts writes; absent when there is none.
+                  description: Name of the primary; absent when there is none.
                 members:
                   type: array
                   description: One entry per member, by ordinal.
@@ -814,6 +849,24 @@ spec:
                       type: array
                       description: Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
                       items: { type: string }
+                follow:
+                  type: object
+                  description: For a Mysql that was created with spec.follow.
+                  properties:
+                    channel: { type: string, description: 'Starting, Running or Broken. Absent after the promotion.' }
+                    lagSeconds:
+                      type: integer
+                      format: int32
+                      description: How far it is behind the source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+                    caughtUpAt: { type: string, format: date-time, description: 'While the channel does not run: it has all that the source had at this time.' }
+                    differingAccounts:
+                      type: array
+                      description: Up to five accounts that were created, dropped or given another password on the source since the copy.
+                      items: { type: string }
+                    promotedAt: { type: string, format: date-time, description: When the promotion was first seen. }
+                groupName:
+                  type: string
+                  description: The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
                 routing:
                   type: object
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.

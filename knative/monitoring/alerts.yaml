@@ -56,6 +56,24 @@ spec:
             summary: Backups of the Mysql {{ $labels.namespace }}/{{ $labels.name }} have not been current for an hour
             description: The Mysql has spec.backup, and the condition Protected has not been True for an hour
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlbackupsnotcurrent
+        - alert: MysqlFollowBroken
+          expr: max by (namespace, name) (mysql_cluster_follow_info{channel="Broken"})
+          for: 5m
+          labels: { severity: critical }
+          annotations:
+            summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} no longer replicates from its source
+            description: For five minutes, the replication channel of a follower has been broken
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowbroken
+        - alert: MysqlFollowerLagging
+          expr: |
+            max by (namespace, name) (mysql_cluster_follow_lag_seconds) >= 60
+            unless on (namespace, name) mysql_cluster_follow_info{channel="Broken"}
+          for: 10m
+          labels: { severity: warning }
+          annotations:
+            summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} is more than a minute behind its source
+            description: For ten minutes, a follower has been at least a minute behind its source
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowerlagging
         - alert: MysqlResyncFailing
           # Knative calls a function ready that can start no more. Only this tells. A resync that has never succeeded has no time but that of its CronJob
           expr: time() - max(kube_cronjob_status_last_successful_time{cronjob="mysql-operator-resync"} or kube_cronjob_created{cronjob="mysql-operator-resync"}) > 900

@@ -36,6 +36,13 @@ spec:
           help: 1 for each Mysql with spec.sleep; unless it is awake, the label phase is FallingAsleep, Asleep or Waking
           labelsFromPath: { phase: [status, sleep, phase] }
           each: { type: Info, info: { path: [spec, sleep], labelsFromPath: { after_idle: [afterIdle] } } }
+        - name: follow_info
+          help: 1 for each Mysql with spec.follow; until its promotion, the label channel is Starting, Running or Broken
+          labelsFromPath: { channel: [status, follow, channel] }
+          each: { type: Info, info: { path: [spec, follow], labelsFromPath: { host: [host] } } }
+        - name: follow_lag_seconds
+          help: How far a follower is behind its source, rounded down as in status.follow.lagSeconds; 0 for any other Mysql
+          each: { type: Gauge, gauge: { path: [status, follow, lagSeconds], nilIsZero: true } }
         - name: backup_info
           help: 1 for each Mysql with spec.backup
           each: { type: Info, info: { path: [spec, backup, store], labelsFromPath: { bucket: [bucket] } } }

@@ -521,6 +521,35 @@ credentialsSecret: string
 }
 }
 /**
+ * Copies a live MySQL server into this new Mysql, and replicates from it, read-only, until the promotion. The source needs GTIDs, and MySQL 8.0 or later of this series or the one before.
+ */
+follow?: {
+/**
+ * DNS name or IPv4 address of the source.
+ */
+host: string
+/**
+ * Its port; 3306 by default.
+ */
+port?: number
+/**
+ * Secret with the keys username and password. The account needs SELECT, SHOW VIEW, TRIGGER, EVENT, LOCK TABLES, REPLICATION SLAVE and REPLICATION CLIENT on *.*, and BACKUP_ADMIN for a clone.
+ */
+credentialsSecret: string
+/**
+ * Secret with the key ca.crt, by which the source's certificate is verified. Without it, TLS only encrypts.
+ */
+caSecret?: string
+/**
+ * Waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
+ */
+promote?: boolean
+}
+/**
+ * Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
+ */
+readOnly?: boolean
+/**
  * Overrides for the pods of backup, verification and restore Jobs. A change restarts a running restore, but no member.
  */
 jobPodTemplate?: {
@@ -711,7 +740,7 @@ export interface MysqlStatus {
  */
 nodes?: string[]
 /**
- * Name of the member that accepts writes; absent when there is none.
+ * Name of the primary; absent when there is none.
  */
 primary?: string
 /**
@@ -824,6 +853,35 @@ idle?: boolean
  */
 keptAwakeBy?: string[]
 }
+/**
+ * For a Mysql that was created with spec.follow.
+ */
+follow?: {
+/**
+ * Starting, Running or Broken. Absent after the promotion.
+ */
+channel?: string
+/**
+ * How far it is behind the source, rounded down to 0, 10, 30, 60, 300, 900, 3600, 21600 or 86400.
+ */
+lagSeconds?: number
+/**
+ * While the channel does not run: it has all that the source had at this time.
+ */
+caughtUpAt?: string
+/**
+ * Up to five accounts that were created, dropped or given another password on the source since the copy.
+ */
+differingAccounts?: string[]
+/**
+ * When the promotion was first seen.
+ */
+promotedAt?: string
+}
+/**
+ * The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
+ */
+groupName?: string
 /**
  * Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
  */

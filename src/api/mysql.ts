@@ -25,6 +25,9 @@ export type MemberStatus = NonNullable<MysqlStatus['members']>[number];
 export const isArchived = ({ spec: { backup } }: Pick<Mysql, 'spec'>): boolean =>
   backup !== undefined && backup.continuous !== false;
 
+/** As far as the status knows. */
+export const isPromoted = ({ status }: Mysql): boolean => status?.follow?.promotedAt !== undefined;
+
 export const DEFAULT_STORAGE = '10Gi';
 export const specSize = ({ spec }: Mysql): string => `${spec.storage?.size ?? DEFAULT_STORAGE}`;
 

@@ -59,6 +59,8 @@ export const ANNOTATION = {
   config: 'mysql.example.com/config',
   /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
   configOffered: 'mysql.example.com/config-offered',
+  /** On a follower's pods: a digest of the last settings of spec.follow that they were to read. */
+  followOffered: 'mysql.example.com/follow-offered',
   /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
   revisions: 'mysql.example.com/revisions',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
@@ -87,6 +89,9 @@ export const ANNOTATION = {
   /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
 } as const;
+
+/** In the annotation that accepts a loss: the server that a follower replicates from. */
+export const LOST_SOURCE = 'source';
 
 /** Identifies one Mysql. All work is keyed by it. */
 export interface MysqlRef {

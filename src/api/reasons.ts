@@ -19,7 +19,8 @@ export const STATES = {
   QuorumLost: 'the reachable members have no quorum, so writes are unavailable',
   FullOutage: 'no member is in a group, and it is not certain yet which one has every transaction',
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',
-  Starting: 'members start with existing data: after a restore, after hibernation, or on retained volumes',
+  Starting:
+    'members start with existing data: after a restore, after hibernation, or on retained volumes; or a follower starts to replicate',
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
   TablesDiffer: 'members have different tables although they have applied the same transactions',
   Joining: 'members catch up with the group, or the group elects a primary',
@@ -28,9 +29,14 @@ export const STATES = {
   ScalingUp: 'members are being added',
   RollingOut: 'a rolling update is replacing the members one at a time, or they are applying `spec.config`',
   SwitchingOver: 'a switchover to `spec.primary` is in progress',
+  Fencing: 'the primary is being made read-only for `spec.readOnly`, or writable again',
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
+  FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
+  Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
+  Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
+  ReadOnly: 'every member is ONLINE, and `spec.readOnly` refuses writes. Ready is True',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;
 export type State = keyof typeof STATES;
@@ -39,9 +45,11 @@ export type State = keyof typeof STATES;
 export const CONDITIONS = {
   Ready: { means: 'the cluster matches its spec. The reason is its state', reasons: {} },
   Available: {
-    means: 'a member accepts writes. `Unknown` while no member can be asked',
+    means:
+      'a member accepts writes, or serves reads where the spec allows no writes. `Unknown` while no member can be asked',
     reasons: {
       PrimaryWritable: 'the message names the primary',
+      ReadOnly: 'the primary serves reads only, as `spec.follow` or `spec.readOnly` asks',
       NoPrimary: 'no member accepts writes',
       PrimaryCatchingUp: 'a new primary is applying its backlog before it accepts writes',
       DiskFull: 'the volume of the primary is full',
@@ -108,6 +116,7 @@ export const EVENTS = {
   WritesRejected: 'writes failed with error 3098 or 3100; the message names the tables or the limit',
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Restored: 'a restore is complete; the message names the recovery point',
+  Promoted: 'a follower has stopped following, for good',
   Protected: 'the backups are current again',
 } as const;
 export type EventReason = State | ProtectionReason | keyof typeof EVENTS;

@@ -322,6 +322,7 @@ describe('a pass', () => {
       rebuild: members.rebuild.bind(members),
       leave: members.leave.bind(members),
       setPrimary: members.setPrimary.bind(members),
+      setReadOnly: members.setReadOnly.bind(members),
       setUsers: members.setUsers.bind(members),
       report: async (...args) => {
         last = await members.report(...args);

@@ -61,7 +61,8 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       facts.tables.isUndecided ||
       awaitsJobs(facts.observed) ||
       // no event tells when a doorbell has stopped ringing
-      (verdict.state === 'Healthy' && facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
+      (['Healthy', 'ReadOnly'].includes(verdict.state) &&
+        facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
       facts.observed.isPartlyRemembered ||
       // the backup that is due follows from the versions in the status
       (told.writes > 0 && facts.protection.reason === 'VersionChanged') ||

@@ -3,13 +3,14 @@
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
+import { isFenced } from './fence.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
 import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
 
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
-  const [, [self], peers, [view], [channel], [attribute], clone, agent] = await Promise.all([
+  const [, [self], peers, [view], [channel], [attribute], clone, agent, fenced] = await Promise.all([
     // spec.config may ask for a level at which reads fail during recovery, and wait without a majority. A server without the plugin has no level
     dialect.users &&
       server
@@ -29,6 +30,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     dialect.users ? rows(server, dialect.users) : [],
     lastClone(session),
     readPublished(session),
+    isFenced(session),
   ]);
   const listed = peers.find((peer) => peer.uuid === uuid);
   const up = listed !== undefined && listed.state !== 'OFFLINE';
@@ -50,6 +52,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     executed: compact(self?.executed),
     received: compact(channel?.received),
     superReadOnly: Number(self?.readonly) === 1,
+    fenced,
     cloning: clone.running,
     halfCloned: clone.half,
     clonedAt: clone.completedAt,

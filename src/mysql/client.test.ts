@@ -109,7 +109,7 @@ test('a member begins a history before it starts the group, and clients can writ
   );
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
-  const told = server.told.filter((one) => /read_only|gtid_next|^BEGIN|^COMMIT|START/.test(one));
+  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|START/.test(one));
   assert.deepEqual(told, [
     'SET GLOBAL super_read_only = OFF',
     "SET SESSION gtid_next = 'abc:1'",

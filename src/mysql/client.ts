@@ -4,9 +4,12 @@ import { isIPv6 } from 'node:net';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
 import { compact, ownState, readAnswer } from './answer.ts';
+import { holdChannel } from './channel.ts';
 import { cloneThreshold, lastClone } from './clone.ts';
 import { placeOf, type Target } from './connect.ts';
 import { serverError, silenceOf, toFailure } from './failure.ts';
+import { fenceBeforeStart, fencePrimary } from './fence.ts';
+import { isFollowerGroup } from './follower.ts';
 import type { Access, BeginningData, Member, MemberReport, Members, WantedUsers } from './members.ts';
 import { inSession, rows, type Session } from './session.ts';
 import { currentStack, newestStack, type Stack } from './stack.ts';
@@ -66,7 +69,7 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history, standalone, logins = [] }: BeginningData,
+    { expected, history, standalone, readOnly = false, logins = [] }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
     return this.#order('bootstrap', member, access, signal, async (session) => {
@@ -86,7 +89,8 @@ export class MysqlMembers implements Members {
         ),
       );
       if (history) await mark(session, history);
-      if (standalone) return startStandalone(session);
+      await fenceBeforeStart(session, readOnly);
+      if (standalone) return startStandalone(session, readOnly);
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
       await this.#speak(stack, member, session);
@@ -153,14 +157,20 @@ export class MysqlMembers implements Members {
   }
 
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void> {
-    return this.#order('setPrimary', via, access, signal, async ({ server, dialect }) => {
+    return this.#order('setPrimary', via, access, signal, async (session) => {
+      const { server, dialect } = session;
       if (!dialect.setPrimary) {
         throw new Permanent(
           `MySQL ${dialect.versions} cannot switch its primary by an order: restart the primary instead`,
         );
       }
+      if (isFollowerGroup(access.groupName)) await holdChannel(session);
       await server.query(dialect.setPrimary(server.escape(target)));
     });
+  }
+
+  setReadOnly(primary: Member, access: Access, readOnly: boolean, signal: AbortSignal): Promise<void> {
+    return this.#order('setReadOnly', primary, access, signal, (session) => fencePrimary(session, readOnly));
   }
 
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void> {

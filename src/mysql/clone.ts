@@ -1,5 +1,6 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
 
+import { isFollowerGroup } from './follower.ts';
 import { parseGtidSet, subtract } from './gtid.ts';
 import { withoutMarks } from './history.ts';
 import { rows, type Session } from './session.ts';
@@ -42,5 +43,7 @@ export async function lastClone({ server, dialect }: Session): Promise<LastClone
  */
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
   const missing = withoutMarks(subtract(parseGtidSet(group), parseGtidSet(joiner)));
-  return [...missing.keys()].every((source) => source.startsWith(groupName)) ? 100_000 : 1;
+  // a follower never was standalone, and its transactions have the GTIDs of its source
+  const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
+  return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
 }

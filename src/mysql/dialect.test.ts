@@ -51,6 +51,7 @@ const NEW = {
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",
   users: USERS,
+  hasMemberActions: true,
   groupPort: 3306,
 };
 const OLD = { ...NEW, forgetTransactions: 'RESET MASTER' };
@@ -64,6 +65,7 @@ const WITHOUT_CLONE = {
   clone: undefined,
   forgetTransactions: undefined,
   users: undefined,
+  hasMemberActions: false,
 };
 
 describe('each server gets the statements of its version', () => {
@@ -73,7 +75,14 @@ describe('each server gets the statements of its version', () => {
     '8.0.40': { ...OLD, versions: '8.0.40' },
     '8.0.28': { ...OLD, versions: '8.0.28', setPrimary: UNTIMED },
     '8.0.26': { ...OLD, versions: '8.0.26', setPrimary: UNTIMED, groupPort: 33061 },
-    '8.0.22': { ...OLD, versions: '8.0.22', setPrimary: UNTIMED, groupPort: 33061, recoveryAccount: MASTER },
+    '8.0.22': {
+      ...OLD,
+      versions: '8.0.22',
+      setPrimary: UNTIMED,
+      groupPort: 33061,
+      recoveryAccount: MASTER,
+      hasMemberActions: false,
+    },
     '8.0.21': {
       ...OLD,
       versions: '8.0.21',
@@ -82,6 +91,7 @@ describe('each server gets the statements of its version', () => {
       recoveryAccount: MASTER,
       refusal: COUNTED,
       waitsForRoom: undefined,
+      hasMemberActions: false,
     },
     '8.0.16': { ...WITHOUT_CLONE, versions: '8.0.16', setPrimary: UNTIMED },
     '8.0.12': { ...WITHOUT_CLONE, versions: '8.0.12', setPrimary: undefined },

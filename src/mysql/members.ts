@@ -70,6 +70,8 @@ export interface MemberAnswer {
   /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
   readonly received: string;
   readonly superReadOnly: boolean;
+  /** As the primary it stays read-only (fence.ts). Undefined: its server cannot. */
+  readonly fenced?: boolean | undefined;
   /** True while a clone into this member runs. */
   readonly cloning: boolean;
   /** The last clone into it dropped its data and did not complete. Its data is worthless, whatever its GTID sets say. */
@@ -110,6 +112,8 @@ export interface BeginningData {
   readonly history?: string | undefined;
   /** The member becomes writable without Group Replication. */
   readonly standalone?: true;
+  /** The member stays read-only, and so does each primary after it. */
+  readonly readOnly?: boolean;
   /** These log in first: until then, caching_sha2_password refuses clients that have no TLS, and those are waiting already. */
   readonly logins?: readonly Pick<WantedUser, 'name' | 'password'>[];
 }
@@ -173,6 +177,9 @@ export interface Members {
 
   /** Asks the group to make `target` (a server_uuid) its primary. The order goes to `via`, an ONLINE member. */
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void>;
+
+  /** Makes the primary read-only across failovers, or writable again. */
+  setReadOnly(primary: Member, access: Access, readOnly: boolean, signal: AbortSignal): Promise<void>;
 
   /**
    * Makes and drops databases and users on the primary; the group does the same. What the server refuses stops nothing else: the next report

@@ -18,6 +18,7 @@ const NAMES = [
   'memory-tables.sh',
   'accounts.sh',
   'sessions.sh',
+  'events.sh',
   'run.sh',
   'watch.sh',
   'agent-lib.sh',
@@ -42,6 +43,7 @@ const NAMES = [
   'agent-tables.sh',
   'agent-rejected.sh',
   'agent-idle.sh',
+  'agent-follow.sh',
   'probe.sh',
   'stop.sh',
   'route.sh',
@@ -52,6 +54,15 @@ const NAMES = [
   'replay.sh',
   'full-text.sh',
   'adopt.sh',
+  'source.sh',
+  'seed.sh',
+  'seed-checks.sh',
+  'seed-dump.sh',
+  'seed-accounts.sh',
+  'follow.sh',
+  'follow-channel.sh',
+  'follow-source.sh',
+  'follow-promote.sh',
 ] as const;
 
 /** Throws when a file is missing: a function without its scripts must not start. */

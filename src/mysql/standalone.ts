@@ -12,8 +12,10 @@ export const isStandalone = async ({ server }: Session): Promise<boolean> =>
   Number((await rows(server, `SELECT ${IS_STANDALONE} AS marked`))[0]?.marked) === 1;
 
 /** One statement, which the server completes even if the function ends. */
-export async function startStandalone({ server }: Session): Promise<void> {
-  await server.query("SET GLOBAL read_only = OFF, GLOBAL group_replication_group_seeds = 'standalone'");
+export async function startStandalone({ server }: Session, readOnly: boolean): Promise<void> {
+  await server.query(
+    `SET GLOBAL read_only = ${readOnly ? 'ON' : 'OFF'}, GLOBAL group_replication_group_seeds = 'standalone'`,
+  );
 }
 
 export async function stopStandalone({ server }: Session): Promise<void> {

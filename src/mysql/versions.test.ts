@@ -39,7 +39,9 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
 const FUNCTIONS = [...(readScripts()['versions.sh'] ?? '').matchAll(/^(\w+)\(\)/gm)]
   .map(([, name = '']) => name)
   // the last two look at the volume: scripts.test.ts gives them one
-  .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name));
+  .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name))
+  // these judge a pair of versions, and have a test of their own
+  .filter((name) => !['can_replicate_from', 'can_clone_from'].includes(name));
 
 /**
  * Everything that the functions print, for all versions. Their argument is X: a password, a server_uuid. Those that judge data get the version
@@ -100,6 +102,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
   can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },
+  can_follow: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_hand_over: { no: '5.7.22 to 8.0.12', yes: '8.0.13 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },
@@ -170,6 +173,22 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "STOP REPLICA FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
   },
+  member_action: {
+    "group_replication_X_member_action('mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION')":
+      '5.7.22 to 9.7.4',
+  },
+  is_fenced: {
+    FALSE: '5.7.22 to 8.0.23',
+    "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = 'mysql_disable_super_read_only_if_primary' AND NOT enabled)":
+      '8.0.26 to 9.7.4',
+  },
+  log_status: { 'SHOW MASTER STATUS': '5.7.22 to 8.1.0', 'SHOW BINARY LOG STATUS': '8.4.3 to 9.7.4' },
+  disable_on_replica: { 'DISABLE ON SLAVE': '5.7.22 to 8.1.0', 'DISABLE ON REPLICA': '8.4.3 to 9.7.4' },
+  allow_old_foreign_keys: {
+    'DO 0': '5.7.22 to 8.1.0',
+    'SET GLOBAL restrict_fk_on_non_standard_key = OFF': '8.4.3 to 9.7.4',
+  },
+  privilege_here: { X: '5.7.22 to 9.7.4' },
   can_compare_tables: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
   show_generated_keys: { 'SET show_gipk_in_create_table_and_information_schema = ON;': '8.0.30 to 9.7.4' },
   show_pair: {
@@ -208,6 +227,22 @@ describe('versions.sh', () => {
   }
 });
 
+test('a follower takes a source of its series or the one before, and clones only within a series', () => {
+  const judge = 'can_replicate_from "$1" && printf follows; can_clone_from "$1" && printf " and clones"; :';
+  for (const [source = '', server, expected] of [
+    ['8.0.33', '8.0.33', 'follows and clones'],
+    ['8.0.33', '8.0.41', 'follows'],
+    ['8.0.41', '8.0.37', 'follows and clones'],
+    ['8.0.33', '8.4.2', 'follows'],
+    ['8.4.6', '8.4.2', 'follows and clones'],
+    ['8.4.2', '9.7.4', 'follows'],
+    ['8.0.41', '9.7.4', ''],
+    ['8.4.2', '8.0.41', ''],
+    ['9.7.4', '9.6.0', ''],
+  ])
+    assert.equal(bash(judge, [source], { MYSQLD_VERSION: server }), expected, `${source} to ${server}`);
+});
+
 const has = (line: string) => (lines: readonly string[]) => lines.some((one) => one.includes(line));
 const only = (lines: readonly string[]) => lines.join('\n');
 const isYes = (lines: readonly string[]) => only(lines) === 'yes';
@@ -220,6 +255,7 @@ const SHARED: readonly (readonly [
 ])[] = [
   ['can_clone', isYes, ({ clone }) => clone !== undefined],
   ['can_hand_over', isYes, ({ setPrimary }) => setPrimary !== undefined],
+  ['is_fenced', has('member_actions'), ({ hasMemberActions }) => hasMemberActions],
   ['uses_xcom', isYes, ({ groupPort }) => groupPort !== 3306],
   ['group_port', only, ({ groupPort }) => String(groupPort)],
   ['version_options', has('mysql_clone.so'), ({ clone }) => clone !== undefined],

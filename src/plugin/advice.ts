@@ -51,6 +51,10 @@ const ADVICE: Readonly<Record<string, Advice>> = {
     `kubectl edit ${initSql.secret ? `secret ${initSql.secret}` : `configmap ${initSql.configMap}`}`,
   Restoring: (mysql, name) =>
     isDegraded(mysql) ? `kubectl logs job/${restoreName(name)} --all-containers` : undefined,
+  Following: (_, name) => `kubectl mysql promote ${name}    # when you are ready to cut over`,
+  Promoting: (_, name) => `kubectl mysql promote ${name}`,
+  FollowBroken: ({ status }) => `kubectl logs ${status?.primary} -c mysqld`,
+  ReadOnly: (_, name) => `kubectl mysql connect ${name}`,
   Errant: rebuild,
   TablesDiffer: rebuild,
   NotWritable: ({ status }, name) => {

@@ -11,7 +11,7 @@ const holds = ({ status }: Mysql, type: string): boolean => conditionOf(status, 
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
 /** A cluster may serve, and a part of its spec be refused. */
 const messageOf = (mysql: Mysql): string =>
-  (holds(mysql, 'Degraded') && stateOf(mysql) === 'Healthy'
+  (holds(mysql, 'Degraded') && ['Healthy', 'Following', 'ReadOnly'].includes(stateOf(mysql))
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
   )?.message ?? 'The operator has not reconciled it yet.';
@@ -34,6 +34,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   storage: mysql.status?.storage,
   routing: mysql.status?.routing,
   sleep: mysql.status?.sleep,
+  follow: mysql.status?.follow,
   writesRejected: rejectionOf(mysql),
   next,
 });
@@ -104,6 +105,7 @@ export function details(mysql: Mysql, { events, next, now }: Surroundings, paint
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
     ...(status?.routing ? [routingLine(status.routing)] : []),
     ...sleepLines(mysql, now),
+    ...followLines(mysql),
     `An application connects with the Secret ${status?.binding?.name ?? 'of a user in spec.users: there is none yet'}.`,
     '',
     typeof events === 'string'
@@ -126,6 +128,17 @@ function sleepLines({ spec, status }: Mysql, now: Date): string[] {
   return spec.sleep && keptAwakeBy.length > 0
     ? [`Sleep: after ${spec.sleep.afterIdle} without a client. Kept awake by: ${keptAwakeBy.join('; ')}.`]
     : [];
+}
+
+function followLines({ spec, status }: Mysql): string[] {
+  const { channel, lagSeconds, caughtUpAt, promotedAt } = status?.follow ?? {};
+  if (!spec.follow) return [];
+  if (promotedAt) return [`Promoted at ${promotedAt}: spec.follow can be removed.`];
+  if (!channel) return [];
+  const lag = lagSeconds ? `at least ${lagSeconds} s` : 'under 10 s';
+  return [
+    `Replication from ${spec.follow.host}: ${channel}, lag ${lag}${caughtUpAt ? `, complete up to ${caughtUpAt}` : ''}.`,
+  ];
 }
 
 const routingLine = ({ mode, message }: NonNullable<MysqlStatus['routing']>): string =>

@@ -10,6 +10,7 @@ import { compareMembers, describeComparison } from './checksum.ts';
 import { exportDump } from './dump-export.ts';
 import { importDump } from './dump-import.ts';
 import { type Kubectl, Missing, Trouble } from './kubectl.ts';
+import { promote } from './promote.ts';
 import { archive, collect } from './report.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { paintFor, table } from './text.ts';
@@ -250,6 +251,11 @@ async function checksum({ kubectl, args: [name, ...more], rest, database, json }
   return found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
+async function promoteFollower({ kubectl, args: [name, ...more], rest }: Order): Promise<number> {
+  refuseMore([...more, ...rest]);
+  return say(await promote(kubectl, required(name, 'the name of the Mysql')));
+}
+
 async function report({ kubectl, args: [name] }: Order): Promise<number> {
   // whatever else cannot be read is told in the report
   if (name)
@@ -281,6 +287,12 @@ export const VERBS: Readonly<Record<string, Verb>> = {
     does: 'makes this member the primary, and waits until it is',
     needs: 'get and patch mysqls',
     run: primary,
+  },
+  promote: {
+    usage: 'promote NAME',
+    does: 'ends spec.follow once the source is read-only, and waits until the Mysql is writable',
+    needs: 'get and patch mysqls',
+    run: promoteFollower,
   },
   backups: {
     usage: 'backups NAME',

@@ -323,6 +323,37 @@ describe('backups and restores', () => {
   });
 });
 
+describe('spec.follow', () => {
+  const follow = { host: 'old', credentialsSecret: 'old' };
+
+  test('takes a name or an address as the host, and no restore beside it', async () => {
+    for (const host of ['a b', "a'b", '-a', 'a:3306', 'mysql://a'])
+      await assertRefused(create(aMysql({ follow: { ...follow, host } })), /follow\.host.*should match/);
+    await assertRefused(
+      create(aMysql({ follow, restore: { store: { bucket: 'backups' } } })),
+      /both bring the first data/,
+    );
+  });
+
+  test('is removed only after the promotion, and never added to data', async () => {
+    const mysql = await create(aMysql({ follow }));
+    const report = (status: object) =>
+      api.send({
+        method: 'PATCH',
+        path: `${collection()}/${mysql.metadata.name}/status`,
+        body: { status },
+        contentType: 'application/merge-patch+json',
+      });
+    const at = '2026-12-17T14:03:00Z';
+    await report({ bootstrap: { member: 'a-0', executed: '', at }, follow: { channel: 'Running' } });
+    await assertRefused(change(mysql, { follow: null }), /only after the promotion/);
+    await change(mysql, { follow: { host: 'moved', promote: true } });
+    await report({ follow: { promotedAt: at } });
+    await change(mysql, { follow: null });
+    await assertRefused(change(mysql, { follow }), /for a new Mysql/);
+  });
+});
+
 describe('storage', () => {
   const withStorage = (storage: Record<string, unknown>) => create(aMysql({ storage }));
 

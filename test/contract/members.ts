@@ -20,7 +20,8 @@ export function membersKeepTheContract(
   test('a server that never was in a group is OFFLINE, is empty and takes no writes', async () => {
     await using group = await makeGroup();
     const [a] = group.all;
-    const { uuid, version, trouble: _, agent: __, ...rest } = await answer(group, a);
+    const { uuid, version, trouble: _, agent: __, fenced, ...rest } = await answer(group, a);
+    assert.ok(!fenced);
     assert.match(uuid, /^[0-9a-f-]{36}$/);
     assert.match(version, /^\d+\.\d+\.\d+/);
     assert.deepEqual(rest, {
@@ -152,6 +153,26 @@ export function membersKeepTheContract(
     );
     await assert.rejects(group.members.setUsers(b, group.access, wanted('three'), signal), Retryable);
     assert.deepEqual((await answer(group, a)).users, { digest: 'two', refused: {} });
+  });
+
+  test('a fenced group refuses writes, also on a member that joins and takes over, until it is unfenced', {
+    skip: lacks('member actions', '8.0.26'),
+  }, async () => {
+    await using group = await makeGroup();
+    const [a, b] = group.all;
+    await bootstrap(group);
+    await group.members.setReadOnly(a, group.access, true, signal);
+    assert.equal(await group.write(a), false);
+    await join(group, b, [a]);
+    await group.members.setPrimary(a, group.access, (await answer(group, b)).uuid, signal);
+    await group.until('it is the primary', 30, async () => (await answer(group, b)).role === 'PRIMARY');
+    const { fenced, superReadOnly } = await answer(group, b);
+    assert.deepEqual([fenced, superReadOnly, await group.write(b)], [true, true, false]);
+    await group.until('it is unfenced', 30, async () => {
+      await retryable(group.members.setReadOnly(b, group.access, false, signal));
+      return (await answer(group, b)).fenced === false;
+    });
+    assert.equal(await group.write(b), true);
   });
 
   test('join fails for a member with an errant transaction, and its trouble says so', {

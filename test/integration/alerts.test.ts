@@ -82,11 +82,19 @@ const sleeping = (phase: string) => ({
   'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(0),
   [`mysql_cluster_sleep_info{${SHOP}${phase && `, phase="${phase}"`}}`]: always(1),
 });
+const following = (channel: string, lag: string) => ({
+  [`mysql_cluster_follow_info{${SHOP}, host="old", channel="${channel}"}`]: always(1),
+  [`mysql_cluster_follow_lag_seconds{${SHOP}}`]: lag,
+});
 /** Nothing until the last minutes, and then this. */
 const lately = (minutes: number, value: number): string => `_x${MINUTES - minutes} ${value}x${minutes}`;
 
 const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a healthy cluster', HEALTHY, []],
+  ['a follower that keeps up', but(following('Running', always(30))), []],
+  ['a follower that lags', but(following('Running', always(60))), ['MysqlFollowerLagging']],
+  ['a follower that has lagged for a moment', but(following('Running', lately(3, 300))), []],
+  ['a follower whose channel is broken', but(following('Broken', always(3600))), ['MysqlFollowBroken']],
   ['a cluster that takes no writes', but(turned('Available', 10)), ['MysqlUnavailable']],
   [
     'a cluster without a ready pod, although the status says that all is well: the operator is gone, too',

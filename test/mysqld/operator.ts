@@ -102,6 +102,8 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
     rebuild: (member, _, donor, signal) => orders.rebuild(real(member), ACCESS, real(donor), signal),
     leave: (member, _, signal) => orders.leave(real(member), ACCESS, signal),
     setPrimary: (via, _, target, signal) => orders.setPrimary(real(via), ACCESS, target, signal),
+    setReadOnly: (primary, _, readOnly, signal) =>
+      orders.setReadOnly(real(primary), ACCESS, readOnly, signal),
     // it also logs in as these users, as only clients from outside do
     setUsers: (primary, _, wanted, signal) => reports.setUsers(real(primary), ACCESS, wanted, signal),
   };

@@ -46,6 +46,8 @@ function inWords(action: Action): string {
       return `leave ${action.member.name}`;
     case 'setPrimary':
       return `setPrimary ${action.target.name} via ${action.via.name}`;
+    case 'setReadOnly':
+      return `${action.readOnly ? 'fence' : 'unfence'} ${action.primary.name}`;
     case 'setUsers':
       return `setUsers on ${action.primary.name}`;
     default:

@@ -11,6 +11,7 @@ interface Orders {
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
+  readonly setReadOnly: { readonly primary: Member; readonly readOnly: boolean };
   readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
 }
 type OrderOf<D extends keyof Orders> = { [K in D]: { readonly do: K } & Orders[K] }[D];
@@ -53,6 +54,11 @@ const ORDERS: { readonly [D in keyof Orders]: Definition<OrderOf<D>> } = {
     disruptive: true,
     byRevision: true,
     carryOut: ({ via, uuid }, { members, access }, signal) => members.setPrimary(via, access, uuid, signal),
+  },
+  setReadOnly: {
+    disruptive: true,
+    carryOut: ({ primary, readOnly }, { members, access }, signal) =>
+      members.setReadOnly(primary, access, readOnly, signal),
   },
   setUsers: {
     // it may drop a database

@@ -1,4 +1,5 @@
 /** Facts → Verdict: the first rule that matches says what the state is, and the duties go on beside it. No I/O; only new passwords are random. */
+import type { State } from '../../api/reasons.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf } from './conclusion.ts';
@@ -7,6 +8,8 @@ import { dutiesOf, hasFinishedWishes } from './duties.ts';
 import { rules } from './rules.ts';
 import { stateOf } from './starting.ts';
 import type { Verdict } from './verdict.ts';
+
+const AT_REST: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly']);
 
 export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const conclusion = firstOf(rules, facts);
@@ -17,7 +20,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   return {
     state,
-    message: state === 'Healthy' ? [message, ...configWarnings(facts)].join(' ') : message,
+    message: AT_REST.has(state) ? [message, ...configWarnings(facts)].join(' ') : message,
     transitional: isUnderWay || facts.awaitsController || hasFinishedWishes(facts, duties),
     unsure,
     actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...actions],

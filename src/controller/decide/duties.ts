@@ -16,6 +16,7 @@ import { changeTo } from '../desired/change.ts';
 import { changes } from '../desired/changes.ts';
 import { withTrackedMetadata } from '../desired/common-metadata.ts';
 import { withDigest } from '../desired/digest.ts';
+import { followSettings, isSourceGivenUp } from '../desired/follow.ts';
 import { type AllowedDuties, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
 import { isTooEarly } from '../desired/revisions.ts';
@@ -25,6 +26,8 @@ import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
+import { setFence } from './fencing.ts';
+import { noteFollow } from './following.ts';
 import { keepMetadata } from './metadata.ts';
 import { memberToRebuild } from './rebuilding.ts';
 import { dropNote, isHeldBack } from './sleep-note.ts';
@@ -168,8 +171,8 @@ const join: Duty = (facts) => {
 };
 
 /** Databases and users go to the primary when the spec or a password has changed. */
-const setUsers: Duty = ({ users, primary }) =>
-  users && !users.areSet && primary?.answer && primary.member
+const setUsers: Duty = ({ users, primary, readOnly }) =>
+  users && !users.areSet && !readOnly && primary?.answer && !primary.answer.fenced && primary.member
     ? [{ do: 'setUsers', primary: primary.member, wanted: users.wanted }]
     : [];
 
@@ -199,7 +202,7 @@ const bind: Duty = ({ observed: { mysql, children, bindings }, users }) =>
     return change ? [change] : [];
   });
 
-/** The user's annotations that have done their work: an accepted loss once there is a group again, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
+/** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
 function finishedWishes({
   group,
   online,
@@ -211,8 +214,9 @@ function finishedWishes({
 }: Facts): readonly string[] {
   const rebuilt = online.some((one) => one.name === rebuildWish && !tables.differing.includes(one));
   const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
+  const awaitsPromotion = isSourceGivenUp(observed.mysql) && followSettings(observed.mysql) !== undefined;
   return [
-    ...(group && acceptance ? [ANNOTATION.acceptDataLoss] : []),
+    ...(group && acceptance && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
     ...(rebuilt ? [ANNOTATION.rebuild] : []),
     ...(isWoken && ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) ? [ANNOTATION.wake] : []),
   ];
@@ -252,8 +256,10 @@ const duties: readonly Duty[] = [
   backUp,
   tidy,
   join,
+  setFence,
   setUsers,
   noteConfig,
+  noteFollow,
   cleanUp,
 ];
 

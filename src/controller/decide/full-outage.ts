@@ -184,7 +184,7 @@ export const startingGroup: Rule = (facts) => {
 
 const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
 
-const bootstrap = ({ member, answer }: Answering, { record, users, observed }: Facts) =>
+const bootstrap = ({ member, answer }: Answering, { record, users, readOnly, observed }: Facts) =>
   ({
     do: 'bootstrap',
     member,
@@ -192,6 +192,7 @@ const bootstrap = ({ member, answer }: Answering, { record, users, observed }: F
       expected: answer.executed,
       history: record?.history,
       ...(record?.standalone ? { standalone: record.standalone } : {}),
+      ...(readOnly ? { readOnly } : {}),
       ...(observed.sleepNote && users ? { logins: users.wanted.users } : {}),
     },
   }) as const;

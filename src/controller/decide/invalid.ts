@@ -66,12 +66,24 @@ function faultsOf(facts: Facts): readonly string[] {
       );
   return [
     ...faults,
+    ...refusedFollow(facts),
     ...refusedUpgrade(facts),
     ...refusedMemory(facts),
     ...refusedConfig(spec.config),
     ...clashesIn(facts.observed.mysql),
     ...faultsInMetadata(spec),
   ];
+}
+
+/** Either would let two servers take writes to the same data. */
+function refusedFollow({ spec, follow, record, observed }: Facts): readonly string[] {
+  if (spec.follow && spec.restore)
+    return ['spec.follow and spec.restore both bring the first data: remove one'];
+  if (spec.follow && !follow && record && observed.access)
+    return ['spec.follow is for a new Mysql, and this one has data: remove it'];
+  return follow && !follow.isPromoted && !spec.follow
+    ? ['spec.follow may be removed only after the promotion: put it back, with promote: true']
+    : [];
 }
 
 /**
@@ -89,7 +101,7 @@ function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[
 function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readonly string[] {
   const wanted = spec.resources?.limits?.memory;
   const isStandalone = standalone || record?.standalone === true;
-  const staysAlone = spec.size <= 1 && (isStandalone || !record);
+  const staysAlone = spec.size <= 1 && !spec.follow && (isStandalone || !record);
   const least = staysAlone ? LEAST_STANDALONE_MEMORY : LEAST_MEMORY;
   if (wanted === undefined || isEnough(wanted, least)) return [];
   const isGrowing = isStandalone && spec.size > 1;

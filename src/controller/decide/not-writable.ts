@@ -27,9 +27,9 @@ export const leavingBlockedPrimary: Rule = (facts) => {
 };
 
 /** Nothing is undone here: whoever locked the primary or set it read-only may have a reason. */
-export const notWritable: Rule = ({ primary }) => {
+export const notWritable: Rule = ({ primary, readOnly }) => {
   if (primary?.blocker) return { state: 'NotWritable', message: blockers([primary]), transitional: false };
-  return primary && isReadOnlyPrimary(primary.answer)
+  return primary && !readOnly && isReadOnlyPrimary(primary.answer)
     ? {
         state: 'Joining',
         message: `Waiting for the primary ${primary.name} to become writable.`,

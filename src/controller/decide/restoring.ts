@@ -12,8 +12,8 @@ import type { Conclusion, Rule } from './conclusion.ts';
 export const restoring: Rule = (facts) => {
   const { restore, observed } = facts;
   const { mysql, jobs } = observed;
-  const wish = mysql.spec.restore;
-  if (!restore || !wish) return undefined;
+  const { follow, restore: wish = {} } = mysql.spec;
+  if (!restore) return undefined;
   const claim = claimName(facts.name, 0);
   switch (restore.is) {
     case 'blocked':
@@ -21,7 +21,7 @@ export const restoring: Rule = (facts) => {
         ? says(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
         : stuck(
             `${restore.claims.join(', ')} may hold data of an earlier Mysql of this name or of another restore, and a restore never replaces any. ` +
-              'Delete these volume claims (that is noticed within five minutes), restore under another name, or remove spec.restore to start with ' +
+              `Delete these volume claims (that is noticed within five minutes), restore under another name, or remove spec.${follow ? 'follow' : 'restore'} to start with ` +
               'what they hold.',
           );
     case 'unclaimed':
@@ -39,13 +39,13 @@ export const restoring: Rule = (facts) => {
     case 'outdated':
       return says('The spec has changed: restarting the restore.', [{ do: 'delete', target: restore.job }]);
     case 'running': {
-      const from = wish.server ? wish.server.host : 'the backup';
+      const from = (follow ?? wish.server)?.host ?? 'the backup';
       const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
       if (restore.trouble)
         return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
       return says(
         restore.isCopied
-          ? 'The data are copied. Replaying the binary log and verifying the result.'
+          ? `The data are copied. ${follow ? 'Verifying' : 'Replaying the binary log and verifying'} the result.`
           : `Copying the data from ${from}${done}.`,
       );
     }

@@ -2,6 +2,8 @@
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { errant } from './errant.ts';
+import { fencing } from './fencing.ts';
+import { following } from './following.ts';
 import {
   busyMembers,
   choosingStarter,
@@ -116,11 +118,13 @@ export const rules: readonly Rule[] = [
   newSpec, // this pass applies a new spec: say so, and look again
 
   // nothing is planned, so these hold back no cure in the spec
+  fencing, // the primary is not yet as read-only, or as writable, as the spec asks: a duty changes that
   notWritable, // writes do not commit on the primary: name the cause and the way out
   initSqlFailed, // spec.initSql cannot go on: the same
   storageDegraded, // the volume of a secondary is full or fails: the same
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   unreadySidecars, // a sidecar keeps its member from the read Service: name it
+  following, // spec.follow: tell how the channel is, or what the promotion waits for
   startingToSleep, // no client has come for spec.sleep.afterIdle: note it
   healthy, // nothing is left to do
 ];

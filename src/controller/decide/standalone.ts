@@ -1,6 +1,7 @@
 /** A Mysql that is created with one member runs without Group Replication until it first grows (docs/adr/0029). */
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
+import { isFollowerGroup } from '../../mysql/follower.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
@@ -15,6 +16,7 @@ export function startsStandalone(facts: Facts, { ordinal, answer, transactions, 
   const { record, size, replicas } = facts;
   // only a group applies what a kept volume has in its relay log
   if (ordinal !== 0 || !contains(parseGtidSet(answer.executed), transactions)) return false;
+  if (isFollowerGroup(facts.observed.access?.groupName)) return false;
   if (record) return record.standalone === true;
   return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
 }
@@ -27,10 +29,10 @@ export const isStartingReplication = ({ record, size, replicas, observed }: Fact
   !record.standalone &&
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
 
-/** Empty members clone what it wrote while it was standalone, and a server serves one clone at a time. */
-export const isOnlyDonor = ({ online, primary, staying }: Facts): boolean =>
+/** Empty members clone what it wrote while it was standalone, or a follower's seed, and a server serves one clone at a time. */
+export const isOnlyDonor = ({ online, primary, staying, follow }: Facts): boolean =>
   online.length === 1 &&
-  primary?.transactions.has(primary.answer?.uuid ?? '') === true &&
+  (follow !== undefined || primary?.transactions.has(primary.answer?.uuid ?? '') === true) &&
   !staying.every(holdsData);
 
 /**

@@ -12,6 +12,8 @@ import { mendedClaim } from './claims.ts';
 import { type Children, owned } from './owned.ts';
 import { isOurs } from './owner.ts';
 import type { Pair } from './pair.ts';
+import { isSeeding } from './restore.ts';
+import { groupNameOf } from './secret.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
 import { volumeSize } from './volume-size.ts';
 
@@ -32,7 +34,9 @@ export function changes(
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
-  const groupName = valueIn(children.secret, SECRET_KEY.groupName);
+  const groupName = isSeeding(mysql, claims)
+    ? groupNameOf(mysql)
+    : valueIn(children.secret, SECRET_KEY.groupName);
   const canVerify = pods.every((pod) => canProve(mysql, pod));
   const liveDoorbell = children.doorbell && isOurs(mysql, children.doorbell) ? children.doorbell : undefined;
   const wish = {

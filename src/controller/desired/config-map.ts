@@ -8,10 +8,11 @@ import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { configStamp } from './config-digest.ts';
+import { followSettings } from './follow.ts';
 import { idleSettings } from './idle.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
-import { groupName } from './secret.ts';
+import { groupNameOf } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
 import { bytesOf, largest } from './volume-size.ts';
 
@@ -20,7 +21,8 @@ export function configMap(
   liveGroupName: string | undefined,
   settings: DesiredSettings,
 ): Named<ConfigMap> {
-  const { namespace, name } = mysql.metadata;
+  const { name } = mysql.metadata;
+  const follow = followSettings(mysql);
   const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',
@@ -30,15 +32,12 @@ export function configMap(
       ...settings.scripts,
       ...initSqlSettings(mysql.spec),
       'init.cnf': initCnf(mysql.spec.config),
-      'my.cnf': myCnf(
-        liveGroupName ?? groupName(namespace, name),
-        mysql.spec.config,
-        configStamp(mysql.spec),
-      ),
+      'my.cnf': myCnf(liveGroupName ?? groupNameOf(mysql), mysql.spec.config, configStamp(mysql.spec)),
       ...(settings.memberRouting ? { 'member-routing': 'on' } : {}),
       // also without spec.backup: a kubelet may give the first Job the ConfigMap as it was a moment ago
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
+      ...(follow && { follow }),
       'nudge-url': settings.nudgeUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

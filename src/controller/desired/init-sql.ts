@@ -29,11 +29,12 @@ export function initSqlParts({ initSql }: MysqlSpec): PodParts {
 export function initSqlSettings({
   initSql,
   restore,
+  follow,
   databases = [],
   users = [],
 }: MysqlSpec): Readonly<Record<string, string>> {
   if (!initSql) return {};
   const when = databases.length + users.length > 0 ? 'after-users' : 'now';
   const database = databases.find(({ ensure }) => ensure !== 'absent')?.name ?? '';
-  return { 'init-sql': `${restore ? 'never' : when} ${database}\n` };
+  return { 'init-sql': `${restore || follow ? 'never' : when} ${database}\n` };
 }

@@ -17,6 +17,7 @@ import {
 } from '../../api/names.ts';
 import { credentialKeys, storeEnv } from '../../api/store-env.ts';
 import { digest } from './digest.ts';
+import type { Mounted } from './follow.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
 import { withCommonMetadata } from './owner.ts';
@@ -46,6 +47,8 @@ export interface JobWish {
   readonly store: Store | undefined;
   readonly encryptionSecret: string | undefined;
   readonly defaults?: PodDefaults | undefined;
+  /** More volumes for all steps. */
+  readonly mounted?: Mounted;
 }
 
 /** Seconds. A run that hangs must not hold up the next one for ever; a run over terabytes must have its time. */
@@ -95,6 +98,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
           volumes: [
             data,
             ...memberVolumes(mysql),
+            ...(wish.mounted?.volumes ?? []),
             ...secretVolume('keys', encryptionSecret),
             ...secretVolume('store-ca', store?.caSecret),
           ],
@@ -108,7 +112,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
 const secretVolume = (name: string, secret: string | undefined): Volume[] =>
   secret ? [{ name, secret: { secretName: secret, optional: true, defaultMode: 0o440 } }] : [];
 
-function container(step: Step, { mysql, kind, image, store, encryptionSecret }: JobWish): Container {
+function container(step: Step, { mysql, kind, image, store, encryptionSecret, mounted }: JobWish): Container {
   const isOperator = step.of === 'operator';
   const resources = jobResources(mysql.spec, kind, step.of);
   return {
@@ -121,6 +125,7 @@ function container(step: Step, { mysql, kind, image, store, encryptionSecret }: 
     securityContext: restricted,
     volumeMounts: [
       ...memberMounts,
+      ...(mounted?.mounts ?? []),
       ...(isOperator && encryptionSecret
         ? [{ name: 'keys', mountPath: '/etc/backup-keys', readOnly: true }]
         : []),

@@ -44,7 +44,7 @@ export interface BuildInput {
   readonly mysql: Mysql;
   readonly membership: Membership;
   readonly settings: DesiredSettings;
-  /** The group's name as the live Secret has it. */
+  /** The group's name as the live Secret has it, unless a follower is being seeded. */
   readonly groupName: string | undefined;
   /** The operator's own image. It is asked for only when a Job or the doorbell needs it; undefined when it cannot be known now. */
   readonly image: string | undefined;
@@ -136,8 +136,8 @@ const OWNED = {
   secret: {
     kind: 'Secret',
     name: secretName,
-    change: ({ mysql, settings }: BuildInput, live: Live<Secret> | undefined) =>
-      secretChange(mysql, live, settings.newPassword),
+    change: ({ mysql, settings, groupName }: BuildInput, live: Live<Secret> | undefined) =>
+      secretChange(mysql, live, settings.newPassword, groupName),
     whenForeign: 'none',
   },
   tls: {

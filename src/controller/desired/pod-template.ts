@@ -29,6 +29,7 @@ import {
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { exporter } from './exporter.ts';
+import { followParts } from './follow.ts';
 import { initSqlParts } from './init-sql.ts';
 import { spreadAmongMembers } from './members-only.ts';
 import { withAdditions } from './pod-additions.ts';
@@ -98,6 +99,7 @@ export function ownPod(mysql: Mysql, defaults: PodDefaults): PodSpec {
       POD_INFO,
       agentVolume(name),
       ...initSqlParts(spec).volumes,
+      ...followParts(spec).volumes,
     ],
   };
 }
@@ -224,6 +226,7 @@ function container(mysql: Mysql): Container {
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
       { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
       ...initSqlParts(mysql.spec).mounts,
+      ...followParts(mysql.spec).mounts,
     ],
   };
 }

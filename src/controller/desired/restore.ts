@@ -1,12 +1,14 @@
-/** A restore: the volume claim of member 0, made before the StatefulSet would make it, and the Job that fills it. */
+/** A restore, or the seed of a follower: the volume claim of member 0, made before the StatefulSet would make it, and the Job that fills it. */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../api/names.ts';
 import { digest } from './digest.ts';
-import { jobTemplate, type Step } from './job.ts';
+import { followParts, sourceLine } from './follow.ts';
+import { type JobWish, jobTemplate, type Step } from './job.ts';
 import { ownedMetadata } from './owner.ts';
+import { groupNameOf } from './secret.ts';
 import type { PodDefaults } from './settings.ts';
 import { claimTemplate } from './statefulset.ts';
 
@@ -14,12 +16,24 @@ type Restore = NonNullable<MysqlSpec['restore']>;
 
 /** Which run a Job is. When the user changes anything that may have kept it from its end, it is another one. */
 export const restoreId = ({
-  spec: { restore, backup, image, config, podTemplate, jobPodTemplate },
+  spec: { restore, follow, backup, image, config, podTemplate, jobPodTemplate },
 }: Mysql): string =>
-  digest({ restore, store: restore?.store ?? backup?.store, image, config, podTemplate, jobPodTemplate });
+  digest({
+    ...(follow
+      ? { follow: { ...follow, promote: undefined } }
+      : { restore, store: restore?.store ?? backup?.store }),
+    ...{ image, config, podTemplate, jobPodTemplate },
+  });
 
 /** Whose data a claim holds. The store of new backups may change later, and the data are the same. */
-export const restoredFrom = ({ spec }: Mysql): string => digest(spec.restore);
+export const restoredFrom = ({ spec: { restore, follow } }: Mysql): string =>
+  digest(follow ? { host: follow.host, port: follow.port } : restore);
+
+/** No volume holds data of this follower yet, so its group name is still free. */
+export const isSeeding = ({ spec, status }: Mysql, claims: readonly PersistentVolumeClaim[]): boolean =>
+  spec.follow !== undefined &&
+  !status?.bootstrap &&
+  claims.every(({ metadata }) => metadata?.annotations?.[ANNOTATION.restoring]);
 
 export function restoredClaim(mysql: Mysql): Named<PersistentVolumeClaim> {
   const { namespace, name } = mysql.metadata;
@@ -42,16 +56,15 @@ export function restoreJob(
   defaults?: PodDefaults,
 ): Named<Job> {
   const { name } = mysql.metadata;
+  const { follow } = mysql.spec;
   const { spec } = jobTemplate(
     {
       mysql,
       kind: 'restore',
       image,
       defaults,
-      steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),
+      ...(follow ? seed(mysql, follow) : workOf(mysql, restore)),
       data: { name: 'data', persistentVolumeClaim: { claimName: claimName(name, 0) } },
-      store: restore.server ? undefined : (restore.store ?? mysql.spec.backup?.store),
-      encryptionSecret: restore.encryptionSecret ?? mysql.spec.backup?.encryptionSecret,
     },
     3,
   );
@@ -71,6 +84,30 @@ export function restoreJob(
 }
 
 const adopt: Step = { name: 'adopt', of: 'member', run: 'adopt.sh' };
+
+type Work = Pick<JobWish, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
+
+const workOf = ({ spec: { backup } }: Mysql, restore: Restore): Work => ({
+  steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),
+  store: restore.server ? undefined : (restore.store ?? backup?.store),
+  encryptionSecret: restore.encryptionSecret ?? backup?.encryptionSecret,
+});
+
+function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
+  const env = [
+    { name: 'FOLLOW_SOURCE', value: sourceLine('seed', follow) },
+    { name: 'FOLLOW_GROUP', value: groupNameOf(mysql) },
+  ];
+  return {
+    steps: [
+      { name: 'seed', of: 'member', run: 'seed.sh', env },
+      { ...adopt, env },
+    ],
+    store: undefined,
+    encryptionSecret: undefined,
+    mounted: followParts(mysql.spec),
+  };
+}
 
 function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
   const { store, name, namespace, backup, targetTime, beforeGtid } = restore;

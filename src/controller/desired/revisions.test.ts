@@ -30,6 +30,8 @@ describe('the note of revisions', () => {
       { initSql: { configMap: 'schema' } },
       { podTemplate: { nodeSelector: { disk: 'ssd' } } },
       { metrics: {} },
+      { follow: { host: 'old', credentialsSecret: 'old' } },
+      { readOnly: true },
       { commonMetadata: { labels: { team: 'a' } } },
       { certificate: { dnsNames: ['db.example.com'] } },
       { services: { primary: { type: 'NodePort' } } },

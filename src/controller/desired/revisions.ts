@@ -10,7 +10,8 @@ import type { PodDefaults } from './settings.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
 const askedOfPods = ({
-  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics, sleep },
+  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
+  status,
 }: Mysql): string =>
   digest({
     image,
@@ -21,6 +22,8 @@ const askedOfPods = ({
     initSql,
     metrics,
     sleeps: sleep && true,
+    // once it is promoted, removing spec.follow restarts nothing
+    follows: follow && !status?.follow?.promotedAt ? [follow.credentialsSecret, follow.caSecret] : undefined,
   });
 
 export function revisionNote(

@@ -1,5 +1,5 @@
 /**
- * The Secret `<name>-credentials`: the passwords of the accounts and the group's name. It is created once, and a value in it is never replaced. It
+ * The Secret `<name>-credentials`: the passwords of the accounts and the group's name. It is created once, and no password in it is ever replaced. It
  * lives as long as the data: with retained volumes it has no owner, so that a Mysql made again under this name finds the passwords of its old
  * volumes.
  */
@@ -9,9 +9,10 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ownedLabels, secretName } from '../../api/names.ts';
-import { METRICS_KEY, passwordKey, SECRET_KEY, type SecretKey } from '../../api/secrets.ts';
+import { METRICS_KEY, passwordKey, SECRET_KEY, type SecretKey, valueIn } from '../../api/secrets.ts';
 import { presentUsers } from '../../api/users.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
+import { followerGroupName } from '../../mysql/follower.ts';
 import type { Change } from './change.ts';
 import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import { isOwnedBy, ownerReference } from './owner.ts';
@@ -24,16 +25,20 @@ const keysFor = (mysql: Mysql): readonly SecretKey[] => [
 
 /**
  * A missing Secret is created and not applied: an apply would replace the passwords of a Secret that another pass has made since. What is
- * due on a live one is applied to that very version.
+ * due on a live one is applied to that very version. `wantedGroup` differs from the live name only where a new follower finds the Secret of an
+ * earlier Mysql, which may be its source's source.
  */
 export function secretChange(
   mysql: Mysql,
   live: Live<Secret> | undefined,
   newPassword: () => string,
+  wantedGroup?: string,
 ): Change<'Secret'> | undefined {
   const kind = 'Secret';
   if (!live) return { do: 'create', kind, object: newSecret(mysql, newPassword), live: undefined };
-  const object = mendedSecret(live, mysql, newPassword);
+  const isRenamed = wantedGroup !== undefined && wantedGroup !== valueIn(live, SECRET_KEY.groupName);
+  const known = isRenamed ? { ...live, data: { ...live.data, [SECRET_KEY.groupName]: '' } } : live;
+  const object = mendedSecret(known, mysql, newPassword);
   return object && { do: 'apply', kind, object, live: identityOf(kind, live) };
 }
 
@@ -77,13 +82,19 @@ function secretWith(
 ): Named<Secret> {
   const { namespace, name } = mysql.metadata;
   const fresh = (key: SecretKey) =>
-    Buffer.from(key === SECRET_KEY.groupName ? groupName(namespace, name) : newPassword()).toString('base64');
+    Buffer.from(key === SECRET_KEY.groupName ? groupNameOf(mysql) : newPassword()).toString('base64');
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: { name: secretName(name), namespace, labels: ownedLabels(name) },
     data: { ...known, ...Object.fromEntries(keysFor(mysql).map((key) => [key, known[key] || fresh(key)])) },
   };
+}
+
+/** For a Secret that has none. A follower's stays in the status, because spec.follow may be removed after the promotion. */
+export function groupNameOf({ metadata: { namespace, name, uid }, spec, status }: Mysql): string {
+  const kept = status?.bootstrap && status.groupName;
+  return kept ?? (spec.follow ? followerGroupName(uid) : groupName(namespace, name));
 }
 
 /**

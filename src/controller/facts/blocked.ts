@@ -43,7 +43,8 @@ export function blockerOf(report: MemberReport, { mysql: { status }, at }: Obser
   const blocker = parseBlocker(report.agent?.blocker ?? report.blocker);
   if (report.role !== 'PRIMARY') return isOfDisk(blocker) ? blocker : undefined;
   if (blocker !== 'PrimaryReadOnly') return blocker;
-  if (isCatchingUp(report)) return undefined;
+  // the agent of an earlier release knows nothing of the fence
+  if (report.fenced || isCatchingUp(report)) return undefined;
   // without an agent that has seen it last, it counts only on a primary that has been in office
   const hasServed =
     available?.status === 'True' && at.getTime() - millisOf(available.lastTransitionTime) > JUST_STARTED;

@@ -1,7 +1,7 @@
 /** What the observations mean, in the words that the rules ask for. Derived once in each look. */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION, parsePodName } from '../../api/names.ts';
+import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
@@ -14,6 +14,7 @@ import { type Archive, archiveOf } from './archive.ts';
 import { type Beginning, beginningOf } from './beginning.ts';
 import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom } from './claims.ts';
+import { type Follow, followOf } from './follow.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { type InitSql, initSqlOf } from './init-sql.ts';
 import { membershipOf, notedMembers } from './membership.ts';
@@ -90,6 +91,9 @@ export interface Facts {
   /** Undefined: the spec names no databases and users, or they are not known yet. */
   readonly users: Users | undefined;
   readonly initSql: InitSql | undefined;
+  readonly follow: Follow | undefined;
+  /** The primary is to refuse writes: by spec.readOnly, or until a follower is promoted. */
+  readonly readOnly: boolean;
   /** The StatefulSet was changed and its controller has not looked at it yet: no event will tell when it has. */
   readonly awaitsController: boolean;
   /** Name of the member that the user wants cloned anew. */
@@ -128,9 +132,11 @@ export function factsOf(observed: Observed): Facts {
   const donors = online.filter((standing) => standing.steady && !tables.differing.includes(standing));
   const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
   const acceptedLosses = new Set([
-    ...(acceptance ?? []),
+    ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
     ...standings.filter((standing) => standing.givenUp).map((standing) => standing.name),
   ]);
+  const follow = followOf(observed, standings, primary);
+  const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
   const archive = archiveOf(observed, group && groupHas);
   return {
     observed,
@@ -174,7 +180,9 @@ export function factsOf(observed: Observed): Facts {
     restore: restoreOf(observed, pendingJobs),
     pendingJobs,
     users: usersOf(observed, primary),
-    initSql: initSqlOf(observed, primary),
+    initSql: initSqlOf(observed, primary, readOnly),
+    follow,
+    readOnly,
     awaitsController: isUnseen(children.statefulSet),
     rebuildWish: metadata.annotations?.[ANNOTATION.rebuild],
     acceptance,

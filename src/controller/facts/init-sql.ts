@@ -23,10 +23,11 @@ export interface InitSql {
   readonly detail: string;
 }
 
-/** Undefined: the spec has none, or no agent can tell. */
+/** Undefined: the spec has none, or no agent can tell, as on a read-only primary. */
 export function initSqlOf(
   { mysql: { spec, status } }: Observed,
   primary: Standing | undefined,
+  readOnly: boolean,
 ): InitSql | undefined {
   if (!spec.initSql) return undefined;
   const agent = primary?.answer?.agent;
@@ -35,7 +36,7 @@ export function initSqlOf(
   const step = STEPS.find((one) => one === word);
   if (step) return { step, file, detail: detail.join(' ') };
   const isMounted = primary?.pod?.spec?.volumes?.some(({ name }) => name === INIT_SQL_VOLUME);
-  return isMounted ? { step: 'waiting', file: '', detail: '' } : undefined;
+  return isMounted && !readOnly ? { step: 'waiting', file: '', detail: '' } : undefined;
 }
 
 export function initSqlStatus(initSql: InitSql | undefined): Pick<MysqlStatus, 'initSql'> {

@@ -17,6 +17,6 @@ export function isPlannedStart({ group, spec, size, replicas, noted, members, ob
   const neverServed =
     before !== undefined && before !== 'FullOutage' && !status?.bootstrap && !status?.volumes;
   // what is migrated from a server without GTIDs shows no transactions
-  const hasData = members.some((member) => spec.restore || holdsData(member));
+  const hasData = members.some((member) => spec.restore || spec.follow || holdsData(member));
   return status?.starting === true || wakes || (neverServed && hasData);
 }

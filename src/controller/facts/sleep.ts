@@ -99,7 +99,8 @@ export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
   if (!spec.sleep || spec.size === 0) return children.doorbell && { keptAwakeBy: [] };
   return {
     ...(isIdle(facts) && { idle: true }),
-    keptAwakeBy:
-      state === 'Healthy' || state === 'FallingAsleep' ? [...keptAwakeBy(facts)] : [`it is ${state}`],
+    keptAwakeBy: ['Healthy', 'ReadOnly', 'FallingAsleep'].includes(state)
+      ? [...keptAwakeBy(facts)]
+      : [`it is ${state}`],
   };
 }

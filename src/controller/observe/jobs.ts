@@ -32,9 +32,9 @@ export interface JobSources {
 
 const NONE: Jobs = { pods: [], restore: undefined, idle: [], percent: undefined, image: undefined };
 
-/** spec.restore is read only until it is recorded who starts the first group. */
+/** spec.restore is read, and a follower seeded, only until it is recorded who starts the first group. */
 export const mayRestore = ({ spec, status }: Mysql): boolean =>
-  spec.restore !== undefined && status?.bootstrap === undefined;
+  (spec.restore ?? spec.follow) !== undefined && status?.bootstrap === undefined;
 
 export async function readJobs(
   mysql: Mysql,

@@ -22,7 +22,13 @@ const gistOf = (reports: readonly MemberReport[]): string =>
     reports.map((report) => {
       if (!report.answered) return [report.name, report.why];
       const { name, uuid, state, role, viewId, peers, cloning, halfCloned, refused, trouble } = report;
-      const writes = [report.superReadOnly, report.agent?.blocker, report.blocker];
+      const writes = [
+        report.superReadOnly,
+        report.fenced,
+        report.agent?.blocker,
+        report.agent?.follow,
+        report.blocker,
+      ];
       return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble, writes];
     }),
   );

@@ -1,7 +1,7 @@
 /** Kubernetes Events for what changed against the status that stands on the resource: what a person wants to find later. */
 
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { conditionOf } from '../../api/mysql.ts';
+import { conditionOf, isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Verdict } from '../decide/verdict.ts';
@@ -42,6 +42,11 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
         : `${status.primary} is the primary.`,
     });
   }
+  if (status.follow?.promotedAt && !isPromoted(mysql)) {
+    const accounts = status.follow.differingAccounts;
+    const note = `It no longer follows.${accounts ? ` These accounts differed on the source: ${accounts.join(', ')}.` : ''}`;
+    all.push({ regarding: mysql, type: 'Normal', reason: 'Promoted', action: 'Promote', note });
+  }
   if (refused && refused !== refusedIn(mysql.status)) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });
   }
@@ -72,7 +77,14 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
 }
 
 /** A cluster may stay in these states. In any other state that does not change by itself, a person must act. */
-const QUIET: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', 'Asleep', 'Paused']);
+const QUIET: ReadonlySet<State> = new Set([
+  'Healthy',
+  'Following',
+  'ReadOnly',
+  'Hibernated',
+  'Asleep',
+  'Paused',
+]);
 
 /** A cluster that took writes, or whose start has failed, gets a warning although these may pass by themselves. */
 const OUTAGES: ReadonlySet<State> = new Set(['QuorumLost', 'FullOutage']);

@@ -67,6 +67,8 @@ function availability(facts: Facts, { state }: Verdict): Draft {
   if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
+  if (primary && (primary.answer ? primary.answer.fenced && primary.answer.superReadOnly : facts.readOnly))
+    return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
   if (primary && isCatchingUp(primary.answer))
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];
   if (primary) return ['Available', true, 'PrimaryWritable', `${primary.name} accepts writes.`];
@@ -91,7 +93,7 @@ const stood = ({ observed }: Facts, type: string): Condition['status'] | undefin
   conditionOf(observed.mysql.status, type)?.status;
 
 const SLEEP: ReadonlySet<State> = new Set(['FallingAsleep', 'Asleep', 'Waking']);
-const READY: ReadonlySet<State> = new Set(['Healthy', 'Hibernated', ...SLEEP]);
+const READY: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly', 'Hibernated', ...SLEEP]);
 
 const DEGRADED: ReadonlySet<State> = new Set([
   'Invalid',
@@ -102,6 +104,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'TablesDiffer',
   'InitSqlFailed',
   'StorageDegraded',
+  'FollowBroken',
 ]);
 
 /**

@@ -8,6 +8,7 @@ import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
 import type { Verdict } from '../decide/verdict.ts';
 import type { Facts } from '../facts/facts.ts';
+import { followStatus } from '../facts/follow.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
 import { sleepStatus } from '../facts/sleep.ts';
@@ -35,6 +36,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),
+    ...followStatus(facts.follow, facts.observed),
     ...(routing ? { routing } : {}),
     ...(sleep ? { sleep } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),

@@ -36,6 +36,8 @@ export interface Dialect {
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */
   readonly users: string | undefined;
+  /** Whether a primary can be kept read-only across elections (fence.ts). */
+  readonly hasMemberActions: boolean;
   /** The port on which members talk to each other: that of SQL with the communication stack MYSQL, otherwise XCom's own. */
   readonly groupPort: number;
 }

@@ -23,5 +23,6 @@ export const v57: Dialect = {
   waitsForRoom: undefined,
   setPrimary: undefined,
   users: undefined,
+  hasMemberActions: false,
   groupPort: GROUP_PORT_57,
 };

@@ -5,7 +5,7 @@ import { v84 } from './v84.ts';
 
 /**
  * 8.0 became 8.4 by patch releases: the order for a switchover came with .13, clone with .17, attributes of accounts with .21, the error log as a table with .22, SOURCE
- * instead of MASTER with .23, the communication stack MYSQL with .27, a timeout for the switchover with .29.
+ * instead of MASTER with .23, member actions with .26, the communication stack MYSQL with .27, a timeout for the switchover with .29.
  */
 export const v80 = (patch: number): Dialect => ({
   ...v84,
@@ -15,6 +15,7 @@ export const v80 = (patch: number): Dialect => ({
   ...(patch < 21 ? { users: undefined } : {}),
   ...(patch < 22 ? { refusal: v57.refusal, waitsForRoom: undefined } : {}),
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),
+  hasMemberActions: patch >= 26,
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 29 ? { setPrimary: (uuid: string) => `SELECT group_replication_set_as_primary(${uuid})` } : {}),
   ...(patch < 13 ? { setPrimary: undefined } : {}),

@@ -39,5 +39,6 @@ export const v84: Dialect = {
   users:
     "SELECT ATTRIBUTE->'$.users' AS users FROM information_schema.USER_ATTRIBUTES" +
     ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`,
+  hasMemberActions: true,
   groupPort: 3306,
 };

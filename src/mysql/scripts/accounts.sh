@@ -65,7 +65,7 @@ fi
 
 # the next statement must succeed, however long it waits for a busy applier
 echo "SET SESSION lock_wait_timeout = DEFAULT;"
-echo "SET GLOBAL super_read_only = NOT (@@server_uuid <=> ($(primary_query) LIMIT 1) OR $IS_STANDALONE);"
+echo "SET GLOBAL super_read_only = NOT (@@server_uuid <=> ($(primary_query) LIMIT 1) OR $IS_STANDALONE) OR $(is_fenced);"
 # An expelled member rejoins by itself, with the password that it knows. A member that has started gets the password from the operator,
 # with the order to join
 echo "$(recovery_account "$replication");"

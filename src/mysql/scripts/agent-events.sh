@@ -1,10 +1,6 @@
 # shellcheck shell=bash
 # Scheduled events follow the primary (ADR 28). A secondary stores enabled and disabled events alike as REPLICA_SIDE_DISABLED. So the primary records
 # the enabled ones in a replicated table, and its successor enables those.
-EVENT_RECORD=mysql_operator.enabled_events
-event_fingerprint() { echo "CAST(SHA2(CONCAT_WS(' ', HEX(EVENT_SCHEMA), HEX(EVENT_NAME), HEX(DEFINER), $1), 256) AS BINARY)"; }
-# The same on all members, and another after every ALTER EVENT: a record that is behind enables nothing
-EVENT_FINGERPRINT=$(event_fingerprint 'UNIX_TIMESTAMP(LAST_ALTERED)')
 # LAST_ALTERED has whole seconds. Until its second is over, the event could be disabled and keep its fingerprint
 EVENT_ENABLED="STATUS = 'ENABLED' AND UNIX_TIMESTAMP(LAST_ALTERED) < UNIX_TIMESTAMP()"
 events_role='' events_pid='' events_seen='' events_count=0 events_retry_at='' events_backoff=$REPEAT
@@ -27,7 +23,7 @@ manage_events() {
 watch_events() {
   local delay=0
   [ "$events_count" -le 20 ] || [ "$tick" = 0 ] || return # the query reads every event
-  ask "SELECT COUNT(*), SUM(CRC32(CONCAT($EVENT_FINGERPRINT, STATUS, $EVENT_ENABLED))), @@global.super_read_only FROM information_schema.EVENTS;" || return
+  ask "SELECT COUNT(*), SUM(CRC32(CONCAT($EVENT_FINGERPRINT, STATUS, $EVENT_ENABLED))), @@global.read_only FROM information_schema.EVENTS;" || return
   [ "${row##* }" = 0 ] && [ "$row" != "$events_seen" ] || return
   [ -n "$events_seen" ] || delay=2 # or a run that the former primary has just started would be due here too
   events_seen=$row events_count=${row%% *}
@@ -67,42 +63,24 @@ remote_sql() { # as `sql`, on the member at `address`
     --default-character-set=utf8mb4 --batch --skip-column-names "$@"
 }
 
-on_primary() { # on_primary STATEMENTS [OPTION…], with the client in `primary`. The two modes keep a backslash in a name from meaning anything to the client
-  printf '%s;\n' "SET sql_mode = 'NO_BACKSLASH_ESCAPES', time_zone = '+00:00', sql_safe_updates = OFF" \
-    'SET lock_wait_timeout = 2, innodb_lock_wait_timeout = 2, wait_timeout = 30' "$1" | "$primary" --raw --binary-mode "${@:2}"
-}
 enabled_events() { sql -e "SELECT $EVENT_FINGERPRINT FROM information_schema.EVENTS WHERE $EVENT_ENABLED"; }
-has_event_record() { # fails with 1 when there is none, and with 2 when the server does not tell
-  local found
-  found=$(on_primary "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${EVENT_RECORD%.*}' AND TABLE_NAME = '${EVENT_RECORD#*.}'") || return 2
-  [ -n "$found" ]
-}
-make_event_record() { # IF NOT EXISTS alone would be a transaction each time
-  has_event_record || on_primary "CREATE DATABASE IF NOT EXISTS ${EVENT_RECORD%.*};
-    CREATE TABLE IF NOT EXISTS $EVENT_RECORD (fingerprint BINARY(64) PRIMARY KEY) ENGINE = InnoDB"
-}
 
 claim_events() { # claim_events FINGERPRINTS: one that fails does not hold up the others
   local fingerprint failed=0
   for fingerprint in $1; do claim_event "$fingerprint" || failed=1; done
   return "$failed"
 }
-backquoted_sql() { echo "'\`', REPLACE($1, '\`', '\`\`'), '\`'"; } # arguments of CONCAT
 # Enables an event on the primary, or disables it when its time is over: nobody knows then whether it has run. Either way, the statement turns off
 # the copies of all other members, and that of a restore which replays it
 claim_event() {
-  local event="FROM information_schema.EVENTS WHERE $EVENT_FINGERPRINT = '$1'" host="SUBSTRING_INDEX(DEFINER, '@', -1)"
+  local event="FROM information_schema.EVENTS WHERE $EVENT_FINGERPRINT = '$1'"
   local over="STATUS = 'DISABLED' OR STATUS <> 'ENABLED' AND IFNULL(EXECUTE_AT, ENDS) <= CONVERT_TZ(NOW(), '+00:00', TIME_ZONE)"
-  local found charset collation was action name text alter
+  local found charset collation was action name alter
   found=$(on_primary "SELECT CHARACTER_SET_CLIENT, COLLATION_CONNECTION, STATUS, IF($over, 'DISABLE', 'ENABLE'),
     JSON_QUOTE(CONCAT(EVENT_SCHEMA, '.', EVENT_NAME COLLATE utf8_bin)) $event") || return
   [ -n "$found" ] || return 0
   read -r charset collation was action name <<<"$found"
-  # ALTER EVENT stores the account and the character set of its session, and the body is read in that character set from then on
-  text="CONCAT('ALTER DEFINER = ', $(backquoted_sql "LEFT(DEFINER, CHAR_LENGTH(DEFINER) - CHAR_LENGTH($host) - 1)"), '@', $(backquoted_sql "$host"),
-    ' EVENT ', $(backquoted_sql EVENT_SCHEMA), '.', $(backquoted_sql 'EVENT_NAME COLLATE utf8_bin'))"
-  alter=$(on_primary "SET character_set_results = $charset;
-    SELECT $text $event AND HEX(CONVERT(CONVERT($text USING $charset) USING utf8mb4)) = HEX($text)") || return
+  alter=$(event_alteration "$event" "$charset") || return
   [ -n "$alter" ] || { say "event $name is left as it is: it has just changed, or $charset cannot spell its name or definer"; return 0; }
   # The lock keeps out the DDL of other sessions, and the UNION fails if one came first. The next fingerprint is recorded ahead, for a failover
   # right after this, and is dated back to a second that is over. Not so for an event that runs here already: it might repeat a run

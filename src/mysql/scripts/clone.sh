@@ -22,13 +22,14 @@ keep_off_data
 tls=(--ssl-mode=REQUIRED) clone_tls=''
 if [ -n "${CLONE_USER:-}" ]; then
   IFS=, read -r -a donors <<<"$DONORS"
-  user=$CLONE_USER password=$CLONE_PASSWORD
+  user=$CLONE_USER password=$CLONE_PASSWORD ca=${CLONE_CA:-}
 else
   donors=(); while read -r donor; do donors+=("$donor"); done <"${DONORS_FILE:-$JOB/donors}"
   user=mysql_replication password=$(<"$CREDENTIALS/replication-password")
-  # with a CA, CLONE verifies each of its connections
-  [ ! -d "$TRUST" ] || tls=(--ssl-mode=VERIFY_CA --ssl-ca="$TRUST/ca.crt") clone_tls="SET GLOBAL clone_ssl_ca = $(quoted "$TRUST/ca.crt");"
+  ca=''; [ ! -d "$TRUST" ] || ca=$TRUST/ca.crt
 fi
+# with a CA, CLONE verifies each of its connections
+[ -z "$ca" ] || tls=(--ssl-mode=VERIFY_CA --ssl-ca="$ca") clone_tls="SET GLOBAL clone_ssl_ca = $(quoted "$ca");"
 [ -n "${donors:-}" ] || give_up "there is no member whose data could be copied"
 (umask 077; printf '%s\n' '[client]' "user = $(quoted "$user")" "password = $(quoted "$password")" >"$RUN/donor.cnf")
 fixed=$(fixed_variables)
@@ -150,7 +151,7 @@ start_private "$COPY"
 own "$bad_table"; [ -z "$answer" ] || give_up "$answer"
 if [ -n "${CLONE_USER:-}" ]; then
   # A source may have counted no transactions. Without any, the other members would take this one for empty, and not clone it
-  own "SELECT IF(@@global.gtid_executed = '', CONCAT('SET GTID_NEXT = ''', UUID(), ':1''; BEGIN; COMMIT'), 'DO 0')"
+  own "SELECT IF(@@global.gtid_executed = '', CONCAT('SET GTID_NEXT = ''', IFNULL(NULLIF('${FOLLOW_GROUP:-}', ''), UUID()), ':1''; BEGIN; COMMIT'), 'DO 0')"
   own "$answer"
 else
   check_copy # in a migration, adopt.sh is next

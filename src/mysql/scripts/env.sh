@@ -7,6 +7,7 @@ TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what th
 POD_INFO=${POD_INFO:-/etc/mysql-pod}         # role: this pod's role label, by the downward API
 AGENT_TOKEN=${AGENT_TOKEN:-/etc/mysql-agent} # token, ca.crt: for the role labels alone
 INIT_SQL=${INIT_SQL:-/etc/mysql-init-sql}    # the files of spec.initSql
+FOLLOW_SECRET=${FOLLOW_SECRET:-/etc/mysql-follow} # username, password, ca.crt: for the source of spec.follow
 VOLUME=${VOLUME:-/var/lib/mysql}
 DATA=$VOLUME/data
 NEW_DATA=$DATA/init-sql-due                  # made with the data under spec.initSql; not empty once the member has joined a group
@@ -22,6 +23,10 @@ PORT=${SQL_PORT:-3306}
 XCOM_PORT=${XCOM_PORT:-33061}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log} # the kubelet makes this file and tells its content as the reason of the container's end
 IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: it serves without a group (src/mysql/standalone.ts)
+FOLLOW_LOCK=mysql_operator.follow # SQL: while somebody holds it, the channel of a follower stays stopped
+follower_group() { # the group's name if this Mysql was created with spec.follow, otherwise nothing (src/mysql/follower.ts)
+  [[ ! $(<"$CONFIG/my.cnf") =~ group_name\ =\ ([0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f-]{21}) ]] || echo "${BASH_REMATCH[1]}"
+}
 say() { printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }
 give_up() { # for good: only a change from outside helps. The status of the Mysql tells the reason
   say "$*"

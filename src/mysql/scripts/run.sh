@@ -36,9 +36,15 @@ keep_config() ( # The ConfigMap changes under all pods at once. Each pod keeps i
 group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
 }
+replica_options() {
+  local group; group=$(follower_group)
+  [ -n "$group" ] || { echo "server_id = $((ORDINAL + 1))"; return; }
+  # A replica drops every transaction that carries its own server_id, without an error. And a channel must not start outside the group
+  printf '%s\n' "server_id = $(((1 << 30 | 16#${group:0:6} << 4) + ORDINAL))" 'skip_replica_start = ON'
+}
 write_config() { # the settings of this member and this version. The shared file comes last, so that spec.config wins
   server_options
-  echo "server_id = $((ORDINAL + 1))"
+  replica_options
   echo "report_host = $HOST"
   echo "report_port = $PORT"
   echo "port = $PORT"

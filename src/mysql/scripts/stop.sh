@@ -46,6 +46,8 @@ read -r -t "$COMPANY" _ <> <(:)
 heir=$(ask "SELECT IF(@@server_uuid IN ($(primary_query)), MEMBER_ID, 'demoted') FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_ROLE = 'SECONDARY' ORDER BY MEMBER_ID LIMIT 1")
 [ "$heir" != demoted ] || drain_sessions # a switchover came first
 [[ $heir =~ ^[0-9a-f-]{36}$ ]] || exit 0
-say "handing over to $heir: $(ask "$(handover "$heir")")"
+# a group takes no such order while its primary replicates from elsewhere
+stop_channel=''; [ ! -e "$CONFIG/follow" ] || stop_channel="DO GET_LOCK('$FOLLOW_LOCK', 5); STOP REPLICA; "
+say "handing over to $heir: $(ask "$stop_channel$(handover "$heir")")"
 drain_sessions
 exit 0

@@ -24,6 +24,7 @@ can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only teste
 can_clone() { at_least 8.0.17; }
 can_count_errors() { at_least 8.0.0; } # by session, in performance_schema
 can_prove_role() { at_least 8.0.14; } # by group_replication_consistency
+can_follow() { at_least 8.0.27; }
 can_hand_over() { at_least 8.0.13; } # older groups take no order about their primary
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
@@ -119,6 +120,25 @@ resume_replay_idempotent() {
   else echo "SET GLOBAL slave_exec_mode = IDEMPOTENT; START SLAVE SQL_THREAD FOR CHANNEL 'restore'"; fi
 }
 end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
+
+# --- fencing (src/mysql/fence.ts): without this member action, an elected primary stays read-only
+FENCE_ACTION=mysql_disable_super_read_only_if_primary
+member_action() { echo "group_replication_$1_member_action('$FENCE_ACTION', 'AFTER_PRIMARY_ELECTION')"; } # member_action enable|disable
+is_fenced() { # an expression
+  if at_least 8.0.26; then echo "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = '$FENCE_ACTION' AND NOT enabled)"
+  else echo FALSE; fi
+}
+
+# --- the source of a follower
+can_replicate_from() { # can_replicate_from 8.0.33: of this series, or of the one before it (MySQL manual, Replication Compatibility)
+  local series=${1%.*}
+  at_least "$series" && { ! at_least 9.0.0 || MYSQLD_VERSION=$1 at_least 8.4; }
+}
+can_clone_from() { [ "$1" = "$MYSQLD_VERSION" ] || { [ "${1%.*}" = "${MYSQLD_VERSION%.*}" ] && at_least 8.0.37 && MYSQLD_VERSION=$1 at_least 8.0.37; }; }
+log_status() { if at_least 8.2.0; then echo 'SHOW BINARY LOG STATUS'; else echo 'SHOW MASTER STATUS'; fi; }
+disable_on_replica() { if at_least 8.2.0; then echo 'DISABLE ON REPLICA'; else echo 'DISABLE ON SLAVE'; fi; }
+allow_old_foreign_keys() { if at_least 8.4.0; then echo 'SET GLOBAL restrict_fk_on_non_standard_key = OFF'; else echo 'DO 0'; fi; }
+privilege_here() { if [ "$1" = SET_USER_ID ] && at_least 8.2.0; then echo 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER'; else echo "$1"; fi; }
 
 # --- tables
 can_compare_tables() { at_least 8.0.0; } # the data dictionary is read in one snapshot

@@ -7,6 +7,7 @@ set -uo pipefail
 . "$SCRIPTS/sessions.sh"
 . "$SCRIPTS/options.sh"
 . "$SCRIPTS/time-zones.sh"
+. "$SCRIPTS/events.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-offline.sh"
@@ -29,6 +30,7 @@ set -uo pipefail
 . "$SCRIPTS/agent-tables.sh"
 . "$SCRIPTS/agent-rejected.sh"
 . "$SCRIPTS/agent-idle.sh"
+. "$SCRIPTS/agent-follow.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -52,6 +54,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   watch_tables
   report_rejected
   watch_idle
+  follow_source
   flush_published
   notify_operator
   rotate_passwords

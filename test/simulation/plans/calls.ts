@@ -90,6 +90,8 @@ export function interceptMembers(members: Members, around: Around): Members {
       around(call('leave', member), () => members.leave(member, access, signal)),
     setPrimary: (via, access, target, signal) =>
       around(call('setPrimary', via), () => members.setPrimary(via, access, target, signal)),
+    setReadOnly: (primary, access, readOnly, signal) =>
+      around(call('setReadOnly', primary), () => members.setReadOnly(primary, access, readOnly, signal)),
     setUsers: (primary, access, wanted, signal) =>
       around(call('setUsers', primary), () => members.setUsers(primary, access, wanted, signal)),
   };

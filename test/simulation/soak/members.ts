@@ -43,6 +43,7 @@ export class DistantMembers implements Members {
   rebuild: Members['rebuild'] = async (...args) => void (await this.#ask('rebuild', args));
   leave: Members['leave'] = async (...args) => void (await this.#ask('leave', args));
   setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
+  setReadOnly: Members['setReadOnly'] = async (...args) => void (await this.#ask('setReadOnly', args));
   setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));
 
   /** The last argument of every verb is the signal. It stays here: a call that was sent is not called off. */

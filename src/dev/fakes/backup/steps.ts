@@ -77,6 +77,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   upload: { takes: 6_000, run: upload },
   facts: { takes: 1_000, run: facts },
   fetch: { takes: 1_000, run: find, next: { takes: 12_000, run: fetchBackup } },
+  seed: { takes: 1_000, run: seed },
   adopt: { takes: 3_000, run: adopt },
 };
 
@@ -120,6 +121,10 @@ function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
   const end = labels.indexOf('svc');
   const [service = '', within = namespace] = end < 0 ? labels : labels.slice(Math.max(0, end - 2), end);
   return { namespace: within, name: service.replace(/-(nodes|read)$/, '') };
+}
+
+async function seed(): Promise<undefined> {
+  throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
 }
 
 async function upload({ env, store, left, mark, now, say }: Desk): Promise<Outcome> {

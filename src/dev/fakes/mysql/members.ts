@@ -28,7 +28,7 @@ export class ModelMembers implements Members {
   async bootstrap(
     member: Member,
     _access: Access,
-    { expected, history, standalone }: BeginningData,
+    { expected, history, standalone, readOnly }: BeginningData,
   ): Promise<void> {
     const server = this.#connect(member);
     // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
@@ -40,6 +40,7 @@ export class ModelMembers implements Members {
       );
     }
     if (history) this.#model.mark(server, history);
+    if (dialectFor(server.version).hasMemberActions) this.#model.fence(server, readOnly ?? false);
     this.#model.bootstrap(server, standalone);
   }
 
@@ -79,6 +80,16 @@ export class ModelMembers implements Members {
     }
   }
 
+  async setReadOnly(primary: Member, _access: Access, readOnly: boolean): Promise<void> {
+    const server = this.#connect(primary);
+    if (!dialectFor(server.version).hasMemberActions)
+      throw new Permanent(
+        `spec.readOnly needs MySQL 8.0.26 or later, and this is ${server.version}: remove it`,
+      );
+    if (!server.believesWritable) throw new Retryable(`${primary.name} is not the primary`);
+    this.#model.fence(server, readOnly);
+  }
+
   /** The model keeps no databases and users, only the digest. It reaches the other members as their transaction does. */
   async setUsers(primary: Member, { groupName }: Access, { digest }: WantedUsers): Promise<void> {
     const server = this.#connect(primary);
@@ -114,7 +125,8 @@ export class ModelMembers implements Members {
       ...(server.view?.standalone ? { standalone: true } : {}),
       executed: formatGtidSet(server.volume.executed),
       received: formatGtidSet(server.volume.received),
-      superReadOnly: !server.believesWritable,
+      superReadOnly: !server.believesWritable || server.volume.fenced === true,
+      fenced: dialectFor(server.version).hasMemberActions ? server.volume.fenced === true : undefined,
       cloning: server.cloning,
       halfCloned: server.volume.halfCloned && !server.cloning,
       clonedAt: server.clonedAt,

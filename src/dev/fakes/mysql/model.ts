@@ -258,6 +258,7 @@ export class GroupModel {
       return this.#refuse(server, 'an earlier incarnation is still in the group (3092)');
     }
     if (server.volume.halfCloned) return this.#refuse(server, 'holds half a clone');
+    this.fence(server, seed.volume.fenced ?? false);
     if (!contains(seed.transactions, server.transactions)) {
       return this.#refuse(server, 'holds transactions that the group does not have (3092)');
     }
@@ -295,6 +296,12 @@ export class GroupModel {
   /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. */
   write(server: Server, groupName: string): boolean {
     return this.#transactions.commit(server, groupName, this.now);
+  }
+
+  /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
+  fence(server: Server, isFenced: boolean): void {
+    for (const { volume } of server.view?.members ?? [server])
+      if (isFenced !== (volume.fenced ?? false)) volume.fenced = isFenced;
   }
 
   /** Sets the databases and users that this digest stands for. True: it was acknowledged. */

@@ -18,6 +18,8 @@ export interface Volume {
   version: string;
   /** A restore has put the data there. */
   readonly restored: boolean;
+  /** As the primary, its server refuses writes. */
+  fenced?: boolean;
 }
 
 /** The view of a group. Members may hold different views for a while; the newest one is right. */

@@ -38,7 +38,7 @@ export class Transactions {
 
   /** Sends a transaction to all other members. Undefined: there is no majority, and nobody gets it. */
   broadcast(primary: Server, groupName: string, now: number): GtidSet | undefined {
-    if (!primary.believesWritable || !primary.hasMajority) return undefined;
+    if (!primary.believesWritable || primary.volume.fenced || !primary.hasMajority) return undefined;
     this.#last += 1;
     const source = primary.view?.standalone ? primary.volume.uuid : groupName;
     const transaction = parseGtidSet(`${source}:${this.#last}`);

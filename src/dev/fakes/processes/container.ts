@@ -51,6 +51,10 @@ export class Container {
     return this.#child.exitCode === null && this.#child.signalCode === null;
   }
 
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   /** To the first process. */
   signal(name: NodeJS.Signals): void {
     if (this.running) this.#child.kill(name);

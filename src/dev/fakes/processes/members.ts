@@ -36,6 +36,7 @@ export function membersHere(book: PortBook): Members {
     rebuild: (member, access, donor, signal) => members.rebuild(here(member), access, here(donor), signal),
     leave: (member, ...rest) => members.leave(here(member), ...rest),
     setPrimary: (via, ...rest) => members.setPrimary(here(via), ...rest),
+    setReadOnly: (primary, ...rest) => members.setReadOnly(here(primary), ...rest),
     setUsers: (primary, ...rest) => members.setUsers(here(primary), ...rest),
   };
 }

@@ -51,6 +51,7 @@ const PLACES: Readonly<Record<string, string>> = {
   '/etc/mysql-trust': 'TRUST',
   '/etc/mysql-pod': 'POD_INFO',
   '/etc/mysql-init-sql': 'INIT_SQL',
+  '/etc/mysql-follow': 'FOLLOW_SECRET',
   '/etc/backup-keys': 'BACKUP_KEYS',
   '/var/lib/mysql': 'VOLUME',
   '/var/run/mysqld': 'RUN',

@@ -1,0 +1,127 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, gtids, settings } from '../../../test/support/cluster.ts';
+import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import { factsOf } from '../facts/facts.ts';
+import { statusOf } from '../report/status.ts';
+import { decide } from './decide.ts';
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const GROUP = followerGroupName('mysql-uid');
+const PROMOTED = `${gtids('1-10')},${promotionSource(GROUP)}:1`;
+const aFollower = (spec: Partial<MysqlSpec> = {}, executed?: string) =>
+  aCluster({ follow, ...spec })
+    .online(0, executed)
+    .bootstrapped();
+
+/** Its members are fenced, and the primary's agent publishes this line. */
+function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partial<MemberAnswer> = {}) {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((report) =>
+    report.answered
+      ? { ...report, fenced: true, superReadOnly: true, agent: { follow: line }, ...more }
+      : report,
+  );
+  const facts = factsOf({ ...observed, reports });
+  const verdict = decide(facts, settings);
+  const status = statusOf(facts, verdict, []);
+  const holds = (type: string) => conditionOf(status, type)?.status === 'True';
+  return { ...verdict, status, holds };
+}
+
+describe('a follower', () => {
+  test('is Ready and read-only, tells its lag, and gets neither users nor an order about its fence', () => {
+    const spec = { databases: [{ name: 'app' }] };
+    const { state, message, status, holds, actions } = judged(aFollower(spec), 'running 60 - - 6140622563');
+    assert.equal(state, 'Following');
+    assert.match(message, /at least 60 s behind.*differ by now: a@b%c\./);
+    assert.deepEqual(status.follow, { channel: 'Running', lagSeconds: 60, differingAccounts: ['a@b%c'] });
+    assert.equal(conditionOf(status, 'Available')?.reason, 'ReadOnly');
+    assert.ok(holds('Ready') && !holds('Degraded'));
+    assert.ok(actions.every((action) => action.do === 'annotate'));
+    // its agent may be promoting it in this moment
+    const lifted = judged(aFollower(spec), 'running 0 - moving -', { superReadOnly: false });
+    assert.ok(lifted.actions.every((action) => action.do === 'annotate'));
+  });
+
+  for (const [line, words] of [
+    ['source:2003: 30 1767323000 - -', /^old cannot be reached.*error 2003/],
+    ['receiver:1045: 0 - - -', /refuses the login/],
+    ['purged 0 - - -', /has purged binary logs/],
+    [`applier:3161:${gtids('11')} 0 - - -`, /error 3161: \S+:11 creates a table that is not InnoDB/],
+    ['applier:1062: 0 - - -', /error 1062: a transaction cannot be applied.*never skipped/],
+    ['ahead 0 - - -', /lacks transactions/],
+    ['identity 0 - - -', /own server_id or group name/],
+    ['secret 0 - - -', /keys username and password/],
+  ] as const) {
+    test(`is broken by ${line.split(' ')[0]}`, () => {
+      const { state, message, status, holds } = judged(aFollower(), line);
+      assert.equal(state, 'FollowBroken');
+      assert.match(message, words);
+      assert.equal(status.follow?.channel, 'Broken');
+      assert.ok(holds('Degraded') && holds('Available') && !holds('Ready'));
+    });
+  }
+
+  test('is not Ready before its agent has told of a running channel', () => {
+    for (const line of ['', 'starting 0 - - -', 'nonsense'])
+      assert.equal(judged(aFollower(), line).state, 'Starting');
+  });
+
+  test('bootstraps read-only, and as a group also with one member', () => {
+    const cluster = () => aCluster({ follow, size: 1 }).offline(0, gtids('1-10'));
+    const { bootstrap } = judged(
+      cluster()
+        .claims(1)
+        .status({ bootstrap: { member: 'db-9', executed: '', at: '' } }),
+      '',
+    );
+    assert.ok(bootstrap && !bootstrap.standalone);
+    const order = judged(cluster().status({ bootstrap }), '').actions.find(
+      (action) => action.do === 'bootstrap',
+    );
+    assert.equal(order?.data.readOnly, true);
+  });
+
+  test('stays read-only when spec.follow is removed too early', () => {
+    const status: MysqlStatus = { follow: { channel: 'Running' }, groupName: GROUP };
+    const { state, message, actions } = judged(
+      aCluster().online().bootstrapped().status(status),
+      'running 0 - - -',
+    );
+    assert.equal(state, 'Invalid');
+    assert.match(message, /only after the promotion/);
+    assert.ok(!actions.some((action) => action.do === 'setReadOnly'));
+  });
+
+  test('keeps the annotation that gives up its source until it is promoted', () => {
+    const removes = (follow: NonNullable<MysqlStatus['follow']>) =>
+      judged(
+        aFollower()
+          .annotated({ [ANNOTATION.acceptDataLoss]: 'source' })
+          .status({ follow, primary: 'db-0', nodes: ['db-0', 'db-1', 'db-2'] }),
+        'source:2003: 0 - applying -',
+      ).actions.some((action) => action.do === 'annotate' && ANNOTATION.acceptDataLoss in action.annotations);
+    assert.equal(removes({}), false);
+    assert.equal(removes({ promotedAt: '2026-01-02T03:04:00Z' }), true);
+  });
+});
+
+describe('a promotion that was cut short', () => {
+  const unfences = (more: Partial<MemberAnswer>) =>
+    judged(aFollower({}, PROMOTED), '', more).actions.some(
+      (action) => action.do === 'setReadOnly' && !action.readOnly,
+    );
+
+  test('is completed, and recorded, once the data have its transaction', () => {
+    assert.ok(unfences({}));
+    assert.ok(judged(aFollower({}, PROMOTED), '').status.follow?.promotedAt);
+  });
+
+  test('waits for the backlog of a new primary', () => {
+    assert.ok(!unfences({ received: gtids('1-20') }));
+  });
+});

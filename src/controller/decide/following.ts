@@ -1,0 +1,96 @@
+/** The states of a follower. The agent of its primary runs the channel and the promotion, and wakes the function when either changes. */
+import { isPromoted } from '../../api/mysql.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { identityOf } from '../../kubernetes/cluster.ts';
+import type { Channel } from '../../mysql/channel.ts';
+import type { Action } from '../actions/action.ts';
+import { digest } from '../desired/digest.ts';
+import { followSettings, isSourceGivenUp, isToBePromoted } from '../desired/follow.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+import { whyBroken } from './follow-broken.ts';
+
+export const following: Rule = (facts) => {
+  const { follow, spec, primary, observed } = facts;
+  if (!follow || !primary || isPromoted(observed.mysql)) return undefined;
+  if (follow.isPromoted) return promoting(`${primary.name} has stopped following.`, true);
+  const { channel } = follow;
+  const host = spec.follow?.host ?? 'the source';
+  if (isSourceGivenUp(observed.mysql) && !spec.readOnly)
+    return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
+  const isAsked = isToBePromoted(observed.mysql);
+  if (!channel || channel.state === 'starting')
+    return { state: 'Starting', message: `Starting replication from ${host}.`, transitional: true };
+  if (channel.state !== 'running') {
+    const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.`;
+    return { state: 'FollowBroken', message: `${whyBroken(channel, host)}.${without}`, transitional: false };
+  }
+  const remarks = remarksOn(channel);
+  if (!isAsked && !channel.awaited)
+    return {
+      state: 'Following',
+      message: `${primary.name} replicates from ${host} and is read-only.${remarks}`,
+      transitional: false,
+    };
+  if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
+  const [awaited, isUnderWay] = isAsked ? awaitedOf(channel, host) : ['Calling off the promotion', true];
+  return promoting(`${awaited}.${remarks}`, isUnderWay);
+};
+
+const promoting = (message: string, transitional: boolean): Conclusion => ({
+  state: 'Promoting',
+  message,
+  transitional,
+});
+
+function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, isUnderWay: boolean] {
+  switch (awaited) {
+    case 'writable':
+      return [
+        `Waiting for ${host} to become read-only: set spec.readOnly on a Mysql, and super_read_only or read_only on any other server`,
+        false,
+      ];
+    case 'replica':
+      return [
+        `${host} is read-only, but replicates from another server: fence that one, then run STOP REPLICA`,
+        false,
+      ];
+    case 'member':
+      return [
+        `${host} is read-only, but its group may not be: set spec.readOnly on a Mysql; on another group, follow the primary and disable the member action mysql_disable_super_read_only_if_primary`,
+        false,
+      ];
+    case 'moving':
+      return [`${host} is read-only. Waiting for its last commits`, true];
+    case 'applying':
+      return [`${host} is read-only. Applying its last transactions`, true];
+    case 'channel':
+      return [`Waiting for the connection to ${host}`, true];
+    case undefined:
+      return ['Starting the promotion', true];
+  }
+}
+
+const remarksOn = ({ lagSeconds, differingAccounts: accounts }: Channel): string =>
+  (lagSeconds > 0 ? ` It is at least ${lagSeconds} s behind.` : '') +
+  (accounts.length > 0
+    ? ` Accounts are not replicated, and these differ by now: ${accounts.join(', ')}.`
+    : '');
+
+/** A changed annotation makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
+export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
+  const settings = followSettings(mysql);
+  if (!settings || children.configMap?.data?.follow !== settings) return [];
+  const wanted = digest(settings);
+  return staying.flatMap(({ pod, answer, deleting }): Action[] =>
+    pod && answer && !deleting && pod.metadata.annotations?.[ANNOTATION.followOffered] !== wanted
+      ? [
+          {
+            do: 'annotate',
+            target: identityOf('Pod', pod),
+            annotations: { [ANNOTATION.followOffered]: wanted },
+          },
+        ]
+      : [],
+  );
+}

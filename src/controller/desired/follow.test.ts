@@ -1,0 +1,68 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { aCluster, settings } from '../../../test/support/cluster.ts';
+import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { isFollowerGroup } from '../../mysql/follower.ts';
+import { changes } from './changes.ts';
+import { followSettings } from './follow.ts';
+import { restoreId } from './restore.ts';
+import { groupName, groupNameOf } from './secret.ts';
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const mysqlOf = (spec: Partial<MysqlSpec>): Mysql => aCluster(spec).observed().mysql;
+
+test('a follower has a group name that no Mysql of its namespace and name has had', () => {
+  const mysql = mysqlOf({ follow });
+  const names = [
+    groupName('shop', 'db'),
+    groupNameOf(mysql),
+    groupNameOf({ ...mysql, metadata: { ...mysql.metadata, uid: 'other' } }),
+  ];
+  assert.equal(new Set(names).size, 3);
+  assert.deepEqual(names.map(isFollowerGroup), [false, true, true]);
+});
+
+test('that name outlives the Secret and spec.follow', () => {
+  const name = groupNameOf(mysqlOf({ follow }));
+  assert.equal(groupNameOf(aCluster().bootstrapped().status({ groupName: name }).observed().mysql), name);
+});
+
+test('a retained Secret gets that name and keeps its passwords, but only while no volume holds data', () => {
+  const earlier = aCluster().replicas(undefined).claims(1).observed();
+  const written = (claims: typeof earlier.claims) =>
+    changes(
+      { ...earlier, mysql: mysqlOf({ follow }), claims },
+      { replicas: 3 },
+      { ...settings, newPassword: () => 'new' },
+    ).find(({ object }) => object.metadata.name === 'db-credentials')?.object as Secret | undefined;
+  assert.equal(written(earlier.claims), undefined);
+  assert.equal(valueIn(written([]), SECRET_KEY.groupName), groupNameOf(mysqlOf({ follow })));
+  assert.equal(valueIn(written([]), SECRET_KEY.root), valueIn(earlier.children.secret, SECRET_KEY.root));
+});
+
+test('the members are told to promote only when asked, and nothing afterwards', () => {
+  const promote = { ...follow, promote: true };
+  const lost = { [ANNOTATION.acceptDataLoss]: 'db-1, source' };
+  assert.equal(followSettings(mysqlOf({ follow })), 'follow old 3306 encrypt');
+  assert.equal(
+    followSettings(mysqlOf({ follow: { ...promote, port: 7, caSecret: 'ca' } })),
+    'promote old 7 verify',
+  );
+  assert.equal(followSettings(mysqlOf({ follow: promote, readOnly: true })), 'follow old 3306 encrypt');
+  assert.equal(
+    followSettings(aCluster({ follow }).annotated(lost).observed().mysql),
+    'force old 3306 encrypt',
+  );
+  assert.equal(
+    followSettings({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }),
+    undefined,
+  );
+});
+
+test('asking for the promotion does not restart the seed', () => {
+  assert.equal(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, promote: true } })));
+  assert.notEqual(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, port: 7 } })));
+});

@@ -1,0 +1,59 @@
+/** Whether a Mysql follows another server, and how that goes. The data decide: a follower is promoted once it has the transaction that says so. */
+import { isPromoted, type MysqlStatus } from '../../api/mysql.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import { type Channel, channelOf } from '../../mysql/channel.ts';
+import { hasPromotion, isFollowerGroup } from '../../mysql/follower.ts';
+import type { Observed } from '../observe/observed.ts';
+import type { Standing } from './standing.ts';
+
+export interface Follow {
+  readonly isPromoted: boolean;
+  readonly channel: Channel | undefined;
+}
+
+/** Undefined: it was not created with spec.follow. */
+export function followOf(
+  { mysql, access }: Observed,
+  standings: readonly Standing[],
+  primary: Standing | undefined,
+): Follow | undefined {
+  const { spec, status } = mysql;
+  const groupName = access?.groupName ?? status?.groupName ?? '';
+  if (!isFollowerGroup(groupName) || !(spec.follow ?? (status?.bootstrap && status.follow))) return undefined;
+  return {
+    isPromoted:
+      isPromoted(mysql) || standings.some(({ transactions }) => hasPromotion(transactions, groupName)),
+    channel: channelOf(primary?.answer),
+  };
+}
+
+export function followStatus(
+  follow: Follow | undefined,
+  { mysql: { status }, access, at }: Observed,
+): Pick<MysqlStatus, 'follow' | 'groupName'> {
+  const groupName = access?.groupName ?? status?.groupName ?? '';
+  return {
+    ...(isFollowerGroup(groupName) && { groupName }),
+    ...(follow && { follow: progressOf(follow, status?.follow ?? {}, at) }),
+  };
+}
+
+type Progress = NonNullable<MysqlStatus['follow']>;
+
+/** What was seen last stands while there is no primary to tell. */
+function progressOf({ isPromoted: isOver, channel }: Follow, before: Progress, now: Date): Progress {
+  if (before.promotedAt) return before;
+  const differing = channel?.differingAccounts ?? before.differingAccounts ?? [];
+  const accounts = differing.length > 0 && { differingAccounts: [...differing] };
+  if (isOver) return { promotedAt: timestamp(now), ...accounts };
+  if (!channel) return before;
+  const { state, lagSeconds } = channel;
+  if (state === 'running') return { channel: 'Running', lagSeconds, ...accounts };
+  const caughtUpAt = channel.caughtUpAt ? timestamp(channel.caughtUpAt) : before.caughtUpAt;
+  return {
+    channel: state === 'starting' ? 'Starting' : 'Broken',
+    lagSeconds,
+    ...(caughtUpAt && { caughtUpAt }),
+    ...accounts,
+  };
+}
