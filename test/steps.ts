@@ -25,7 +25,7 @@ function on({ servers, images, cluster }: Parts) {
         script,
         on: folder,
         args,
-        env: { MYSQLD_DIR: folder, MYSQLD_BEFORE_DIR: servers[index - 1] },
+        env: { MYSQLD_DIR: folder, MYSQLD_BEFORE_DIR: servers[index - 1] ?? process.env.MYSQLD_BEFORE_DIR },
       })),
     image: (script: Step['script'], ...args: string[]): Step[] =>
       images.map((image, index) => ({
@@ -53,7 +53,7 @@ export function gate(parts: Parts): readonly Step[] {
     ...oldest(
       server(
         'test:mysqld',
-        '--only=dumps,idle,install,routing,sessions,standalone,tables,shutdown,users,tls',
+        '--only=follow-migration,dumps,idle,install,routing,sessions,standalone,tables,shutdown,users,tls',
       ),
     ),
     ...newest(

@@ -33,8 +33,9 @@ jobs:
           install_only: true
       - run: npm ci
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends sysbench prometheus # the last for promtool
-      - run: test/env/tools.sh && test/env/mysql.sh 8.4 9
+      - run: test/env/tools.sh && test/env/mysql.sh 8.0 8.4 9
       - run: |
           variables=$(test/env/kind.sh)
           eval "$variables"
-          npm run test:all -- --gate --kubeconfig "$KUBECONFIG"
+          servers=$PWD/.cache/env
+          MYSQLD_BEFORE_DIR=$servers/8.0/bin npm run test:all -- --gate --mysqld "$servers/8.4/bin,$servers/9/bin" --kubeconfig "$KUBECONFIG"

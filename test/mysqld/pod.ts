@@ -71,6 +71,11 @@ export class Pod {
     return this.#container?.running ?? false;
   }
 
+  /** Of the first process of its container. */
+  get pid(): number | undefined {
+    return this.#container?.pid;
+  }
+
   /** Creates the mounts. With `template`, the volume begins with a copy of that data directory instead of empty. */
   async prepare(template?: string): Promise<void> {
     const { access, rootPassword, nudgeUrl = 'http://127.0.0.1:9/' } = this.#options;

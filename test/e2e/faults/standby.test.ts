@@ -1,0 +1,50 @@
+/** A standby on a real cluster: the kubelet mounts the source's Secret, passes on the promotion, and the function is woken for both. */
+import assert from 'node:assert/strict';
+import { STANDBY_USER } from '../../mysqld/standby.ts';
+import { eventually } from '../support/kubectl.ts';
+import { local, primaryOf, restarts } from '../support/members.ts';
+import { realMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+
+story(
+  'standby: it follows a Mysql, loses its primary, and is promoted when the source is fenced',
+  async (at) => {
+    const patch = (name: string, spec: object) =>
+      at.kubectl('patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec }));
+    await at.apply(realMysql('east', { size: 1, users: [STANDBY_USER] }));
+    await at.until('east', 'Healthy', 180);
+    await local(
+      at,
+      'east-0',
+      'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); INSERT INTO app.t VALUES (1)',
+    );
+    const follow = { host: 'east', credentialsSecret: 'east-standby', caSecret: 'east-standby' };
+    await at.apply(realMysql('west', { size: 2, follow }));
+    await at.until('west', 'Following', 300);
+
+    const first = await primaryOf(at, 'west');
+    await at.kubectl('delete', 'pod', first);
+    await local(at, 'east-0', 'INSERT INTO app.t VALUES (2)');
+    await eventually(
+      'another member is the primary',
+      60,
+      async () => (await primaryOf(at, 'west')) !== first,
+    );
+    await at.until('west', 'Following', 180);
+
+    // sooner than the kubelet's own refresh of a ConfigMap
+    await patch('west', { follow: { promote: true } });
+    await at.until('west', 'Promoting', 30, /to become read-only/);
+    await local(at, 'east-0', 'INSERT INTO app.t VALUES (3)');
+    await patch('east', { readOnly: true });
+    await at.until('west', 'Healthy', 60);
+    await assert.rejects(local(at, 'east-0', 'INSERT INTO app.t VALUES (4)'), /1290/);
+    const rows = await local(
+      at,
+      await primaryOf(at, 'west'),
+      'INSERT INTO app.t VALUES (5); SELECT GROUP_CONCAT(id) FROM app.t',
+    );
+    assert.equal(rows.trim(), '1,2,3,5');
+    assert.equal(await restarts(at), 0);
+  },
+);

@@ -1,0 +1,81 @@
+/** The seed of a follower alone: what it refuses before it copies, and what it says of a dump. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { PAIR } from '../support/pair.ts';
+import { noFollower } from './follower.ts';
+import { Machine } from './group.ts';
+import { atLeast } from './installation.ts';
+import { MOVER, Outside, PRIVILEGES } from './outside.ts';
+import type { Pod } from './pod.ts';
+import { seed } from './seed.ts';
+
+describe('the seed', { skip: noFollower }, () => {
+  const stack = new AsyncDisposableStack();
+  let source: Outside;
+  let pod: Pod;
+  before(async () => {
+    source = stack.use(await Outside.create());
+    pod = await stack.use(await Machine.create()).pod(0);
+    await pod.prepare();
+  });
+  after(() => stack.disposeAsync());
+
+  test('names a missing key of the Secret, a wrong password, and a certificate of another CA', async () => {
+    await assert.rejects(seed(pod, source.port, {}), /needs the keys username and password/);
+    await assert.rejects(
+      seed(pod, source.port, { ...MOVER, password: 'wrong' }),
+      /1045.*spec.follow.credentialsSecret/,
+    );
+    await assert.rejects(
+      seed(pod, source.port, { ...MOVER, 'ca.crt': PAIR.authority }),
+      /2026.*spec.follow.caSecret/,
+    );
+  });
+
+  test('names all obstacles in one message, and copies nothing', async () => {
+    const hasNative = source.version.startsWith('8.0') && atLeast('8.4.0');
+    await source.sql(
+      'CREATE DATABASE app',
+      'CREATE TABLE app.keyless (id INT)',
+      'CREATE TABLE app.old (id INT PRIMARY KEY) ENGINE = MyISAM',
+      `CREATE USER legacy IDENTIFIED ${hasNative ? 'WITH mysql_native_password' : ''} BY 'x'`,
+      'REVOKE TRIGGER, REPLICATION SLAVE ON *.* FROM mover',
+      'SET GLOBAL gtid_mode = ON_PERMISSIVE',
+      "SET GLOBAL binlog_format = 'MIXED'",
+    );
+    const message = await seed(pod, source.port, MOVER).then(assert.fail, (error: Error) => error.message);
+    for (const obstacle of [
+      /no GTIDs: set enforce_gtid_consistency/,
+      /binlog_format is MIXED/,
+      /GRANT TRIGGER, REPLICATION SLAVE ON \*\.\* TO 'mover'@'%'/,
+      /ENGINE = InnoDB on app.old\./,
+      /add one to app.keyless\./,
+      ...(hasNative ? [/mysql_native_password.*legacy@%/] : []),
+    ])
+      assert.match(message, obstacle);
+    assert.ok(!existsSync(join(pod.folder, 'volume', 'copy')));
+  });
+
+  test('says what a dump cannot keep', async () => {
+    await source.sql(
+      'DROP DATABASE app',
+      'DROP USER legacy',
+      `GRANT ${PRIVILEGES} ON *.* TO mover`,
+      'SET GLOBAL gtid_mode = ON',
+      "SET GLOBAL binlog_format = 'ROW'",
+      'CREATE DATABASE app',
+      'CREATE TABLE app.places (id INT PRIMARY KEY, latitude FLOAT)',
+      'CREATE USER rdsadmin',
+      'CREATE DEFINER = rdsadmin VIEW app.one AS SELECT 1',
+      'CREATE USER setter',
+      `GRANT ${source.version.startsWith('8.0') ? 'SET_USER_ID' : 'SET_ANY_DEFINER'} ON *.* TO setter`,
+    );
+    const { restored } = JSON.parse(await seed(pod, source.port, MOVER));
+    assert.equal(
+      restored.message,
+      'Copied 127.0.0.1 by a dump. Create these definers after the promotion: rdsadmin@%. A dump rounds FLOAT values to six digits, as in app.places.',
+    );
+  });
+});

@@ -1,0 +1,114 @@
+/** A follower whose source misbehaves. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { conditionOf } from '../../src/api/mysql.ts';
+import { ANNOTATION } from '../../src/api/names.ts';
+import { eventually } from '../support/eventually.ts';
+import { exits } from '../support/plugin.ts';
+import { aFollower, type Follower, noFollower } from './follower.ts';
+import { MOVER } from './outside.ts';
+
+describe('a follower', { skip: noFollower }, () => {
+  let follower: Follower;
+  before(async () => {
+    follower = await aFollower(1, [
+      'CREATE TABLE app.wide (id INT PRIMARY KEY, body LONGTEXT)',
+      'CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY DO DO 0',
+    ]);
+  });
+  after(() => follower?.[Symbol.asyncDispose]());
+
+  test('tells of a source that is away, with the time that it is complete up to, and heals', async () => {
+    const { site, source } = follower;
+    await source.kill();
+    const { status } = await site.until('db', 'FollowBroken', /cannot be reached.*error 2003/);
+    assert.equal(status?.follow?.channel, 'Broken');
+    assert.ok(Number(status?.follow?.lagSeconds) >= 10 && status?.follow?.caughtUpAt);
+    assert.equal(conditionOf(status, 'Degraded')?.status, 'True');
+    await exits(
+      0,
+      site.plugin('status', 'db'),
+      /Replication from 127.0.0.1: Broken, lag at least \d+ s, complete up to/,
+    );
+    await source.start();
+    await follower.replicates();
+    await site.until('db', 'Following');
+  });
+
+  test('tells of a changed password, and heals with the Secret', async () => {
+    const { site, source } = follower;
+    await source.sql("ALTER USER mover IDENTIFIED BY 'another'");
+    await site.until('db', 'FollowBroken', /refuses the login.*error 1045/);
+    await site.setSecret('old', { ...MOVER, password: 'another' });
+    await site.until('db', 'Following', /these differ by now: mover@%|read-only\.$/);
+    await follower.replicates();
+  });
+
+  test('stops at a transaction that is too large, shows none of its values, and applies it once spec.config allows', async () => {
+    const { site, source } = follower;
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 100_000 } });
+    await site.until('db', 'Following');
+    await source.sql("INSERT INTO app.wide VALUES (1, REPEAT('private', 100000))");
+    const { status } = await site.until('db', 'FollowBroken', /error 3100: [0-9a-f-]{36}:\d+ is too large/);
+    assert.doesNotMatch(JSON.stringify(status), /private/);
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT LENGTH(body) AS bytes FROM app.wide'), [{ bytes: 700_000 }]);
+  });
+
+  test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
+    const { site, source } = follower;
+    await source.sql(
+      "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1'",
+      'START REPLICA SQL_THREAD',
+      'SET GLOBAL super_read_only = ON',
+    );
+    await site.patch('db', { follow: { promote: true } });
+    await site.until('db', 'Promoting', /replicates from another server/);
+    await site.patch('db', { follow: { promote: false } });
+    await site.until('db', 'Following');
+    await source.sql('SET GLOBAL read_only = OFF', 'STOP REPLICA', 'RESET REPLICA ALL');
+    await follower.replicates();
+  });
+
+  test('serves reads when the source has purged what it needs, and its promotion waits', async () => {
+    const { site, source } = follower;
+    const before = await follower.ids();
+    await source.sql('ALTER USER mover ACCOUNT LOCK');
+    await site.until('db', 'FollowBroken');
+    for (const { id } of await source.sql(
+      "SELECT id FROM information_schema.PROCESSLIST WHERE user = 'mover'",
+    ))
+      await source.sql(`KILL ${id}`).catch(() => undefined);
+    await source.sql('INSERT INTO app.t VALUES ()', 'FLUSH BINARY LOGS');
+    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await source.sql(
+      `PURGE BINARY LOGS TO '${newest}'`,
+      'ALTER USER mover ACCOUNT UNLOCK',
+      'SET GLOBAL super_read_only = ON',
+    );
+    await site.patch('db', { follow: { promote: true } });
+    await site.until('db', 'FollowBroken', /has purged binary logs.*The promotion waits/);
+    assert.deepEqual(await follower.ids(), before);
+  });
+
+  test('with its source gone is promoted only by the annotation, and enables the events that it knew of', async () => {
+    const { site, source } = follower;
+    await source.kill();
+    await site.until('db', 'FollowBroken', /cannot be reached/);
+    await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
+    await site.kubectl(['annotate', 'mysql', 'db', `${ANNOTATION.acceptDataLoss}=source`]);
+    await site.until('db', 'Healthy');
+    await follower.sql('INSERT INTO app.t VALUES ()');
+    await eventually(
+      'the annotation is gone',
+      30,
+      async () => !(await site.mysql('db')).metadata.annotations?.[ANNOTATION.acceptDataLoss],
+    );
+    await eventually(
+      'the event is enabled',
+      30,
+      async () => (await follower.sql('SHOW EVENTS FROM app'))[0]?.Status === 'ENABLED',
+    );
+  });
+});

@@ -1,0 +1,50 @@
+/** The Mysql `db`, following a server outside that has the table app.t. */
+import type { MysqlSpec } from '../../src/api/mysql.ts';
+import { eventually } from '../support/eventually.ts';
+import { missing } from '../support/requires.ts';
+import { MYSQLDUMP } from './installation.ts';
+import { MOVER, Outside } from './outside.ts';
+import { noSite, type Rows, Site } from './site.ts';
+
+export const noFollower: string | false = noSite || (!MYSQLDUMP && missing('mysqldump'));
+
+export interface Follower extends AsyncDisposable {
+  readonly source: Outside;
+  readonly site: Site;
+  readonly follow: NonNullable<MysqlSpec['follow']>;
+  sql(...statements: string[]): Promise<Rows>;
+  ids(): Promise<number[]>;
+  /** Writes a row on the source, and waits until it is here. */
+  replicates(): Promise<void>;
+}
+
+export async function aFollower(size: number, prepare: readonly string[] = []): Promise<Follower> {
+  await using stack = new AsyncDisposableStack();
+  const site = stack.use(await Site.create());
+  const source = stack.use(await Outside.create());
+  await source.sql(
+    'CREATE DATABASE app',
+    'CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY)',
+    'INSERT INTO app.t VALUES (1)',
+    ...prepare,
+  );
+  const follow = { host: '127.0.0.1', port: source.port, credentialsSecret: 'old' };
+  await site.setSecret('old', MOVER);
+  await site.apply('db', { size, follow });
+  await site.until('db', 'Following');
+  const sql = (...statements: string[]) => site.sql('db', statements);
+  const ids = async () => (await sql('SELECT id FROM app.t ORDER BY id')).map(({ id }) => Number(id));
+  const owned = stack.move();
+  return {
+    source,
+    site,
+    follow,
+    sql,
+    ids,
+    async replicates() {
+      const [row] = await source.sql('INSERT INTO app.t VALUES ()', 'SELECT LAST_INSERT_ID() AS id');
+      await eventually('the row arrives', 90, async () => (await ids()).includes(Number(row?.id)));
+    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}
