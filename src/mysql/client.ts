@@ -90,7 +90,7 @@ export class MysqlMembers implements Members {
       );
       if (history) await mark(session, history);
       await fenceBeforeStart(session, readOnly);
-      if (standalone) return startStandalone(session, readOnly);
+      if (standalone) return startStandalone(session, readOnly && session.dialect.hasMemberActions);
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
       await this.#speak(stack, member, session);

@@ -131,13 +131,19 @@ function sleepLines({ spec, status }: Mysql, now: Date): string[] {
 }
 
 function followLines({ spec, status }: Mysql): string[] {
-  const { channel, lagSeconds, caughtUpAt, promotedAt } = status?.follow ?? {};
+  const { channel, lagSeconds, caughtUpAt, promotedAt, differingAccounts } = status?.follow ?? {};
   if (!spec.follow) return [];
-  if (promotedAt) return [`Promoted at ${promotedAt}: spec.follow can be removed.`];
-  if (!channel) return [];
-  const lag = lagSeconds ? `at least ${lagSeconds} s` : 'under 10 s';
+  const progress = [
+    channel,
+    lagSeconds ? `lag at least ${lagSeconds} s` : channel === 'Running' && 'lag under 10 s',
+    caughtUpAt && `complete up to ${caughtUpAt}`,
+  ].filter(Boolean);
   return [
-    `Replication from ${spec.follow.host}: ${channel}, lag ${lag}${caughtUpAt ? `, complete up to ${caughtUpAt}` : ''}.`,
+    ...(promotedAt ? [`Promoted at ${promotedAt}: spec.follow can be removed.`] : []),
+    ...(channel ? [`Replication from ${spec.follow.host}: ${progress.join(', ')}.`] : []),
+    ...(differingAccounts
+      ? [`Accounts that differ from the source's: ${differingAccounts.join(', ')}.`]
+      : []),
   ];
 }
 

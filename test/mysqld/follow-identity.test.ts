@@ -14,7 +14,9 @@ describe('a follower misses no transaction', { skip: noFollower }, () => {
     assert.deepEqual((await follower.ids()).slice(-ids.length), ids);
   };
   before(async () => {
-    follower = await aFollower(1, ['SET GLOBAL server_id = 7']);
+    follower = await aFollower(1, ['SET GLOBAL server_id = 7'], {
+      config: { sql_mode: 'ANSI,NO_BACKSLASH_ESCAPES' },
+    });
   });
   after(() => follower?.[Symbol.asyncDispose]());
 
@@ -41,12 +43,27 @@ describe('a follower misses no transaction', { skip: noFollower }, () => {
     await arrives(4, 5);
   });
 
+  test('after its settings were gone from the ConfigMap for a while', async () => {
+    const { site } = follower;
+    await site.patch('db', { paused: true });
+    await site.until('db', 'Paused');
+    await site.kubectl(['patch', 'configmap', 'db-config', '--type=merge', '-p', '{"data":{"follow":null}}']);
+    await eventually(
+      'the channel is gone',
+      30,
+      async () => (await follower.sql('SHOW REPLICA STATUS')).length === 0,
+    );
+    await site.patch('db', { paused: false });
+    await site.until('db', 'Following');
+    await follower.replicates();
+  });
+
   test('of a source that has lost data and reuses GTIDs: it stops, and says so', async () => {
     await follower.source.sql("SET gtid_next = 'ffffffff-ffff-7fff-8fff-ffffffffffff:1'", 'BEGIN', 'COMMIT');
     await follower.site.until('db', 'FollowBroken', /new timeline/, 30);
-    await follower.source.sql('INSERT INTO app.t VALUES (6)', 'SET GLOBAL super_read_only = ON');
+    await follower.source.sql('INSERT INTO app.t VALUES (7)', 'SET GLOBAL super_read_only = ON');
     await follower.site.patch('db', { follow: { promote: true } });
     await follower.site.until('db', 'FollowBroken', /new timeline.*The promotion waits/);
-    assert.deepEqual(await follower.ids(), [1, 2, 3, 4, 5]);
+    assert.deepEqual(await follower.ids(), [1, 2, 3, 4, 5, 6]);
   });
 });

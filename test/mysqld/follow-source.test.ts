@@ -7,6 +7,7 @@ import { eventually } from '../support/eventually.ts';
 import { exits } from '../support/plugin.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
 import { MOVER } from './outside.ts';
+import { freePorts } from './pod.ts';
 
 describe('a follower', { skip: noFollower }, () => {
   let follower: Follower;
@@ -59,8 +60,9 @@ describe('a follower', { skip: noFollower }, () => {
   test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
     const { site, source } = follower;
     await source.sql(
-      "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1'",
-      'START REPLICA SQL_THREAD',
+      `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${(await freePorts(1))[0]}, SOURCE_USER = 'nobody'`,
+      // its applier may have stopped at an error
+      'START REPLICA IO_THREAD',
       'SET GLOBAL super_read_only = ON',
     );
     await site.patch('db', { follow: { promote: true } });

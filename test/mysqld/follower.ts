@@ -18,7 +18,11 @@ export interface Follower extends AsyncDisposable {
   replicates(): Promise<void>;
 }
 
-export async function aFollower(size: number, prepare: readonly string[] = []): Promise<Follower> {
+export async function aFollower(
+  size: number,
+  prepare: readonly string[] = [],
+  spec: Partial<MysqlSpec> = {},
+): Promise<Follower> {
   await using stack = new AsyncDisposableStack();
   const site = stack.use(await Site.create());
   const source = stack.use(await Outside.create());
@@ -30,7 +34,7 @@ export async function aFollower(size: number, prepare: readonly string[] = []): 
   );
   const follow = { host: '127.0.0.1', port: source.port, credentialsSecret: 'old' };
   await site.setSecret('old', MOVER);
-  await site.apply('db', { size, follow });
+  await site.apply('db', { size, follow, ...spec });
   await site.until('db', 'Following');
   const sql = (...statements: string[]) => site.sql('db', statements);
   const ids = async () => (await sql('SELECT id FROM app.t ORDER BY id')).map(({ id }) => Number(id));

@@ -1,4 +1,5 @@
 /** Why a follower does not replicate, and the way out. Errors are given by number: MySQL's text may hold values of rows, and password hashes. */
+import type { MysqlSpec } from '../../api/mysql.ts';
 import type { Channel } from '../../mysql/channel.ts';
 
 const SEED_AGAIN = 'delete this Mysql and its volume claims, and apply it again';
@@ -18,13 +19,16 @@ const OF_APPLIER: Readonly<Record<string, string>> = {
   3100: 'is too large for a group: raise group_replication_transaction_size_limit in spec.config, or set it to 0',
 };
 
-export function whyBroken({ state, error, gtid }: Channel, host: string): string {
+export function whyBroken(
+  { state, error, gtid }: Channel,
+  { host, port = 3306, credentialsSecret, caSecret }: NonNullable<MysqlSpec['follow']>,
+): string {
   switch (state) {
     case 'secret':
-      return 'spec.follow.credentialsSecret needs the keys username and password, and spec.follow.caSecret the key ca.crt: create what is missing';
+      return `The Secret ${credentialsSecret} needs the keys username and password${caSecret ? `, and ${caSecret} the key ca.crt` : ''}: create what is missing`;
     case 'source':
     case 'receiver':
-      return `${host} ${OF_CONNECTION[error] ?? 'cannot be reached or sends no binary log: check it, the account, and spec.follow.host and port'} (error ${error}). Replication resumes by itself`;
+      return `${host}:${port} ${OF_CONNECTION[error] ?? 'cannot be reached or sends no binary log: check it, the account, and spec.follow.host and port'} (error ${error}). Replication resumes by itself`;
     case 'identity':
       return `${host} has this Mysql's own server_id or group name, so transactions would be skipped: correct spec.follow.host, or change the server_id there`;
     case 'timeline':

@@ -48,7 +48,7 @@ describe('a follower', () => {
   });
 
   for (const [line, words] of [
-    ['source:2003: 30 1767323000 - -', /^old cannot be reached.*error 2003/],
+    ['source:2003: 30 1767323000 - -', /^old:3306 cannot be reached.*error 2003/],
     ['receiver:1045: 0 - - -', /refuses the login/],
     ['purged 0 - - -', /has purged binary logs/],
     [`applier:3161:${gtids('11')} 0 - - -`, /error 3161: \S+:11 creates a table that is not InnoDB/],
@@ -65,6 +65,14 @@ describe('a follower', () => {
       assert.ok(holds('Degraded') && holds('Available') && !holds('Ready'));
     });
   }
+
+  test('names a new table without a primary key before its first row breaks the channel', () => {
+    const agent = { follow: 'running 0 - - -', incompatible_tables: '1 key:61.62' };
+    assert.match(
+      judged(aFollower(), '', { agent }).message,
+      /correct them on the source.*: a\.b \(no primary key\)/,
+    );
+  });
 
   test('is not Ready before its agent has told of a running channel', () => {
     for (const line of ['', 'starting 0 - - -', 'nonsense'])
@@ -95,6 +103,27 @@ describe('a follower', () => {
     assert.equal(state, 'Invalid');
     assert.match(message, /only after the promotion/);
     assert.ok(!actions.some((action) => action.do === 'setReadOnly'));
+  });
+
+  test('is not started on the volumes of one that was promoted', () => {
+    const { state, message, status } = judged(aCluster({ follow, size: 1 }).offline(0, PROMOTED), '');
+    assert.equal(state, 'Invalid');
+    assert.match(message, /an earlier Mysql that was promoted/);
+    assert.deepEqual([status.bootstrap, status.follow], [undefined, {}]);
+  });
+
+  test('refuses settings that skip transactions, until it is promoted', () => {
+    const config = {
+      'slave-skip-errors': 1062,
+      replicate_ignore_db: 'logs',
+      skip_replica_start: false,
+      sort_buffer_size: 1,
+    };
+    assert.equal(
+      judged(aFollower({ config }), 'running 0 - - -').message.match(/miss transactions/g)?.length,
+      3,
+    );
+    assert.notEqual(judged(aFollower({ config }, PROMOTED), '').state, 'Invalid');
   });
 
   test('keeps the annotation that gives up its source until it is promoted', () => {

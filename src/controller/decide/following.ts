@@ -3,6 +3,7 @@ import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Channel } from '../../mysql/channel.ts';
+import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
 import { followSettings, isSourceGivenUp, isToBePromoted } from '../desired/follow.ts';
@@ -12,10 +13,10 @@ import { whyBroken } from './follow-broken.ts';
 
 export const following: Rule = (facts) => {
   const { follow, spec, primary, observed } = facts;
-  if (!follow || !primary || isPromoted(observed.mysql)) return undefined;
+  if (!follow || !spec.follow || !primary || isPromoted(observed.mysql)) return undefined;
   if (follow.isPromoted) return promoting(`${primary.name} has stopped following.`, true);
   const { channel } = follow;
-  const host = spec.follow?.host ?? 'the source';
+  const { host } = spec.follow;
   if (isSourceGivenUp(observed.mysql) && !spec.readOnly)
     return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
   const isAsked = isToBePromoted(observed.mysql);
@@ -23,9 +24,13 @@ export const following: Rule = (facts) => {
     return { state: 'Starting', message: `Starting replication from ${host}.`, transitional: true };
   if (channel.state !== 'running') {
     const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.`;
-    return { state: 'FollowBroken', message: `${whyBroken(channel, host)}.${without}`, transitional: false };
+    return {
+      state: 'FollowBroken',
+      message: `${whyBroken(channel, spec.follow)}.${without}`,
+      transitional: false,
+    };
   }
-  const remarks = remarksOn(channel);
+  const remarks = remarksOn(channel, incompatibleTables(primary.answer)?.text);
   if (!isAsked && !channel.awaited)
     return {
       state: 'Following',
@@ -71,11 +76,15 @@ function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, 
   }
 }
 
-const remarksOn = ({ lagSeconds, differingAccounts: accounts }: Channel): string =>
-  (lagSeconds > 0 ? ` It is at least ${lagSeconds} s behind.` : '') +
-  (accounts.length > 0
-    ? ` Accounts are not replicated, and these differ by now: ${accounts.join(', ')}.`
-    : '');
+const remarksOn = ({ lagSeconds, differingAccounts: accounts }: Channel, tables = ''): string =>
+  [
+    lagSeconds > 0 && ` It is at least ${lagSeconds} s behind.`,
+    tables &&
+      ` A group refuses writes to these tables, so correct them on the source before they get a row: ${tables}.`,
+    accounts.length > 0 && ` Accounts are not replicated, and these differ by now: ${accounts.join(', ')}.`,
+  ]
+    .filter(Boolean)
+    .join('');
 
 /** A changed annotation makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
 export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {

@@ -7,6 +7,7 @@ import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memo
 import { faultsInMetadata } from '../desired/metadata-faults.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf, type Rule } from './conclusion.ts';
+import { refusedFollow } from './invalid-follow.ts';
 
 /**
  * A spec that cannot be. The CRD's schema refuses most mistakes at admission. This rule names the others: those that came by another way (an
@@ -73,17 +74,6 @@ function faultsOf(facts: Facts): readonly string[] {
     ...clashesIn(facts.observed.mysql),
     ...faultsInMetadata(spec),
   ];
-}
-
-/** Either would let two servers take writes to the same data. */
-function refusedFollow({ spec, follow, record, observed }: Facts): readonly string[] {
-  if (spec.follow && spec.restore)
-    return ['spec.follow and spec.restore both bring the first data: remove one'];
-  if (spec.follow && !follow && record && observed.access)
-    return ['spec.follow is for a new Mysql, and this one has data: remove it'];
-  return follow && !follow.isPromoted && !spec.follow
-    ? ['spec.follow may be removed only after the promotion: put it back, with promote: true']
-    : [];
 }
 
 /**

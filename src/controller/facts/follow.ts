@@ -34,7 +34,8 @@ export function followStatus(
   const groupName = access?.groupName ?? status?.groupName ?? '';
   return {
     ...(isFollowerGroup(groupName) && { groupName }),
-    ...(follow && { follow: progressOf(follow, status?.follow ?? {}, at) }),
+    // retained volumes may hold the promotion of an earlier Mysql
+    ...(follow && { follow: status?.bootstrap ? progressOf(follow, status.follow ?? {}, at) : {} }),
   };
 }
 

@@ -15,10 +15,12 @@ follow_source() {
     '') ;;
     0) published_news=$((published_news + 1)) ;; # perhaps promoted
     3) follow_role=SECONDARY ;;
-    *) follow_role='' ;;
+    4) follow_role=unasked; : >"$RUN/follow-result"; publish follow '' news ;;
+    *) follow_role=''; publish follow '' news ;;
   esac
   [ "$state" = ONLINE ] || { follow_role=''; return; }
   [ "$role" != "$follow_role" ] || return
+  [ "$follow_role" != unasked ] || [ -s "$CONFIG/follow" ] || return
   follow_role=$role
   : >"$RUN/follow-result"
   bash "$SCRIPTS/follow.sh" & follow_pid=$!

@@ -58,8 +58,8 @@ probe_disk() { # returns 3 when the volume is full, 4 when it fails
 # Only sessions of clients count: the server's own threads stay "waiting for handler commit" when they are idle
 obstacle_query="SELECT CASE WHEN @@global.offline_mode THEN 'OfflineMode'
   WHEN SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%') THEN 'none'
-  WHEN $(is_fenced) THEN IF(@@global.read_only, 'none', 'Unfenced')
-  WHEN @@global.read_only THEN 'PrimaryReadOnly'
+  WHEN $(is_fenced) AND NOT @@global.super_read_only THEN 'Unfenced'
+  WHEN @@global.read_only AND NOT $(is_fenced) THEN 'PrimaryReadOnly'
   WHEN EXISTS (SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'GLOBAL' AND LOCK_TYPE = 'SHARED') THEN 'GlobalReadLock'
   WHEN SUM(NAME = 'thread/sql/one_connection') >= @@global.max_connections THEN 'TooManyConnections' ELSE 'none' END,
   IF(SUM(NAME = 'thread/sql/one_connection' AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_TIME > 1
@@ -69,7 +69,8 @@ obstacle=none obstacle_looks=0 stalled_at=- stalled_looks=0
 look_at_primary() {
   ask "$obstacle_query" && [[ $row =~ ^([A-Za-z]+)\ ([-0-9]+)$ ]] || return
   local found=${BASH_REMATCH[1]} committed=${BASH_REMATCH[2]}
-  [ "$found" != Unfenced ] || found=none published_news=$((published_news + 1)) # somebody has lifted spec.readOnly by hand
+  # somebody has lifted spec.readOnly by hand
+  if [ "$found" = Unfenced ]; then found=none; publish unfenced yes news; else publish unfenced ''; fi
   [ "$found" = "$obstacle" ] || obstacle=$found obstacle_looks=0
   obstacle_looks=$((obstacle_looks + 1))
   [ "$committed" = "$stalled_at" ] || stalled_at=$committed stalled_looks=0

@@ -8,13 +8,14 @@ variable_sql() { echo "IFNULL((SELECT VARIABLE_VALUE FROM performance_schema.glo
 # A replica is read-only, and so is a group's member after a restart or a switchover. Neither means that the writes have ended
 source_query() { # source_query EXPRESSION: whether a server with Group Replication is fenced
   echo "SELECT @@server_uuid, @@server_id, CONCAT('-', $(variable_sql group_replication_group_name)), CASE WHEN NOT @@global.read_only THEN 'writable'
-    WHEN EXISTS (SELECT 1 FROM performance_schema.replication_applier_status WHERE SERVICE_STATE = 'ON' AND CHANNEL_NAME NOT LIKE 'group\_replication\_%') THEN 'replica'
+    WHEN EXISTS (SELECT 1 FROM performance_schema.replication_applier_status AS applier JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)
+      WHERE (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF') AND CHANNEL_NAME NOT LIKE 'group\_replication\_%') THEN 'replica'
     WHEN $(variable_sql group_replication_group_name) = '' OR $1 THEN 'fenced' ELSE 'member' END, REPLACE(@@global.gtid_executed, '\n', '')"
 }
 OF_ANY_SERVER=$(source_query FALSE)
 OF_A_MEMBER=$(source_query "/*!80026 $(is_fenced) AND NOT $HAS_BACKLOG AND ($(variable_sql group_replication_group_seeds) = 'standalone' OR $IS_PRIMARY) OR */ FALSE")
 MARK='^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}:1$' # src/mysql/history.ts
-source_uuid='' source_state='' source_gtids='' details_at=0 other_accounts=''
+source_uuid='' source_state='' source_gtids='' details_at=0 details_mode='' other_accounts=''
 
 look_at_source() {
   local id group
@@ -27,7 +28,10 @@ look_at_source() {
   if [ "$id" = "$own_id" ] || [ "$group" = "-$GROUP" ]; then trouble=identity; return; fi
   if has_new_timeline; then trouble=timeline; return; fi
   add_sample
-  [ "$SECONDS" -lt "$details_at" ] || { details_at=$((SECONDS + 6 * ${REPEAT:-10})); read_events; compare_accounts; }
+  [ "$SECONDS" -ge "$details_at" ] || [ "$mode" != "$details_mode" ] || return 0
+  details_at=$((SECONDS + 6 * ${REPEAT:-10})) details_mode=$mode
+  read_events
+  compare_accounts
 }
 
 # A Mysql that has lost transactions gives their GTIDs to others, which would be skipped here. It says so with a marker. The seed has left a later one

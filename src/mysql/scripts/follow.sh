@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs on a follower's primary until it is promoted or demoted: keeps the channel from the source running, and promotes when that is asked for
 # (docs/adr/0033). After each look it writes one line for the agent to publish (src/mysql/channel.ts).
-# It exits with 0 when there is nothing to follow any more, and with 3 on a secondary.
+# It exits with 0 after the promotion, with 3 on a secondary, and with 4 without settings.
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
@@ -13,9 +13,10 @@ set -uo pipefail
 GRACE=$((2 * ${REPEAT:-10})) # seconds in which a source may fail over without that being news
 LAG_STEPS=(86400 21600 3600 900 300 60 30 10) # each change wakes the function
 exec 7<> <(:)
+CLIENT_COMMAND+=("--init-command=SET sql_mode = ''") # spec.config may make a backslash a plain character
 GROUP=$(follower_group)
 PROMOTED=${GROUP:0:14}9${GROUP:15}:1 # src/mysql/follower.ts
-trouble='' trouble_since='' told=starting was_open=yes
+trouble='' trouble_since='' told=starting told_time=- was_open=yes
 
 look_at_self() { # sets `standing`, `own_id` and `own_gtids`. Until its backlog is applied, a new primary would fetch those transactions twice
   local row is_open
@@ -24,7 +25,7 @@ look_at_self() { # sets `standing`, `own_id` and `own_gtids`. Until its backlog 
     THEN 'elected' ELSE 'primary' END, @@server_id, NOT (@@global.super_read_only AND $(is_fenced)), REPLACE(@@global.gtid_executed, '\n', '')") || return
   read -r standing own_id is_open own_gtids <<<"$row"
   # accounts.sh lifts super_read_only for a moment
-  if [ "$standing $is_open $was_open" = 'primary 1 yes' ]; then
+  if [ "$standing $is_open $was_open" = 'primary 1 yes' ] && [ -s "$CONFIG/follow" ]; then
     say 'a follower takes no writes: making it read-only again'
     sql -e "SET GLOBAL super_read_only = NOT $IS_PRIMARY; DO $(member_action disable)"; sql -e 'SET GLOBAL super_read_only = ON'
   fi
@@ -32,7 +33,7 @@ look_at_self() { # sets `standing`, `own_id` and `own_gtids`. Until its backlog 
 }
 
 tell() {
-  local step lag=0 caught_up=-
+  local step lag=0
   if [ -z "$trouble" ]; then trouble_since='' told=running; else trouble_since=${trouble_since:-$SECONDS}; fi
   case $trouble in
     '') ;;
@@ -41,8 +42,9 @@ tell() {
     *) told=$trouble ;;
   esac
   for step in "${LAG_STEPS[@]}"; do [ "$lag_seconds" -lt "$step" ] || { lag=$step; break; }; done
-  [ "$told" = running ] || caught_up=${caught_up_at:--}
-  echo "$told $lag $caught_up ${awaited:--} ${other_accounts:--}" >"$RUN/follow-result"
+  # the time would move on beside an idle source, and be news at every look
+  if [ "$told" = running ]; then told_time=-; elif [ "$told_time" = - ]; then told_time=${caught_up_at:--}; fi
+  echo "$told $lag $told_time ${awaited:--} ${other_accounts:--}" >"$RUN/follow-result"
 }
 
 await_look() { # five seconds at rest. It starts no process, and ends when the settings change
@@ -61,9 +63,7 @@ while look_at_self; do
   settings=''; { read -r settings <"$CONFIG/follow"; } 2>/dev/null
   if [ -z "$settings" ] || [ "$standing" = promoted ] || [ "$standing" = secondary ]; then
     drop_channel || exit 1
-    [ "$standing" = secondary ] || exit 0
-    rm -f "$SOURCE_EVENTS"
-    exit 3
+    case $standing in promoted) exit 0 ;; secondary) rm -f "$SOURCE_EVENTS"; exit 3 ;; *) exit 4 ;; esac
   fi
   trouble='' awaited=''
   if read_source "$settings"; then look_at_source; else trouble=secret; fi

@@ -13,8 +13,9 @@ source_timeout=120 # information_schema is slow with many tables
 keep_off_data
 ! restored || exit 0
 can_follow || give_up "MySQL $MYSQLD_VERSION cannot follow another server: set spec.image to 8.0.27 or later"
-read_source "$FOLLOW_SOURCE" ||
-  give_up 'spec.follow.credentialsSecret needs the keys username and password, and spec.follow.caSecret the key ca.crt: create what is missing'
+[ -s "$FOLLOW_SECRET/username" ] && [ -s "$FOLLOW_SECRET/password" ] ||
+  give_up 'the Secret that spec.follow.credentialsSecret names is missing or incomplete: it needs the keys username and password'
+read_source "$FOLLOW_SOURCE" || give_up 'the Secret that spec.follow.caSecret names is missing or incomplete: it needs the key ca.crt'
 check_source
 
 if may_clone; then

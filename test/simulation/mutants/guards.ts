@@ -69,6 +69,14 @@ export const guards: readonly Guard[] = [
     killers: ['test/mysqld/follow-source.test.ts'],
   },
   {
+    name: 'follower-promoted-volumes',
+    against: 'after a rehearsal, a follower starts writable on stale data and counts as promoted',
+    file: 'src/controller/decide/invalid-follow.ts',
+    find: 'follow?.isPromoted && !record',
+    replace: 'false',
+    killers: ['src/controller/decide/following.test.ts'],
+  },
+  {
     name: 'fence-at-bootstrap',
     against: 'a follower, or a Mysql with spec.readOnly, takes writes after a full outage',
     file: 'src/controller/decide/full-outage.ts',
