@@ -103,6 +103,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
   can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },
   can_follow: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
+  can_follow_in_parallel: { no: '5.7.22 to 9.0.1', yes: '9.7.4' },
   can_hand_over: { no: '5.7.22 to 8.0.12', yes: '8.0.13 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },

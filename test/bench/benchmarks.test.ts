@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noCgroup } from '../mysqld/cgroup.ts';
+import { noFollower } from '../mysqld/follower.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
@@ -58,6 +59,11 @@ test('npm run bench:recovery has times and peak memory', { skip: noReplay }, asy
   const figures = JSON.parse(await lastLineOf('bench:recovery', '--data 1 --log 1000 --seconds 1'));
   for (const name of ['seconds', 'piped', 'archiverMiB', 'nodeMiB', 'mysqldMiB'])
     assert.ok(figures[name] > 0, name);
+});
+
+test('npm run bench:follow has the peak memory of a seed', { skip: noFollower || noSysbench }, async () => {
+  const figures = JSON.parse(await lastLineOf('bench:follow', '--only memory --rows 40000'));
+  for (const name of ['seconds', 'mysqld', 'mysqldump']) assert.ok(figures[name] > 0, name);
 });
 
 test('npm run image and npm run plugin name what they wrote', async () => {

@@ -5,6 +5,7 @@ import { eventually } from '../support/eventually.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { assertEqualData, cutOver, fill, load } from './cutover.ts';
 import { noFollower } from './follower.ts';
+import { atLeast } from './installation.ts';
 import { MOVER, Outside } from './outside.ts';
 import { sqlAs } from './pod.ts';
 import { Site } from './site.ts';
@@ -63,6 +64,14 @@ describe('a migration by dump', {
     await assert.rejects(here('CREATE DATABASE mine'), { errno: 1290 });
     assert.deepEqual(await here("SHOW DATABASES LIKE 'later'"), []);
     assert.match(await site.kubectl(['get', 'events']), /Copied 127.0.0.1 by a dump\.\s*$/m);
+  });
+
+  test('applies with one worker where several can deadlock with a joining member', async () => {
+    const [{ channel, others } = assert.fail()] = await here(
+      "SELECT COUNT(*) AS channel, @@replica_parallel_workers AS others FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = 'follow'",
+    );
+    assert.equal(channel, atLeast('9.7.4') ? others : 1);
+    assert.ok(Number(others) > 1);
   });
 
   test('keeps its own accounts when the source changes accounts of their names', async () => {

@@ -77,13 +77,22 @@ may_retry() {
 }
 start_channel() {
   drop_channel &&
-    start_threads "CHANGE REPLICATION SOURCE TO SOURCE_HOST = $(quoted "$source_host"), SOURCE_PORT = $source_port, SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1,
+    with_applier start_threads "CHANGE REPLICATION SOURCE TO SOURCE_HOST = $(quoted "$source_host"), SOURCE_PORT = $source_port, SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1,
       SOURCE_SSL_CA = $(quoted "$source_ca"), SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 $FOR; $FILTER; START REPLICA"
+}
+# Parallel workers can deadlock with a member that joins, and only a restart of the primary ends that. A channel reads their number when it starts
+with_applier() { # with_applier COMMAND…
+  local workers status
+  if can_follow_in_parallel || [[ $(<"$CONFIG/my.cnf") = *_parallel_workers* ]]; then "$@"; return; fi
+  workers=$(sql -e 'SELECT @@global.replica_parallel_workers; SET GLOBAL replica_parallel_workers = 1') || return
+  "$@"; status=$?
+  sql -e "SET GLOBAL replica_parallel_workers = $workers"
+  return "$status"
 }
 # start_threads STATEMENTS, which end in START. The password is not stored. Whoever hands the primary over holds the lock (stop.sh, src/mysql/channel.ts)
 start_threads() {
   local said
-  said=$(sql 2>&1 < <(printf '%s;\n' "SET sql_mode = ''" "SET @only = (SELECT 1 UNION SELECT GET_LOCK('$FOLLOW_LOCK', 0) AND $IS_PRIMARY)" \
+  said=$(sql 2>&1 < <(printf '%s;\n' "SET @only = (SELECT 1 UNION SELECT GET_LOCK('$FOLLOW_LOCK', 0) AND $IS_PRIMARY)" \
     "$1 USER = $(quoted "$source_user") PASSWORD = $(quoted "$source_password") $FOR")) && { say "replicating from $source_host"; return; }
   said=$(error_number "$said")
   [ "$said" = 1242 ] || trouble=channel:$said:

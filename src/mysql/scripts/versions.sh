@@ -25,6 +25,7 @@ can_clone() { at_least 8.0.17; }
 can_count_errors() { at_least 8.0.0; } # by session, in performance_schema
 can_prove_role() { at_least 8.0.14; } # by group_replication_consistency
 can_follow() { at_least 8.0.27; }
+can_follow_in_parallel() { at_least 9.7.4; } # the oldest server known to have the fix of MySQL bug 35206392
 can_hand_over() { at_least 8.0.13; } # older groups take no order about their primary
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
