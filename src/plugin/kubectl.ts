@@ -106,6 +106,11 @@ export class Kubectl {
     });
   }
 
+  /** Merges these fields into the spec of a Mysql. */
+  async patchSpec(name: string, spec: object): Promise<void> {
+    await this.text(['patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec })]);
+  }
+
   async json<T>(...args: readonly string[]): Promise<T> {
     const text = await this.text([...args, '-o', 'json']);
     try {

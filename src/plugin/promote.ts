@@ -20,14 +20,7 @@ export async function promote(kubectl: Kubectl, name: string): Promise<string> {
       `${name} has spec.${readOnly ? 'readOnly' : 'paused'}, and would not become writable: remove that first`,
     );
   if (!isPromoted(mysql)) {
-    await kubectl.text([
-      'patch',
-      'mysql',
-      name,
-      '--type=merge',
-      '-p',
-      '{"spec":{"follow":{"promote":true}}}',
-    ]);
+    await kubectl.patchSpec(name, { follow: { promote: true } });
     console.error(
       'The promotion goes on when you press Ctrl-C. To call it off, set spec.follow.promote to false',
     );

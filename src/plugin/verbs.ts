@@ -92,14 +92,7 @@ async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise
   const ordinal = parsePodName(pod)?.ordinal;
   if (!name || ordinal === undefined || pod !== podName(name, ordinal))
     throw new Trouble('say the Mysql and the pod, as in kubectl mysql primary shop shop-1');
-  await kubectl.text([
-    'patch',
-    'mysql',
-    name,
-    '--type=merge',
-    '-p',
-    JSON.stringify({ spec: { primary: ordinal } }),
-  ]);
+  await kubectl.patchSpec(name, { primary: ordinal });
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', name),
     seconds: 180,

@@ -10,7 +10,6 @@ check_source() {
   local index message
   read_variables
   check_version
-  [[ ${theirs[version]} != 5.* && ${theirs[version]} != *MariaDB* ]] || give_up "${obstacles[0]}" # the other queries would fail there
   check_log
   check_privileges
   check_settings
@@ -38,8 +37,8 @@ read_variables() {
 }
 
 check_version() {
-  if [[ ${theirs[version]} = 5.* || ${theirs[version]} = *MariaDB* ]]; then
-    obstacles+=("$source_host runs ${theirs[version]}, and only MySQL 8.0 or later can be followed: use kubectl mysql import instead")
+  if [[ ${theirs[version]} = 5.* || ${theirs[version]} = *MariaDB* ]]; then # the other checks would fail there
+    give_up "$source_host runs ${theirs[version]}, and only MySQL 8.0 or later can be followed: use kubectl mysql import instead"
   elif ! can_replicate_from "$their_version"; then
     obstacles+=("It runs MySQL $their_version, and this is $MYSQLD_VERSION: set spec.image to its series or the next one")
   fi
@@ -87,9 +86,9 @@ name_some() { # name_some NAME FROM…: sets `answer` to the first of these name
   [ -n "$answer" ]
 }
 check_tables() {
-  local name="CONCAT(TABLE_SCHEMA, '.', TABLE_NAME)" tables="FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ($SYSTEM_SCHEMAS) AND TABLE_TYPE = 'BASE TABLE'"
-  ! name_some "$name" "$tables AND ENGINE <> 'InnoDB'" || obstacles+=("A group needs InnoDB tables: run ALTER TABLE … ENGINE = InnoDB on $answer")
-  ! name_some "$name" "$tables AND (TABLE_SCHEMA, TABLE_NAME) NOT IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
+  local name="CONCAT(TABLE_SCHEMA, '.', TABLE_NAME)"
+  ! name_some "$name" "$BASE_TABLES AND ENGINE <> 'InnoDB'" || obstacles+=("A group needs InnoDB tables: run ALTER TABLE … ENGINE = InnoDB on $answer")
+  ! name_some "$name" "$BASE_TABLES AND (TABLE_SCHEMA, TABLE_NAME) NOT IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
     WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) <> 'YES')" ||
     obstacles+=("A group needs a primary key in every table: add one to $answer")
 }

@@ -2,7 +2,6 @@
 # Streams a dump of the source into the private server. mysqldump tells the GTIDs of its snapshot only under the global read lock, which managed
 # services refuse. So another session locks all tables, reads the GTIDs, and lets go as soon as the snapshot has begun.
 SILENT=${SILENT:-60} # seconds to wait for a source that does not answer
-BASE_TABLES="FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ($SYSTEM_SCHEMAS) AND TABLE_TYPE = 'BASE TABLE'"
 
 load_dump() { # sets `executed`
   local before line name databases=() loader

@@ -2,6 +2,7 @@
 # The server of spec.follow, for the seed Job and for a follower's primary.
 SOURCE_CA=$FOLLOW_SECRET/ca.crt
 SYSTEM_SCHEMAS="'mysql', 'sys', 'information_schema', 'performance_schema'"
+BASE_TABLES="FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ($SYSTEM_SCHEMAS) AND TABLE_TYPE = 'BASE TABLE'"
 # Not ours, and not those with which a provider runs its service
 USER_ACCOUNTS="user NOT IN ('', 'root', 'mysql', 'mysql_operator', 'mysql_replication', 'mysql_metrics')
   AND NOT REGEXP_LIKE(CONVERT(user USING utf8mb4), '^(mysql[.]|rds.*admin|cloudsql(?!superuser)|azure_superuser)')"
