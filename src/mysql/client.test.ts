@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { CERTIFICATES } from '../../test/support/pair.ts';
-import { scriptedServer } from '../../test/support/scripted-server.ts';
+import { SCRIPTED_UUID, scriptedServer } from '../../test/support/scripted-server.ts';
 import { MysqlMembers } from './client.ts';
 import type { Access, Member } from './members.ts';
 
@@ -103,14 +103,16 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   );
 });
 
-test('a member begins a history before it starts the group, and clients can write nothing in between', async () => {
-  await using server = await scriptedServer('8.4.3', (statement) =>
-    statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined,
-  );
+test('a member in ERROR is stopped, then begins a history and starts the group; clients can write nothing in between', async () => {
+  await using server = await scriptedServer('8.4.3', (statement) => {
+    if (statement.includes('MEMBER_STATE')) return { id: SCRIPTED_UUID, state: 'ERROR' };
+    return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+  });
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
-  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|START/.test(one));
+  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|START|STOP/.test(one));
   assert.deepEqual(told, [
+    'STOP GROUP_REPLICATION',
     'SET GLOBAL super_read_only = OFF',
     "SET SESSION gtid_next = 'abc:1'",
     'BEGIN',

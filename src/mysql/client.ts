@@ -75,6 +75,7 @@ export class MysqlMembers implements Members {
     return this.#order('bootstrap', member, access, signal, async (session) => {
       if (await isInGroup(session)) return;
       const { server } = session;
+      await clearError(session);
       const executed = await executedOn(session);
       if (executed !== expected) {
         throw new Retryable(
@@ -110,6 +111,7 @@ export class MysqlMembers implements Members {
       const { server, dialect } = session;
       const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
+      await clearError(session);
       await prepare(session, access, this.#addresses(seeds, stack));
       await this.#speak(stack, member, session);
       if (group) {
@@ -267,6 +269,11 @@ async function isInGroup(session: Session): Promise<boolean> {
   );
 }
 
+/** Until it is stopped, a member in ERROR refuses to start, to commit a mark and to change its member actions. */
+async function clearError(session: Session): Promise<void> {
+  if ((await ownState(session)) === 'ERROR') await session.server.query('STOP GROUP_REPLICATION');
+}
+
 const executedOn = async ({ server }: Session): Promise<string> =>
   compact((await rows(server, 'SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
@@ -289,8 +296,6 @@ async function mark({ server }: Session, history: string): Promise<void> {
 /** Sets what a start needs and the server does not keep up to date by itself: the seeds and the account for recovery. */
 async function prepare(session: Session, { replication }: Access, seeds: string): Promise<void> {
   const { server, dialect } = session;
-  // a member in ERROR must be stopped before it can start again
-  if ((await ownState(session)) === 'ERROR') await server.query('STOP GROUP_REPLICATION');
   // an earlier bootstrap may have been cut short before it switched this off
   await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
   await server.query(`SET GLOBAL group_replication_group_seeds = ${server.escape(seeds)}`);

@@ -34,8 +34,6 @@ async function setAction({ server }: Session, isToFence: boolean): Promise<void>
 /** On a member that is about to start its group. Its data may be a backup of a fenced Mysql, or older than the spec. */
 export async function fenceBeforeStart(session: Session, isToFence: boolean): Promise<void> {
   if (((await isFenced(session)) ?? isToFence) === isToFence) return;
-  // a member in ERROR refuses the change
-  await session.server.query('STOP GROUP_REPLICATION');
   await session.server.query('SET GLOBAL super_read_only = OFF');
   try {
     await setAction(session, isToFence);

@@ -300,6 +300,23 @@ export function membersKeepTheContract(
     assert.equal((await answer(group, a)).peers.length, 3);
   });
 
+  test('a survivor that has given up begins a history and a fenced group, without a restart', async () => {
+    await using group = await makeGroup();
+    const [a, b, c] = group.all;
+    await three(group);
+    await Promise.all([group.pause(b), group.pause(c)]);
+    const { executed } = await group.until('it gives up', 60, async () => {
+      const told = await answer(group, a);
+      return told.state === 'ERROR' && told.superReadOnly && told;
+    });
+    const history = newHistory(new Date(), parseGtidSet(executed), 'a');
+    const readOnly = !lacks('member actions', '8.0.26');
+    await group.members.bootstrap(a, group.access, { expected: executed, history, readOnly }, signal);
+    const after = await online(group, a);
+    assert.equal(historyOf(parseGtidSet(after.executed)), history);
+    assert.equal(await group.write(a), !readOnly);
+  });
+
   test('a group of one is halted by a joiner that dies before a view shows it, until its server is started anew', {
     skip: lacks('sign of a halted group', '8.1.0'),
   }, async () => {
