@@ -51,9 +51,10 @@ story('without the event source the function sees nothing, and one resync makes 
   await at.apply(lightMysql('changed', { size: 2 }), lightMysql('deleted'));
   await at.until('changed', 'WaitingForPods', 60);
   await at.until('deleted', 'WaitingForPods', 60);
-  await asleep();
   await scaleAdapter(0);
   try {
+    // the adapter reports the end of its own pod
+    await asleep();
     const passes = at.passes().length;
     await at.apply(lightMysql('made'));
     await at.kubectl('scale', 'mysql', 'changed', '--replicas=1');
