@@ -7,7 +7,7 @@ import type { Story } from '../support/story.ts';
 export interface Rule {
   readonly alert: string;
   readonly expr: string;
-  readonly for: string;
+  readonly for?: string;
 }
 
 interface Relabeling {
@@ -57,7 +57,7 @@ export async function startPrometheus(at: Story, patience: number): Promise<Prom
   const { rules, podMonitor, stateMetrics } = await manifests();
   const shorter = rules.map((rule) => ({
     ...rule,
-    for: `${Math.round(seconds(rule.for) * patience)}s`,
+    for: `${Math.round(seconds(rule.for ?? '0s') * patience)}s`,
     // the ages that a condition or a resync may have
     expr: rule.expr.replace(/> (\d{3,})\b/g, (_, age) => `> ${Number(age) * patience}`),
   }));

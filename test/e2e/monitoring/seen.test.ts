@@ -61,6 +61,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
     await at.apply(
       realMysql('shop', { storage, sleep: { afterIdle: '1h' } }),
       lightMysql('asleep', { size: 0, backup }),
+      lightMysql('standby', { paused: true, follow: { host: 'shop', credentialsSecret: 'source' } }),
     );
     await at.until('shop', 'Healthy', 300);
     await resyncNow();
@@ -76,6 +77,8 @@ describe('Prometheus', { concurrency: 1 }, () => {
       if (absent.length > 0) throw new Error(`there are no samples of ${absent.join(', ')}`);
       return true;
     });
+    // it is not Ready, so each resync would wake the function
+    await at.kubectl('delete', 'mysql', 'standby');
   });
 
   test('sees a new primary when the old one is killed', { timeout: 10 * MINUTE }, async () => {
