@@ -18,7 +18,7 @@ Runs every suite, which takes hours. The last line lists what was left out for l
   --kubeconfig FILE           a cluster with Knative that the tests may disturb; see npm run test:cluster -- --help
   --mysql-images NAME,...     oldest first (mysql:8.4,mysql:9.7)
   --s3-image NAME             (versity/versitygw:v1.8.0)
-  --prometheus-image NAME, --state-metrics-image NAME
+  --exporter-image NAME, --prometheus-image NAME, --state-metrics-image NAME
   --help                      this text`;
 
 const OPTIONS = {
@@ -28,6 +28,7 @@ const OPTIONS = {
   kubeconfig: { type: 'string' },
   'mysql-images': { type: 'string', default: 'mysql:8.4,mysql:9.7' },
   's3-image': { type: 'string', default: 'versity/versitygw:v1.8.0' },
+  'exporter-image': { type: 'string' },
   'prometheus-image': { type: 'string' },
   'state-metrics-image': { type: 'string' },
 } as const;
