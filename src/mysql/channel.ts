@@ -17,7 +17,7 @@ const STATES = [
   'purged',
   'applier',
 ] as const;
-const AWAITED = ['writable', 'replica', 'member', 'moving', 'applying', 'channel'] as const;
+const AWAITED = ['writable', 'replica', 'follower', 'member', 'moving', 'applying', 'channel'] as const;
 
 export interface Channel {
   readonly state: (typeof STATES)[number];

@@ -12,10 +12,11 @@ import { freePorts } from './pod.ts';
 describe('a follower', { skip: noFollower }, () => {
   let follower: Follower;
   before(async () => {
-    follower = await aFollower(1, [
+    const tables = [
       'CREATE TABLE app.wide (id INT PRIMARY KEY, body LONGTEXT)',
       'CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY DO DO 0',
-    ]);
+    ];
+    follower = await aFollower(1, tables, { storage: { size: '512Mi' } });
   });
   after(() => follower?.[Symbol.asyncDispose]());
 
@@ -57,6 +58,28 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.sql('SELECT LENGTH(body) AS bytes FROM app.wide'), [{ bytes: 700_000 }]);
   });
 
+  test('stops receiving while its relay log is large, and misses nothing', async () => {
+    const { source } = follower;
+    const HOLD = 'DO SLEEP(120)';
+    const holder = () => follower.sql(`SELECT id FROM information_schema.PROCESSLIST WHERE info = '${HOLD}'`);
+    const held = follower.sql('LOCK TABLES app.wide READ', HOLD).catch(() => undefined);
+    const { id } = await eventually('the applier is held up', 10, async () => (await holder())[0]);
+    await source.sql(
+      ...Array.from(
+        { length: 100 },
+        (_, n) => `INSERT INTO app.wide VALUES (${n + 2}, REPEAT('x', 1 << 20))`,
+      ),
+    );
+    await eventually('the receiver is stopped', 30, async () => {
+      const [status] = await follower.sql("SHOW REPLICA STATUS FOR CHANNEL 'follow'");
+      return status?.Replica_IO_Running === 'No' && status.Last_IO_Errno === 0;
+    });
+    await follower.sql(`KILL ${id}`);
+    await held;
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide'), [{ count: 101 }]);
+  });
+
   test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
     const { site, source } = follower;
     await source.sql(
@@ -94,10 +117,22 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.ids(), before);
   });
 
-  test('with its source gone is promoted only by the annotation, and enables the events that it knew of', async () => {
-    const { site, source } = follower;
+  test('does not count as fenced for a follower of its own, although it is read-only and has no channel', async () => {
+    const { site, source, follow } = follower;
     await source.kill();
     await site.until('db', 'FollowBroken', /cannot be reached/);
+    await follower.sql('STOP REPLICA');
+    await site.setSecret('copied', MOVER);
+    await site.apply('next', {
+      size: 1,
+      follow: { ...follow, port: await site.port('db'), credentialsSecret: 'copied', promote: true },
+    });
+    await site.until('next', 'Promoting', /is a follower itself/);
+    await site.remove('next');
+  });
+
+  test('with its source gone is promoted only by the annotation, and enables the events that it knew of', async () => {
+    const { site } = follower;
     await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
     await site.kubectl(['annotate', 'mysql', 'db', `${ANNOTATION.acceptDataLoss}=source`]);
     await site.until('db', 'Healthy');

@@ -60,6 +60,8 @@ function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, 
         `${host} is read-only, but replicates from another server: fence that one, then run STOP REPLICA`,
         false,
       ];
+    case 'follower':
+      return [`${host} is a follower itself: promote it first, then set spec.readOnly on it`, false];
     case 'member':
       return [
         `${host} is read-only, but its group may not be: set spec.readOnly on a Mysql; on another group, follow the primary and disable the member action mysql_disable_super_read_only_if_primary`,

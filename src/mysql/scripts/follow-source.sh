@@ -5,12 +5,15 @@ IS_PRIMARY="EXISTS (SELECT 1 FROM performance_schema.replication_group_members W
 HAS_BACKLOG="EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_applier'
   AND NOT GTID_SUBSET(RECEIVED_TRANSACTION_SET, @@global.gtid_executed))"
 variable_sql() { echo "IFNULL((SELECT VARIABLE_VALUE FROM performance_schema.global_variables WHERE VARIABLE_NAME = '$1'), '')"; }
-# A replica is read-only, and so is a group's member after a restart or a switchover. Neither means that the writes have ended
+GROUP_NAME=$(variable_sql group_replication_group_name)
+IS_FOLLOWER="SUBSTRING($GROUP_NAME, 15, 1) = '8' AND NOT LOCATE(INSERT($GROUP_NAME, 15, 1, '9'), @@global.gtid_executed)" # src/mysql/follower.ts
+# A replica is read-only, and so are a follower that has no channel just now and a group's member after a restart or a switchover.
+# None of that means that the writes have ended
 source_query() { # source_query EXPRESSION: whether a server with Group Replication is fenced
-  echo "SELECT @@server_uuid, @@server_id, CONCAT('-', $(variable_sql group_replication_group_name)), CASE WHEN NOT @@global.read_only THEN 'writable'
+  echo "SELECT @@server_uuid, @@server_id, CONCAT('-', $GROUP_NAME), CASE WHEN NOT @@global.read_only THEN 'writable' WHEN $IS_FOLLOWER THEN 'follower'
     WHEN EXISTS (SELECT 1 FROM performance_schema.replication_applier_status AS applier JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)
       WHERE (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF') AND CHANNEL_NAME NOT LIKE 'group\_replication\_%') THEN 'replica'
-    WHEN $(variable_sql group_replication_group_name) = '' OR $1 THEN 'fenced' ELSE 'member' END, REPLACE(@@global.gtid_executed, '\n', '')"
+    WHEN $GROUP_NAME = '' OR $1 THEN 'fenced' ELSE 'member' END, REPLACE(@@global.gtid_executed, '\n', '')"
 }
 OF_ANY_SERVER=$(source_query FALSE)
 OF_A_MEMBER=$(source_query "/*!80026 $(is_fenced) AND NOT $HAS_BACKLOG AND ($(variable_sql group_replication_group_seeds) = 'standalone' OR $IS_PRIMARY) OR */ FALSE")

@@ -69,6 +69,14 @@ export const guards: readonly Guard[] = [
     killers: ['test/mysqld/follow-source.test.ts'],
   },
   {
+    name: 'promotion-of-a-chain',
+    against: 'a follower is promoted while its source, a follower too, is between two channels',
+    file: 'src/mysql/scripts/follow-source.sh',
+    find: "WHEN $IS_FOLLOWER THEN 'follower'",
+    replace: '',
+    killers: ['test/mysqld/follow-source.test.ts'],
+  },
+  {
     name: 'follower-promoted-volumes',
     against: 'after a rehearsal, a follower starts writable on stale data and counts as promoted',
     file: 'src/controller/decide/invalid-follow.ts',
@@ -497,6 +505,14 @@ export const guards: readonly Guard[] = [
     file: 'src/mysql/client.ts',
     find: '      if (history) await mark(session, history);\n',
     replace: '',
+    killers: ['src/mysql/client.test.ts'],
+  },
+  {
+    name: 'stop-before-mark',
+    against: 'a survivor in ERROR never bootstraps the group',
+    file: 'src/mysql/client.ts',
+    find: 'await clearError(session);\n      const executed',
+    replace: 'const executed',
     killers: ['src/mysql/client.test.ts'],
   },
   {
