@@ -156,8 +156,9 @@ rm -f "$STATE"
 [ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then
   why=$(<"$RUN/error")
-  ! refuses_setting || give_up "mysqld does not take its settings: $why"
   zone=$(refused_zone)
+  [[ $why != *'default time zone'* ]] || why=${zone:-$why} # ours names the way out
+  ! refuses_setting || give_up "mysqld does not take its settings: $why"
   [ -z "$zone" ] || give_up "mysqld does not take its settings: $zone"
   ! lacks_room || give_up 'its volume is full: raise spec.storage.size'
   [ -z "$why" ] || give_up "$why"
