@@ -117,14 +117,20 @@ describe('a member that the group refuses every time', { skip: noMysqld }, () =>
 describe('a member that cannot start a group', { skip: noMysqld }, () => {
   test('is tried less and less often while the status tells the reason', async () => {
     await using machine = await Machine.create();
-    const pod = await machine.started(0);
-    const operator = operatorOf([pod]);
+    // one member alone would run without a group
+    const pods = [await machine.started(0), await machine.started(1)];
+    const restartWith = async (config: Parameters<Pod['configure']>[0]) => {
+      for (const pod of pods) {
+        await pod.configure(config);
+        await pod.replace();
+        await answers(pod);
+      }
+    };
+    const operator = operatorOf(pods);
     operator.apply();
     await operator.until('Healthy');
-    await pod.sql('CREATE DATABASE app');
-    await pod.configure({ replica_preserve_commit_order: 'OFF' });
-    await pod.replace();
-    await answers(pod);
+    await operator.labelled()?.sql('CREATE DATABASE app');
+    await restartWith({ replica_preserve_commit_order: 'OFF' });
     const { message } = await eventually('nothing is left to do', 120, async () => {
       const pass = await operator.until('FullOutage');
       return !pass.again && pass;
@@ -133,8 +139,7 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
       message,
       /^The group cannot be bootstrapped: .* requires replica-preserve-commit-order to be set to ON/,
     );
-    await pod.configure({});
-    await pod.replace();
+    await restartWith({});
     await operator.until('Healthy');
   });
 });

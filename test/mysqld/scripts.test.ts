@@ -424,10 +424,11 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     const members = membersOf(...pods);
     await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
     await members.join(second.member, ACCESS, [first.member], signal);
+    // stop.sh counts the members by the agent's last look, as the probe does
     await eventually(
       'both are ready',
       60,
-      async () => (await probe(first)).ready && (await probe(second)).ready,
+      async () => /0 of 2 unreachable/.test((await probe(first)).stdout) && (await probe(second)).ready,
     );
     const way = atLeast('8.0.13') ? /handing over to / : /leaving the group/;
     assert.match((await first.run('stop.sh')).stderr, way);
