@@ -51,8 +51,9 @@ async function serverWithData(machine: Machine): Promise<Pod> {
   return pod;
 }
 
-/** Keeps a donor busy with a slow clone into another server: it can serve only one. */
-async function busy(server: Pod, other: Pod): Promise<AsyncDisposable> {
+/** Keeps a donor busy with a clone into another server: it can serve only one. */
+async function busy(machine: Machine, server: Pod): Promise<AsyncDisposable> {
+  const other = await machine.started(2);
   const connection = await other.connect();
   const [folder, password] = [join(other.folder, 'clone'), connection.escape(ACCESS.replication.password)];
   await connection.query(
@@ -63,7 +64,14 @@ async function busy(server: Pod, other: Pod): Promise<AsyncDisposable> {
   );
   clone.catch(() => undefined);
   await eventually('it copies', 30, async () => existsSync(join(folder, '#clone')));
-  return { [Symbol.asyncDispose]: () => other.kill() };
+  // the bandwidth limit alone holds so little data up for seconds only
+  await other.signal('SIGSTOP');
+  return {
+    async [Symbol.asyncDispose]() {
+      await other.kill();
+      await machine.remove([other]);
+    },
+  };
 }
 
 describe('a copy of a live group', { skip }, () => {
@@ -164,7 +172,7 @@ describe('clone.sh', { skip }, () => {
     const job = await jobFor(machine);
     await leave(job, 'donors', [donor(server), `127.0.0.1:${gone}`, donor(other)].join('\n'));
     {
-      await using _ = await busy(server, other);
+      await using _ = await busy(machine, server);
       await job.finish('clone.sh');
     }
     assert.match(job.log, /no copy from \S+: ERROR 3862 .* 3634 : Too many concurrent clone operations/);
@@ -176,15 +184,17 @@ describe('clone.sh', { skip }, () => {
   });
 
   test('waits while all donors are busy', async () => {
-    const other = await machine.started(1);
     const job = await jobFor(machine, server);
     {
-      await using _ = await busy(server, other);
+      await using _ = await busy(machine, server);
       job.start('clone.sh');
-      await eventually('it waits', 60, async () => (job.log.match(/Too many/g)?.length ?? 0) > 1);
+      await eventually('it waits', 60, async () => {
+        assert.match(job.log, /Too many.*Too many/s);
+        return true;
+      });
     }
     await job.finished();
-    await machine.remove([job, other]);
+    await machine.remove([job]);
   });
 
   test('begins anew with another donor when one vanishes during the copy', async () => {
