@@ -63,7 +63,7 @@ describe('a follower', { skip: noFollower }, () => {
     const HOLD = 'DO SLEEP(120)';
     const holder = () => follower.sql(`SELECT id FROM information_schema.PROCESSLIST WHERE info = '${HOLD}'`);
     const held = follower.sql('LOCK TABLES app.wide READ', HOLD).catch(() => undefined);
-    const { id } = await eventually('the applier is held up', 10, async () => (await holder())[0]);
+    const { id } = await eventually('the applier is held up', 10, async () => (await holder())[0] ?? false);
     await source.sql(
       ...Array.from(
         { length: 100 },
