@@ -541,7 +541,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
 
   /**
    * The signal that ends a server whose group has so many members, and is halted (1) or not (0) in one look after the other, over and over again.
-   * SIGKILL comes from the watch. SIGTERM comes after sixty questions, if the server still runs then.
+   * SIGKILL comes from the watch. SIGTERM comes after eight looks or 200 questions, if the server still runs then.
    */
   const endOf = async (members: number, looks: string): Promise<NodeJS.Signals> => {
     using pod = aPod();
@@ -552,7 +552,7 @@ describe('watch.sh, the watch in a member’s pod', () => {
       MYSQL,
       `#!/bin/bash
       looks=${looks} look=0
-      for question in {1..60}; do read -r query; case $query in
+      for question in {1..200}; do [ "$look" -lt 8 ] || break; read -r query; case $query in
         *Gr_last_consensus*) echo "\${looks:look++ % \${#looks}:1}" ;;
         *) printf 'ONLINE\tPRIMARY\t0\t${members}\n' ;;
       esac; done
