@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ANNOTATION } from '../../src/api/names.ts';
+import type { Config } from '../../src/mysql/options.ts';
 import { eventually } from '../support/eventually.ts';
 import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
@@ -119,7 +120,7 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
     await using machine = await Machine.create();
     // one member alone would run without a group
     const pods = [await machine.started(0), await machine.started(1)];
-    const restartWith = async (config: Parameters<Pod['configure']>[0]) => {
+    const restartWith = async (config: Config) => {
       for (const pod of pods) {
         await pod.configure(config);
         await pod.replace();
@@ -129,7 +130,7 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
     const operator = operatorOf(pods);
     operator.apply();
     await operator.until('Healthy');
-    await operator.labelled()?.sql('CREATE DATABASE app');
+    await (operator.labelled() ?? assert.fail('no primary')).sql('CREATE DATABASE app');
     await restartWith({ replica_preserve_commit_order: 'OFF' });
     const { message } = await eventually('nothing is left to do', 120, async () => {
       const pass = await operator.until('FullOutage');

@@ -62,16 +62,10 @@ async function busy(machine: Machine, server: Pod): Promise<AsyncDisposable> {
   const clone = connection.query(
     `CLONE INSTANCE FROM mysql_replication@'127.0.0.1':${server.port} IDENTIFIED BY ${password} DATA DIRECTORY = '${folder}' REQUIRE SSL`,
   );
-  clone.catch(() => undefined);
-  await eventually('it copies', 30, async () => existsSync(join(folder, '#clone')));
+  await Promise.race([clone, eventually('it copies', 30, async () => existsSync(join(folder, '#clone')))]);
   // the bandwidth limit alone holds so little data up for seconds only
   await other.signal('SIGSTOP');
-  return {
-    async [Symbol.asyncDispose]() {
-      await other.kill();
-      await machine.remove([other]);
-    },
-  };
+  return { [Symbol.asyncDispose]: () => machine.remove([other]) };
 }
 
 describe('a copy of a live group', { skip }, () => {

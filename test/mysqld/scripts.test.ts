@@ -425,11 +425,10 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
     await members.join(second.member, ACCESS, [first.member], signal);
     // stop.sh counts the members by the agent's last look, as the probe does
-    await eventually(
-      'both are ready',
-      60,
-      async () => /0 of 2 unreachable/.test((await probe(first)).stdout) && (await probe(second)).ready,
-    );
+    await eventually('both are ready', 60, async () => {
+      const { ready, stdout } = await probe(first);
+      return ready && /0 of 2 unreachable/.test(stdout) && (await probe(second)).ready;
+    });
     const way = atLeast('8.0.13') ? /handing over to / : /leaving the group/;
     assert.match((await first.run('stop.sh')).stderr, way);
     // where there is no order, the election takes another moment
