@@ -2,7 +2,8 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../../../src/tools/command.ts';
-import { type Guard, guards } from './guards.ts';
+import type { Guard } from './guard.ts';
+import { guards } from './guards.ts';
 import { Copy } from './mutate.ts';
 
 const HELP = `npm run mutants -- [options]

@@ -1,0 +1,29 @@
+/** Guards: the binary log. */
+import type { Guard } from '../guard.ts';
+
+export const binlog: readonly Guard[] = [
+  {
+    name: 'whole-transactions',
+    against: 'half a transaction counts as read, when an administrator ends the reading with KILL QUERY',
+    file: 'src/mysql/binlog/dump.ts',
+    find: 'if (this.#scanner.bytes < this.#least)',
+    replace: 'if (this.#least < 0)',
+    killers: ['src/mysql/binlog/dump.test.ts'],
+  },
+  {
+    name: 'joint-of-logs',
+    against: 'a replay compares the numbers of two logs, and changes rows before they are there',
+    file: 'src/mysql/binlog/dump.ts',
+    find: ', this.#previousGtids, this.#rotate]',
+    replace: ', this.#previousGtids]',
+    killers: ['src/mysql/binlog/dump.test.ts'],
+  },
+  {
+    name: 'silent-log',
+    against: 'the archive waits for a member that has vanished, while others could tell the same',
+    file: 'src/mysql/binlog/patience.ts',
+    find: 'setTimeout(giveUp, silence)',
+    replace: 'undefined',
+    killers: ['src/mysql/binlog/patience.test.ts'],
+  },
+];

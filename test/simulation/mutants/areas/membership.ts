@@ -1,0 +1,71 @@
+/** Guards: who is in the group. */
+import type { Guard } from '../guard.ts';
+
+const GROUP = [
+  'src/mysql/group.test.ts',
+  'src/controller/facts/standing.test.ts',
+  'src/controller/decide/duties.test.ts',
+];
+
+export const membership: readonly Guard[] = [
+  {
+    name: 'majority',
+    against: 'one member that believes in a group makes a primary',
+    file: 'src/mysql/group.ts',
+    find: '\n    .filter((group) => group.reporters.length * 2 > group.peers.length)',
+    replace: '',
+    killers: GROUP,
+  },
+  {
+    name: 'sees-majority',
+    against: 'members that have lost the others still count',
+    file: 'src/mysql/group.ts',
+    find: 'inSomeGroup(answer) && seesMajority(answer)',
+    replace: 'inSomeGroup(answer)',
+    killers: GROUP,
+  },
+  {
+    name: 'own-word',
+    against: 'a server that was restarted stays in the Services while the others still list it',
+    file: 'src/controller/facts/standing.ts',
+    find: '!pod || (answer && !inSomeGroup(answer)) ? undefined',
+    replace: '!pod ? undefined',
+    killers: GROUP,
+  },
+  {
+    name: 'blind-labels',
+    against: 'the Services lose their members when nobody answers us',
+    file: 'src/controller/decide/duties.ts',
+    find: 'return standing.answer && !up ? NONE : undefined;',
+    replace: 'return up ? undefined : NONE;',
+    killers: ['src/controller/decide/duties.test.ts'],
+  },
+  {
+    name: 'live-membership',
+    against: 'an outage is judged by spec.size: a member that holds the last writes is not asked',
+    file: 'src/controller/facts/facts.ts',
+    find: 'standings.filter((standing) => standing.ordinal < replicas)',
+    replace: 'standings.filter((standing) => standing.ordinal < mysql.spec.size)',
+    killers: [
+      'src/controller/decide/full-outage.test.ts',
+      'src/controller/decide/scaling.test.ts',
+      'src/controller/decide/membership.test.ts',
+    ],
+  },
+  {
+    name: 'noted-members',
+    against: 'a cluster that wakes with fewer members does not ask those that had the last writes',
+    file: 'src/controller/decide/hibernating.ts',
+    find: 'membership: { replicas: 0, noted: Math.max(replicas, noted) },',
+    replace: 'membership: { replicas: 0 },',
+    killers: ['src/controller/decide/hibernation.test.ts', 'src/controller/decide/membership.test.ts'],
+  },
+  {
+    name: 'kept-volumes',
+    against: 'a StatefulSet that is created again leaves out members whose volumes hold the last writes',
+    file: 'src/controller/facts/membership.ts',
+    find: 'noted ?? Math.max(size, Math.min(withVolumes, MOST_MEMBERS))',
+    replace: 'noted ?? size',
+    killers: ['src/controller/decide/membership.test.ts'],
+  },
+];

@@ -1,0 +1,55 @@
+/** Guards: sleep. */
+import type { Guard } from '../guard.ts';
+
+const SLEEP = ['src/controller/reconcile.sleep.test.ts'];
+
+export const sleep: readonly Guard[] = [
+  {
+    name: 'sleep-called-off',
+    against: 'members stop under a client that came while they fell asleep',
+    file: 'src/controller/decide/sleeping.ts',
+    find: 'if (obstacle) return',
+    replace: 'if (false) return',
+    killers: SLEEP,
+  },
+  {
+    name: 'sleep-route-lag',
+    against: 'members stop while kube-proxy still sends them clients',
+    file: 'src/controller/decide/sleeping.ts',
+    find: '< ROUTE_LAG',
+    replace: '< 0',
+    killers: SLEEP,
+  },
+  {
+    name: 'sleep-archived',
+    against: 'the last writes are on the volumes alone for as long as it sleeps',
+    file: 'src/controller/decide/sleeping.ts',
+    find: '!isArchived(facts, note)',
+    replace: 'false',
+    killers: SLEEP,
+  },
+  {
+    name: 'sleep-doorbell',
+    against: 'it sleeps although nothing could wake it',
+    file: 'src/controller/facts/sleep.ts',
+    find: 'return doorbellTrouble(observed);',
+    replace: 'return undefined;',
+    killers: SLEEP,
+  },
+  {
+    name: 'sleep-unprotected',
+    against: 'it sleeps without a backup',
+    file: 'src/controller/facts/sleep.ts',
+    find: 'spec.backup && !protection.holds &&',
+    replace: 'false &&',
+    killers: SLEEP,
+  },
+  {
+    name: 'wake-old-template',
+    against: 'a bad image that was set during sleep hits all members at once',
+    file: 'src/controller/decide/duties.ts',
+    find: '!isHeldBack(facts, change) &&',
+    replace: "(change.kind !== 'Service' || !isHeldBack(facts, change)) &&",
+    killers: SLEEP,
+  },
+];

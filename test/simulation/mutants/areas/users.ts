@@ -1,0 +1,29 @@
+/** Guards: databases and users. */
+import type { Guard } from '../guard.ts';
+
+export const users: readonly Guard[] = [
+  {
+    name: 'named-database',
+    against: 'a database is dropped while an application works with it',
+    file: 'src/controller/desired/users.ts',
+    find: '!database.absent || !named.has(database.name)',
+    replace: '!database.absent || named.size >= 0',
+    killers: ['src/controller/users.test.ts'],
+  },
+  {
+    name: 'foreign-binding',
+    against: "a user's Secret takes the place of somebody else's",
+    file: 'src/controller/desired/users.ts',
+    find: 'other || isTaken(secretName)',
+    replace: 'other',
+    killers: ['src/controller/users.test.ts'],
+  },
+  {
+    name: 'password-first',
+    against: 'an application reads a password that the server does not take yet',
+    file: 'src/controller/decide/duties.ts',
+    find: "users.areSet && !(fieldOf('users', user) in users.refused)",
+    replace: "!(fieldOf('users', user) in users.refused)",
+    killers: ['src/controller/users.test.ts'],
+  },
+];

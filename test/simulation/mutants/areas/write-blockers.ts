@@ -1,0 +1,29 @@
+/** Guards: a primary that cannot commit. */
+import type { Guard } from '../guard.ts';
+
+export const writeBlockers: readonly Guard[] = [
+  {
+    name: 'blocked-needs-majority',
+    against: 'a primary with a full volume is deleted although the others are no majority',
+    file: 'src/controller/decide/not-writable.ts',
+    find: 'others.length >= 2 && ',
+    replace: '',
+    killers: ['src/controller/decide/not-writable.test.ts'],
+  },
+  {
+    name: 'blocked-then-lost',
+    against: 'an outage counts from when writes were first blocked',
+    file: 'src/controller/report/conditions.ts',
+    find: ' && !isGroupLost',
+    replace: '',
+    killers: ['src/controller/decide/not-writable.test.ts'],
+  },
+  {
+    name: 'blocked-is-no-outage',
+    against: 'a group with a blocked primary is stopped at its first doubtful answer',
+    file: 'src/controller/facts/outage.ts',
+    find: "!hasBlockedPrimary(conditionOf(status, 'Available')?.reason) &&",
+    replace: '',
+    killers: ['src/controller/decide/not-writable.test.ts'],
+  },
+];

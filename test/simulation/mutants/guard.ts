@@ -1,0 +1,12 @@
+/** A guard of the operator, with the smallest edit that removes it and the tests that must notice. */
+export interface Guard {
+  readonly name: string;
+  /** What goes wrong without it. */
+  readonly against: string;
+  readonly file: string;
+  /** Stands in the file exactly once. */
+  readonly find: string;
+  readonly replace: string;
+  /** Test files, and plans as `plans WORKLOADS KINDS`. One that fails is enough. */
+  readonly killers: readonly string[];
+}
