@@ -86,6 +86,7 @@ export const CONDITIONS = {
       ArchiveLate: 'binlog archiving is more than ten minutes behind',
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
       BackupMissing: 'the last backup is missing from the bucket, or damaged',
+      BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       VerifyFailed: 'verification of the newest backup failed',

@@ -32,6 +32,8 @@ export interface ArchiveRecord {
   readonly recovery?: Recovery;
   /** In place of `recovery`: the backup that the status names, when it is gone from the bucket or damaged. */
   readonly missingBackup?: string;
+  /** The newest statement whose rows are not in the log. */
+  readonly unlogged?: { readonly statement: string; readonly at: string; readonly heldBy?: string };
   /** Absent: the last pass did not fail. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';

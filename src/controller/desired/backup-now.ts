@@ -14,6 +14,7 @@ import { outgrownFrom } from '../../backup/status/growth.ts';
 import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
 import { seriesOf } from '../../mysql/upgrade.ts';
 import { dueBy, type Good } from './backup-due.ts';
+import { outdatedBy } from './backup-outdated.ts';
 import { digest } from './digest.ts';
 import { placeOf } from './job.ts';
 import { isOurs, ownedMetadata } from './owner.ts';
@@ -84,6 +85,7 @@ export function backupDueNow(
     good &&
     (lost(mysql, good, record) ??
       upgraded(mysql, good) ??
+      outdated(mysql, good, record) ??
       missed(mysql, good, cronJob, now) ??
       outgrown(mysql, good, record, now));
   const next = cause && { name: nameFor(cause.what), since: cause.since };
@@ -123,6 +125,15 @@ const lost = (
   record: ArchiveRecord | undefined,
 ): Cause | undefined =>
   record?.missingBackup === name ? { what: `lost ${name}`, since: unprotectedSince(status) } : undefined;
+
+function outdated(
+  mysql: Mysql,
+  good: NonNullable<Good>,
+  record: ArchiveRecord | undefined,
+): Cause | undefined {
+  const cause = outdatedBy(mysql, good, record);
+  return cause && { what: `${cause.what} after ${good.name}`, since: unprotectedSince(mysql.status) };
+}
 
 const unprotectedSince = (status: Mysql['status']): number =>
   millisOf(conditionOf(status, 'Protected')?.lastTransitionTime);

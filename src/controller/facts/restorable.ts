@@ -6,6 +6,7 @@ import type { ArchiveRecord } from '../../backup/status/record.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { obstacleTo, seriesOf } from '../../mysql/upgrade.ts';
 import type { Good } from '../desired/backup-due.ts';
+import { outdatedBy } from '../desired/backup-outdated.ts';
 import type { Observed } from '../observe/observed.ts';
 
 type Backup = NonNullable<Good>;
@@ -27,15 +28,22 @@ export function withVersion(good: Backup, observed: Observed, record: ArchiveRec
 }
 
 export function obstacleToRestore(
-  { name, version, dataBytes = 0 }: Backup,
+  good: Backup,
   observed: Observed,
   record: ArchiveRecord | undefined,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const { mysql } = observed;
+  const { name, version, dataBytes = 0 } = good;
   if (record?.missingBackup === name)
     return {
       reason: 'BackupMissing',
       message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
+    };
+  const outdated = outdatedBy(mysql, good, record);
+  if (outdated)
+    return {
+      reason: 'BackupOutdated',
+      message: `${outdated.message} A restore of later writes needs the next backup, which is due now.`,
     };
   const newest = versionsIn(observed).at(-1);
   if (version && newest && seriesOf(newest) !== seriesOf(version))

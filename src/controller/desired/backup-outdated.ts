@@ -1,0 +1,30 @@
+/** What has happened since the last backup that a replay of the binary log would not reproduce. Only another backup helps, so one is due at once. */
+import type { Mysql } from '../../api/mysql.ts';
+import type { ArchiveRecord } from '../../backup/status/record.ts';
+import type { Good } from './backup-due.ts';
+
+export interface Outdated {
+  /** Names the Job, together with the backup. It must stay the same from one reconcile to the next. */
+  readonly what: string;
+  /** One sentence for the condition Protected. */
+  readonly message: string;
+}
+
+/** `record`: undefined without the archive. Must return undefined for a backup that was started after the change, or backups never end. */
+type Cause = (
+  mysql: Mysql,
+  good: NonNullable<Good>,
+  record: ArchiveRecord | undefined,
+) => Outdated | undefined;
+
+const unloggedChange: Cause = (_, { name }, record) =>
+  record?.unlogged && record.unlogged.heldBy !== name
+    ? {
+        what: 'unlogged',
+        message: `The binary log lacks the rows of ${record.unlogged.statement}, at ${record.unlogged.at}.`,
+      }
+    : undefined;
+
+const CAUSES: readonly Cause[] = [unloggedChange];
+
+export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];
