@@ -64,8 +64,8 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       (['Healthy', 'ReadOnly'].includes(verdict.state) &&
         facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
       facts.observed.isPartlyRemembered ||
-      // the backup that is due follows from the versions in the status
-      (told.writes > 0 && facts.protection.reason === 'VersionChanged') ||
+      // the backup that is due follows from the status
+      (told.writes > 0 && ['VersionChanged', 'BackupOutdated'].includes(facts.protection.reason)) ||
       isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...told.failures]),
     // while a pod is awaited, its event comes sooner than a look
