@@ -1,6 +1,6 @@
 /**
  * What the archive function finds on an embedded cluster: modelled logs to read, and a modelled store for them. The function itself is the real one.
- * Each line of such a log is a transaction: its GTID, and when it was committed, in microseconds since 1970.
+ * Each line of such a log is a transaction: its GTID, when it was committed, in microseconds since 1970, and its row if it has one.
  */
 import type { Log } from '../../backup/archiver/log.ts';
 import type { Ports } from '../../backup/archiver/pass.ts';
@@ -46,7 +46,7 @@ export function logOf(
   return {
     async *chunks() {
       if (!server?.answers) throw new Retryable(`${name} does not answer`);
-      const { purged, executed } = server.volume;
+      const { purged, executed, rows } = server.volume;
       const gone = new Purged(`${name} has purged required binary logs`);
       if (!contains(have, purged)) throw gone;
       for (const gtid of gtidsIn(subtract(executed, have))) {
@@ -54,7 +54,7 @@ export function logOf(
         const time = committedAt(gtid);
         if (time === undefined) throw gone;
         const transaction = { gtid, committedAt: Math.round(time * 1_000) };
-        const line = Buffer.from(`${gtid} ${transaction.committedAt}\n`);
+        const line = Buffer.from(`${[gtid, transaction.committedAt, rows?.[gtid] ?? []].flat().join(' ')}\n`);
         read.push(transaction);
         bytes += each ?? line.length;
         yield line;

@@ -20,7 +20,7 @@ import type { Outcome } from '../../../backup/status/outcome.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
 import { count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import { type GroupModel, type Server, versionOf } from '../mysql/index.ts';
+import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 
 /** A container at work. */
 export interface Desk {
@@ -54,6 +54,7 @@ export interface Left {
 interface Data {
   readonly executed: string;
   readonly version: string;
+  readonly rows?: Rows;
 }
 
 export interface Step {
@@ -105,7 +106,8 @@ async function clone({ env, model, cluster, image, left, now, started, say }: De
     env.CLONE_USER === undefined ? cluster : clusterBehind(env.DONORS ?? '', cluster),
   );
   const executed = formatGtidSet(donor.volume.executed);
-  left.data = { executed, version: donor.version };
+  const { rows } = donor.volume;
+  left.data = { executed, version: donor.version, ...(rows && { rows }) };
   left.facts = new Map([
     ...factsOf(image),
     ['GTID_EXECUTED', executed],
@@ -202,10 +204,8 @@ async function fetchBackup(desk: Desk): Promise<undefined> {
   // anew: somebody may have deleted backups since
   const choice = await chosen(desk);
   const { name, time } = choice.backup;
-  const key = new Catalogue(store, settings.cluster).key(name, OBJECT);
-  const { executed, version } = JSON.parse(await text(store.get(key, signal))) as Data;
-  const selection = await selectedFrom(new Log({ settings, store, signal }), choice);
-  left.data = { executed: formatGtidSet(union(parseGtidSet(executed), selection.taken)), version };
+  const { data, selection } = await replay(settings, store, choice);
+  left.data = data;
   left.outcome = settings.verify
     ? { verified: { name, time } }
     : { restored: { message: inWords(choice, selection) } };
@@ -214,17 +214,27 @@ async function fetchBackup(desk: Desk): Promise<undefined> {
   );
 }
 
-/** In a modelled log, each line is a transaction (src/dev/fakes/archive.ts). */
-async function selectedFrom(log: Log, { backup, pieces, cutoff }: Choice): Promise<Selection> {
+/** The data that a restore of this choice brings. In a modelled log, each line is a transaction (src/dev/fakes/archive.ts). */
+export async function replay(
+  settings: ReturnType<typeof readSettings>,
+  store: Store,
+  { backup, pieces, cutoff }: Choice,
+): Promise<{ readonly data: Data; readonly selection: Selection }> {
+  const key = new Catalogue(store, settings.cluster).key(backup.name, OBJECT);
+  const base = JSON.parse(await text(store.get(key, signal))) as Data;
+  const log = new Log({ settings, store, signal });
+  const rows = { ...base.rows };
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
   for (const piece of pieces) {
     const lines = (await text(log.read(piece, (stored) => stored))).split('\n').filter(Boolean);
-    for (const [gtid = '', time] of lines.map((line) => line.split(' '))) {
+    for (const [gtid = '', time, row] of lines.map((line) => line.split(' '))) {
       const [source = '', number] = gtid.split(':');
-      selection.takes({ source, number: Number(number), committedAt: Number(time), origin: 1 });
+      const transaction = { source, number: Number(number), committedAt: Number(time), origin: 1 };
+      if (selection.takes(transaction) && row !== undefined) rows[gtid] = row;
     }
   }
-  return selection;
+  const executed = formatGtidSet(union(parseGtidSet(base.executed), selection.taken));
+  return { data: { ...base, executed, ...(Object.keys(rows).length > 0 && { rows }) }, selection };
 }
 
 async function adopt({ env, model, volume, cluster, left, say }: Desk): Promise<Outcome | undefined> {

@@ -5,4 +5,4 @@ export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
 export { nudgeHeaders, nudging } from './nudges.ts';
 export { ModelledServers } from './runtime.ts';
-export type { SavedVolume, Server } from './server.ts';
+export type { Rows, SavedVolume, Server } from './server.ts';

@@ -42,11 +42,13 @@ export class Joining {
     changed(server);
     server.whileItLives(time, times.clone, () => {
       views.depart(server);
-      if (!donor.answers) return views.fail(server, 'the donor went away during the clone');
+      if (donor.process !== 'running' || donor.hangs || donor.partitioned !== server.partitioned)
+        return views.fail(server, 'the donor went away during the clone');
       server.volume.executed = donor.transactions;
       server.volume.received = donor.transactions;
       server.volume.purged = donor.transactions;
       server.volume.halfCloned = false;
+      if (donor.volume.rows || server.volume.rows) server.volume.rows = donor.volume.rows ?? {};
       server.clonedAt = time.now;
       server.forget();
       restart(server);

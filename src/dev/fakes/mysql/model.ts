@@ -49,6 +49,10 @@ export class GroupModel {
   readonly #volumes: Map<string, Volume>;
   readonly #listeners = new Set<(server: Server) => void>();
   readonly #uuid: () => string;
+  /** As `namespace/pod`. The next pod of that name runs on the same node, where its volume is. */
+  readonly #partitioned = new Set<string>();
+  /** By `namespace/cluster`: why Group Replication does not start. */
+  readonly #unstartable = new Map<string, string>();
   /** Must stay empty: moments at which two servers of one cluster could both acknowledge writes. */
   readonly violations: string[] = [];
 
@@ -99,6 +103,7 @@ export class GroupModel {
     this.#volumes.set(pod.volume, volume);
     const version = versionOf(pod.image);
     const server = new Server({ ...pod, version, volume });
+    server.partitioned = this.#partitioned.has(`${pod.namespace}/${pod.pod}`);
     this.#servers.add(server);
     if (volume.version && !canOpen(volume.version, version)) {
       server.process = 'stopped';
@@ -135,14 +140,14 @@ export class GroupModel {
   restore(
     uid: string,
     { namespace, name }: { readonly namespace: string; readonly name: string },
-    { executed, version }: Pick<SavedVolume, 'executed' | 'version'>,
+    { executed, version, rows }: Pick<SavedVolume, 'executed' | 'version' | 'rows'>,
   ): boolean {
     const there = this.#volumes.get(uid);
     if (there) return there.restored;
     const before = parseGtidSet(executed);
     const data = union(before, parseGtidSet(`${newHistory(new Date(this.now), before, uid)}:1`));
     const volume = { ...newVolume(this.#uuid()), executed: data, purged: data, version, restored: true };
-    this.#volumes.set(uid, volume);
+    this.#volumes.set(uid, rows ? { ...volume, rows } : volume);
     this.#transactions.beginWith(namespace, name, data);
     return true;
   }
@@ -220,6 +225,43 @@ export class GroupModel {
     this.#views.spokeAgain(server, 0);
   }
 
+  /**
+   * Cuts these servers off from everything but each other: from the other members, the operator and the clients. The side with the majority of a
+   * group keeps that group.
+   */
+  partition(servers: readonly Server[]): void {
+    for (const server of servers) {
+      server.partitioned = true;
+      this.#partitioned.add(`${server.namespace}/${server.pod}`);
+    }
+    for (const view of new Set(servers.flatMap((server) => server.view ?? []))) {
+      for (const member of view.members.filter((one) => one.view === view)) {
+        const side = view.members.filter((one) => one.partitioned === member.partitioned);
+        if (side.length * 2 > view.members.length) continue;
+        member.outvoted = true;
+        this.#views.fellSilent(member, view);
+      }
+    }
+    for (const server of servers) this.#changed(server);
+  }
+
+  /** Ends the partition of a cluster. A group that has formed on either side goes on. */
+  healPartition(namespace: string, cluster: string): void {
+    for (const key of this.#partitioned)
+      if (key.replace(/-\d+$/, '') === `${namespace}/${cluster}`) this.#partitioned.delete(key);
+    const servers = this.clusterOf(namespace, cluster);
+    const outvoted = servers.filter((server) => server.outvoted);
+    for (const server of servers) Object.assign(server, { partitioned: false, outvoted: false });
+    for (const server of outvoted) this.#views.spokeAgain(server, 0);
+    for (const server of servers) this.#changed(server);
+  }
+
+  /** START GROUP_REPLICATION fails on every server of the cluster, as with a setting that it does not accept. Undefined: it works again. */
+  failGroupStart(namespace: string, cluster: string, why: string | undefined): void {
+    if (why === undefined) this.#unstartable.delete(`${namespace}/${cluster}`);
+    else this.#unstartable.set(`${namespace}/${cluster}`, why);
+  }
+
   /** The server takes connections and does not answer. */
   hang(server: Server, hangs = true): void {
     server.hangs = hangs;
@@ -242,15 +284,25 @@ export class GroupModel {
   /** START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group that nobody can join. */
   bootstrap(server: Server, standalone = false): void {
     if (server.view) return;
-    this.#views.found(server, standalone);
+    const why = this.#unstartable.get(`${server.namespace}/${server.cluster}`);
+    if (standalone || why === undefined) return this.#views.found(server, standalone);
+    server.startedAt = this.now;
+    this.#refuse(server, why);
   }
 
   /** START GROUP_REPLICATION with seeds (host names). */
   join(server: Server, seeds: readonly string[]): void {
     if (server.view || server.cloning) return;
     server.startedAt = this.now;
+    const why = this.#unstartable.get(`${server.namespace}/${server.cluster}`);
+    if (why !== undefined) return this.#refuse(server, why);
     const seed = this.clusterOf(server.namespace, server.cluster).find(
-      (one) => seeds.includes(one.host) && one !== server && isDonor(one) && one.hasMajority,
+      (one) =>
+        seeds.includes(one.host) &&
+        one !== server &&
+        one.partitioned === server.partitioned &&
+        isDonor(one) &&
+        one.hasMajority,
     );
     if (!seed?.view || seed.view.standalone || server.cut)
       return this.#refuse(server, 'cannot reach a member of the group (3092)');
@@ -293,9 +345,9 @@ export class GroupModel {
 
   // --- transactions ----------------------------------------------------------------------------------------------------------------
 
-  /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. */
-  write(server: Server, groupName: string): boolean {
-    return this.#transactions.commit(server, groupName, this.now);
+  /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. `row` shows in `Server.rows`. */
+  write(server: Server, groupName: string, row?: string): boolean {
+    return this.#transactions.commit(server, groupName, this.now, { row });
   }
 
   /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
@@ -306,7 +358,7 @@ export class GroupModel {
 
   /** Sets the databases and users that this digest stands for. True: it was acknowledged. */
   setUsers(server: Server, groupName: string, digest: string): boolean {
-    return this.#transactions.commit(server, groupName, this.now, digest);
+    return this.#transactions.commit(server, groupName, this.now, { users: digest });
   }
 
   /** Those that the server has executed last. */
@@ -375,9 +427,11 @@ export class GroupModel {
     for (const listener of this.#listeners) listener(server);
   }
 
-  /** The servers whose writes are acknowledged: never more than one. */
+  /** The servers whose writes are acknowledged: never more than one. No client reaches those behind a partition. */
   #writable(namespace: string, cluster: string): Server[] {
-    return this.clusterOf(namespace, cluster).filter((one) => one.believesWritable && one.hasMajority);
+    return this.clusterOf(namespace, cluster).filter(
+      (one) => one.believesWritable && one.hasMajority && !one.partitioned,
+    );
   }
 }
 

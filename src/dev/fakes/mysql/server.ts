@@ -4,6 +4,9 @@ import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../.
 import type { MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 
+/** By GTID: the row that the transaction wrote. After a loss or a restore, one GTID stands for different rows on different volumes. */
+export type Rows = Readonly<Record<string, string>>;
+
 /** The data directory. It outlives pods, and belongs to one volume claim. */
 export interface Volume {
   readonly uuid: string;
@@ -20,6 +23,8 @@ export interface Volume {
   readonly restored: boolean;
   /** As the primary, its server refuses writes. */
   fenced?: boolean;
+  /** Of executed and received transactions. Only those of clients that name their rows. */
+  rows?: Rows;
 }
 
 /** The view of a group. Members may hold different views for a while; the newest one is right. */
@@ -68,6 +73,10 @@ export class Server {
   startedAt = 0;
   /** No other member can reach it. The operator still can. */
   cut = false;
+  /** It is behind a partition: only the servers that are there too reach it. The operator and the clients do not. */
+  partitioned = false;
+  /** A partition is between it and the majority of its view. */
+  outvoted = false;
   /** It takes connections and never answers. Its group does not notice. */
   hangs = false;
   /** It receives transactions and does not execute them. */
@@ -92,12 +101,12 @@ export class Server {
   }
 
   get answers(): boolean {
-    return this.process === 'running' && !this.hangs;
+    return this.process === 'running' && !this.hangs && !this.partitioned;
   }
 
   /** Whether the other members can reach it. */
   get listens(): boolean {
-    return this.process === 'running' && !this.cut;
+    return this.process === 'running' && !this.cut && !this.outvoted;
   }
 
   /** Whether a group hears it. */
@@ -118,6 +127,20 @@ export class Server {
   /** All transactions that it would bring into a group. */
   get transactions(): GtidSet {
     return union(this.volume.executed, this.volume.received);
+  }
+
+  /** The rows that a client can read. */
+  get rows(): string[] {
+    const { rows = {}, executed } = this.volume;
+    return Object.entries(rows).flatMap(([gtid, row]) => (isIn(executed, gtid) ? [row] : []));
+  }
+
+  /** Takes the rows of transactions that it is about to receive. As MySQL does, it skips a GTID that it has, whatever the row. */
+  receiveRows(rows: Rows | undefined): void {
+    if (!rows) return;
+    const { transactions } = this;
+    const news = Object.entries(rows).filter(([gtid]) => !isIn(transactions, gtid));
+    this.volume.rows = { ...this.volume.rows, ...Object.fromEntries(news) };
   }
 
   /** Whether more than half of its view talks and holds the same view. Only then are its writes acknowledged, and can others join. */
@@ -144,7 +167,7 @@ export class Server {
    */
   #sees(member: Server, now: number, unreachableAfter: number): MemberState {
     if (member === this) return this.state;
-    const since = this.cut ? this.silentSince : member.silentSince;
+    const since = this.cut || this.outvoted ? this.silentSince : member.silentSince;
     if (since !== undefined && now - since >= unreachableAfter) return 'UNREACHABLE';
     return member.state === 'RECOVERING' ? 'RECOVERING' : 'ONLINE';
   }
@@ -165,6 +188,7 @@ export class Server {
     this.state = 'OFFLINE';
     this.view = undefined;
     this.givenUp = undefined;
+    this.outvoted = false;
     this.cloning = false;
     this.trouble = '';
   }
@@ -173,6 +197,12 @@ export class Server {
   catchUp(): void {
     this.volume.executed = this.transactions;
   }
+}
+
+function isIn(set: GtidSet, gtid: string): boolean {
+  const [source = '', text] = gtid.split(':');
+  const number = Number(text);
+  return set.get(source)?.some(([first, last]) => first <= number && number <= last) ?? false;
 }
 
 const peer = ({ volume, host }: Server, state: MemberState, view?: View): Peer => ({

@@ -11,9 +11,18 @@ import {
 } from '../../../mysql/gtid.ts';
 import type { Server } from './server.ts';
 
+interface Content {
+  /** The digest of the databases and users that the transaction sets. */
+  readonly users?: string;
+  readonly row?: string | undefined;
+}
+
 export class Transactions {
   readonly #acknowledged = new Map<string, GtidSet>();
-  /** One counter for all groups. With two counters, two groups could give one GTID to different rows, and no GTID set would show it. */
+  /**
+   * One counter for all groups, so that a GTID identifies a write. A write that names its row needs no such help: it gets the next number of its
+   * primary, as in MySQL, and two groups may give one GTID to different rows.
+   */
   #last = 0;
   /** By GTID: when it was committed, in milliseconds since 1970. */
   readonly #times = new Map<string, number>();
@@ -27,24 +36,28 @@ export class Transactions {
   }
 
   /** True: a majority has the transaction, so the client gets its acknowledgement. */
-  commit(primary: Server, groupName: string, now: number, users?: string): boolean {
-    const transaction = this.broadcast(primary, groupName, now);
+  commit(primary: Server, groupName: string, now: number, { users, row }: Content = {}): boolean {
+    const transaction = this.broadcast(primary, groupName, now, row);
     if (!transaction) return false;
     if (users !== undefined) this.#users.set(formatGtidSet(transaction), users);
+    if (row !== undefined) primary.receiveRows({ [formatGtidSet(transaction)]: row });
     primary.volume.executed = union(primary.volume.executed, transaction);
     this.#acknowledged.set(nameOf(primary), union(this.#acknowledgedOf(primary), transaction));
     return true;
   }
 
   /** Sends a transaction to all other members. Undefined: there is no majority, and nobody gets it. */
-  broadcast(primary: Server, groupName: string, now: number): GtidSet | undefined {
+  broadcast(primary: Server, groupName: string, now: number, row?: string): GtidSet | undefined {
     if (!primary.believesWritable || primary.volume.fenced || !primary.hasMajority) return undefined;
-    this.#last += 1;
     const source = primary.view?.standalone ? primary.volume.uuid : groupName;
-    const transaction = parseGtidSet(`${source}:${this.#last}`);
+    const number =
+      1 + (row === undefined ? this.#last : (primary.transactions.get(source)?.at(-1)?.[1] ?? 0));
+    this.#last = Math.max(this.#last, number);
+    const transaction = parseGtidSet(`${source}:${number}`);
     this.#times.set(formatGtidSet(transaction), now);
     for (const member of primary.view?.members ?? []) {
       if (member === primary || !member.talks || member.view !== primary.view) continue;
+      if (row !== undefined) member.receiveRows({ [formatGtidSet(transaction)]: row });
       member.volume.received = union(member.volume.received, transaction);
       if (member.state === 'ONLINE' && !member.lags) member.catchUp();
     }

@@ -171,6 +171,7 @@ export const isDonor = (member: Server): boolean => member.talks && member.state
 
 /** The server receives all transactions of the donor, and executes them unless it lags. */
 export function receiveFrom(donor: Server, server: Server): void {
+  server.receiveRows(donor.volume.rows);
   server.volume.received = donor.transactions;
   if (!server.lags) server.catchUp();
 }

@@ -1,0 +1,85 @@
+/** Two groups of one cluster, and rows that tell their writes apart. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { GroupModel } from './model.ts';
+
+const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
+
+function threeServers() {
+  const model = new GroupModel();
+  const start = (pod: string) =>
+    model.start({
+      namespace: 'shop',
+      cluster: 'db',
+      pod,
+      host: pod,
+      address: pod,
+      image: 'mysql:8.4',
+      volume: pod,
+    });
+  const [a, b, c] = [start('db-0'), start('db-1'), start('db-2')];
+  const pass = (milliseconds: number) => model.advance(model.now + milliseconds);
+  pass(model.times.start);
+  return { model, a, b, c, pass };
+}
+
+function aPartitionedGroup() {
+  const world = threeServers();
+  const { model, a, b, c, pass } = world;
+  model.bootstrap(a);
+  for (const server of [b, c]) model.join(server, [a.host]);
+  pass(model.times.recover);
+  model.write(a, GROUP, 'before');
+  model.partition([b, c]);
+  return world;
+}
+
+test('a majority behind a partition keeps its group and answers nobody, and the minority gives up', () => {
+  const { model, a, b, c, pass } = aPartitionedGroup();
+  assert.equal(model.write(a, GROUP, 'refused'), false);
+  pass(30_000);
+  assert.deepEqual([a.state, b.role, c.role], ['ERROR', 'PRIMARY', 'SECONDARY']);
+  assert.deepEqual([a.answers, b.answers, c.answers], [true, false, false]);
+  model.leave(a);
+  model.join(a, [b.host]);
+  assert.match(a.trouble, /cannot reach/);
+});
+
+test('a partition that heals before the expulsion leaves the group as it was', () => {
+  const { model, a, b, pass } = aPartitionedGroup();
+  pass(1_000);
+  model.healPartition('shop', 'db');
+  pass(30_000);
+  assert.equal(model.write(a, GROUP, 'after'), true);
+  assert.deepEqual(b.rows, ['before', 'after']);
+});
+
+test('two groups give one GTID to different rows, and a member that joins keeps its own', () => {
+  const { model, a, b, pass } = aPartitionedGroup();
+  pass(30_000);
+  model.leave(a);
+  model.bootstrap(a);
+  model.write(a, GROUP, 'here');
+  model.write(b, GROUP, 'there');
+  assert.deepEqual(a.volume.executed, b.volume.executed);
+  assert.deepEqual(model.violations, []);
+  model.healPartition('shop', 'db');
+  assert.deepEqual(model.violations, ['shop/db: db-0 and db-1 are both writable']);
+  model.leave(a);
+  model.join(a, [b.host]);
+  pass(model.times.recover);
+  assert.deepEqual([a.state, a.rows, b.rows], ['ONLINE', ['before', 'here'], ['before', 'there']]);
+});
+
+test('a server on which Group Replication fails counts the refusal, and can still run standalone', () => {
+  const { model, a } = threeServers();
+  model.failGroupStart('shop', 'db', 'a setting is refused');
+  model.bootstrap(a);
+  assert.deepEqual([a.state, a.refusals, a.trouble], ['OFFLINE', 1, 'a setting is refused']);
+  model.bootstrap(a, true);
+  assert.equal(model.write(a, GROUP), true);
+  model.leave(a);
+  model.failGroupStart('shop', 'db', undefined);
+  model.bootstrap(a);
+  assert.equal(a.state, 'ONLINE');
+});
