@@ -934,6 +934,7 @@ spec:
                         seconds: { type: integer, format: int64, description: How long it took. }
                         version: { type: string, description: Version of the server that wrote it. }
                         dataBytes: { type: integer, format: int64, description: Size once restored. }
+                        gtidExecuted: { type: string, description: The transactions in it. Absent if the set is very long. }
                         place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
                         warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
                     lastFailedBackup: &failure

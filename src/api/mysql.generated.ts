@@ -1016,6 +1016,10 @@ version?: string
  */
 dataBytes?: number
 /**
+ * The transactions in it. Absent if the set is very long.
+ */
+gtidExecuted?: string
+/**
  * A digest of the store and the key that spec.backup named for it.
  */
 place?: string

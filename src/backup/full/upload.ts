@@ -21,6 +21,8 @@ import { cut } from './cut.ts';
 const PIECE = 1 << 30;
 /** Milliseconds for removing what a run that failed has uploaded. */
 const CLEAN_UP = 30_000;
+/** Characters of a GTID set that `formatOutcome` never has to cut. */
+const LONGEST_SET = 2_048;
 
 export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
   const { settings, store, clock, say, signal } = job;
@@ -50,13 +52,21 @@ export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
   }
   // After a failure here the backup stays, as other credentials or keys may restore it. So do the old ones
   await readBack(name, job);
-  const { time, bytes, seconds, server, dataBytes } = manifest;
+  const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
   say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
   const { first = time, warnings: ofPruning } = await pruneAll(job, catalogue, signal);
   const warnings = [...warningsIn(facts), ...ofPruning];
   for (const warning of warnings) say(warning);
   return {
-    backup: { name, time, bytes, seconds, version: server, dataBytes },
+    backup: {
+      name,
+      time,
+      bytes,
+      seconds,
+      version: server,
+      dataBytes,
+      ...(gtidExecuted.length <= LONGEST_SET && { gtidExecuted }),
+    },
     first,
     ...(warnings.length > 0 && { warning: warnings.join('. ') }),
   };

@@ -51,11 +51,19 @@ describe('a backup', () => {
     const outcome = await backupOf(bench, '2026-12-17');
     const { name, bytes } = outcome.backup;
     const time = '2026-12-17T03:00:41Z';
+    const [manifest] = await backups(bench);
     assert.deepEqual(outcome, {
-      backup: { name, time, bytes, seconds: 61, version: '9.7.4', dataBytes: TABLE.length },
+      backup: {
+        name,
+        time,
+        bytes,
+        seconds: 61,
+        version: '9.7.4',
+        dataBytes: TABLE.length,
+        gtidExecuted: manifest?.gtidExecuted,
+      },
       first: time,
     });
-    const [manifest] = await backups(bench);
     assert.equal(manifest?.dataBytes, TABLE.length);
     assert.equal(manifest?.objects.length, 6);
 

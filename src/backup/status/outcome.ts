@@ -11,6 +11,8 @@ export interface BackupDone {
   /** Of the server. Jobs of earlier releases report neither this nor `dataBytes`. */
   readonly version?: string;
   readonly dataBytes?: number;
+  /** GTID set. Absent from Jobs of earlier releases, and when it is too long for a termination message. */
+  readonly gtidExecuted?: string;
 }
 
 export type FailureReason = 'StoreRefused' | 'BackupFailed' | 'VerifyFailed' | 'RestoreFailed';

@@ -119,7 +119,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
   if (status.seenUntil && isLater(status.seenUntil, time)) return status;
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {
-    const { name, bytes, seconds, version, dataBytes } = outcome.backup;
+    const { name, bytes, seconds, version, dataBytes, gtidExecuted } = outcome.backup;
     const warning = outcome.warning?.slice(0, LONGEST);
     return {
       ...seen,
@@ -131,6 +131,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
         seconds,
         ...(version && { version }),
         ...(dataBytes && { dataBytes }),
+        ...(gtidExecuted && { gtidExecuted }),
         ...(place && { place }),
         ...(warning && { warning }),
       },
