@@ -821,6 +821,14 @@ spec:
                 starting:
                   type: boolean
                   description: True during a planned start with existing data, until the group runs or the start has failed.
+                shutdown:
+                  type: object
+                  description: With spec.backup, from the start of a hibernation or sleep until the members serve again.
+                  required: [since, generation]
+                  properties:
+                    since: { type: string, format: date-time, description: When it began. }
+                    generation: { type: integer, format: int64, description: Of the Mysql at that time. }
+                    executed: { type: string, description: The GTID set with which the members stop. Absent if it is not known. }
                 pendingJobs:
                   type: array
                   description: Backup, verification and restore Jobs that cannot run; at most three.
@@ -845,6 +853,7 @@ spec:
                     phase: { type: string, description: 'FallingAsleep, Asleep or Waking. Absent while it is awake.' }
                     since: { type: string, format: date-time, description: When that phase began. }
                     idle: { type: boolean, description: No client has been connected for spec.sleep.afterIdle. }
+                    wakeRequestedAt: { type: string, format: date-time, description: The last wake request. It counts like a connection. }
                     keptAwakeBy:
                       type: array
                       description: Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.

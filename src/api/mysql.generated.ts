@@ -810,6 +810,23 @@ standalone?: boolean
  */
 starting?: boolean
 /**
+ * With spec.backup, from the start of a hibernation or sleep until the members serve again.
+ */
+shutdown?: {
+/**
+ * When it began.
+ */
+since: string
+/**
+ * Of the Mysql at that time.
+ */
+generation: number
+/**
+ * The GTID set with which the members stop. Absent if it is not known.
+ */
+executed?: string
+}
+/**
  * Backup, verification and restore Jobs that cannot run; at most three.
  */
 pendingJobs?: {
@@ -848,6 +865,10 @@ since?: string
  * No client has been connected for spec.sleep.afterIdle.
  */
 idle?: boolean
+/**
+ * The last wake request. It counts like a connection.
+ */
+wakeRequestedAt?: string
 /**
  * Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
  */

@@ -10,7 +10,15 @@ import { placeOf, type Target } from './connect.ts';
 import { serverError, silenceOf, toFailure } from './failure.ts';
 import { fenceBeforeStart, fencePrimary } from './fence.ts';
 import { isFollowerGroup } from './follower.ts';
-import type { Access, BeginningData, Member, MemberReport, Members, WantedUsers } from './members.ts';
+import type {
+  Access,
+  BeginningData,
+  Member,
+  MemberReport,
+  Members,
+  ReadOnly,
+  WantedUsers,
+} from './members.ts';
 import { inSession, rows, type Session } from './session.ts';
 import { currentStack, newestStack, type Stack } from './stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
@@ -171,7 +179,7 @@ export class MysqlMembers implements Members {
     });
   }
 
-  setReadOnly(primary: Member, access: Access, readOnly: boolean, signal: AbortSignal): Promise<void> {
+  setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void> {
     return this.#order('setReadOnly', primary, access, signal, (session) => fencePrimary(session, readOnly));
   }
 

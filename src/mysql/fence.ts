@@ -4,6 +4,7 @@
  */
 import { Permanent } from '../errors.ts';
 import { serverError } from './failure.ts';
+import type { ReadOnly } from './members.ts';
 import { rows, type Session } from './session.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
@@ -46,18 +47,19 @@ export async function fenceBeforeStart(session: Session, isToFence: boolean): Pr
 const IS_PRIMARY = `(${IS_STANDALONE} OR EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY'))`;
 
 /** Cut short at any point, the next report shows that the order is still due. */
-export async function fencePrimary(session: Session, isToFence: boolean): Promise<void> {
+export async function fencePrimary(session: Session, readOnly: ReadOnly): Promise<void> {
   const { server, dialect, version } = session;
-  if (!dialect.hasMemberActions)
-    throw new Permanent(`spec.readOnly needs MySQL 8.0.26 or later, and this is ${version}: remove it`);
-  if (!isToFence) {
+  if (!readOnly) {
     await server.query(`SET GLOBAL read_only = NOT ${IS_PRIMARY}`);
-    return setAction(session, false);
+    if (await isFenced(session)) await setAction(session, false);
+    return;
   }
+  if (readOnly === true && !dialect.hasMemberActions)
+    throw new Permanent(`spec.readOnly needs MySQL 8.0.26 or later, and this is ${version}: remove it`);
   // while this waits for a long statement, all other writers wait behind it
   await server.query('SET SESSION lock_wait_timeout = 10');
   try {
-    if (await isFenced(session)) return;
+    if (readOnly === 'untilRestart' || (await isFenced(session))) return;
     await server.query(`SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`);
     await setAction(session, true);
   } finally {

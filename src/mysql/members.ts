@@ -159,6 +159,9 @@ export interface SetUsers {
   readonly refused: Refused;
 }
 
+/** `true` lasts across failovers and restarts, and lets a follower of this Mysql be promoted. `untilRestart` does neither. */
+export type ReadOnly = boolean | 'untilRestart';
+
 export interface Members {
   /** Asks all members in parallel, for at most 1 s each. Returns one report per member, in the given order. Never throws. */
   report(members: readonly Member[], access: Access, signal: AbortSignal): Promise<MemberReport[]>;
@@ -178,8 +181,8 @@ export interface Members {
   /** Asks the group to make `target` (a server_uuid) its primary. The order goes to `via`, an ONLINE member. */
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void>;
 
-  /** Makes the primary read-only across failovers, or writable again. */
-  setReadOnly(primary: Member, access: Access, readOnly: boolean, signal: AbortSignal): Promise<void>;
+  /** Makes the primary read-only, or writable again. */
+  setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void>;
 
   /**
    * Makes and drops databases and users on the primary; the group does the same. What the server refuses stops nothing else: the next report

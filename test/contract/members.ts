@@ -175,6 +175,17 @@ export function membersKeepTheContract(
     assert.equal(await group.write(b), true);
   });
 
+  test('a primary that is read-only until its restart refuses writes, is not fenced, and can be made writable', async () => {
+    await using group = await makeGroup();
+    const [a] = group.all;
+    await bootstrap(group);
+    await group.members.setReadOnly(a, group.access, 'untilRestart', signal);
+    const { fenced, superReadOnly } = await answer(group, a);
+    assert.deepEqual([fenced ?? false, superReadOnly, await group.write(a)], [false, true, false]);
+    await group.members.setReadOnly(a, group.access, false, signal);
+    assert.equal(await group.write(a), true);
+  });
+
   test('join fails for a member with an errant transaction, and its trouble says so', {
     skip: lacks('table of its error log', '8.0.22'),
   }, async () => {

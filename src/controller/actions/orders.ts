@@ -1,7 +1,7 @@
 /** Orders to members. Each kind of order is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
 import { Retryable } from '../../errors.ts';
 import { inSomeGroup } from '../../mysql/group.ts';
-import type { Access, BeginningData, Member, Members, WantedUsers } from '../../mysql/members.ts';
+import type { Access, BeginningData, Member, Members, ReadOnly, WantedUsers } from '../../mysql/members.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Orders {
@@ -11,7 +11,7 @@ interface Orders {
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
-  readonly setReadOnly: { readonly primary: Member; readonly readOnly: boolean };
+  readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
   readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
 }
 type OrderOf<D extends keyof Orders> = { [K in D]: { readonly do: K } & Orders[K] }[D];

@@ -165,7 +165,15 @@ async function upload({ env, store, left, mark, now, say }: Desk): Promise<Outco
   );
   const warning = warnings.length > 0 ? { warning: warnings.join('. ') } : {};
   return {
-    backup: { name, time, bytes, seconds, version: known.get('VERSION') ?? '', dataBytes: bytes },
+    backup: {
+      name,
+      time,
+      bytes,
+      seconds,
+      version: manifest.server,
+      dataBytes: bytes,
+      gtidExecuted: manifest.gtidExecuted,
+    },
     first,
     ...warning,
   };

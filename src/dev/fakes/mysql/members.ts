@@ -8,6 +8,7 @@ import type {
   Member,
   MemberReport,
   Members,
+  ReadOnly,
   WantedUsers,
 } from '../../../mysql/members.ts';
 import type { GroupModel } from './model.ts';
@@ -80,14 +81,15 @@ export class ModelMembers implements Members {
     }
   }
 
-  async setReadOnly(primary: Member, _access: Access, readOnly: boolean): Promise<void> {
+  async setReadOnly(primary: Member, _access: Access, readOnly: ReadOnly): Promise<void> {
     const server = this.#connect(primary);
-    if (!dialectFor(server.version).hasMemberActions)
+    if (readOnly === true && !dialectFor(server.version).hasMemberActions)
       throw new Permanent(
         `spec.readOnly needs MySQL 8.0.26 or later, and this is ${server.version}: remove it`,
       );
     if (!server.believesWritable) throw new Retryable(`${primary.name} is not the primary`);
-    this.#model.fence(server, readOnly);
+    server.readOnlyInLife = readOnly === 'untilRestart' ? server.life : undefined;
+    if (readOnly !== 'untilRestart') this.#model.fence(server, readOnly);
   }
 
   /** The model keeps no databases and users, only the digest. It reaches the other members as their transaction does. */
@@ -125,7 +127,7 @@ export class ModelMembers implements Members {
       ...(server.view?.standalone ? { standalone: true } : {}),
       executed: formatGtidSet(server.volume.executed),
       received: formatGtidSet(server.volume.received),
-      superReadOnly: !server.believesWritable || server.volume.fenced === true,
+      superReadOnly: !server.believesWritable || server.isReadOnly,
       fenced: dialectFor(server.version).hasMemberActions ? server.volume.fenced === true : undefined,
       cloning: server.cloning,
       halfCloned: server.volume.halfCloned && !server.cloning,

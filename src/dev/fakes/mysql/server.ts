@@ -89,6 +89,8 @@ export class Server {
   silentSince: number | undefined;
   /** Goes up when the process ends or leaves its group. Work that was under way in an earlier life is void. */
   life = 0;
+  /** The life in which it was made read-only without a fence. */
+  readOnlyInLife: number | undefined;
 
   constructor({ namespace, cluster, pod, host, address, version, volume }: ServerOptions) {
     this.namespace = namespace;
@@ -102,6 +104,11 @@ export class Server {
 
   get answers(): boolean {
     return this.process === 'running' && !this.hangs && !this.partitioned;
+  }
+
+  /** Whether it refuses writes even as the primary. */
+  get isReadOnly(): boolean {
+    return this.volume.fenced === true || this.readOnlyInLife === this.life;
   }
 
   /** Whether the other members can reach it. */

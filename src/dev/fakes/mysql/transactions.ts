@@ -48,7 +48,7 @@ export class Transactions {
 
   /** Sends a transaction to all other members. Undefined: there is no majority, and nobody gets it. */
   broadcast(primary: Server, groupName: string, now: number, row?: string): GtidSet | undefined {
-    if (!primary.believesWritable || primary.volume.fenced || !primary.hasMajority) return undefined;
+    if (!primary.believesWritable || primary.isReadOnly || !primary.hasMajority) return undefined;
     const source = primary.view?.standalone ? primary.volume.uuid : groupName;
     const number =
       1 + (row === undefined ? this.#last : (primary.transactions.get(source)?.at(-1)?.[1] ?? 0));
