@@ -2,6 +2,8 @@
  * Who is in the group, from the view of its majority and never from one member's view of itself: a member that was paused
  * believes for seconds that it is the writable primary, and the survivor of a lost majority says ONLINE while writes hang.
  */
+import { parseGtidSet } from './gtid.ts';
+import { historyOf, UNMARKED } from './history.ts';
 import type { MemberAnswer, MemberReport, Peer } from './members.ts';
 
 /** A view in which more than half of the members answered and agree. */
@@ -25,10 +27,17 @@ export function isLaterView(one: string, other: string): boolean {
 export const inSomeGroup = (answer: MemberAnswer): boolean =>
   answer.viewId !== undefined && answer.state !== 'OFFLINE' && answer.state !== 'ERROR';
 
+/** The newest timeline that one of these members is on. */
+export const newestHistory = (answers: readonly MemberAnswer[]): string =>
+  answers
+    .map(({ executed }) => historyOf(parseGtidSet(executed)))
+    .sort()
+    .at(-1) ?? UNMARKED;
+
 /**
  * The quorate view; undefined when there is none. A reporter counts for its view when it is up in its own eyes and sees
- * more than half of the peers reachable. Should two views be quorate by an accident, the larger one wins, then the one
- * with the member that `preferred` names, then the one with the first reporter.
+ * more than half of the peers reachable. Of two quorate views the one on the newer timeline wins: it was started when the other one was
+ * given up. Then the larger one, the one with the member that `preferred` names, and the one with the first reporter.
  */
 export function quorateGroup(
   reports: readonly MemberReport[],
@@ -43,9 +52,12 @@ export function quorateGroup(
   const quorate = [...views]
     .map(([viewId, reporters]) => toGroup(viewId, reporters))
     .filter((group) => group.reporters.length * 2 > group.peers.length);
+  if (quorate.length < 2) return quorate[0];
+  const newest = newestHistory(quorate.flatMap(({ reporters }) => reporters));
+  const current = quorate.filter(({ reporters }) => newestHistory(reporters) === newest);
   const rank = (group: Group) =>
     group.peers.length * 2 + (group.reporters.some((reporter) => reporter.name === preferred) ? 1 : 0);
-  return quorate.reduce<Group | undefined>(
+  return current.reduce<Group | undefined>(
     (best, next) => (!best || rank(next) > rank(best) ? next : best),
     undefined,
   );

@@ -16,6 +16,7 @@ const group = (size: number): Member[] =>
       state: 'ONLINE',
       role: ordinal === 0 ? 'PRIMARY' : 'SECONDARY',
       viewId: 'group:1',
+      executed: '',
       peers: Array.from({ length: size }, (_, peer) => ({ uuid: `${peer}` })),
     } as unknown as MemberAnswer,
   }));
@@ -99,4 +100,13 @@ test('nobody copies from a member without a majority: it may have writes that th
   );
   assert.deepEqual(chooseDonors([one, two]).donors, ['db-1:3306', 'db-0:3306']);
   assert.match(chooseDonors([]).wait ?? '', /there are no pods/);
+});
+
+test('members that were given up and have kept their group are no donors', () => {
+  const [first = assert.fail()] = group(1);
+  const survivor = changed(first, { viewId: 'new:1', executed: '019b7cb1-1200-7aaa-8aaa-aaaaaaaaaaaa:1' });
+  const lost = group(3).slice(1);
+  assert.deepEqual(chooseDonors([survivor, ...lost]).donors, ['db-0:3306']);
+  const down = changed(survivor, { state: 'OFFLINE', viewId: undefined });
+  assert.match(chooseDonors([down, ...lost]).wait ?? '', /db-0:3306 is on a newer timeline/);
 });

@@ -1,4 +1,5 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
+import { newestHistory } from '../../mysql/group.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
 
@@ -33,10 +34,13 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
       ({ answer }, index, all) => index === all.findIndex((other) => other.answer.uuid === answer.uuid),
     );
   // a member that was cut off believes for a while that it is well: more than half of the group must hold its view
-  const online = members.filter(({ answer: { state, viewId, peers } }) => {
+  const quorate = members.filter(({ answer: { state, viewId, peers } }) => {
     const agreeing = members.filter(({ answer }) => answer.viewId === viewId);
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
+  // members that were given up may have kept a group, on the timeline before
+  const current = newestHistory(quorate.map(({ answer }) => answer));
+  const online = quorate.filter(({ answer }) => newestHistory([answer]) === current);
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
@@ -50,6 +54,12 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   const donors = free
     .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
     .map(({ donor }) => donor);
+  const ahead = members.find(({ answer }) => newestHistory([answer]) > current);
+  if (ahead)
+    return {
+      donors,
+      wait: `${ahead.donor} is on a newer timeline than the group, which may have been declared lost`,
+    };
   const joining = members.length - online.length + replies.filter(({ is }) => is === 'starting').length;
   const unserved = joining - (alike.length - free.length);
   const wait =

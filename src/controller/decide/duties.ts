@@ -21,6 +21,7 @@ import { type AllowedDuties, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
 import { isTooEarly } from '../desired/revisions.ts';
 import type { DesiredSettings, Membership } from '../desired/settings.ts';
+import { markedNames } from '../facts/claims.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
@@ -28,6 +29,7 @@ import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
 import { setFence } from './fencing.ts';
 import { noteFollow } from './following.ts';
+import { revokeRouting, unmarkRebuilt } from './given-up.ts';
 import { keepMetadata } from './metadata.ts';
 import { memberToRebuild } from './rebuilding.ts';
 import { dropNote, isHeldBack } from './sleep-note.ts';
@@ -64,9 +66,10 @@ const NONE: Wanted = { role: null, reads: null };
 
 /**
  * In a group, the majority decides. Without a group, a member that answers and is not up loses its labels. A member that is silent or says
- * that it is up keeps them: our own blindness must not take a Service down.
+ * that it is up keeps them: our own blindness must not take a Service down. A member that was given up never has any.
  */
 function wantedLabels(facts: Facts, standing: Standing): Wanted | undefined {
+  if (standing.givenUp) return NONE;
   if (!facts.group) {
     const up = standing.answer?.state === 'ONLINE' || standing.answer?.state === 'RECOVERING';
     return standing.answer && !up ? NONE : undefined;
@@ -86,6 +89,7 @@ const restore: Duty = (facts, { membership, settings }) => {
     (change) =>
       !facts.foreign.some(({ what }) => what === `${change.kind} ${change.object.metadata.name}`) &&
       !isHeldBack(facts, change) &&
+      !(change.kind === 'Role' && revokeRouting(facts, { membership }).length > 0) &&
       !(
         change.kind === 'StatefulSet' &&
         (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, settings.podDefaults))
@@ -163,6 +167,7 @@ const join: Duty = (facts) => {
       !standing.halfCloned &&
       standing !== memberToRebuild(facts) &&
       !mustWait(answer) &&
+      !markedNames(facts.claims).includes(standing.name) &&
       !isErrant(standing);
     return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
   });
@@ -227,16 +232,11 @@ function finishedWishes({
  * resourceVersion, and a status write in the same pass would conflict.
  */
 const cleanUp: Duty = (facts) => {
-  const { observed, standings, claims, primary, online } = facts;
+  const { observed, primary, online } = facts;
   const { status } = observed.mysql;
   const isTold = status?.primary === primary?.name && status?.nodes?.length === online.length;
   const wishes = isTold ? finishedWishes(facts) : [];
-  const isBack = (name: string) => standings.some((standing) => standing.name === name && standing.inGroup);
-  const notes = claims.filter(({ name, givenUpAt }) => givenUpAt !== undefined && isBack(name));
-  return [
-    ...(wishes.length > 0 ? [without(wishes, identityOf('Mysql', observed.mysql))] : []),
-    ...notes.map(({ identity }) => without([ANNOTATION.givenUp], identity)),
-  ];
+  return wishes.length > 0 ? [without(wishes, identityOf('Mysql', observed.mysql))] : [];
 };
 
 const without = (keys: readonly string[], target: Identity): Action => ({
@@ -247,6 +247,7 @@ const without = (keys: readonly string[], target: Identity): Action => ({
 
 const duties: readonly Duty[] = [
   relabel,
+  revokeRouting,
   route,
   dropNote,
   restore,
@@ -255,6 +256,7 @@ const duties: readonly Duty[] = [
   keepMetadata,
   backUp,
   tidy,
+  unmarkRebuilt,
   join,
   setFence,
   setUsers,

@@ -411,17 +411,17 @@ describe('a member that is given up', () => {
     assert.deepEqual(steps(verdict), []);
   });
 
-  test('joins after it was cloned, or when it is empty', () => {
+  test('loses its note after it was cloned, or when it is empty', () => {
     // An empty member has a new volume.
-    const join = ['join db-0 to db-1, db-2'];
+    const removal = [`remove ${ANNOTATION.givenUp} of data-db-0`];
     const cloned = (seconds: number) =>
       steps(
         back()
           .offline(0, gtids('1-6'), { clonedAt: Date.parse(secondsAgo(seconds)) })
           .decide().verdict,
       );
-    assert.deepEqual([cloned(5), cloned(90)], [join, []]);
-    assert.deepEqual(steps(back().offline(0, '').decide().verdict), join);
+    assert.deepEqual([cloned(5), cloned(90)], [removal, []]);
+    assert.deepEqual(steps(back().offline(0, '').decide().verdict), removal);
   });
 
   test('does not count in the next outage', () => {
@@ -438,13 +438,6 @@ describe('a member that is given up', () => {
       .bootstrapped()
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-0,db-1' });
     assert.equal(left.decide().verdict.bootstrap?.member, 'db-2');
-  });
-
-  test('loses its note once it is in the group, and is not rebuilt there', () => {
-    const back = aCluster().online().givenUp(0);
-    assert.deepEqual(steps(back.decide().verdict), [`remove ${ANNOTATION.givenUp} of data-db-0`]);
-    const wished = back.annotated({ [ANNOTATION.rebuild]: 'db-0' }).decide().verdict;
-    assert.doesNotMatch(steps(wished).join(), /rebuild db-0 from/);
   });
 });
 

@@ -15,6 +15,7 @@ import {
   silentMembers,
   startingGroup,
 } from './full-outage.ts';
+import { fencingGivenUp, stoppingRejoins, unmarkingStarter } from './given-up.ts';
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
@@ -52,7 +53,9 @@ const outage: readonly Rule[] = [
   nothingLeft,
   divergedMembers,
   notingGivenUp,
+  stoppingRejoins,
   choosingStarter,
+  unmarkingStarter,
   refusedStart,
   startingGroup,
 ];
@@ -62,6 +65,7 @@ export const rules: readonly Rule[] = [
 
   // the user wants nothing done, or something that cannot be
   paused, // spec.paused: change nothing, only report
+  fencingGivenUp, // members that were given up are back and replicate: stop them, whatever the spec says
   asleep, // rest, or start the members as they were, whatever the spec says now
   awake, // they serve again: route the clients back
   invalidBut(outage), // the spec cannot be: name the field, and change nothing but to end an outage
@@ -91,7 +95,9 @@ export const rules: readonly Rule[] = [
   nothingLeft, // no member holds data that counts: wait, or tell how to begin anew
   divergedMembers, // no member has every transaction: the user decides which ones may be lost
   notingGivenUp, // data was given up: mark it before its GTIDs are used again
+  stoppingRejoins, // a survivor could rejoin the members that were given up: stop it
   choosingStarter, // record the member that is to start the group
+  unmarkingStarter, // it was given up earlier, and is all that is left: remove its mark
   refusedStart, // the group cannot be started on it: replace an outdated pod, or try again after longer and longer pauses
   startingGroup, // the recorded member starts the group
 

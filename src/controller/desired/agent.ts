@@ -18,16 +18,24 @@ export const agentAccount = (mysql: Mysql): Named<ServiceAccount> => ({
   automountServiceAccountToken: false,
 });
 
-export function agentRole(mysql: Mysql, { replicas }: Membership): Named<Role> {
+/** An agent that may not read its own pod moves no label, in any release. So the Role leaves out the members that were given up. */
+export function agentRole(
+  mysql: Mysql,
+  { replicas }: Membership,
+  givenUp: readonly string[] = [],
+): Named<Role> {
   const { name } = mysql.metadata;
-  // never none: a rule without names covers all pods
-  const pods = Array.from({ length: Math.max(replicas, 1) }, (_, ordinal) => podName(name, ordinal));
+  const members = Array.from({ length: Math.max(replicas, 1) }, (_, ordinal) => podName(name, ordinal));
+  const pods = members.filter((pod) => !givenUp.includes(pod));
   return {
     apiVersion: `${RBAC}/v1`,
     kind: 'Role',
     metadata: metadataOf(mysql),
     rules: [
-      { apiGroups: [''], resources: ['pods'], resourceNames: pods, verbs: ['get', 'patch'] },
+      // a rule without names covers all pods
+      ...(pods.length > 0
+        ? [{ apiGroups: [''], resources: ['pods'], resourceNames: pods, verbs: ['get', 'patch'] }]
+        : []),
       // for spec.paused
       { apiGroups: [GROUP], resources: [PLURAL], resourceNames: [name], verbs: ['get'] },
     ],

@@ -2,6 +2,7 @@
 
 import type { PersistentVolumeClaim, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
+import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { isStopped, type SleepNote } from '../../api/sleep.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
@@ -48,6 +49,7 @@ export function changes(
     pair,
     canVerify,
     liveDoorbell,
+    givenUp: claims.flatMap((claim) => givenUpMember(mysql, claim) ?? []),
     isStopped: isStopped(sleepNote),
   };
   const size = volumeSize(mysql, claims, reports);
@@ -59,4 +61,10 @@ export function changes(
       return object ? [{ do: 'apply', kind, object, live: identityOf(kind, live) }] : [];
     }),
   ];
+}
+
+function givenUpMember(mysql: Mysql, { metadata }: Live<PersistentVolumeClaim>): string | undefined {
+  const ordinal = parsePodName(metadata.name)?.ordinal;
+  const isMarked = metadata.annotations?.[ANNOTATION.givenUp] !== undefined;
+  return isMarked && ordinal !== undefined ? podName(mysql.metadata.name, ordinal) : undefined;
 }

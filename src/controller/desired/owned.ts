@@ -52,6 +52,8 @@ export interface BuildInput {
   readonly pair: Pair | undefined;
   /** False while a member runs that cannot show it. */
   readonly canVerify?: boolean;
+  /** Members whose volumes are marked as given up. */
+  readonly givenUp?: readonly string[];
   /** The members sleep, or are not all back yet. */
   readonly isStopped?: boolean;
   readonly liveDoorbell?: Live<Deployment> | undefined;
@@ -116,13 +118,14 @@ const hasAgent = ({ spec }: Mysql, memberRouting = false): boolean => memberRout
 /** A part of the member agent's identity. Beside somebody else's account or Role nothing is written: members would get its rights. */
 const ofAgent = <K extends Kind>(
   kind: K,
-  build: (mysql: Mysql, membership: Membership) => Named<Kinds[K]>,
+  build: (mysql: Mysql, membership: Membership, givenUp?: readonly string[]) => Named<Kinds[K]>,
 ): Owned<K> => ({
   kind,
   name: agentName,
-  change: ({ mysql, membership, settings }, live) => {
+  change: ({ mysql, membership, settings, givenUp }, live) => {
     const change =
-      hasAgent(mysql, settings.memberRouting) && changeTo(mysql, kind, build(mysql, membership), live);
+      hasAgent(mysql, settings.memberRouting) &&
+      changeTo(mysql, kind, build(mysql, membership, givenUp), live);
     return change ? { ...change, optional: true } : undefined;
   },
   whenForeign: 'noObjects',
@@ -147,7 +150,12 @@ const OWNED = {
     whenForeign: 'all',
   },
   agentAccount: ofAgent('ServiceAccount', agentAccount),
-  agentRole: ofAgent('Role', agentRole),
+  agentRole: {
+    ...ofAgent('Role', agentRole),
+    // members that spec.size leaves out keep their token until they are gone
+    mayExist: ({ spec, status }: Mysql, memberRouting: boolean) =>
+      memberRouting && Math.max(spec.size, status?.members?.length ?? 0) > 1,
+  },
   agentRoleBinding: ofAgent('RoleBinding', agentRoleBinding),
   agentToken: ofAgent('Secret', agentToken),
   configMap: kept(

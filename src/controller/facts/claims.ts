@@ -3,8 +3,8 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
-import { type GtidSet, isEmpty } from '../../mysql/gtid.ts';
-import type { MemberAnswer } from '../../mysql/members.ts';
+import { inSomeGroup, newestHistory } from '../../mysql/group.ts';
+import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 
 /** The volume claim of a member, which may stay when the member goes. */
 export interface Claim {
@@ -38,16 +38,41 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
 
 const createdAt = ({ metadata }: Live): number => Date.parse(metadata.creationTimestamp ?? '');
 
+/** The members whose volumes are marked as given up. */
+export const markedNames = (claims: readonly Claim[]): readonly string[] =>
+  claims.filter(({ givenUpAt }) => givenUpAt !== undefined).map(({ name }) => name);
+
 /**
- * Whether a member still holds data that the user gave up. The group was started without this data, and has used the GTIDs of its last
- * transactions for other transactions since. So the member's GTIDs prove nothing (docs/adr/0012). An empty member is on a new volume, and a
- * clone since then has replaced all data.
+ * The members that still hold data that the user gave up, in whatever group they are. The group was started without this data, and has used the
+ * GTIDs of its last transactions for other transactions since. So their GTIDs prove nothing (docs/adr/0012). An empty member is on a new volume,
+ * and a clone since then has replaced all data, unless it came from an earlier timeline.
  */
-export function isGivenUp(
-  claim: Claim | undefined,
-  answer: MemberAnswer | undefined,
-  transactions: GtidSet,
-): boolean {
-  if (claim?.givenUpAt === undefined || (answer && isEmpty(transactions))) return false;
-  return answer?.clonedAt === undefined || answer.clonedAt <= claim.givenUpAt;
+export function givenUpMembers(
+  claims: readonly Claim[],
+  reports: readonly MemberReport[],
+): ReadonlySet<string> {
+  const marked = markedNames(claims);
+  if (marked.length === 0) return new Set();
+  const answers = reports.filter((report) => report.answered);
+  const current = newestHistory(answers.filter((one) => inSomeGroup(one) && !marked.includes(one.name)));
+  const isReplaced = (answer: MemberAnswer, since: number): boolean =>
+    (answer.halfCloned && !inSomeGroup(answer)) ||
+    (answer.executed === '' && answer.received === '') ||
+    (answer.clonedAt !== undefined && answer.clonedAt > since && newestHistory([answer]) >= current);
+  return new Set(
+    claims.flatMap(({ name, givenUpAt }) => {
+      const answer = answers.find((one) => one.name === name);
+      return givenUpAt === undefined || (answer && isReplaced(answer, givenUpAt)) ? [] : name;
+    }),
+  );
+}
+
+/** Without the answers of groups that consist of given-up members. */
+export function withoutGivenUpGroups(
+  reports: readonly MemberReport[],
+  givenUp: ReadonlySet<string>,
+): readonly MemberReport[] {
+  const answers = reports.filter((report) => report.answered);
+  const views = new Set(answers.filter(({ name }) => !givenUp.has(name)).map(({ viewId }) => viewId));
+  return answers.filter(({ viewId }) => views.has(viewId));
 }

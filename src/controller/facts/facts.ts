@@ -13,7 +13,7 @@ import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveOf } from './archive.ts';
 import { type Beginning, beginningOf } from './beginning.ts';
 import { certificateOf } from './certificate.ts';
-import { type Claim, claimFrom } from './claims.ts';
+import { type Claim, claimFrom, givenUpMembers, withoutGivenUpGroups } from './claims.ts';
 import { type Follow, followOf } from './follow.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { type InitSql, initSqlOf } from './init-sql.ts';
@@ -113,14 +113,15 @@ export function factsOf(observed: Observed): Facts {
   const noted =
     notedMembers(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
   const reports = observed.reports.map(legible);
-  const group = quorateGroup(reports, status?.bootstrap?.member);
-  const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
   const claims = observed.claims.flatMap((claim) => claimFrom(mysql, claim) ?? []);
+  const givenUp = givenUpMembers(claims, reports);
+  const group = quorateGroup(withoutGivenUpGroups(reports, givenUp), status?.bootstrap?.member);
+  const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
   const ordinals = new Set([
     ...Array.from({ length: replicas }, (_, ordinal) => ordinal),
     ...pods.flatMap((pod) => parsePodName(pod.metadata.name)?.ordinal ?? []),
   ]);
-  const around = { observed, claims, reports, group, groupHas };
+  const around = { observed, givenUp, reports, group, groupHas };
   const standings = [...ordinals].sort((a, b) => a - b).map((ordinal) => standingOf(ordinal, around));
   const members = standings.filter((standing) => standing.ordinal < replicas);
   const standalone = group?.reporters.some((answer) => answer.standalone) ?? false;

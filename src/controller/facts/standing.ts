@@ -18,7 +18,6 @@ import type {
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from '../observe/observed.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
-import { type Claim, isGivenUp } from './claims.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
 
@@ -45,7 +44,7 @@ export interface Standing {
   readonly role: MemberRole | undefined;
   /** The majority's view lists it. For some seconds a view also lists an incarnation that is gone, until the group expels it. */
   readonly listed: boolean;
-  /** Listed, and its own answer does not contradict. */
+  /** Listed and not given up, and its own answer does not contradict. */
   readonly inGroup: boolean;
   /** ONLINE by the majority's word and by its own, and to stay. Only beside steady members may another member be disturbed. */
   readonly steady: boolean;
@@ -53,7 +52,7 @@ export interface Standing {
   readonly transactions: GtidSet;
   /** Transactions that the quorate group does not have. Empty for members of the group, and while there is no group. */
   readonly errantTransactions: GtidSet;
-  /** Outside the group, with data that was given up when the group was started: the same GTIDs may stand for other transactions. */
+  /** With data that was given up when the group was started: the same GTIDs may stand for other transactions. */
   readonly givenUp: boolean;
   /** Outside the group, with data that a clone dropped or brought in part: only another clone makes it a member. */
   readonly halfCloned: boolean;
@@ -78,7 +77,8 @@ export const isAnswering = (standing: Standing): standing is Answering =>
 /** What all members of a cluster are judged by. */
 export interface Surroundings {
   readonly observed: Observed;
-  readonly claims: readonly Claim[];
+  /** Names of the members that hold data which the user gave up. */
+  readonly givenUp: ReadonlySet<string>;
   readonly reports: readonly MemberReport[];
   readonly group: Group | undefined;
   /** All transactions of the group. */
@@ -86,18 +86,18 @@ export interface Surroundings {
 }
 
 export function standingOf(ordinal: number, around: Surroundings): Standing {
-  const { observed, claims, reports, group, groupHas } = around;
+  const { observed, reports, group, groupHas } = around;
   const name = podName(observed.mysql.metadata.name, ordinal);
   const pod = observed.pods.find((one) => one.metadata.name === name);
   const report = reports.find((one) => one.name === name);
   const answer = report?.answered ? report : undefined;
   const listing = group?.peers.find((peer) => isThis(peer, name, answer));
+  const givenUp = around.givenUp.has(name);
   // a server that was restarted knows of no group, while the others still list it as ONLINE for some seconds
-  const peer = !pod || (answer && !inSomeGroup(answer)) ? undefined : listing;
+  const peer = !pod || givenUp || (answer && !inSomeGroup(answer)) ? undefined : listing;
   const halfCloned = answer?.halfCloned === true && !listing;
   const transactions = answer && !halfCloned ? transactionsOf(answer) : EMPTY;
   const deleting = pod?.metadata.deletionTimestamp !== undefined;
-  const claim = claims.find((one) => one.ordinal === ordinal);
   const trouble = troubleOf(pod, observed);
   const saidBefore = observed.mysql.status?.members?.find((one) => one.name === name);
   const revision = pod?.metadata.labels?.['controller-revision-hash'];
@@ -128,7 +128,7 @@ export function standingOf(ordinal: number, around: Surroundings): Standing {
     steady: peer?.state === 'ONLINE' && answer?.state === 'ONLINE' && !deleting,
     transactions,
     errantTransactions: group && !listing ? subtract(transactions, groupHas) : EMPTY,
-    givenUp: !listing && isGivenUp(claim, answer, transactions),
+    givenUp,
     halfCloned,
     isNewest: asAsked && revision === asAsked[0],
     outdated: isReplaced || config?.is === 'restart',

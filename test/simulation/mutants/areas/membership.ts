@@ -28,8 +28,8 @@ export const membership: readonly Guard[] = [
     name: 'own-word',
     against: 'a server that was restarted stays in the Services while the others still list it',
     file: 'src/controller/facts/standing.ts',
-    find: '!pod || (answer && !inSomeGroup(answer)) ? undefined',
-    replace: '!pod ? undefined',
+    find: '!pod || givenUp || (answer && !inSomeGroup(answer)) ? undefined',
+    replace: '!pod || givenUp ? undefined',
     killers: GROUP,
   },
   {

@@ -1,0 +1,115 @@
+/** Two of three members are cut off and keep their group. Their loss is accepted, db-0 takes writes, and then they are back. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { editObject } from '../../test/support/hands.ts';
+import { aStage, REF, type Stage } from '../../test/support/stage.ts';
+import { ANNOTATION, API_VERSION, agentName, claimName, KIND, LABEL } from '../api/names.ts';
+import { groupName } from './desired/secret.ts';
+
+const LOST = [1, 2];
+
+async function passes(stage: Stage, count: number): Promise<void> {
+  for (let pass = 0; pass < count; pass += 1) {
+    await stage.pass();
+    stage.advance(500);
+  }
+}
+
+const annotate = (stage: Stage, annotations: Record<string, string>) =>
+  editObject(stage.cluster, API_VERSION, KIND, REF, { metadata: { annotations } });
+const write = (stage: Stage, ordinal: number) =>
+  stage.cluster.model.write(stage.server(ordinal), groupName(REF.namespace, REF.name));
+const roles = (stage: Stage) =>
+  [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.labels[LABEL.role] ?? '-').join();
+const marked = (stage: Stage) =>
+  [0, 1, 2].filter(
+    (ordinal) =>
+      stage.live('PersistentVolumeClaim', claimName('db', ordinal)).metadata.annotations?.[
+        ANNOTATION.givenUp
+      ],
+  );
+
+/** The pods whose agents may move labels. */
+function routers({ cluster: { api } }: Stage): unknown {
+  const role = api.find(api.kindOf('rbac.authorization.k8s.io/v1', 'Role'), REF.namespace, agentName('db'));
+  return (role?.rules as { resourceNames: string[] }[] | undefined)?.[0]?.resourceNames;
+}
+
+async function afterTheLoss(spec: object = {}): Promise<Stage> {
+  const stage = await aStage();
+  Object.assign(stage.ports.settings, { memberRouting: true });
+  stage.apply();
+  await stage.settled();
+  const { model } = stage.cluster;
+  write(stage, 0);
+  model.kill(stage.server(0));
+  for (const ordinal of LOST) model.hang(stage.server(ordinal));
+  stage.advance(30_000);
+  stage.apply(spec);
+  await passes(stage, 3);
+  annotate(stage, { [ANNOTATION.acceptDataLoss]: 'db-1,db-2' });
+  await passes(stage, 5);
+  assert.ok(write(stage, 0));
+  return stage;
+}
+
+function heal(stage: Stage): void {
+  for (const ordinal of LOST) stage.cluster.model.hang(stage.server(ordinal), false);
+}
+
+async function assertKeptOut(stage: Stage, state = 'Errant'): Promise<void> {
+  const pass = await stage.settled();
+  assert.equal(pass.state, state, pass.message);
+  assert.deepEqual([roles(stage), marked(stage)], ['primary,-,-', LOST]);
+  assert.deepEqual(
+    LOST.map((ordinal) => stage.server(ordinal).state),
+    ['OFFLINE', 'OFFLINE'],
+  );
+  assert.ok(write(stage, 0));
+}
+
+describe('members that were given up and have kept their group', () => {
+  test('are stopped and kept out, and each is a member again once it is rebuilt', async () => {
+    await using stage = await afterTheLoss();
+    assert.deepEqual(routers(stage), ['db-0']);
+    heal(stage);
+    await stage.pass();
+    assert.equal(roles(stage), 'primary,-,-');
+    await assertKeptOut(stage);
+    annotate(stage, { [ANNOTATION.rebuild]: 'db-2' });
+    assert.match((await stage.settled()).message, /^db-1 was declared lost/);
+    annotate(stage, { [ANNOTATION.rebuild]: 'db-1' });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.deepEqual([marked(stage), routers(stage)], [[], ['db-0', 'db-1', 'db-2']]);
+  });
+
+  test('do not take over while the survivor is down', async () => {
+    await using stage = await afterTheLoss();
+    stage.cluster.model.kill(stage.server(0));
+    heal(stage);
+    await stage.pass();
+    assert.match(roles(stage), /,-,-$/);
+    await assertKeptOut(stage);
+  });
+
+  test('do not take over a Mysql that has lost its status', async () => {
+    await using stage = await afterTheLoss();
+    const { api } = stage.cluster;
+    api.delete(api.kindOf(API_VERSION, KIND), REF.namespace, REF.name);
+    stage.advance(60_000);
+    stage.apply();
+    await assertKeptOut(stage);
+  });
+
+  test('are stopped, and may not move labels, while the spec is invalid', async () => {
+    await using stage = await afterTheLoss({ config: { server_id: '7' } });
+    assert.deepEqual(routers(stage), ['db-0']);
+    heal(stage);
+    await assertKeptOut(stage, 'Invalid');
+  });
+
+  test('may not move labels when the spec no longer asks for them', async () => {
+    await using stage = await afterTheLoss({ size: 1 });
+    assert.deepEqual(routers(stage), ['db-0']);
+  });
+});

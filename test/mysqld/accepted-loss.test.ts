@@ -1,0 +1,70 @@
+/** Two of three real servers keep their group while the operator cannot reach them. Their loss is accepted, and then they are back. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ANNOTATION } from '../../src/api/names.ts';
+import { eventually } from '../support/eventually.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
+import { noMysqld, without } from './installation.ts';
+import { operatorOf } from './operator.ts';
+import { freePorts, type Pod } from './pod.ts';
+
+const rowsOf = async (pod: Pod): Promise<string> =>
+  (await pod.sql('SELECT v FROM app.t ORDER BY v')).map(({ v }) => v).join(' ');
+
+test('members that were given up never win, neither as a majority nor by rejoining, until they are rebuilt', {
+  skip: noMysqld || without('clone', '8.0.17'),
+}, async () => {
+  await using machine = await Machine.create();
+  const pods = [await machine.started(0), await machine.started(1), await machine.started(2)] as const;
+  const [survivor, ...lost] = pods;
+  const [closed = assert.fail()] = await freePorts(1);
+  let isCut = false;
+  const operator = operatorOf(pods, (pod) => ({
+    inside: pod.port,
+    outside: isCut && pod !== survivor ? closed : pod.port,
+  }));
+  operator.apply();
+  await operator.until('Healthy');
+  await survivor.sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
+
+  isCut = true;
+  await survivor.replace();
+  await eventually('the others have a primary', 60, () =>
+    Promise.any(lost.map((pod) => pod.sql("INSERT INTO app.t VALUES ('lost')"))),
+  );
+  await answers(survivor);
+  operator.apply({ [ANNOTATION.acceptDataLoss]: 'db-1,db-2' });
+  await operator.until('Joining');
+  for (const value of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5'])
+    await survivor.sql(`INSERT INTO app.t VALUES ('${value}')`);
+  const kept = await rowsOf(survivor);
+
+  const assertKeptOut = async () => {
+    const { message } = await operator.until('Errant');
+    assert.equal(await rowsOf(operator.labelled() ?? assert.fail('no primary')), kept);
+    assert.match(message, /db-1 was declared lost.*db-2 was declared lost/);
+    for (const pod of lost) {
+      assert.equal(await stateOf(pod), 'OFFLINE');
+      await assert.rejects(pod.sql("INSERT INTO app.t VALUES ('late')"), /read-only/);
+    }
+  };
+  assert.deepEqual(await Promise.all(lost.map(stateOf)), ['ONLINE', 'ONLINE']);
+  isCut = false;
+  await assertKeptOut();
+
+  // as auto-rejoin does. The group admits it, because it has given the GTID of 'lost' to another row
+  const { signal } = new AbortController();
+  await membersOf(...pods).join(lost[0].member, ACCESS, [survivor.member], signal);
+  await eventually('it has joined', 60, async () => (await stateOf(lost[0])) === 'ONLINE');
+  assert.match(await rowsOf(lost[0]), /lost/);
+  await assertKeptOut();
+
+  operator.apply({ [ANNOTATION.rebuild]: 'db-1' });
+  await eventually('db-1 is a member again', 120, async () => {
+    await operator.until('Errant');
+    return operator.status()?.nodes?.includes('db-1') === true;
+  });
+  operator.apply({ [ANNOTATION.rebuild]: 'db-2' });
+  await operator.until('Healthy');
+  for (const pod of pods) assert.equal(await rowsOf(pod), kept);
+});
