@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { text } from 'node:stream/consumers';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { refKey } from '../../src/api/names.ts';
-import { timestamp } from '../../src/api/timestamp.ts';
+import { microTimestamp, timestamp } from '../../src/api/timestamp.ts';
 import type { Log } from '../../src/backup/archiver/log.ts';
 import { Catalogue } from '../../src/backup/repository/catalogue.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
@@ -18,6 +18,7 @@ import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
 import { logOf } from '../../src/dev/fakes/archive.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
+import type { Unsafe } from '../../src/mysql/binlog/unsafe.ts';
 import { contains, EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../src/mysql/gtid.ts';
 import type { Member } from '../../src/mysql/members.ts';
 import { ArchiveStage } from './archive-stage.ts';
@@ -46,6 +47,7 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
   onRead = (): void => undefined;
   #data = new Map<string, number>();
   #commits = 0;
+  readonly #unsafe: Unsafe[] = [];
 
   private constructor(stage: Stage, fake: FakeStore) {
     super(stage, fake.env, {
@@ -77,6 +79,14 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
         if (!lags) volume.executed = union(volume.executed, volume.received);
       }
     }
+  }
+
+  /** Commits a transaction that is unsafe to replay, and returns its GTID. */
+  convert(): string {
+    this.write();
+    const [gtid, time] = [...this.#data].at(-1) ?? assert.fail();
+    this.#unsafe.push({ kind: 'engine', table: 'app.t', gtid, committedAt: microTimestamp(time) });
+    return gtid;
   }
 
   get servers(): readonly Server[] {
@@ -161,6 +171,11 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
       onRead();
       yield* log.chunks();
     };
-    return { ...log, chunks: () => chunks(this.onRead) };
+    const result = () => {
+      const read = log.result();
+      const unsafe = this.#unsafe.findLast(({ gtid }) => contains(read.added, parseGtidSet(gtid)));
+      return { ...read, ...(unsafe && { unsafe }) };
+    };
+    return { result, chunks: () => chunks(this.onRead) };
   }
 }

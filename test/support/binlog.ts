@@ -1,6 +1,6 @@
 /** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/binlog.test.ts has the logs of real ones. */
 import { crc32 } from 'node:zlib';
-import { BEGINS, HEADER, MAGIC } from '../../src/mysql/binlog/events.ts';
+import { BEGINS, HEADER, MAGIC, TELLS } from '../../src/mysql/binlog/events.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
 
 export const SOURCE = 'aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa';
@@ -9,8 +9,12 @@ export const WRITTEN_AT = Date.UTC(2026, 11, 18, 5, 21) * 1_000;
 /** Bytes behind each event. */
 const CHECKSUM = 4;
 
-/** Without a tag. `rows`: bytes of data that it writes. */
-export type Written = Partial<Transaction> & { readonly number: number; readonly rows?: number };
+/** Without a tag. `rows`: bytes of data that it writes. `event`: in place of those. */
+export type Written = Partial<Transaction> & {
+  readonly number: number;
+  readonly rows?: number;
+  readonly event?: Buffer;
+};
 
 /** The events of one transaction. */
 export function transactionOf({
@@ -19,11 +23,14 @@ export function transactionOf({
   committedAt = WRITTEN_AT + number,
   origin = 1,
   rows = 10,
+  event,
 }: Written): Buffer {
-  const rest = Buffer.concat([
-    eventOf(WRITE_ROWS, Buffer.alloc(rows, number), origin),
-    eventOf(COMMIT, Buffer.alloc(8), origin),
-  ]);
+  const rest =
+    event ??
+    Buffer.concat([
+      eventOf(WRITE_ROWS, Buffer.alloc(rows, number), origin),
+      eventOf(COMMIT, Buffer.alloc(8), origin),
+    ]);
   const gtid = Buffer.alloc(57);
   gtid.write(source.replaceAll('-', ''), 1, 'hex');
   gtid.writeBigUInt64LE(BigInt(number), 17);
@@ -51,6 +58,15 @@ export const PREVIOUS_GTIDS: Buffer = eventOf(BEGINS.previousGtids, Buffer.alloc
 
 export const binlogOf = (...transactions: readonly Written[]): Buffer =>
   Buffer.concat([MAGIC, formatOf(), PREVIOUS_GTIDS, ...transactions.map(transactionOf)]);
+
+/** A statement in the database `app`. `isAtomic`: as DDL is logged that involves InnoDB alone. */
+export function queryOf(text: string, isAtomic = false): Buffer {
+  const variables = Buffer.from(isAtomic ? [17, ...Buffer.alloc(8)] : []);
+  const head = Buffer.alloc(13);
+  head.writeUInt8('app'.length, 8);
+  head.writeUInt16LE(variables.length, 11);
+  return eventOf(TELLS.query, Buffer.concat([head, variables, Buffer.from(`app\0${text}`)]));
+}
 
 const WRITE_ROWS = 30;
 const COMMIT = 16;

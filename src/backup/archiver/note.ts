@@ -6,18 +6,29 @@ import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import { outgrownFrom, restoreVolume } from '../status/growth.ts';
 import type { ArchiveRecord } from '../status/record.ts';
+import { unsafeSince } from '../status/unsafe.ts';
 import type { Shipped } from './ship.ts';
 
 const NEVER: ArchiveRecord = { history: '', since: '', last: '', gtids: '', at: '' };
 
-/** `now`: when the pass began. */
+/** `began`, `now`: of the pass. */
 export function recordAfter(
-  { point: { history, since, last, have }, isDone }: Shipped,
+  { point: { history, since, last, have, unsafe }, isDone }: Shipped,
   before: ArchiveRecord | undefined,
+  began: Date,
   now: Date,
 ): ArchiveRecord {
-  const at = isDone ? timestamp(now) : (before?.at ?? '');
-  return { history, since, last, gtids: formatGtidSet(have), at };
+  const at = isDone ? timestamp(began) : (before?.at ?? '');
+  const foundAt =
+    before?.unsafe && before.unsafe.gtid === unsafe?.gtid ? before.unsafe.foundAt : now.toISOString();
+  return {
+    history,
+    since,
+    last,
+    gtids: formatGtidSet(have),
+    at,
+    ...(unsafe && { unsafe: { ...unsafe, foundAt } }),
+  };
 }
 
 export function recordOfFailure(
@@ -57,4 +68,18 @@ export function concernsRestore(record: ArchiveRecord, mysql: Mysql, now: Date):
   if (!recovery) return isProtected && missingBackup !== undefined;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
   return now.getTime() >= (outgrownFrom(mysql, recovery) ?? Number.POSITIVE_INFINITY);
+}
+
+/** Whether the status has yet to show that the last backup lacks an unsafe transaction. Any other trouble hides it, so then it is told only once. */
+export function concernsBackup(
+  after: ArchiveRecord,
+  before: ArchiveRecord | undefined,
+  told: MysqlStatus | undefined,
+): boolean {
+  const good = told?.backup?.lastSuccessfulBackup;
+  const unsafe = good && unsafeSince(good, after);
+  return (
+    unsafe !== undefined &&
+    (unsafe.gtid !== before?.unsafe?.gtid || conditionOf(told, 'Protected')?.status === 'True')
+  );
 }

@@ -14,7 +14,14 @@ import { type ArchiveRecord, formatRecord, recordOn } from '../status/record.ts'
 import { StoreError } from '../store/store.ts';
 import { type BucketPorts, bucketOf } from './bucket.ts';
 import type { Log } from './log.ts';
-import { concernsRestore, concernsStatus, isNews, recordAfter, recordOfFailure } from './note.ts';
+import {
+  concernsBackup,
+  concernsRestore,
+  concernsStatus,
+  isNews,
+  recordAfter,
+  recordOfFailure,
+} from './note.ts';
 import { type Restorable, recoveryAfter } from './recovery.ts';
 import { type Shipment, type Shipped, ship } from './ship.ts';
 import { sourcesIn } from './sources.ts';
@@ -54,7 +61,7 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   try {
     const shipped = await bring(wanted, access, { sources, ask }, ports, signal);
     const { isDone, pieces, point, restorable } = shipped;
-    after = { ...recordAfter(shipped, before, began), ...restorable };
+    after = { ...recordAfter(shipped, before, began, ports.clock()), ...restorable };
     pass = passOf({
       uid,
       state: isDone ? 'Archived' : 'Archiving',
@@ -71,10 +78,16 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   const limit = AbortSignal.timeout(NOTE_DEADLINE);
   // while the cluster hibernates, the operator waits for the newest record
   if (isNews(after, before) || mysql.spec.size === 0) await note(after, wanted, ports.cluster, limit);
+  const needsBackup = concernsBackup(after, before, mysql.status);
   const isConcern =
-    concernsStatus(after, before, mysql.status, pass.failure) || concernsRestore(after, mysql, began);
-  if (wanted.cronJob && isConcern) await ports.nudge(ref, limit);
-  return pass;
+    needsBackup ||
+    concernsStatus(after, before, mysql.status, pass.failure) ||
+    concernsRestore(after, mysql, began);
+  const undelivered = wanted.cronJob && isConcern ? await ports.nudge(ref, limit) : undefined;
+  if (!needsBackup || undelivered === undefined || pass.failure) return pass;
+  // after a success, the primary would not call again until somebody writes
+  const failure = new Retryable(`a backup is due, and the operator could not be told: ${undelivered}`);
+  return { ...pass, message: failure.message, failure };
 }
 
 async function bring(

@@ -5,7 +5,7 @@ import { Permanent } from '../../errors.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 import { historyOf } from '../../mysql/history.ts';
 import type { Catalogue } from '../repository/catalogue.ts';
-import { archivedBy } from '../repository/index-file.ts';
+import { archivedBy, type Piece } from '../repository/index-file.ts';
 import type { LogCatalogue } from '../repository/log-catalogue.ts';
 import { begunAt } from '../repository/log-names.ts';
 import { hasForked } from './fork.ts';
@@ -20,6 +20,8 @@ export interface Point {
   readonly have: GtidSet;
   /** The last commit that is archived. */
   readonly last: string;
+  /** The last archived transaction of this line that is unsafe to replay. */
+  readonly unsafe?: Piece['unsafe'];
   /** Name of the newest piece in the folder. */
   readonly newest: string | undefined;
   /** A line begins here: nothing of it is in the bucket yet. */
@@ -53,7 +55,14 @@ export async function* pointsIn(
   const isLost = piece !== undefined && (await hasForked(piece, sources, ask, read, signal));
   const fresh = { history, newest: piece?.name, isNew: true };
   if (piece && !isLost)
-    yield { ...fresh, since: piece.since, have: archivedBy(piece), last: piece.last, isNew: false };
+    yield {
+      ...fresh,
+      since: piece.since,
+      have: archivedBy(piece),
+      last: piece.last,
+      unsafe: piece.unsafe,
+      isNew: false,
+    };
   const backup = await newestBackup(backups, history, signal);
   if (backup && !isLost && contains(executed, backup.have))
     yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };

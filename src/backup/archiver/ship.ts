@@ -107,7 +107,10 @@ async function shipPiece(
     meter.through(toStored(content, key)),
     signal,
   );
-  const { added, first, last, end: own, bytes, isEnd, server } = source.result();
+  const { added, first, last, end: own, bytes, isEnd, server, unsafe: found } = source.result();
+  const unsafe = found
+    ? { kind: found.kind, gtid: found.gtid, committedAt: found.committedAt }
+    : point.unsafe;
   const end = own
     ? { gtid: own.gtid, committedAt: microTimestamp(own.committedAt) }
     : await newestOf(have, sources, read, signal);
@@ -123,13 +126,14 @@ async function shipPiece(
     last: last === undefined ? since : microTimestamp(last),
     ...(end && { end }),
     since,
+    ...(unsafe && { unsafe }),
     rawBytes: bytes,
     ...meter.result(),
     ...encryption,
   };
   await log.complete(piece, signal);
   const next = { have: union(have, added), last: later(point.last, piece.last), newest: name, isNew: false };
-  return { point: { ...point, ...next }, isEnd, bytes };
+  return { point: { ...point, ...next, unsafe }, isEnd, bytes };
 }
 
 /** A member that lacks in its log what it has executed would be asked for ever. */

@@ -4,6 +4,7 @@
  */
 
 import { microsOf } from '../../api/timestamp.ts';
+import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import {
   type Check,
@@ -44,6 +45,11 @@ export interface Piece {
    * these: after a fork, the same GTIDs stand for other transactions.
    */
   readonly since: string;
+  /**
+   * The last transaction since `since` that is unsafe to replay, in this piece or before it: so the newest index alone tells the archiver. Earlier releases
+   * neither write nor read this, and a restore looks into the log itself.
+   */
+  readonly unsafe?: Omit<Unsafe, 'table'>;
   /** Length of the binlog file. */
   readonly rawBytes: number;
   /** Length and hash of the object as it is stored: compressed, and encrypted when there is a key. */
@@ -63,6 +69,8 @@ const isMoment: Check = (value) => typeof value === 'string' && microsOf(value) 
 const isSet: Check = (value) => typeof value === 'string' && isGtidSet(value);
 const isEnd: Check = (value) =>
   value === undefined || (isRecord(value) && isSet(value.gtid) && isMoment(value.committedAt));
+const isUnsafe: Check = (value) =>
+  value === undefined || (isEnd(value) && isRecord(value) && isFilled(value.kind));
 
 /** Called with the name of the piece beside which the text lies. Throws Permanent. */
 export const parseIndex = parserOf<Piece>('index', 'binlog segment', {
@@ -75,6 +83,7 @@ export const parseIndex = parserOf<Piece>('index', 'binlog segment', {
   last: isMoment,
   end: isEnd,
   since: isTime,
+  unsafe: isUnsafe,
   rawBytes: isLength,
   bytes: isLength,
   sha256: isHash,

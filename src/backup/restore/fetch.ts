@@ -21,6 +21,7 @@ import { obstacleToReplay } from './obstacle.ts';
 import { assertOpens } from './read-back.ts';
 import { layLog } from './relay.ts';
 import { serveProgress } from './serve-progress.ts';
+import { safeLog } from './unsafe.ts';
 import { orUnusable, Unusable } from './unusable.ts';
 
 /** Leaves the data in copy/, the log that is to be replayed in job/log/, and in job/ what adopt.sh compares and tells at its end. */
@@ -83,9 +84,14 @@ async function bring(found: Choice, job: Job): Promise<void> {
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
   // first what is smaller, and may show that another backup is needed
-  const selection = await layLog(choice, log, at(SHARED.log), progress);
+  const { selection, warning } = await safeLog(
+    choice,
+    (one, onUnsafe) => layLog(one, log, at(SHARED.log), progress, onUnsafe),
+    at(SHARED.log),
+    job,
+  );
   await bringData(backup, copy, progress, job);
-  const message = inWords(choice, selection);
+  const message = inWords(choice, selection) + warning;
   const outcome: Outcome = settings.verify ? { verified: { name, time } } : { restored: { message } };
   const promised = formatGtidSet(union(parseGtidSet(gtidExecuted), selection.taken));
   await writeFile(at(SHARED.promised), `${promised}\n`);

@@ -5,7 +5,7 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { BackupBench } from '../../../test/support/backup-job.ts';
-import { binlogOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
+import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
 import { archived } from '../../../test/support/log-piece.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { sieve } from '../../mysql/binlog/sieve.ts';
@@ -403,5 +403,55 @@ describe('a restore to before a transaction', () => {
     const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
     await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
     await refused(bench, before(13), /a new timeline began at 2026-12-17T14:30:00Z/);
+  });
+});
+
+describe('a restore past a transaction that is unsafe to replay', () => {
+  /** It is number 11, at 14:01. The indexes do not tell of it, like those of an earlier release. */
+  async function aDayWith(bench: BackupBench, statement: string, isAtomic = false): Promise<void> {
+    await backUp(bench, '03:00:41', 9);
+    const archive = archiveAfter(bench, 9, '03:00:41');
+    await archive([
+      written(10, '14:00:00'),
+      { ...written(11, '14:01:00'), event: queryOf(statement, isAtomic) },
+    ]);
+    await archive([written(12, '14:02:00'), written(13, '14:03:00')]);
+  }
+  const CONVERSION = 'ALTER TABLE t ENGINE = InnoDB';
+  const WORDS = new RegExp(`changed the engine of app\\.t, .*beforeGtid to ${SOURCE}:11$`);
+
+  test('is refused when rows would be missing, until a backup has them', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    for (const env of [{}, to('14:01:00'), before(13)]) await refused(bench, env, WORDS);
+    assert.ok(!existsSync(bench.path('job/promised')));
+    for (const env of [before(11), to('14:00:59')]) assert.deepEqual((await fetched(bench, env)).log, [10]);
+    await backUp(bench, '14:02:30', 12);
+    await refused(bench, to('14:02:29'), WORDS);
+    const { table, log, message } = await fetched(bench);
+    assert.deepEqual([table, log], ['data of 14:02:30', [13]]);
+    assert.doesNotMatch(message, /may differ/);
+  });
+
+  test('is refused when the backup ended later, but had copied the data before', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    await backUp(bench, '14:02:30', 10);
+    await refused(bench, {}, WORDS);
+  });
+
+  test('is not needed for a verification, which ends before it', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    const { log, promised } = await fetched(bench, { ADOPT: 'verify' });
+    assert.deepEqual([log, promised], [[10], `${SOURCE}:1-10`]);
+  });
+
+  test('says so when rows may differ', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, 'ALTER TABLE t ADD id INT AUTO_INCREMENT PRIMARY KEY', true);
+    const { log, message } = await fetched(bench);
+    assert.deepEqual(log, [10, 11, 12, 13]);
+    assert.match(message, /Rows may differ from the original: .* numbered the rows of app\.t/);
   });
 });

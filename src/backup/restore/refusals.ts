@@ -2,6 +2,7 @@
 
 import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import { type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
 import { withoutMarks } from '../../mysql/history.ts';
 import type { Settings } from '../job/settings.ts';
@@ -71,6 +72,12 @@ export function unreachable(
   const later = next ? `, or choose a time from ${next.time} on, the time of backup ${next.name}` : '';
   return new Permanent(`${asked(cutoff)} cannot be reached: ${why}. You can ${way}${later}`);
 }
+
+export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: Unsafe): Permanent =>
+  new Permanent(
+    `${asked(cutoff)} cannot be reached: transaction ${whatItDid(unsafe)}. Those rows are neither in the binary log nor in backup ${name}. ` +
+      `You can choose a time from the next backup on, if there is one, or do without all later writes: set spec.restore.beforeGtid to ${unsafe.gtid}`,
+  );
 
 export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>
   new Permanent(

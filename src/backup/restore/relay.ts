@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
 import { sieve } from '../../mysql/binlog/sieve.ts';
+import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
 import type { Choice } from './choose.ts';
@@ -25,16 +26,21 @@ export async function layLog(
   log: Log,
   folder: string,
   progress: Progress,
+  onUnsafe: (unsafe: Unsafe) => void,
 ): Promise<Selection> {
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
   await mkdir(folder, { mode: 0o750 });
   for (const [place, piece] of pieces.entries()) {
     const seen = new GrowingSet();
     const stored = log.read(piece, (chunks) => progress.through(chunks));
-    const wanted = sieve(stored, (transaction) => {
-      seen.add(transaction.source, transaction.number);
-      return selection.takes(transaction);
-    });
+    const wanted = sieve(
+      stored,
+      (transaction) => {
+        seen.add(transaction.source, transaction.number);
+        return selection.takes(transaction);
+      },
+      onUnsafe,
+    );
     const name = `relay-restore.${String(place + 1).padStart(6, '0')}`;
     await pipeline(wanted, createWriteStream(join(folder, name), { mode: 0o640 }));
     if (!sameGtids(seen.set, parseGtidSet(piece.added)))

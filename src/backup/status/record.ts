@@ -6,6 +6,7 @@ import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../../api/live.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
+import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { isGtidSet } from '../../mysql/gtid.ts';
 
 /** What a restore to the latest point would fetch, uncompressed. */
@@ -32,8 +33,8 @@ export interface ArchiveRecord {
   readonly recovery?: Recovery;
   /** In place of `recovery`: the backup that the status names, when it is gone from the bucket or damaged. */
   readonly missingBackup?: string;
-  /** The newest statement whose rows are not in the log. */
-  readonly unlogged?: { readonly statement: string; readonly at: string; readonly heldBy?: string };
+  /** The last archived transaction that is unsafe to replay. It stays when a backup has it. */
+  readonly unsafe?: Unsafe & { readonly foundAt: string };
   /** Absent: the last pass did not fail. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';
@@ -61,7 +62,8 @@ export function parseRecord(text: string | undefined): ArchiveRecord | undefined
 
 function isRecord(found: unknown): found is ArchiveRecord {
   if (!hasTexts(found, ['history', 'since', 'last', 'gtids', 'at'])) return false;
-  const { since, last, gtids, at, failed, recovery } = found;
+  const { since, last, gtids, at, failed, recovery, unsafe } = found;
+  if (unsafe !== undefined && !isUnsafe(unsafe)) return false;
   if (recovery !== undefined && !isRecovery(recovery)) return false;
   if (failed !== undefined && !hasTexts(failed, ['reason', 'message', 'at'])) return false;
   const times = [since, last, at, failed?.at].filter(Boolean);
@@ -70,6 +72,9 @@ function isRecord(found: unknown): found is ArchiveRecord {
 
 const isRecovery = (found: unknown): boolean =>
   hasTexts(found, ['backup', 'server']) && [found.dataBytes, found.logBytes].every(Number.isFinite);
+
+const isUnsafe = (found: unknown): boolean =>
+  hasTexts(found, ['kind', 'gtid', 'committedAt', 'foundAt']) && isGtidSet(found.gtid);
 
 const hasTexts = <Field extends string>(
   value: unknown,

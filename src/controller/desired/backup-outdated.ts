@@ -1,6 +1,8 @@
 /** What has happened since the last backup that a replay of the binary log would not reproduce. Only another backup helps, so one is due at once. */
 import type { Mysql } from '../../api/mysql.ts';
 import type { ArchiveRecord } from '../../backup/status/record.ts';
+import { unsafeSince } from '../../backup/status/unsafe.ts';
+import { whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Good } from './backup-due.ts';
 
 export interface Outdated {
@@ -17,14 +19,16 @@ type Cause = (
   record: ArchiveRecord | undefined,
 ) => Outdated | undefined;
 
-const unloggedChange: Cause = (_, { name }, record) =>
-  record?.unlogged && record.unlogged.heldBy !== name
-    ? {
-        what: 'unlogged',
-        message: `The binary log lacks the rows of ${record.unlogged.statement}, at ${record.unlogged.at}.`,
-      }
-    : undefined;
+const unsafeTransaction: Cause = (_, good, record) => {
+  const unsafe = record && unsafeSince(good, record);
+  return (
+    unsafe && {
+      what: 'unsafe',
+      message: `The binary log alone may not reproduce a change: transaction ${whatItDid(unsafe)}.`,
+    }
+  );
+};
 
-const CAUSES: readonly Cause[] = [unloggedChange];
+const CAUSES: readonly Cause[] = [unsafeTransaction];
 
 export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];

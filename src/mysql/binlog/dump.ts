@@ -6,7 +6,8 @@ import { BEGINS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
 import { GrowingSet } from './growing-set.ts';
 import { eventsOf } from './log.ts';
 import { Scanner } from './scanner.ts';
-import { lengthIn, transactionIn } from './transaction.ts';
+import { lengthIn, type Transaction, transactionIn } from './transaction.ts';
+import { type Unsafe, unsafeIn } from './unsafe.ts';
 
 /** What a dump has read. */
 export interface Read {
@@ -16,6 +17,8 @@ export interface Read {
   readonly last: number | undefined;
   /** The last transaction in the file. Undefined when there is none. */
   readonly end: { readonly gtid: string; readonly committedAt: number } | undefined;
+  /** The last transaction in the file that is unsafe to replay. */
+  readonly unsafe?: Unsafe;
   /** Length of the file. */
   readonly bytes: number;
   /** Whether the log has no more. */
@@ -43,13 +46,17 @@ export class Dump {
   readonly #have: GtidSet;
   readonly #limit: number;
   readonly #signal: AbortSignal;
-  readonly #scanner = new Scanner((event) => this.#wants(event));
+  readonly #scanner = new Scanner(
+    (event) => this.#wants(event),
+    (event) => this.#sees(event),
+  );
   readonly #added = new GrowingSet();
   /** Bytes up to the end of the newest transaction. */
   #least = 0;
   #first: number | undefined;
   #last: number | undefined;
-  #end: Read['end'];
+  #end: Transaction | undefined;
+  #unsafe: Unsafe | undefined;
   /** What the member tells at the beginning of each log, of the one that is being read. */
   #rotate = NOTHING;
   #format = NOTHING;
@@ -95,7 +102,11 @@ export class Dump {
       added: this.#added.set,
       first: this.#first,
       last: this.#last,
-      end: this.#end,
+      end: this.#end && {
+        gtid: `${this.#end.source}:${this.#end.number}`,
+        committedAt: this.#end.committedAt,
+      },
+      ...(this.#unsafe && { unsafe: this.#unsafe }),
       bytes: this.#bytes,
       isEnd: this.#isEnd,
       server: versionIn(this.#format),
@@ -133,14 +144,18 @@ export class Dump {
   }
 
   #note(event: Buffer): void {
-    const { source, number, committedAt } = transactionIn(event);
+    this.#end = transactionIn(event);
+    const { source, number, committedAt } = this.#end;
     this.#added.add(source, number);
     if (this.#added.intervals > MOST_INTERVALS)
       throw new Error(`its GTIDs exceed ${MOST_INTERVALS} intervals`);
     this.#least = this.#scanner.bytes + lengthIn(event);
     this.#first = Math.min(this.#first ?? committedAt, committedAt);
     this.#last = Math.max(this.#last ?? committedAt, committedAt);
-    this.#end = { gtid: `${source}:${number}`, committedAt };
+  }
+
+  #sees(event: Buffer): void {
+    this.#unsafe = (this.#end && unsafeIn(event, this.#end)) ?? this.#unsafe;
   }
 }
 

@@ -24,6 +24,9 @@ export const BEGINS = {
   taggedTransaction: 42,
 } as const;
 
+/** The events of a transaction that tell of changes in words, and not as rows. */
+export const TELLS = { query: 2, loadData: 18, incident: 26 } as const;
+
 export const typeOf = (event: Buffer): number | undefined => event[TYPE_AT];
 
 export const isTransaction = (event: Buffer): boolean =>

@@ -1,13 +1,15 @@
 /** Follows the events of a binary log through chunks of any size, and lets through those that are wanted. */
-import { BEGINS, HEADER, LENGTH_AT, TYPE_AT } from './events.ts';
+import { BEGINS, HEADER, LENGTH_AT, TELLS, TYPE_AT } from './events.ts';
 
 const BEGINNINGS: ReadonlySet<number | undefined> = new Set(Object.values(BEGINS));
-/** Bytes of such an event. The longest lists the previous GTIDs, in 40 bytes for each server. */
+const TELLING: ReadonlySet<number | undefined> = new Set(Object.values(TELLS));
+/** Bytes of an event that begins something. The longest lists the previous GTIDs, in 40 bytes for each server. */
 const LONGEST = 1024 * 1024;
 
-/** An event may have a gigabyte. Only those that begin something are held until they are whole, and they are small. */
+/** An event may have a gigabyte. Only those that begin something are held until they are whole, and they are small. So is the beginning of a statement. */
 export class Scanner {
   readonly #wants: (event: Buffer) => boolean;
+  readonly #sees: (event: Buffer) => void;
   #passes = true;
   /** Bytes of the current event that are still to come. */
   #ahead = 0;
@@ -15,9 +17,13 @@ export class Scanner {
   #held: Buffer = Buffer.alloc(0);
   #bytes = 0;
 
-  /** `wants` is asked about each event that begins something. Those that belong to it share its fate. */
-  constructor(wants: (event: Buffer) => boolean) {
+  /**
+   * `wants` is asked about each event that begins something. Those that belong to it share its fate. `sees` is shown each of TELLS that is let through, or
+   * its first megabyte.
+   */
+  constructor(wants: (event: Buffer) => boolean, sees: (event: Buffer) => void) {
     this.#wants = wants;
+    this.#sees = sees;
   }
 
   /** Bytes that were let through. While `wants` is asked: those before the event in question. */
@@ -48,6 +54,10 @@ export class Scanner {
           from = at;
           this.#passes = wanted;
         }
+      } else if (this.#passes && TELLING.has(data[at + TYPE_AT])) {
+        const end = at + Math.min(length, LONGEST);
+        if (data.length < end) break;
+        this.#sees(data.subarray(at, end));
       }
       this.#ahead = length;
     }

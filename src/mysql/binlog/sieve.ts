@@ -2,16 +2,29 @@
 import { isTransaction, MAGIC } from './events.ts';
 import { Scanner } from './scanner.ts';
 import { type Transaction, transactionIn } from './transaction.ts';
+import { type Unsafe, unsafeIn } from './unsafe.ts';
 
 /**
- * The same file without the transactions that are not to be kept. `keep` is called once for each, in their order. Throws when this is no binlog
- * file, or when it ends within an event.
+ * The same file without the transactions that are not to be kept. `keep` is called once for each, in their order, and `onUnsafe` for what is
+ * unsafe to replay in those that are kept. Throws when this is no binlog file, or when it ends within an event.
  */
 export async function* sieve(
   file: AsyncIterable<Uint8Array>,
   keep: (transaction: Transaction) => boolean,
+  onUnsafe?: (unsafe: Unsafe) => void,
 ): AsyncGenerator<Uint8Array> {
-  const scanner = new Scanner((event) => !isTransaction(event) || keep(transactionIn(event)));
+  let current: Transaction | undefined;
+  const scanner = new Scanner(
+    (event) => {
+      if (!isTransaction(event)) return true;
+      current = transactionIn(event);
+      return keep(current);
+    },
+    (event) => {
+      const unsafe = onUnsafe && current && unsafeIn(event, current);
+      if (unsafe) onUnsafe(unsafe);
+    },
+  );
   let magic = MAGIC;
   for await (const { buffer, byteOffset, length } of file) {
     const chunk = Buffer.from(buffer, byteOffset, length);

@@ -1,0 +1,78 @@
+/** Reads a query event: a statement that is logged as text. Source of the format: MySQL's libs/mysql/binlog/event/statement_events.h. */
+import { HEADER, LENGTH_AT } from './events.ts';
+
+export interface Query {
+  /** The current database. Empty: there was none. */
+  readonly database: string;
+  readonly text: string;
+  /** Only the beginning of the text was read. */
+  readonly isCut: boolean;
+  /** DDL that was committed together with its event. Only InnoDB can do that, so it involved no table of another engine. */
+  readonly isAtomic: boolean;
+  /** False under NO_BACKSLASH_ESCAPES. */
+  readonly backslashEscapes: boolean;
+}
+
+const DATABASE_LENGTH_AT = HEADER + 8;
+const VARIABLES_LENGTH_AT = HEADER + 11;
+const VARIABLES_AT = HEADER + 13;
+const CHECKSUM = 4;
+
+const CODE = { sqlMode: 1, timeZone: 5, catalog: 6, invoker: 11, databases: 12, ddlXid: 17 } as const;
+/** Bytes of the other status variables that precede `ddlXid`, by their code. */
+const FIXED: Readonly<Record<number, number>> = {
+  0: 4,
+  1: 8,
+  3: 4,
+  4: 6,
+  7: 2,
+  8: 2,
+  9: 8,
+  10: 4,
+  13: 3,
+  16: 1,
+};
+/** In place of their number: too many databases to name them. */
+const UNNAMED = 254;
+const NO_BACKSLASH_ESCAPES = 1 << 20;
+
+/** `event`: the whole of it, or enough to reach its text. */
+export function queryIn(event: Buffer): Query {
+  const databaseAt = VARIABLES_AT + event.readUInt16LE(VARIABLES_LENGTH_AT);
+  const databaseEnd = databaseAt + event.readUInt8(DATABASE_LENGTH_AT);
+  const end = event.readUInt32LE(LENGTH_AT) - CHECKSUM;
+  let [isAtomic, backslashEscapes] = [false, true];
+  for (let at = VARIABLES_AT; at < databaseAt; at = nextVariable(event, at)) {
+    isAtomic ||= event[at] === CODE.ddlXid;
+    if (event[at] === CODE.sqlMode) backslashEscapes = !(event.readUInt32LE(at + 1) & NO_BACKSLASH_ESCAPES);
+  }
+  return {
+    database: event.toString('utf8', databaseAt, databaseEnd),
+    text: event.toString('utf8', databaseEnd + 1, end),
+    isCut: event.length < end,
+    isAtomic,
+    backslashEscapes,
+  };
+}
+
+/** Infinity after a code whose length is not known. */
+function nextVariable(event: Buffer, at: number): number {
+  const code = event.readUInt8(at);
+  const afterText = (from: number): number => from + 1 + event.readUInt8(from);
+  switch (code) {
+    case CODE.timeZone:
+    case CODE.catalog:
+      return afterText(at + 1);
+    case CODE.invoker:
+      return afterText(afterText(at + 1));
+    case CODE.databases: {
+      const count = event.readUInt8(at + 1);
+      let next = at + 2;
+      for (let left = count === UNNAMED ? 0 : count; left > 0; left -= 1)
+        next = event.indexOf(0, next) + 1 || Number.POSITIVE_INFINITY;
+      return next;
+    }
+    default:
+      return at + 1 + (FIXED[code] ?? Number.POSITIVE_INFINITY);
+  }
+}

@@ -1,0 +1,34 @@
+/** Statements on the table `t`, and what is unsafe in them. Unit tests read them from made-up events, and test/mysqld from the logs of real servers. */
+const KEYED = '(id INT PRIMARY KEY, v INT)';
+const KEYLESS = '(id INT NOT NULL, v INT)';
+const MEMORY = `${KEYED} ENGINE = MEMORY`;
+
+/** The definition of `t`, the statement, and the kind. Undefined: it is safe. */
+export const ALTERS: readonly (readonly [string, string, string?])[] = [
+  [MEMORY, 'ALTER TABLE t ENGINE = InnoDB', 'engine'],
+  [MEMORY, "/* it's time */ alter table `app` . `t` add w int, engine 'innodb'", 'engine'],
+  [MEMORY, '/*!50100 ALTER TABLE t */ /*!50100 ENGINE=`InnoDB`*/', 'engine'],
+  [MEMORY, "ALTER TABLE t COMMENT 'it\\'s' ENGINE InnoDB, RENAME TO u", 'engine'],
+  [MEMORY, 'ALTER TABLE t ENGINE = InnoDB PARTITION BY HASH (id) PARTITIONS 2', 'engine'],
+  [MEMORY, 'ALTER TABLE t ADD engine INT'],
+  [MEMORY, "ALTER TABLE t COMMENT 'ENGINE = InnoDB' /* ENGINE = InnoDB */ -- ENGINE = InnoDB\n, ADD w INT"],
+  [MEMORY, "ALTER TABLE t ENGINE = 'heap'"],
+  [KEYED, 'ALTER TABLE t ENGINE = MEMORY'],
+  [KEYED, 'ALTER TABLE t ENGINE = InnoDB'],
+  [KEYED, 'ALTER TABLE t ENGINE = InnoDB, ALGORITHM = COPY'],
+  [KEYED, 'ALTER TABLE t ENGINE = InnoDB, RENAME TO u'],
+  [KEYED, 'ALTER TABLE t ADD w DATETIME(6) DEFAULT NOW(6), ENGINE = InnoDB'],
+  [KEYED, 'ALTER TABLE t PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9) ENGINE = InnoDB)'],
+  [
+    `${KEYED} PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (9))`,
+    'ALTER TABLE t ADD PARTITION (PARTITION q VALUES LESS THAN (99) ENGINE = InnoDB)',
+  ],
+  [KEYED, 'ALTER TABLE t DISCARD TABLESPACE'],
+  [KEYED, 'ALTER TABLE t ADD import INT, ADD serial INT, ADD KEY (serial, v)'],
+  [KEYLESS, 'ALTER TABLE t ADD COLUMN n INT AUTO_INCREMENT PRIMARY KEY FIRST', 'numbering'],
+  [KEYLESS, 'ALTER TABLE t ADD n SERIAL', 'numbering'],
+  [KEYLESS, 'ALTER TABLE t MODIFY v INT AUTO_INCREMENT, ADD PRIMARY KEY (v)', 'numbering'],
+  [KEYLESS, 'ALTER TABLE t ADD PRIMARY KEY (id), AUTO_INCREMENT = 7'],
+  [KEYED, 'ALTER TABLE t MODIFY id INT NOT NULL AUTO_INCREMENT, AUTO_INCREMENT=7'],
+  [KEYED, 'ALTER TABLE t DROP PRIMARY KEY, ADD n INT AUTO_INCREMENT PRIMARY KEY'],
+];
