@@ -48,6 +48,7 @@ export class EventSources {
       model,
       archived: () => (api.list(mysqls.kind) as unknown as Mysql[]).filter(isArchived).map(refOf),
       call: archive,
+      nudge,
     });
     this.probe = (now) => {
       watch(now);

@@ -27,8 +27,11 @@ const BY_BUCKET: readonly (readonly [RegExp, Refusal])[] = [
   [/^full/, { status: 507, code: 'InsufficientStorage', writesOnly: true }],
 ];
 const BAD_KEY: Refusal = { status: 403, code: 'InvalidAccessKeyId' };
+const AWAY: Refusal = { status: 503, code: 'ServiceUnavailable' };
 
 export class Buckets {
+  /** A store that is opened meanwhile answers every request with 503. */
+  isAway = false;
   readonly #folder: string | undefined;
   /** By bucket, when there is no folder. */
   readonly #memory: Map<string, Memory>;
@@ -49,11 +52,12 @@ export class Buckets {
   open(env: Environment): Store {
     storeFrom(env);
     const { STORE_BUCKET: bucket = '', STORE_PREFIX = '', AWS_ACCESS_KEY_ID: id = '' } = env;
-    const refusal = /^(bad|wrong)/.test(id)
+    const lasting = /^(bad|wrong)/.test(id)
       ? BAD_KEY
       : this.#isAbsent(bucket)
         ? NO_BUCKET
         : BY_BUCKET.find(([names]) => names.test(bucket))?.[1];
+    const refusal = this.isAway ? AWAY : lasting;
     const origin = { field: env.STORE_FIELD ?? 'spec.backup.store', secret: env.CREDENTIALS_SECRET };
     const prefix = STORE_PREFIX.split('/')
       .filter(Boolean)
