@@ -1,6 +1,7 @@
 /** All that the plugin does goes through kubectl. So it has the user's login, context and rights, and none of its own. */
 import { spawn } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
+import { inUtf8 } from './locale.ts';
 
 /** Something that a person can mend. The message says how. */
 export class Trouble extends Error {
@@ -155,8 +156,10 @@ export class Kubectl {
     return { stdin, stdout, ended, stop };
   }
 
-  /** Gives it the terminal. Resolves with its exit code. */
-  attached(args: readonly string[]): Promise<number> {
+  /** Gives a program in a member's container the user's input and output, and the terminal if there is one. Resolves with its exit code. */
+  attached(pod: string, command: readonly string[]): Promise<number> {
+    const [input, whole] = process.stdin.isTTY ? ['-it', inUtf8(command)] : ['-i', command];
+    const args = ['exec', input, pod, '-c', 'mysqld', '--', ...whole];
     return new Promise((resolve, reject) => {
       const child = spawn('kubectl', [...this.#options, ...args], { stdio: 'inherit' });
       child.once('error', () => reject(new Trouble('kubectl is not on the PATH')));

@@ -84,8 +84,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   // the image sets no LANG, so the client would take what is typed for latin1
   client.push('--default-character-set=utf8mb4');
   const readOnly = read ? ['--init-command=SET SESSION TRANSACTION READ ONLY'] : [];
-  const terminal = process.stdin.isTTY ? '-it' : '-i';
-  return kubectl.attached(['exec', terminal, pod, '-c', 'mysqld', '--', ...client, ...readOnly, ...rest]);
+  return kubectl.attached(pod, [...client, ...readOnly, ...rest]);
 }
 
 async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise<number> {

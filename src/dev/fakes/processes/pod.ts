@@ -1,7 +1,7 @@
 /** One pod: its folder, its containers and its probe. */
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -113,15 +113,15 @@ export class PodProcesses implements Running {
     const container = name ? containers.find((one) => textAt(one, 'name') === name) : containers[0];
     if (!container || !this.#container?.running) return undefined;
     // also as in --socket=/var/run/…
-    const [program = '', ...args] = command.map((part) =>
+    const whole = command.map((part) =>
       part.replace(/^(--[\w-]+=)?(\/.*)$/s, (_, option = '', path) => option + this.#here(container, path)),
     );
-    const { mysqld } = this.#options.installation;
-    const beside = join(dirname(mysqld), program);
-    const whole = [!program.includes('/') && existsSync(beside) ? beside : program, ...args];
+    // as in an image, the server's programs are on the PATH
+    const folder = dirname(this.#options.installation.mysqld);
+    const PATH = folder === '.' ? process.env.PATH : `${folder}:${process.env.PATH}`;
     // `script` gives it a terminal
     const quoted = whole.map((part) => `'${part.replaceAll("'", "'\\''")}'`).join(' ');
-    const env = { ...this.#environment(container), TERM: process.env.TERM };
+    const env = { ...this.#environment(container), PATH, TERM: process.env.TERM };
     const child = spawnGuarded(tty ? ['script', '-qec', quoted, '/dev/null'] : whole, env, { stdin: 'pipe' });
     const { stdin, stdout, stderr } = child;
     if (!stdin || !stdout || !stderr) throw new Error('a process without its streams');
