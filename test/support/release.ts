@@ -6,8 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { Misused } from '../../src/tools/command.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
-/** The release from which every later one must upgrade, and whose buckets it must read. */
-export const RELEASED = '78f6dde';
+/** The release from which upgrades are tested. */
+export const RELEASED = '3b61ee4';
+/** The oldest releases whose volumes, Secrets and objects, and whose buckets, every later one must open. */
+export const FIRST_RELEASE_OF = { volumes: '256a944', bucket: '78f6dde' } as const;
 const STDIO = ['ignore', 2, 2] as const;
 
 /** Throws Misused when this repository does not have it. */

@@ -9,7 +9,14 @@ import { install } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
 import { type Story, story } from '../support/story.ts';
-import { allSettled, installReleased, members, statusFields } from './takeover.ts';
+import {
+  allSettled,
+  hasMemberRouting,
+  installReleased,
+  members,
+  secretsOf,
+  statusFields,
+} from './takeover.ts';
 
 const USERS = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
 const AS_APPLICATION = `printf %s "$3" >/tmp/ca.crt
@@ -45,15 +52,14 @@ story(
     await sql('CREATE TABLE `заказы` (id INT PRIMARY KEY); INSERT INTO `заказы` VALUES (1), (2)');
     await archived();
 
+    const isRouted = await hasMemberRouting(at, 'shop');
     const untouched = async () => ({
       pods: (await members(at)).filter((pod) => pod.startsWith('shop-')),
       // mysqld can start again within its container
       servers: await Promise.all(
         podsOf('shop', 3).map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid')),
       ),
-      secrets: (await at.list('secret', 'mysql.example.com/cluster=shop'))
-        .filter(({ metadata }) => metadata.name !== 'shop.mysql-agent')
-        .map(({ data }) => data),
+      secrets: await secretsOf(at, 'shop'),
       backup: (await at.get('mysql', 'shop')).status.backup.lastSuccessfulBackup.name,
     });
     const [before, fields] = [await untouched(), await statusFields(at)];
@@ -80,7 +86,9 @@ story(
     );
 
     // pods of the released build, with the ConfigMap of this one
-    assert.match((await at.get('mysql', 'shop')).status.routing.message, /started by an earlier operator/);
+    const { routing } = (await at.get('mysql', 'shop')).status;
+    if (isRouted) assert.equal(routing.mode, 'Member');
+    else assert.match(routing.message, /started by an earlier operator/);
     const primary = await primaryOf(at, 'shop');
     await signal(at, primary, 'KILL');
     await eventually('another primary', 60, async () => (await primaryOf(at, 'shop')) !== primary);

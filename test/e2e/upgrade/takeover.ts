@@ -1,8 +1,9 @@
 /** What must stay the same when one release of the operator takes over from another. */
 
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { checkOut } from '../../support/release.ts';
 import { eventually } from '../support/kubectl.ts';
+import { routesItself } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { buildImage, install, writeOverlay } from '../support/operator.ts';
 import type { Story } from '../support/story.ts';
@@ -31,10 +32,34 @@ export async function statusFields(at: Story) {
   return mysqls.flatMap(({ metadata, status }) => fieldsOf(status, metadata.name)).sort();
 }
 
+/** Whether the members of this group move their role labels, as those of the first releases cannot. Waits until they have confirmed it. */
+export async function hasMemberRouting(at: Story, name: string): Promise<boolean> {
+  if (!(await at.get('mysql', name)).status.routing) return false;
+  await routesItself(at, name);
+  return true;
+}
+
+/** The values of this Mysql's Secrets by their name, without the members' token. */
+export async function secretsOf(at: Story, name: string): Promise<Record<string, Record<string, string>>> {
+  const secrets = await at.list('secret', `mysql.example.com/cluster=${name}`);
+  return Object.fromEntries(
+    secrets
+      .filter(({ metadata }) => metadata.name !== `${name}.mysql-agent`)
+      .map(({ metadata, data }) => [metadata.name, data]),
+  );
+}
+
 let looks = 0;
 
-/** Changes each Mysql in a way that means nothing, and waits until the function has looked at all of them and found nothing to do. */
-export async function allSettled(at: Story, names: readonly string[]): Promise<void> {
+/**
+ * Changes each Mysql in a way that means nothing, and waits until the function has looked at all of them and found nothing to do. `states` has
+ * those that are not to be Healthy.
+ */
+export async function allSettled(
+  at: Story,
+  names: readonly string[],
+  states: Readonly<Record<string, string>> = {},
+): Promise<void> {
   await eventually('a pass over each Mysql that writes nothing', 180, async () => {
     looks += 1;
     const known = at.passes().length;
@@ -46,7 +71,9 @@ export async function allSettled(at: Story, names: readonly string[]): Promise<v
     return at
       .passes()
       .slice(known)
-      .every(({ state, writes }) => state === 'Healthy' && writes === 0);
+      .every(
+        ({ cluster, state, writes }) => state === (states[basename(cluster)] ?? 'Healthy') && writes === 0,
+      );
   });
 }
 

@@ -8,7 +8,7 @@ import { install } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
 import { story } from '../support/story.ts';
 import { samplesOf } from './samples.ts';
-import { allSettled, installReleased, members, statusFields } from './takeover.ts';
+import { allSettled, hasMemberRouting, installReleased, members, statusFields } from './takeover.ts';
 
 describe('an upgrade', () => {
   story(
@@ -23,6 +23,7 @@ describe('an upgrade', () => {
         await at.until(name, 'Healthy', 400);
         if (mysql.spec.backup)
           await at.kubectl('wait', '--for=condition=Protected', `mysql/${name}`, '--timeout=300s');
+        await hasMemberRouting(at, name);
         names.add(name);
       }
       await allSettled(at, [...names]);

@@ -1,0 +1,49 @@
+/** It uses only what the first release could do, so that --from may name any. */
+import assert from 'node:assert/strict';
+import { eventually } from '../support/kubectl.ts';
+import { assertSameRows, inMember, local, podsOf, primaryOf } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { install } from '../support/operator.ts';
+import { realMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+import { allSettled, installReleased, members, secretsOf } from './takeover.ts';
+
+const AS_ROOT = 'MYSQL_PWD=$1 timeout 10 mysql --no-defaults -h m -u root -NBe "$2"';
+
+story(
+  'the volumes, Secret and Mysql of a release serve under this build, in its old pods and in new ones',
+  async (at) => {
+    await installReleased();
+    await at.apply(realMysql('m'));
+    await at.until('m', 'Healthy', 300);
+    await local(
+      at,
+      await primaryOf(at, 'm'),
+      'CREATE DATABASE app; CREATE TABLE app.rows_ (id INT PRIMARY KEY); INSERT INTO app.rows_ VALUES (1)',
+    );
+    const pods = await members(at);
+    const { data: credentials } = await at.get('secret', 'm-credentials');
+    const rowsWith = (id: number) =>
+      eventually('root writes with its old password', 60, async () => {
+        const sql = `REPLACE INTO app.rows_ VALUES (${id}); SELECT GROUP_CONCAT(id ORDER BY id) FROM app.rows_`;
+        return (await inMember(at, 'm-0', AS_ROOT, atob(credentials['root-password']), sql)).trim();
+      });
+
+    await install(suite().overlay);
+    await allSettled(at, ['m']);
+    assert.deepEqual(await members(at), pods);
+    assert.equal(await rowsWith(2), '1,2');
+
+    const uids = pods.map((pod) => pod.split(' ')[1]);
+    await at.kubectl('rollout', 'restart', 'statefulset', 'm');
+    await eventually('each member has a new pod', 600, async () => {
+      const now = await at.list('pod', 'app=mysql');
+      return now.length === uids.length && now.every(({ metadata }) => !uids.includes(metadata.uid));
+    });
+    await allSettled(at, ['m']);
+    assert.equal(await rowsWith(3), '1,2,3');
+    await assertSameRows(at, podsOf('m', 3));
+    assert.partialDeepStrictEqual((await secretsOf(at, 'm'))['m-credentials'], credentials);
+  },
+  { minutes: 25 },
+);
