@@ -5,7 +5,8 @@ import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import project from '../package.json' with { type: 'json' };
 import { command, Misused, type Values } from '../src/tools/command.ts';
-import { everything, gate, type Step } from './steps.ts';
+import { buildImage, WORK } from './e2e/support/operator.ts';
+import { everything, gate, type Step, shardOf } from './steps.ts';
 import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
 
 const HELP = `npm run test:all -- [options]
@@ -14,8 +15,11 @@ Runs every suite, which takes hours. The last line lists what was left out for l
 
   --gate                      only the fixed set that CI runs after npm test
   --only local|cluster        only the suites without a cluster, or those with one
+  --shard I/N                 only the Ith of every N steps, to spread them over N machines
+  --list                      print the steps, and run none
   --mysqld FOLDER,...         real servers, oldest first (those of test/env/mysql.sh)
   --kubeconfig FILE           a cluster with Knative that the tests may disturb; see npm run test:cluster -- --help
+  --image NAME                of the function; without it one is built, and loaded by CLUSTER_LOAD
   --mysql-images NAME,...     oldest first (mysql:8.4,mysql:9.7)
   --s3-image NAME             (versity/versitygw:v1.8.0)
   --exporter-image NAME, --prometheus-image NAME, --state-metrics-image NAME
@@ -24,7 +28,10 @@ Runs every suite, which takes hours. The last line lists what was left out for l
 const OPTIONS = {
   gate: { type: 'boolean', default: false },
   only: { type: 'string' },
+  shard: { type: 'string', default: '1/1' },
+  list: { type: 'boolean', default: false },
   mysqld: { type: 'string' },
+  image: { type: 'string' },
   kubeconfig: { type: 'string' },
   'mysql-images': { type: 'string', default: 'mysql:8.4,mysql:9.7' },
   's3-image': { type: 'string', default: 'versity/versitygw:v1.8.0' },
@@ -34,9 +41,11 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<number> {
-  const { gate: isGate, only, mysqld, 'mysql-images': images, ...ofCluster } = values;
+  const { gate: isGate, only, shard, list, mysqld, image, 'mysql-images': images, ...ofCluster } = values;
   if (only && only !== 'local' && only !== 'cluster')
     throw new Misused(`--only is local or cluster, not ${only}`);
+  const [index = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
+  if (index < 1 || index > count) throw new Misused(`--shard is one of several, such as 2/3, not ${shard}`);
   const fetched = process.env.TEST_TOOLS ?? join(ROOT, '.cache/env');
   process.env.PATH += `:${fetched}/tools/bin`;
   const parts = {
@@ -48,15 +57,25 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   if (only !== 'cluster' && parts.servers.length === 0) leftOut.add('real servers (test/env/mysql.sh)');
   if (only !== 'local' && parts.images.length === 0)
     leftOut.add('a cluster (test/env/kind.sh, --kubeconfig)');
+  const wanted = (isGate ? gate : everything)(parts).filter(
+    ({ needsCluster }) => !only || only === (needsCluster ? 'cluster' : 'local'),
+  );
+  const steps = shardOf(wanted, index, count);
+  if (list) {
+    for (const step of steps) console.log(nameOf(step));
+    return 0;
+  }
   if (!isGate && spawnSync('npm', ['run', 'check'], { stdio: 'inherit' }).status !== 0) return 1;
   const lines: string[] = [];
   let hasFailed = false;
-  for (const step of (isGate ? gate : everything)(parts)) {
-    if (only && only !== (step.needsCluster ? 'cluster' : 'local')) continue;
-    const name = `${step.script} ${step.on ?? ''}`;
+  let built = image;
+  for (const step of steps) {
+    const name = nameOf(step);
     console.log(`\n=== ${name}`);
     const began = performance.now();
-    const hasPassed = await run(step, leftOut);
+    // one image for all suites, which also spares each of them a new revision of the functions
+    if (step.needsCluster) built ??= buildImage(WORK);
+    const hasPassed = await run(step, step.needsCluster ? [`--image=${built}`] : [], leftOut);
     hasFailed ||= !hasPassed;
     lines.push(
       `${hasPassed ? '✔' : '✖'} ${((performance.now() - began) / 1_000).toFixed().padStart(5)} s  ${name}`,
@@ -67,9 +86,16 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   return hasFailed || (process.env.CI && leftOut.size > 0) ? 1 : 0;
 }
 
-async function run({ script, args = [], env }: Step, leftOut: Set<string>): Promise<boolean> {
+const nameOf = ({ script, on, args = [] }: Step): string =>
+  [script, on, ...args.filter((arg) => /^--(from|only|sample)/.test(arg))].filter(Boolean).join(' ');
+
+async function run(
+  { script, args = [], env }: Step,
+  more: readonly string[],
+  leftOut: Set<string>,
+): Promise<boolean> {
   const [, file = '', ...own] = project.scripts[script].split(' ');
-  const child = fork(file, [...own, ...args], { cwd: ROOT, env: { ...process.env, ...env } });
+  const child = fork(file, [...own, ...args, ...more], { cwd: ROOT, env: { ...process.env, ...env } });
   child.on('message', (tools: string[]) => {
     for (const tool of tools) leftOut.add(tool);
   });

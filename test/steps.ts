@@ -1,5 +1,6 @@
 /** What `npm run test:all` runs, and the part of it that every commit has to pass. */
 import type project from '../package.json';
+import { FIRST_RELEASE_OF } from './support/release.ts';
 
 export interface Step {
   readonly script: keyof typeof project.scripts;
@@ -45,28 +46,61 @@ function on({ servers, images, cluster }: Parts) {
 const oldest = (steps: Step[]): Step[] => steps.slice(0, 1);
 const newest = (steps: Step[]): Step[] => steps.slice(-1);
 
+const only = (...names: readonly string[]): string => `--only=${names.join(',')}`;
+
+/** Each test runs on one version: `everything` has the others. Files run two at a time in this order, so the long ones come first. */
 export function gate(parts: Parts): readonly Step[] {
   const { server, image } = on(parts);
   return [
     { script: 'test:integration' },
-    ...oldest(server('test:tools')),
+    { script: 'mutants', args: ['--sample'] },
+    ...oldest(server('test:tools', only('tools'))),
     ...oldest(
       server(
         'test:mysqld',
-        '--only=follow-migration,dumps,idle,install,routing,sessions,standalone,tables,shutdown,users,tls',
+        only(
+          'members',
+          'data',
+          'follow-source',
+          'moment',
+          'follow-migration',
+          'routing',
+          'tables',
+          'sessions',
+          'dumps',
+          'idle',
+          'install',
+          'standalone',
+          'shutdown',
+        ),
       ),
     ),
     ...newest(
       server(
         'test:mysqld',
-        '--only=writable,backup,binlog-purge,config,defaults,events,objects,own-scripts,users,tls',
+        only(
+          'writable',
+          'binlog-purge',
+          'events',
+          'backup',
+          'objects',
+          'tls',
+          'defaults',
+          'config',
+          'users',
+          'own-scripts',
+        ),
       ),
     ),
-    ...newest(image('test:cluster', '--keep', '--only=contract')),
-    ...image('test:mysql', '--keep', '--only=kill-primary,kill-all'),
-    ...image('test:upgrade', '--keep', '--only=compatibility'),
+    ...newest(image('test:cluster', '--keep', only('contract'))),
+    ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
+    ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
     ...oldest(
-      image('test:mysql', '--keep', '--only=token,sleep-wake,full-primary,pool-switchover,node-power'),
+      image(
+        'test:mysql',
+        '--keep',
+        only('token', 'sleep-wake', 'full-primary', 'pool-switchover', 'node-power'),
+      ),
     ),
   ];
 }
@@ -74,7 +108,9 @@ export function gate(parts: Parts): readonly Step[] {
 export function everything(parts: Parts): readonly Step[] {
   const { server, image } = on(parts);
   return [
-    ...(['test:unit', 'test:integration', 'plans', 'mutants', 'soak'] as const).map((script) => ({ script })),
+    ...(['test:unit', 'test:integration', 'plans', 'soak'] as const).map((script) => ({ script })),
+    // without a server, the tests that guard the pod scripts are skipped, and their mutants survive
+    ...newest(server('mutants')),
     ...oldest(server('test:tools')),
     ...server('test:mysqld'),
     ...server('test:apps'),
@@ -82,6 +118,12 @@ export function everything(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster')),
     ...image('test:mysql'),
     ...image('test:upgrade'),
+    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.bucket}`, only('compatibility'))),
+    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.volumes}`, only('volumes'))),
     ...newest(image('test:monitoring')),
   ];
 }
+
+/** Every `count`th step, from the `index`th on, counted from 1. */
+export const shardOf = (steps: readonly Step[], index: number, count: number): readonly Step[] =>
+  steps.filter((_, at) => at % count === index - 1);

@@ -12,7 +12,7 @@ import { conclude, runFiles, type Tally } from '../support/run-files.ts';
 import { collectLog } from './support/function-log.ts';
 import { eventually, KubectlFailed, kubectl } from './support/kubectl.ts';
 import { NAMESPACE, type Suite, TEST_LABEL } from './support/names.ts';
-import { buildImage, install, writeOverlay } from './support/operator.ts';
+import { buildImage, install, WORK, writeOverlay } from './support/operator.ts';
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
@@ -54,7 +54,6 @@ const ANYWHERE = [
   'test/integration/kubectl.test.ts',
   ...['api', 'statefulset', 'schema', 'refusals', 'jobs'].map((name) => `test/contract/${name}.test.ts`),
 ];
-const work = join(root, '.cache/cluster-suite');
 
 const FOLDERS: Readonly<Record<string, string>> = {
   cluster: 'operator',
@@ -106,8 +105,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     return found;
   });
   await assertUsable(values.keep);
-  mkdirSync(work, { recursive: true });
-  const image = values.image ?? buildImage(work);
+  mkdirSync(WORK, { recursive: true });
+  const image = values.image ?? buildImage(WORK);
   const suite: Suite = {
     image,
     mysqlImage: values['mysql-image'],
@@ -117,9 +116,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     prometheusImage: values['prometheus-image'],
     stateMetricsImage: values['state-metrics-image'],
     from: values.from,
-    log: join(work, 'function.log'),
-    overlay: writeOverlay(join(work, 'overlay'), image),
-    dumps: join(work, 'failed'),
+    log: join(WORK, 'function.log'),
+    overlay: writeOverlay(join(WORK, 'overlay'), image),
+    dumps: join(WORK, 'failed'),
   };
   rmSync(suite.dumps, { recursive: true, force: true });
   progress(`installing ${image}`);

@@ -8,6 +8,8 @@ import { eventually, kubectl } from './kubectl.ts';
 import { ADAPTER, FUNCTION_PODS, NAMESPACE } from './names.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+/** For the image, the overlay and the logs of a run. */
+export const WORK = join(ROOT, '.cache/cluster-suite');
 
 /**
  * Builds an image of the project in `root` into the folder `work` and loads it. The tag is new: Knative takes a changed image under an old tag

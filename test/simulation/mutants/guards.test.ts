@@ -7,6 +7,7 @@ import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { guards } from './guards.ts';
 import { PLANS, without } from './mutate.ts';
+import { SAMPLE } from './sample.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 
@@ -21,6 +22,13 @@ describe('the list of guards', () => {
         assert.ok(killer.startsWith(PLANS) || existsSync(join(ROOT, killer)), `there is no ${killer}`);
     });
   }
+
+  test('has each guard of the sample, with tests that need only Node', () => {
+    for (const name of SAMPLE) {
+      const { killers } = guards.find((guard) => guard.name === name) ?? assert.fail(`there is no ${name}`);
+      assert.doesNotMatch(killers.join(), /test\/(mysqld|integration)\//, name);
+    }
+  });
 
   test('has a name of its own for each guard', () => {
     assert.equal(new Set(guards.map(({ name }) => name)).size, guards.length);

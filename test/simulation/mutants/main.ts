@@ -5,6 +5,7 @@ import { command, Misused, type Values } from '../../../src/tools/command.ts';
 import type { Guard } from './guard.ts';
 import { guards } from './guards.ts';
 import { Copy } from './mutate.ts';
+import { SAMPLE } from './sample.ts';
 
 const HELP = `npm run mutants -- [options]
 
@@ -12,6 +13,7 @@ Takes every guard of the operator away, one at a time, in a copy of the project,
 one survives: then a test is missing, or the guard does nothing.
 
   --only NAMES   comma separated
+  --sample       the fixed sample that the gate runs: guards of data whose tests are quick and need no server
   --list         print the guards, and what each is for
   --json         print one JSON object: {"guards", "survivors", "killed", "seconds"}
   --help         this text`;
@@ -27,20 +29,23 @@ interface Fate {
 
 const OPTIONS = {
   only: { type: 'string' },
+  sample: { type: 'boolean', default: false },
   list: { type: 'boolean', default: false },
   json: { type: 'boolean', default: false },
 } as const;
 
-async function main({ only, list, json }: Values<typeof OPTIONS>): Promise<number> {
-  if (!list) return run(chosen(only), json);
-  for (const { name, against } of guards) console.log(`${name.padEnd(24)} ${against}`);
+async function main({ only, sample, list, json }: Values<typeof OPTIONS>): Promise<number> {
+  if (sample && only !== undefined) throw new Misused('--sample and --only exclude each other');
+  const wanted = chosen(sample ? SAMPLE : only?.split(','));
+  if (!list) return run(wanted, json);
+  for (const { name, against } of wanted) console.log(`${name.padEnd(24)} ${against}`);
   return 0;
 }
 
-function chosen(names: string | undefined): readonly Guard[] {
+function chosen(names: readonly string[] | undefined): readonly Guard[] {
   return names === undefined
     ? guards
-    : names.split(',').map((name) => {
+    : names.map((name) => {
         const found = guards.find((guard) => guard.name === name.trim());
         if (!found) throw new Misused(`--only: there is no guard ${name}; --list prints them`);
         return found;
