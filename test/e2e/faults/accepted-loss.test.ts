@@ -1,0 +1,109 @@
+/** The node of two members loses its network. They keep their group, their loss is accepted, and then they are back. Needs a second node. */
+import assert from 'node:assert/strict';
+import { ANNOTATION, agentName, LABEL } from '../../../src/api/names.ts';
+import { eventually, kubectl, kubectlLines } from '../support/kubectl.ts';
+import { assertSameRows, inMember, local, podsOf, routesItself, writable } from '../support/members.ts';
+import { NAMESPACE } from '../support/names.ts';
+import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
+import { realMysql } from '../support/samples.ts';
+import { type Story, story } from '../support/story.ts';
+import { power } from '../support/tools.ts';
+import { type Workload, workloadOn } from '../support/workload.ts';
+
+const ROUNDS = Number(process.env.ROUNDS ?? 1);
+const PODS = podsOf('m', 3);
+const LOST = PODS.slice(1);
+
+/** $1: a statement. It succeeds once this member is elected, which nobody can watch from outside. */
+const ONCE_ELECTED = `(for _ in {1..45}; do
+  mysql --no-defaults --socket=/var/run/mysqld/mysqld.sock --user=mysql -e "$1" && break; sleep 1
+done) </dev/null >/dev/null 2>&1 &`;
+
+story(
+  'accepted-loss: two members that were given up come back as a majority, and stay out until they are rebuilt',
+  async (at) => {
+    const [home, victim = ''] = [await firstNode(), (await memberNodes()).at(-1)];
+    assert.notEqual(victim, home, 'the cluster needs a second node');
+    await using _ = await onlyOn([home]);
+    await at.apply(realMysql('m', { size: 1 }));
+    await at.until('m', 'Healthy', 240);
+    const application = await workloadOn(at, 'm');
+    {
+      await using _ = await onlyOn([victim]);
+      await at.apply(realMysql('m'));
+      await at.until('m', 'Healthy', 300);
+    }
+    // the function may have been started there meanwhile
+    await kubectl(
+      'delete',
+      'pod',
+      '-n',
+      NAMESPACE,
+      `--field-selector=spec.nodeName=${victim}`,
+      '--grace-period=1',
+    );
+    await routesItself(at, 'm');
+    for (let round = 1; round <= ROUNDS; round += 1) {
+      await loseAndRegain(at, application, victim, -round);
+      for (const pod of LOST) await rebuild(at, pod);
+      await at.until('m', 'Healthy', 120);
+      await assertSameRows(at, PODS);
+    }
+  },
+  { minutes: 10 + 10 * ROUNDS, skip: power.missing },
+);
+
+/** `lostRow` is written by the members that are cut off. */
+async function loseAndRegain(
+  at: Story,
+  application: Workload,
+  victim: string,
+  lostRow: number,
+): Promise<void> {
+  assert.deepEqual(await writable(at, PODS), ['m-0']);
+  const routed = new Set<string>();
+  using watching = new DisposableStack();
+  {
+    await using cable = new AsyncDisposableStack();
+    for (const pod of LOST)
+      await inMember(at, pod, ONCE_ELECTED, `INSERT INTO app.rows_ VALUES (${lostRow})`);
+    cable.defer(async () => void (await power.run('heal', victim)));
+    await power.run('cut', victim);
+    // after five minutes Kubernetes would evict the pods
+    await at.until('m', 'FullOutage', 120);
+    await at.kubectl('annotate', 'mysql', 'm', `${ANNOTATION.acceptDataLoss}=${LOST.join(',')}`);
+    await eventually('m-0 serves alone', 120, async () => {
+      const { status } = await at.get('mysql', 'm');
+      return status.primary === 'm-0' && status.nodes.length === 1;
+    });
+    await application.start();
+
+    // their agents retry with a backoff, so they may not even try before they are stopped
+    const asAgent = `--as=system:serviceaccount:${at.namespace}:${agentName('m')}`;
+    await at.kubectl('get', 'pod', 'm-0', asAgent);
+    for (const pod of LOST) await assert.rejects(at.kubectl('get', 'pod', pod, asAgent), /Forbidden/);
+    const selected = ['get', 'pods', '-n', at.namespace, '-l', LABEL.role, '-o', 'name', '--watch'];
+    watching.defer(kubectlLines(selected, (line) => routed.add(line)).stop);
+  }
+
+  await at.until('m', 'Errant', 360, /m-1 was declared lost.*m-2 was declared lost/);
+  const count = `SELECT COUNT(*) FROM app.rows_ WHERE id = ${lostRow}`;
+  const state = 'SELECT MEMBER_STATE FROM performance_schema.replication_group_members';
+  for (const pod of LOST) {
+    const has = await eventually(`${pod} can be reached`, 60, () => local(at, pod, count));
+    assert.equal(has.trim(), '1', `${pod} was in a group that took writes`);
+    assert.equal((await local(at, pod, state)).trim(), 'OFFLINE');
+  }
+  assert.deepEqual((await application.stop()).lost, []);
+  assert.equal((await application.sql(count)).trim(), '0');
+  assert.deepEqual(await writable(at, PODS), ['m-0']);
+  assert.deepEqual([...routed], ['pod/m-0']);
+}
+
+async function rebuild(at: Story, pod: string): Promise<void> {
+  await at.kubectl('annotate', 'mysql', 'm', `${ANNOTATION.rebuild}=${pod}`);
+  await eventually(`${pod} is a member again`, 240, async () => {
+    const { metadata, status } = await at.get('mysql', 'm');
+    return status.nodes.includes(pod) && metadata.annotations?.[ANNOTATION.rebuild] === undefined;
+  });
+}
