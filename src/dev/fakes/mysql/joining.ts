@@ -1,6 +1,7 @@
 /** Distributed recovery: a server that joins gets the data of the group from binary logs or by a clone. */
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
+import { seriesOf } from '../../../mysql/upgrade.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server } from './server.ts';
 import type { Times } from './times.ts';
@@ -24,12 +25,19 @@ export class Joining {
     this.#options = options;
   }
 
-  /** Begins the recovery of a server that the group of `donor` has just admitted. */
+  /** Begins the recovery of a server that the group of `donor` has just admitted. It can clone only a member of its own series. */
   recover(server: Server, donor: Server): void {
     const missing = subtract(donor.transactions, server.transactions);
     const purged = subtract(donor.volume.purged, server.transactions);
-    if (isEmpty(purged) && count(missing) <= this.#options.cloneThreshold) this.#recoverFromLogs(server);
-    else if (dialectFor(server.version).clone) this.clone(server, donor);
+    const source = [donor, ...(donor.view?.members ?? [])].find(
+      (one) =>
+        isDonor(one) &&
+        dialectFor(server.version).clone &&
+        seriesOf(one.version) === seriesOf(server.version),
+    );
+    if (isEmpty(purged) && (!source || count(missing) <= this.#options.cloneThreshold))
+      this.#recoverFromLogs(server);
+    else if (source) this.clone(server, source);
     else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
   }
 

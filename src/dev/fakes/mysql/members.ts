@@ -134,7 +134,11 @@ export class ModelMembers implements Members {
       clonedAt: server.clonedAt,
       refused:
         server.refusals > 0
-          ? { times: server.refusals, secondsAgo: (this.#model.now - server.startedAt) / 1_000 }
+          ? {
+              times: server.refusals,
+              secondsAgo: (this.#model.now - server.startedAt) / 1_000,
+              ...(server.state === 'OFFLINE' && server.trouble ? { failed: 'group' } : {}),
+            }
           : undefined,
       users: this.#model.usersOf(server),
       agent: { ...publishedBy(server), ...server.idleness },
