@@ -818,6 +818,19 @@ spec:
                     standalone:
                       type: boolean
                       description: The member runs without Group Replication, because this Mysql was created with one member and has not grown yet.
+                    growth:
+                      type: object
+                      description: The last attempt of a standalone member to start its group. Absent once the group runs.
+                      required: [generation, at, failures]
+                      properties:
+                        generation: { type: integer, format: int64, description: "Of the Mysql when the attempt began. Another one ends the wait." }
+                        at: { type: string, format: date-time, description: When the attempt began. }
+                        failures: { type: integer, description: Failed attempts of that generation. }
+                        message: { type: string, description: Why it failed. }
+                        retryAt: { type: string, format: date-time, description: The earliest time of the next attempt. }
+                    done:
+                      type: boolean
+                      description: This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
                 starting:
                   type: boolean
                   description: True during a planned start with existing data, until the group runs or the start has failed.

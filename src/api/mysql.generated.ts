@@ -804,6 +804,35 @@ history?: string
  * The member runs without Group Replication, because this Mysql was created with one member and has not grown yet.
  */
 standalone?: boolean
+/**
+ * The last attempt of a standalone member to start its group. Absent once the group runs.
+ */
+growth?: {
+/**
+ * Of the Mysql when the attempt began. Another one ends the wait.
+ */
+generation: number
+/**
+ * When the attempt began.
+ */
+at: string
+/**
+ * Failed attempts of that generation.
+ */
+failures: number
+/**
+ * Why it failed.
+ */
+message?: string
+/**
+ * The earliest time of the next attempt.
+ */
+retryAt?: string
+}
+/**
+ * This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
+ */
+done?: boolean
 }
 /**
  * True during a planned start with existing data, until the group runs or the start has failed.

@@ -44,10 +44,14 @@ export interface Peer {
   readonly role: MemberRole | undefined;
 }
 
+export type StartKind = 'group' | 'standalone';
+
 export interface Refusals {
   readonly times: number;
   /** Since the last start, whether that has failed or is still under way. */
   readonly secondsAgo: number;
+  /** What the last command was to start, if it is known to have failed (failed-start.ts). */
+  readonly failed?: StartKind;
 }
 
 /** The answer of a member about itself. On its own it proves nothing: see src/mysql/group.ts. */
