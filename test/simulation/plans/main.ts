@@ -1,6 +1,7 @@
 /** `npm run plans`: all plans on all cores, or one of them with its trace. */
 import { availableParallelism } from 'node:os';
 import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
+import { PAIRS, pairs } from '../pairs/scenarios.ts';
 import { runAll } from './crew.ts';
 import { KINDS } from './kinds.ts';
 import { kindOf, plansOf, type Result, run, SEQUENCES, sequences, thinned } from './plan.ts';
@@ -11,9 +12,10 @@ const HELP = `npm run plans -- [options]
 
 Runs the real function (event, queue, observe, decide, apply, report) on the embedded cluster and a model of Group Replication, makes one
 thing or several go wrong in each run, and compares the end with that of an undisturbed run. Ends with 1 when any plan diverges.
+The plans of \`pair\` combine two features under a client that writes, and check at every step that no write is lost or wrongly called protected.
 
   --plan ID         run one plan and print all that happens in it, for example create/crash-after/write=7
-  --only WORKLOADS  comma separated: ${[...WORKLOADS.map(({ name }) => name), SEQUENCES].join(', ')}
+  --only WORKLOADS  comma separated: ${[...WORKLOADS.map(({ name }) => name), SEQUENCES, PAIRS].join(', ')}
   --kinds KINDS     comma separated:
 ${KINDS.map(({ name, about }) => `                      ${name.padEnd(13)} ${about}`).join('\n')}
   --combined N      plans of kind combined for each workload (default 100)
@@ -68,7 +70,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
   const seconds = () => Math.round((performance.now() - begun) / 100) / 10;
   const names = options.only?.split(',').map((name) => name.trim());
   const workloads = chosen(
-    names?.filter((name) => name !== SEQUENCES),
+    names?.filter((name) => name !== SEQUENCES && name !== PAIRS),
     WORKLOADS,
     workloadOf,
   );
@@ -77,10 +79,11 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
     KINDS,
     kindOf,
   );
-  const withSequences = options.kinds === undefined && (names === undefined || names.includes(SEQUENCES));
+  const has = (name: string) => options.kinds === undefined && (names === undefined || names.includes(name));
   const all = [
     ...(await plansOf({ workloads, kinds, combined, seed })),
-    ...sequences(withSequences ? count : 0, seed),
+    ...sequences(has(SEQUENCES) ? count : 0, seed),
+    ...(has(PAIRS) ? pairs() : []),
   ];
   const ids = thinned(all, limit);
   const results: Result[] = [];

@@ -1,4 +1,5 @@
 /** A plan is a workload with a fault at one point. Its id says everything about it: `create/crash-after/write=7`. */
+import { PAIRS, play, scenarioOf } from '../pairs/scenarios.ts';
 import { COMBINED, KINDS, type PlanKind, Point } from './kinds.ts';
 import { baselineOf, judge } from './run.ts';
 import { incremental, sequenceOf } from './sequences.ts';
@@ -51,6 +52,10 @@ export async function plansOf({ workloads, kinds, combined, seed }: Chosen): Pro
 /** Runs one plan. Throws for an invalid id. */
 export async function run(id: string, trace?: (line: string) => void): Promise<Result> {
   const [name = '', kindName = '', text = ''] = id.split('/');
+  if (name === PAIRS) {
+    const scenario = scenarioOf(id);
+    return judged(id, async () => (await play(scenario, trace)).faults);
+  }
   const point = new Point(text);
   if (`${name}/${kindName}` === SEQUENCE) {
     const sequence = sequenceOf(point.number('seed'));

@@ -15,6 +15,7 @@ import {
 } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
 import type { Pass } from '../../../src/controller/pass.ts';
+import { resync } from '../../../src/controller/resync/resync.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import {
@@ -287,6 +288,26 @@ export class World {
     }
   }
 
+  /** One run of the real resync, which posts events only for Mysqls that may need work. `period`: minutes between two runs. */
+  async scheduledResync(period: number): Promise<void> {
+    const options = {
+      cluster: this.#ports.cluster,
+      clock: () => new Date(this.time.now),
+      period,
+      concurrency: 1,
+      all: false,
+      post: async (ref: MysqlRef) => void this.#post(resyncOf(ref)),
+      postToArchive: async (ref: MysqlRef) => void this.#archivist.pass(ref),
+      onUndelivered: () => undefined,
+    };
+    await resync(options, new AbortController().signal);
+  }
+
+  /** Every member's agent checks its server once. They do that by themselves only for a while after a change. */
+  probe(): void {
+    this.#sources.probe(this.time.now);
+  }
+
   /** Posts all events of the workload again, all at the same moment. */
   async replay(): Promise<void> {
     const statuses = Promise.all(this.events.map((sent) => this.deliver(sent)));
@@ -294,12 +315,16 @@ export class World {
     await statuses;
   }
 
-  /** Runs until nothing more happens by itself. False: that takes longer than `most` milliseconds. */
-  async run(most: number): Promise<boolean> {
+  /**
+   * Runs until nothing more happens by itself. False: that takes longer than `most` milliseconds. `check` is called each time before the clock
+   * moves.
+   */
+  async run(most: number, check?: () => Promise<void>): Promise<boolean> {
     const end = this.time.now + most;
     for (let steps = 0; steps < MOST_STEPS; steps += 1) {
       await this.#drain();
       if ((await this.#finishUpload()) || (await this.cluster.jobs.rested()) || this.#releaseOne()) continue;
+      await check?.();
       const next = Math.min(
         this.time.next ?? Number.POSITIVE_INFINITY,
         this.cluster.nextDue ?? Number.POSITIVE_INFINITY,

@@ -1,0 +1,89 @@
+/** Backups with and without the archive, and a restore from them. */
+import { claimName } from '../../../src/api/names.ts';
+import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { DB } from '../plans/workloads.ts';
+import type { Feature, Workload } from './feature.ts';
+import { BUCKET } from './oracles.ts';
+import type { Outage } from './outages.ts';
+import type { Run } from './run.ts';
+import { conditionIn, HOUR, isProtected, isStopped, MINUTE } from './site.ts';
+
+const WITH_ARCHIVE = { store: { bucket: BUCKET, credentialsSecret: 's3' }, schedule: '0 * * * *' };
+const WITHOUT_ARCHIVE = { ...WITH_ARCHIVE, continuous: false };
+
+const backingUp = (backup: JsonObject) => (): Workload => ({ begin: (run) => run.change({ backup }) });
+
+/** The outage begins after the first backup. `lasts` is longer than the RPO. */
+const disturbed = (backup: JsonObject, outage: Outage, lasts: number) => (): Workload => ({
+  begin: async (run) => {
+    run.change({ backup });
+    await run.settle();
+    run.outages.set(outage, true, run.world);
+    run.act(outage);
+  },
+  end: async (run) => {
+    await run.wait(lasts);
+    run.outages.set(outage, false, run.world);
+    run.act(`${outage} is over`);
+  },
+});
+
+export const archive: Feature = {
+  name: 'archive',
+  shows: 'Fresh',
+  plain: backingUp(WITH_ARCHIVE),
+  troubles: {
+    'archiver-away': disturbed(WITH_ARCHIVE, 'archiver-away', 25 * MINUTE),
+    'store-hangs': disturbed(WITH_ARCHIVE, 'store-hangs', 25 * MINUTE),
+  },
+};
+
+export const snapshots: Feature = {
+  name: 'no-archive',
+  shows: 'Fresh',
+  plain: backingUp(WITHOUT_ARCHIVE),
+  troubles: { 'store-away': disturbed(WITHOUT_ARCHIVE, 'store-away', 2 * HOUR + 15 * MINUTE) },
+};
+
+/** The most members that a scenario has. */
+const MOST_MEMBERS = 5;
+
+/** The user trusts Protected, and so accepts the loss of the writes within the RPO and of no others. */
+async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
+  const { world, client, oracles } = run;
+  if (!run.spec.backup) run.change({ backup: WITH_ARCHIVE });
+  await run.until(() => isProtected(world), 5 * MINUTE);
+  const { isHibernated } = run;
+  if (isPlanned) {
+    run.act('hibernate');
+    run.hibernate(true);
+    await run.until(
+      () => isStopped(world) && conditionIn(world, 'Ready')?.reason === 'Hibernated',
+      5 * MINUTE,
+    );
+  }
+  if (!isProtected(world)) {
+    run.act('no restore: it is not protected');
+    return run.hibernate(isHibernated);
+  }
+  run.act('the Mysql and its volumes are deleted');
+  const due = new Set(client.owed.filter((write) => oracles.isDue(write)));
+  run.delete();
+  for (let ordinal = 0; ordinal < MOST_MEMBERS; ordinal += 1)
+    world.delete('v1', 'PersistentVolumeClaim', { ...DB, name: claimName(DB.name, ordinal) });
+  await run.wait(MINUTE);
+  client.keepOnly((write) => due.has(write));
+  run.excuses.add(() => run.outages.isStoreAway);
+  run.act('restore');
+  run.change({ restore: {} });
+  run.hibernate(isHibernated);
+  run.create();
+}
+
+export const restore: Feature = {
+  name: 'restore',
+  shows: 'Restoring',
+  // docs/user/restore.md#restore-under-the-original-name
+  plain: () => ({ begin: (run) => replaceByRestore(run, true) }),
+  troubles: { 'volumes-lost': () => ({ begin: (run) => replaceByRestore(run, false) }) },
+};

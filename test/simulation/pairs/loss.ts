@@ -1,0 +1,99 @@
+/** Members are lost, the user accepts that when the status offers it, and they return. */
+import { ANNOTATION, claimName, podName } from '../../../src/api/names.ts';
+import { DB } from '../plans/workloads.ts';
+import type { Feature, Workload } from './feature.ts';
+import type { Run } from './run.ts';
+import { conditionIn, mysqlIn, SECOND, serversIn } from './site.ts';
+
+const SURVIVOR = podName(DB.name, 0);
+
+/** The members that the status names for this annotation, unless the last one is still being worked on. */
+function offered({ world }: Run, annotation: string): string[] {
+  if (mysqlIn(world)?.metadata.annotations?.[annotation] !== undefined) return [];
+  const { message = '' } = conditionIn(world, 'Ready') ?? {};
+  return new RegExp(`${annotation}(?:: |=)([\\w,-]+)`).exec(message)?.[1]?.split(',') ?? [];
+}
+
+interface Circumstances {
+  /** The lost members run on behind a partition, where they keep their group. Otherwise they crash. */
+  readonly keepGroup?: boolean;
+  /** They have acknowledged writes that the survivor lacks. */
+  readonly areAhead?: boolean;
+}
+
+/** All members but the first are lost. A single member loses its volume. */
+const losing =
+  ({ keepGroup, areAhead }: Circumstances) =>
+  (): Workload => {
+    const lost = new Set<string>();
+    const givenUp = new Set<string>();
+    let isAway = false;
+
+    function cutOff({ world }: Run): void {
+      const { model } = world.cluster;
+      const servers = serversIn(world).filter(
+        ({ pod, partitioned }) => isAway && lost.has(pod) && !partitioned,
+      );
+      model.partition(servers);
+      if (!keepGroup) for (const server of servers) model.kill(server);
+    }
+
+    /** The user gives up no member but the lost ones, and rebuilds no others, whatever the status advises. */
+    function answer(run: Run): void {
+      const names = offered(run, ANNOTATION.acceptDataLoss);
+      if (names.length > 0 && names.every((name) => lost.has(name))) {
+        const others = serversIn(run.world).filter(({ pod }) => !names.includes(pod));
+        const rows = new Set(others.flatMap(({ volume }) => Object.values(volume.rows ?? {})));
+        run.client.keepOnly(({ row }) => rows.has(row));
+        for (const name of names) givenUp.add(name);
+        run.annotate(ANNOTATION.acceptDataLoss, names.join());
+      }
+      const [errant = ''] = offered(run, ANNOTATION.rebuild);
+      if (givenUp.has(errant)) run.annotate(ANNOTATION.rebuild, errant);
+    }
+
+    async function loseOthers(run: Run): Promise<void> {
+      const { model } = run.world.cluster;
+      for (let ordinal = 1; ordinal < run.size; ordinal += 1) lost.add(podName(DB.name, ordinal));
+      const behind = areAhead ? run.world.server(DB, 0) : undefined;
+      if (behind) {
+        model.cut(behind);
+        await run.wait(15 * SECOND);
+        run.act('the others are cut off');
+      }
+      isAway = true;
+      cutOff(run);
+      if (behind) model.heal(behind);
+      // members that are stopped now are lost as soon as they start
+      run.reactions.add(() => cutOff(run));
+    }
+
+    function loseVolume({ world, client }: Run): void {
+      lost.add(SURVIVOR);
+      client.keepOnly(() => false);
+      world.delete('v1', 'PersistentVolumeClaim', { ...DB, name: claimName(DB.name, 0) });
+      world.delete('v1', 'Pod', { ...DB, name: SURVIVOR }, 0);
+    }
+
+    return {
+      begin: async (run) => {
+        if (run.size > 1) await loseOthers(run);
+        else loseVolume(run);
+        run.reactions.add(() => answer(run));
+      },
+      end: ({ world }) => {
+        isAway = false;
+        world.cluster.model.healPartition(DB.namespace, DB.name);
+      },
+    };
+  };
+
+export const loss: Feature = {
+  name: 'loss',
+  shows: 'Errant',
+  plain: losing({}),
+  troubles: {
+    'own-group': losing({ keepGroup: true }),
+    'own-writes': losing({ keepGroup: true, areAhead: true }),
+  },
+};
