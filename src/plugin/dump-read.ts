@@ -1,11 +1,19 @@
 /** The statements of a dump, each with what it acts on. Throws Trouble if the dump is not complete. */
 
 import { atLine, type Piece, Splitter } from './dump-split.ts';
-import { NAME, pattern, Sql, unquoted } from './dump-sql.ts';
+import { IDENTIFIER, NAME, pattern, Sql, unquoted } from './dump-sql.ts';
 import { Trouble } from './kubectl.ts';
 
 export interface Statement {
-  readonly kind: 'rows' | 'set' | 'use' | 'database' | 'create table' | 'alter table' | 'other';
+  readonly kind:
+    | 'rows'
+    | 'set'
+    | 'use'
+    | 'database'
+    | 'alter database'
+    | 'create table'
+    | 'alter table'
+    | 'other';
   readonly sql: Sql;
   readonly line: number;
   /** Counts from 1. A line may hold several statements. */
@@ -25,12 +33,16 @@ const OBJECT = String.raw`\b\s*(?:IF (?:NOT )?EXISTS\b\s*)?(?:(${NAME})\s*\.\s*)
 const MODIFIERS = String.raw`(?: (?:LOW_PRIORITY|HIGH_PRIORITY|DELAYED|QUICK|IGNORE|INTO|FROM|TABLE)\b)*`;
 export const ALTER_TABLE: RegExp = pattern`^\s*ALTER TABLE${OBJECT}`;
 export const CREATE_TABLE: RegExp = pattern`^\s*CREATE (?:OR REPLACE )?(?:TEMPORARY )?TABLE${OBJECT}(\s*\()?`;
+const OPTION = String.raw`(?:DEFAULT|CHARACTER|CHAR|COLLATE|READ)\b`;
+/** The group is the name. That may be left out, and CHARSET and ENCRYPTION may be one. */
+export const ALTER_DATABASE: RegExp = pattern`^\s*ALTER (?:DATABASE|SCHEMA)\b\s*(?!${OPTION})(${IDENTIFIER})(?![\w$])(?=\s*(?:${OPTION}|CHARSET\b|ENCRYPTION\b))`;
 /** The groups are the database and the object. */
 const KINDS: readonly (readonly [Statement['kind'], RegExp])[] = [
   ['rows', pattern`^\s*(?:INSERT|REPLACE)${MODIFIERS}${OBJECT}`],
   ['set', pattern`^\s*SET\b(?! (?:PASSWORD|DEFAULT ROLE)\b)`],
   ['use', pattern`^\s*USE\b\s*(${NAME})\s*$`],
   ['database', pattern`^\s*(?:CREATE|DROP) (?:DATABASE|SCHEMA)\b\s*(?:IF (?:NOT )?EXISTS\b\s*)?(${NAME})`],
+  ['alter database', ALTER_DATABASE],
   ['create table', CREATE_TABLE],
   ['alter table', ALTER_TABLE],
   ['other', pattern`^\s*(?:UPDATE|DELETE|TRUNCATE)${MODIFIERS}${OBJECT}`],

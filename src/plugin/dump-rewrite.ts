@@ -10,11 +10,12 @@ import {
 } from './dump-definitions.ts';
 import type { LateKeys } from './dump-keys.ts';
 import type { Notes } from './dump-notes.ts';
-import { ACCOUNT, columnsAt, type Statement, tableOf } from './dump-read.ts';
+import { ACCOUNT, ALTER_DATABASE, columnsAt, type Statement, tableOf } from './dump-read.ts';
 import { withSafeSettings } from './dump-settings.ts';
 import { atLine, type Piece, TOOL_WARNING } from './dump-split.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
-import { SYSTEM_SCHEMAS, toText } from './sql-session.ts';
+import { HIDDEN, targetsOf } from './dump-targets.ts';
+import { backquoted, SYSTEM_SCHEMAS, toText } from './sql-session.ts';
 
 export interface Destination {
   /** Of --database. */
@@ -43,7 +44,8 @@ const AS_BEFORE = 'SET sql_mode = @import_mode';
 export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
 
 /** Throws Trouble for a statement that would run without an error, and do harm. */
-export function refuseUnsafe({ kind, sql, line, database }: Statement, chosen: string | undefined): void {
+export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
+  const { kind, sql, line, database } = statement;
   // the second byte of a character can be that of a backslash
   const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
   if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
@@ -51,12 +53,8 @@ export function refuseUnsafe({ kind, sql, line, database }: Statement, chosen: s
       line,
       `a dump in ${characterSet} cannot be read safely: dump again with --default-character-set=utf8mb4`,
     );
+  if (chosen) refuseOthers(statement, chosen);
   if (isSystemSchema(database)) return;
-  if ((kind === 'use' || kind === 'database') && chosen && database !== chosen)
-    throw atLine(
-      line,
-      `the dump would write to the database ${toText(database)}, not to ${toText(chosen)}. Leave out --database, or use a dump without USE and CREATE DATABASE`,
-    );
   const engine = kind === 'create table' && sql.match(ENGINE_WITHOUT_ROWS)[1];
   if (engine)
     throw atLine(
@@ -64,6 +62,25 @@ export function refuseUnsafe({ kind, sql, line, database }: Statement, chosen: s
       `a table with ENGINE=${engine} has no rows of its own and cannot become InnoDB: remove it from the dump`,
     );
 }
+
+function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
+  const targets = targetsOf(kind === 'alter database' ? redirected(sql, chosen) : sql);
+  // a statement on a system schema is skipped
+  const other = targets.find(
+    (name) => name !== chosen && !(isSystemSchema(name) && isSystemSchema(database)),
+  );
+  if (other === undefined) return;
+  throw atLine(
+    line,
+    other === HIDDEN
+      ? 'this statement does not show which database it writes to. Leave out --database'
+      : `the dump would write to the database ${toText(other)}, not to ${toText(chosen)}. Remove that name from the dump, or leave out --database`,
+  );
+}
+
+/** mysqldump names the original database around a stored program that was created under another collation. */
+const redirected = (sql: Sql, chosen: string): Sql =>
+  sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + backquoted(chosen));
 
 export class Rewriter {
   readonly #destination: Destination;
@@ -117,6 +134,11 @@ export class Rewriter {
   #definition(statement: Statement, note: Note): Sql {
     const { kind, sql, number, database } = statement;
     if (kind === 'set') return withSafeSettings(sql, note);
+    const { database: chosen } = this.#destination;
+    if (kind === 'alter database' && chosen && database !== chosen) {
+      note(`changed ALTER DATABASE ${database} to ${chosen}`);
+      return redirected(sql, chosen);
+    }
     if (kind === 'alter table') return withInnoDb(sql, note);
     if (kind !== 'create table') {
       const owner = this.#destination.users.find((user) => user.owner?.includes(database));

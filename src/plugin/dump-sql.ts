@@ -3,6 +3,8 @@ import { PLAIN_COMMENT } from './dump-split.ts';
 
 /** An identifier, or a part of an account name, in the mask. */
 export const NAME = '(?:`_*`|"_*"|\'_*\'|[\\w$]+)';
+/** The same without strings. */
+export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 
 const COMMENTS = String.raw`${PLAIN_COMMENT}[^]*?(?:\*/|$)|/\*!\d*|\*/|(?:#|--(?=[ \t-\r]))[^\n]*`;
 const plain = (quote: string): string => `${quote}(?:[^${quote}]+|${quote}${quote})*${quote}?`;
@@ -11,6 +13,8 @@ const escaping = (quote: string): string =>
 const hidden = (string: typeof plain): RegExp =>
   new RegExp(`(${string("'")}|${string('"')}|${plain('`')})|${COMMENTS}`, 'g');
 const [WITH_ESCAPES, WITHOUT_ESCAPES] = [hidden(escaping), hidden(plain)];
+/** The end of a number in a list of values. */
+const FRACTION = /\.\d+(?:e[+-]?\d+)?[,)]/iy;
 
 /** The text of a match and of its groups. A group that took no part is empty. */
 type Groups = readonly string[];
@@ -39,6 +43,29 @@ export class Sql {
     return this.#mask;
   }
 
+  /**
+   * Whether the rest has no comment, no name with a dot and no second statement. It needs no mask, which takes many times the memory of long rows.
+   * `from` is outside of quotes.
+   */
+  isPlainFrom(from: number): boolean {
+    const { text } = this;
+    let quote = '';
+    for (let at = from; at < text.length; at += 1) {
+      const char = text[at];
+      if (quote) {
+        if (char === quote) quote = '';
+        else if (char === '\\' && quote !== '`' && this.#backslashEscapes) at += 1;
+      } else if (char === "'" || char === '"' || char === '`') quote = char;
+      else if (char === ';' || char === '/' || char === '#' || (char === '-' && text[at + 1] === '-'))
+        return false;
+      else if (char === '.') {
+        FRACTION.lastIndex = at;
+        if (!FRACTION.test(text)) return false;
+      }
+    }
+    return true;
+  }
+
   is(pattern: RegExp): boolean {
     return this.mask.search(pattern) >= 0;
   }
@@ -63,6 +90,28 @@ export class Sql {
 
   with(text: string): Sql {
     return new Sql(text, this.#backslashEscapes);
+  }
+
+  /** Keeps the mask, so the part may begin within a versioned comment. */
+  slice(from: number, end?: number): Sql {
+    const part = this.with(this.text.slice(from, end));
+    part.#mask = this.mask.slice(from, end);
+    return part;
+  }
+
+  /** What a string in it stands for. Good enough to read it as SQL. */
+  unescaped(literal: string): string {
+    const quote = literal.charAt(0);
+    const escapes = new RegExp(
+      this.#backslashEscapes ? String.raw`${quote}(${quote})|\\([^])` : `${quote}(${quote})()`,
+      'g',
+    );
+    return literal
+      .slice(1, -1)
+      .replace(
+        escapes,
+        (_, doubled?: string, char = '') => doubled ?? char.replace('n', '\n').replace(/[rt]/, ' '),
+      );
   }
 
   /** The comma-separated list that begins at `from`, and where it ends: at its closing parenthesis, or with the last word. */
