@@ -95,6 +95,25 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     assert.deepEqual(`${one.stdout}`.match(/DROP .*/g), ['DROP TABLE IF EXISTS `parents`;']);
   });
 
+  test('an import under another name changes no other database', withDump, async () => {
+    await group.primary.sql(
+      'CREATE DATABASE old CHARACTER SET latin1',
+      'CREATE PROCEDURE old.p() SELECT 1',
+      'ALTER DATABASE old CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci',
+    );
+    const { stdout } = await exits(0, group.plugin(['export', 'db', '-', '--database', 'old']));
+    await group.primary.sql('ALTER DATABASE old COLLATE utf8mb4_bin');
+    await exits(0, load('young', stdout), /changed ALTER DATABASE old to young/);
+    const collations = `SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA
+      WHERE SCHEMA_NAME IN ('old', 'young') ORDER BY SCHEMA_NAME`;
+    assert.deepEqual(await replicated(collations), [['utf8mb4_bin'], ['utf8mb4_general_ci']]);
+
+    const before = await executed();
+    const script = 'CREATE TABLE t (id INT PRIMARY KEY);\nDROP TABLE IF EXISTS old.t;';
+    await exits(1, load('scratch', script), /line 2: .*database old, not to scratch.*Nothing was imported/s);
+    assert.equal(await executed(), before);
+  });
+
   test('every pair of bytes arrives, also unescaped', async () => {
     const bytes = Buffer.from(Uint16Array.from({ length: 65_536 }, (_, pair) => pair).buffer);
     const raw = bytes.toString('latin1');
