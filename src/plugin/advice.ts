@@ -29,7 +29,7 @@ const rebuild: Advice = ({ status }, name) => {
   const [, member] = /\/rebuild: ([\w-]+)/.exec(conditionOf(status, 'Ready')?.message ?? '') ?? [];
   return (
     member &&
-    `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # gives up what only ${member} has`
+    `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # first save what only ${member} has: this erases it`
   );
 };
 

@@ -273,7 +273,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     model.kill(stage.server(2));
     await stage.settled();
     const { output } = await mysql('status', 'db', '-n', 'default');
-    assert.match(output, /rebuild=db-2 -n default {4}# gives up what only db-2 has\n$/);
+    assert.match(output, /rebuild=db-2 -n default {4}# first save what only db-2 has: this erases it\n$/);
   });
 
   test('says who keeps a Mysql awake, and wakes one that sleeps before it connects', async () => {

@@ -252,7 +252,7 @@ describe('init.sh, which makes the data directory', () => {
     );
     assert.match(
       (await obstacle('8.0.15', written(80_031))) ?? '',
-      /8\.0\.15 cannot open: put back an image of 8\.0\.31 or later\. If the other members are older, delete/,
+      /8\.0\.15 cannot open: put back an image of 8\.0\.31 or later\. If the other members are older and ONLINE, delete/,
     );
   });
 });

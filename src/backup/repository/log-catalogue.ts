@@ -112,7 +112,7 @@ export class LogCatalogue {
     if (histories <= MOST_HISTORIES) return this.#list(this.#folder, signal, after);
     throw new StoreError(
       'refused',
-      `the store lists more than ${MOST_HISTORIES} timelines in ${this.#folder}: delete old ones from the bucket`,
+      `the store lists more than ${MOST_HISTORIES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
     );
   }
 

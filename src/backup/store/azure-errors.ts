@@ -57,7 +57,7 @@ function wayOut(code: string | undefined, origin: Origin, isSas: boolean): strin
     case 'ResourceNotFound':
       return `Correct ${field}.endpoint, or AZURE_STORAGE_ACCOUNT in ${holder}`;
     case 'SnapshotsPresent':
-      return 'Delete the snapshots of the blob';
+      return 'Delete the snapshots of the blob, unless you need its earlier versions';
     case 'BlobArchived':
       return 'Rehydrate the blob to an online tier';
     case 'BlobImmutableDueToPolicy':

@@ -52,7 +52,7 @@ export async function* paginate<T>(
   }
   throw new StoreError(
     'refused',
-    `a listing repeats a page, or does not end within ${MOST_PAGES} pages and ${MOST_LISTING_MINUTES} minutes: check ${field}.endpoint, or delete old backups`,
+    `a listing repeats a page, or does not end within ${MOST_PAGES} pages and ${MOST_LISTING_MINUTES} minutes: check ${field}.endpoint, or delete old backups that you will never restore`,
   );
 }
 

@@ -15,11 +15,15 @@ export function awaiting(facts: Facts, missing: readonly Standing[]) {
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
 
-/** Whoever gives up the only members with data goes on with an empty database, so this must be said. */
+/** Whoever gives up the only members with current data goes on with old data or with none, so this must be said. */
 function wayOutWithout(gone: readonly Standing[], facts: Facts): string {
-  const condition = ` If ${names(gone)} will not come back,`;
+  const who = names(gone);
+  const condition = ` Bring ${gone.length > 1 ? 'them' : 'it'} back if you can. If ${who} will not come back,`;
   const acceptance = acceptLossOf(facts, gone);
-  return facts.members.some(holdsData)
-    ? `${condition} ${acceptance}.`
-    : `${condition} the data of this Mysql are lost, as no other member holds any: see ${AFTER_TOTAL_LOSS}. To begin with an empty database instead, ${acceptance}.`;
+  const holders = facts.members.filter(holdsData);
+  if (holders.length === 0)
+    return `${condition} the data of this Mysql are lost, as no other member holds any: see ${AFTER_TOTAL_LOSS}. To begin with an empty database instead, ${acceptance}.`;
+  if (holders.every(({ givenUp }) => givenUp))
+    return `${condition} restore a backup (${AFTER_TOTAL_LOSS}). To lose every write since ${names(holders)} ${holders.length > 1 ? 'were' : 'was'} declared lost instead, ${acceptance}.`;
+  return `${condition} the writes that only ${who} ${gone.length > 1 ? 'hold' : 'holds'} are lost. To give them up for good, ${acceptance}.`;
 }

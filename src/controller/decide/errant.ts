@@ -28,7 +28,7 @@ export const errant: Rule = (facts) => {
   }
   return {
     state: 'Errant',
-    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service; ${wayOut(facts.name, first)}.`,
+    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first)}.`,
     transitional: false,
   };
 };

@@ -2,7 +2,11 @@
 import type { MysqlSpec } from '../../api/mysql.ts';
 import type { Channel } from '../../mysql/channel.ts';
 
-const SEED_AGAIN = 'delete this Mysql and its volume claims, and apply it again';
+const SEED =
+  'delete this Mysql and its volume claims, which discards its copy of the data, and apply it again';
+const SEED_AGAIN = `check that the source still has all data, ${SEED}`;
+/** The source has lost transactions. */
+const SAVE_AND_SEED = `this Mysql may have the only copy of them, so export it or promote it. To follow again after an export, ${SEED}`;
 
 const OF_CONNECTION: Readonly<Record<string, string>> = {
   1045: 'refuses the login: correct the Secret that spec.follow.credentialsSecret names',
@@ -32,9 +36,9 @@ export function whyBroken(
     case 'identity':
       return `${host} has this Mysql's own server_id or group name, so transactions would be skipped: correct spec.follow.host, or change the server_id there`;
     case 'timeline':
-      return `${host} has begun a new timeline, after a restore or a loss of data, and reuses GTIDs: ${SEED_AGAIN}`;
+      return `${host} has begun a new timeline, after a restore or a loss of data, and reuses the GTIDs of transactions that it lacks: ${SAVE_AND_SEED}`;
     case 'ahead':
-      return `${host} lacks transactions that were replicated from it: correct spec.follow.host, or if it has lost them, ${SEED_AGAIN}`;
+      return `${host} lacks transactions that were replicated from it: correct spec.follow.host. If it has lost them, ${SAVE_AND_SEED}`;
     case 'purged':
       return `${host} has purged binary logs that were not replicated yet (error 1236): keep them longer there, then ${SEED_AGAIN}`;
     case 'applier':

@@ -352,7 +352,10 @@ describe('a Mysql whose data are gone from all volumes', () => {
   test('is told to go back to its backups, and what it means to accept the loss', () => {
     const { verdict } = emptied({ store: { bucket: 'backups' } }).decide();
     assert.deepEqual([verdict.state, verdict.actions, verdict.bootstrap], ['FullOutage', [], undefined]);
-    assert.match(verdict.message, /are gone.*delete the Mysql and its volume claims.*spec\.restore: \{\}/);
+    assert.match(
+      verdict.message,
+      /are gone.*delete the Mysql and its empty volume claims.*spec\.restore: \{\}/,
+    );
     assert.match(verdict.message, new RegExp(`begin with an empty database instead, annotate with .*${all}`));
     assert.doesNotMatch(verdict.message, /the others hold/);
     assert.match(emptied().decide().verdict.message, /Without spec\.backup, there is nothing/);
@@ -457,7 +460,7 @@ describe('a member that lost its data to a clone that did not end', () => {
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-0,db-1' });
     const { verdict } = left.decide();
     assert.deepEqual([verdict.actions, verdict.bootstrap, verdict.transitional], [[], undefined, false]);
-    assert.match(verdict.message, /erased the data of db-1.*delete their volume claims and pods/);
+    assert.match(verdict.message, /erased the data of db-1.*data-db-0 may hold the only copy/);
   });
 
   test('counts like a member whose volume is gone', () => {

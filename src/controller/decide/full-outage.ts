@@ -60,23 +60,30 @@ export const lostWrites: Rule = (facts) => {
   const acceptance = acceptLossOf(facts, lost);
   const message = isEmpty
     ? `The data of this Mysql are gone: no volume in the cluster holds any. ${wayBack(facts)} To begin with an empty database instead, ${acceptance}.`
-    : `The last writes may have been on ${names(lost)} alone, whose data is gone. To go on with what the others hold, ${acceptance}.`;
+    : `The last writes may have been on ${names(lost)} alone, whose data is gone. A restore of the backup under another name may still have them. To go on with what the others hold, and lose those writes, ${acceptance}.`;
   return { state: 'FullOutage', message, transitional: false };
 };
 
 const wayBack = ({ spec }: Facts): string =>
   spec.backup
-    ? `To restore them from the bucket, delete the Mysql and its volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
+    ? `To restore them from the bucket, delete the Mysql and its empty volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
     : 'Without spec.backup, there is nothing to restore from.';
 
 /** No member answers with any data of its own. */
 export const nothingLeft: Rule = (facts) => {
   if (facts.beginning?.counted.length !== 0) return undefined;
   const half = facts.members.filter((standing) => standing.halfCloned);
+  const unasked = facts.claims.filter(
+    ({ name }) => !facts.members.some((one) => one.name === name && one.answer),
+  );
+  const wayOut =
+    unasked.length > 0
+      ? `. ${names(unasked.map(({ identity }) => identity))} may hold the only copy: bring back ${names(unasked)}, or see ${AFTER_TOTAL_LOSS}.`
+      : `, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`;
   return half.length > 0
     ? {
         state: 'FullOutage',
-        message: `An interrupted clone erased the data of ${names(half)}, and nobody else holds any. ${wayBack(facts)} To begin with an empty database instead, delete their volume claims and pods.`,
+        message: `An interrupted clone erased the data of ${names(half)}${wayOut}`,
         transitional: false,
       }
     : {
@@ -95,7 +102,7 @@ export const divergedMembers: Rule = (facts) => {
   );
   return {
     state: withoutGroup(facts),
-    message: `No member has every transaction: ${lacks.join('; ')}. To go on without what some members hold alone, name those: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
+    message: `No member has every transaction: ${lacks.join('; ')}. Save what you need from each. To go on and lose what some members hold alone, name those: ${acceptLossOf(facts, [{ name: '<member>,…' }])}.`,
     transitional: false,
   };
 };

@@ -18,11 +18,12 @@ export function refusedFollow({ spec, follow, record, observed }: Facts): readon
   if (spec.restore) return ['spec.follow and spec.restore both bring the first data: remove one'];
   if (!follow && record && observed.access)
     return ['spec.follow is for a new Mysql, and this one has data: remove it'];
-  // as after a rehearsal
-  if (follow?.isPromoted && !record)
+  // The manifest of a finished cutover starts with its data. A promotion that is asked for later is meant for the source's data of today
+  const wasCreatedPromoted = spec.follow.promote === true && observed.mysql.metadata.generation === 1;
+  if (follow?.isPromoted && !record && !wasCreatedPromoted)
     return [
-      'spec.follow: the volumes hold an earlier Mysql that was promoted, and lack what the source has written since. ' +
-        'Delete this Mysql and its volume claims and apply it again, or remove spec.follow to start with what they hold',
+      'spec.follow: the volumes hold an earlier Mysql that was promoted, and cannot follow again. To start with their data, remove spec.follow. ' +
+        'Only if that was a rehearsal, delete this Mysql and its volume claims and apply it again: that loses every write since the promotion',
     ];
   return follow?.isPromoted
     ? []

@@ -13,7 +13,7 @@ export const nameConflict: Rule = ({ foreign }) => {
     state: 'NameConflict',
     message: leftOver
       ? `${list} still belongs to a deleted Mysql of this name: waiting for garbage collection.`
-      : `${list} belongs to somebody else and is not taken over: remove it, or create this Mysql under another name.`,
+      : `${list} belongs to somebody else and is not taken over: create this Mysql under another name, or remove the object if nothing needs it or its content.`,
     transitional: leftOver,
     duties: fewest(foreign),
   };

@@ -73,7 +73,7 @@ describe('a restore', () => {
   test('never replaces data: a volume that it did not make stops it, with the way out', () => {
     const { state, message, transitional, sets, own } = judged(withClaim(fresh(), {}));
     assert.deepEqual([state, transitional, sets, own], ['Restoring', false, 0, []]);
-    assert.match(message, /^data-db-0 may hold data .* Delete these volume claims/);
+    assert.match(message, /^data-db-0 may hold data .* delete these volume claims/);
   });
 
   test('is not taken for done because an earlier one was: that may have been the wrong backup', () => {

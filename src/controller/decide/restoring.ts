@@ -21,8 +21,8 @@ export const restoring: Rule = (facts) => {
         ? says(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
         : stuck(
             `${restore.claims.join(', ')} may hold data of an earlier Mysql of this name or of another restore, and a restore never replaces any. ` +
-              `Delete these volume claims (that is noticed within five minutes), restore under another name, or remove spec.${follow ? 'follow' : 'restore'} to start with ` +
-              'what they hold.',
+              `Use another name, or remove spec.${follow ? 'follow' : 'restore'} to start with what they hold. ` +
+              'Or delete these volume claims, which loses all that they hold and is noticed within five minutes.',
           );
     case 'unclaimed':
       return says(`Creating the volume ${claim}.`, [

@@ -6,6 +6,7 @@ import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { isStopped, type SleepNote } from '../../api/sleep.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
+import { isFollowerGroup } from '../../mysql/follower.ts';
 import type { MemberReport } from '../../mysql/members.ts';
 import { canProve } from '../../mysql/pods.ts';
 import type { Change } from './change.ts';
@@ -35,9 +36,9 @@ export function changes(
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
-  const groupName = isSeeding(mysql, claims)
-    ? groupNameOf(mysql)
-    : valueIn(children.secret, SECRET_KEY.groupName);
+  const liveName = valueIn(children.secret, SECRET_KEY.groupName);
+  const isAbandoned = isFollowerGroup(liveName) && startsAfresh(mysql, claims, pods);
+  const groupName = isAbandoned || isSeeding(mysql, claims) ? groupNameOf(mysql) : liveName;
   const canVerify = pods.every((pod) => canProve(mysql, pod));
   const liveDoorbell = children.doorbell && isOurs(mysql, children.doorbell) ? children.doorbell : undefined;
   const wish = {
@@ -54,7 +55,10 @@ export function changes(
   };
   const size = volumeSize(mysql, claims, reports);
   return [
-    ...owned.flatMap(([child, { change }]) => change(wish, children[child]) ?? []),
+    ...owned
+      // its volumes would keep the follower's name for good, should the Secret's write fail
+      .filter(([child]) => !(isAbandoned && child === 'statefulSet'))
+      .flatMap(([child, { change }]) => change(wish, children[child]) ?? []),
     ...claims.flatMap((live): Change[] => {
       const kind = 'PersistentVolumeClaim';
       const object = mendedClaim(mysql, live, size);
@@ -62,6 +66,17 @@ export function changes(
     }),
   ];
 }
+
+/** It is no follower, and has no data of one: the Secret that it has found has outlived its volumes. */
+const startsAfresh = (
+  { spec, status }: Mysql,
+  claims: readonly Live<PersistentVolumeClaim>[],
+  pods: readonly Live<Pod>[],
+): boolean =>
+  !spec.follow &&
+  !status?.bootstrap &&
+  pods.length === 0 &&
+  claims.every(({ metadata }) => metadata.deletionTimestamp ?? metadata.annotations?.[ANNOTATION.restoring]);
 
 function givenUpMember(mysql: Mysql, { metadata }: Live<PersistentVolumeClaim>): string | undefined {
   const ordinal = parsePodName(metadata.name)?.ordinal;

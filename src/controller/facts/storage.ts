@@ -74,7 +74,7 @@ function wayOut({ spec }: Mysql, size: string, isUnderWay: boolean): string {
   if (most === undefined) return `Raise spec.storage.size above ${size}, or set spec.storage.maxSize.`;
   return bytesOf(size) >= bytesOf(most)
     ? `Raise spec.storage.maxSize above ${size}.`
-    : 'It grows if its StorageClass allows expansion; if not, remove spec.storage.maxSize and delete data or restore into a larger Mysql.';
+    : 'It grows if its StorageClass allows expansion; if not, remove spec.storage.maxSize and restore into a larger Mysql, or drop data that you no longer need.';
 }
 
 /** Without the driver's message: that often holds a request id, and each new one would be a write and an Event. */

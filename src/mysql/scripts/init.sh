@@ -10,12 +10,12 @@ if [ -d "$DATA/mysql" ]; then
   found=$(data_version); steps=$(steps_from "$found")
   trouble="its volume holds data of MySQL $found, which MySQL $MYSQLD_VERSION cannot open"
   [ -z "$steps" ] || give_up "$trouble: upgrade to ${steps//$'\n'/, then to } first"
-  can_open "$found" || give_up "$trouble: put back an image of $found or later. If the other members are older, delete this volume claim" \
-    'and this pod instead: the new member gets its data from them'
+  can_open "$found" || give_up "$trouble: put back an image of $found or later. If the other members are older and ONLINE, delete this volume claim" \
+    'and this pod instead: its data are lost, and the new member gets theirs'
   exit 0
 fi
 if [ -e "$DATA" ] && [ -n "$(ls -A "$DATA")" ]; then
-  give_up "$DATA holds files but no MySQL data: not touching it. Empty the volume, or put the data back."
+  give_up "$DATA holds files but no MySQL data: not touching it. Put the data back, or save these files and empty the volume."
 fi
 say "making a new data directory"
 rm -rf "$DATA.new" # left by a start that was killed

@@ -75,4 +75,20 @@ export const followers: readonly Guard[] = [
     replace: 'true',
     killers: ['src/controller/decide/following.test.ts'],
   },
+  {
+    name: 'rehearsal-promoted',
+    against: 'the volumes of a rehearsal pass for the cutover',
+    file: 'src/controller/decide/invalid-follow.ts',
+    find: ' && observed.mysql.metadata.generation === 1',
+    replace: '',
+    killers: ['src/controller/recreated-follower.test.ts'],
+  },
+  {
+    name: 'follower-name-kept',
+    against: 'retained volumes of a follower get another group name',
+    file: 'src/controller/desired/changes.ts',
+    find: ' && startsAfresh(mysql, claims, pods)',
+    replace: ' && !mysql.spec.follow',
+    killers: ['src/controller/recreated-follower.test.ts'],
+  },
 ];

@@ -1,0 +1,83 @@
+/** Advice that destroys data comes after the harmless way, and says what would be lost. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { Channel } from '../../mysql/channel.ts';
+import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
+import { whyBroken } from './follow-broken.ts';
+
+const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const said = (cluster: ClusterBuilder) => cluster.decide().verdict.message;
+const broken = (state: Channel['state'], error = '') =>
+  whyBroken(
+    {
+      state,
+      error,
+      gtid: '',
+      lagSeconds: 0,
+      caughtUpAt: undefined,
+      awaited: undefined,
+      differingAccounts: [],
+    },
+    follow,
+  );
+const out = () => aCluster().bootstrapped().offline(0).offline(1).offline(2).unavailable(60);
+const errant = () => aCluster().inView('v', [0, 1], { primary: 0 }).offline(2, ownGtids(2, '1'));
+const PROMOTED = `${gtids('1-10')},${promotionSource(followerGroupName('mysql-uid'))}:1`;
+const GONE = { 'db-0': 'gone', 'db-1': 'gone', 'db-2': 'claim-2-uid' };
+
+const ADVICE: Readonly<Record<string, readonly [message: () => string, harmless: RegExp, loss: RegExp]>> = {
+  'a silent member': [() => said(out().silent(2)), /Bring it back/, /only db-2 holds? are lost/],
+  'all members silent': [
+    () => said(out().silent(0).silent(1).silent(2)),
+    /Bring them back/,
+    /empty database/,
+  ],
+  'a silent survivor beside members that were given up': [
+    () => said(out().silent(0).givenUp(1).givenUp(2)),
+    /Bring it back.*restore/,
+    /lose every write since db-1 and db-2/,
+  ],
+  'lost volumes': [() => said(out().status({ volumes: GONE })), /backup/, /lose those writes/],
+  'diverged members': [() => said(out().offline(0, ownGtids(0, '1'))), /Save/, /lose what/],
+  'an errant member': [() => said(errant()), /Save what only db-2 has/, /replace all its data/],
+  'an errant member that cannot clone': [
+    () => said(errant().version(2, '5.7.44')),
+    /Save what only db-2 has/,
+    /replace all its data/,
+  ],
+  'a restore over old volumes': [
+    () => said(aCluster({ restore: {} }).replicas(undefined).claims(1)),
+    /another name.*remove spec\.restore/,
+    /loses all that they hold/,
+  ],
+  'a follower over promoted volumes': [
+    () => said(aCluster({ follow, size: 1 }).offline(0, PROMOTED)),
+    /remove spec\.follow/,
+    /loses every write since the promotion/,
+  ],
+  'a source on a new timeline': [() => broken('timeline'), /only copy.*export/, /discards/],
+  'a source that lacks transactions': [() => broken('ahead'), /only copy.*export/, /discards/],
+  'a source that has purged its log': [() => broken('purged'), /source still has all data/, /discards/],
+  'a transaction that fails': [() => broken('applier', '1062'), /remove the cause/, /discards/],
+};
+
+for (const [name, [message, harmless, loss]] of Object.entries(ADVICE)) {
+  test(`the advice for ${name} begins with the harmless way, and states the loss`, () => {
+    const text = message();
+    assert.match(text, DESTROYS);
+    assert.match(text.slice(0, text.search(DESTROYS)), harmless);
+    assert.match(text, loss);
+  });
+}
+
+test('no volume is to be deleted while its member has not said what it holds', () => {
+  const accepted = { [ANNOTATION.acceptDataLoss]: 'db-0,db-1' };
+  const cluster = aCluster({ size: 2 }).bootstrapped().silent(0).offline(1, '', { halfCloned: true });
+  const message = said(cluster.annotated(accepted));
+  assert.doesNotMatch(message, DESTROYS);
+  assert.match(message, /data-db-0 may hold the only copy/);
+});

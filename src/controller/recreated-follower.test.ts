@@ -1,0 +1,63 @@
+/** What a follower leaves to the next Mysql of its name. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { aCluster, gtids, settings } from '../../test/support/cluster.ts';
+import { ANNOTATION } from '../api/names.ts';
+import { SECRET_KEY, valueIn } from '../api/secrets.ts';
+import { followerGroupName, promotionSource } from '../mysql/follower.ts';
+import { decide } from './decide/decide.ts';
+import { changes } from './desired/changes.ts';
+import { restoredFrom } from './desired/restore.ts';
+import { groupName } from './desired/secret.ts';
+import { factsOf } from './facts/facts.ts';
+import type { Observed } from './observe/observed.ts';
+
+const GROUP = followerGroupName('mysql-uid');
+const follow = { host: 'old', credentialsSecret: 'old' };
+
+test('a promoted Mysql that is applied again with promote: true starts with its data', () => {
+  const cluster = aCluster({ follow: { ...follow, promote: true }, size: 1 });
+  const { mysql, claims, ...rest } = cluster
+    .offline(0, `${gtids('1-10')},${promotionSource(GROUP)}:1`)
+    .observed();
+  const annotations = { [ANNOTATION.restored]: restoredFrom(mysql) };
+  const seeded = claims.map((claim) => ({ ...claim, metadata: { ...claim.metadata, annotations } }));
+  const at = (generation: number) =>
+    factsOf({ ...rest, claims: seeded, mysql: { ...mysql, metadata: { ...mysql.metadata, generation } } });
+  assert.deepEqual([decide(at(1), settings).bootstrap?.member, at(1).readOnly], ['db-0', false]);
+  // a promotion that is asked for later would pass the data of a rehearsal off as the source's
+  assert.equal(decide(at(2), settings).state, 'Invalid');
+});
+
+/** A new Mysql without spec.follow, and the Secret of a follower. */
+const successor = (claims: number): Observed =>
+  aCluster({ size: 1 })
+    .replicas(undefined)
+    .claims(claims)
+    .child('secret', (secret) => ({
+      ...secret,
+      data: { ...secret.data, [SECRET_KEY.groupName]: btoa(GROUP) },
+    }))
+    .observed();
+
+function written(observed: Observed) {
+  const all = changes(observed, { replicas: 1 }, settings);
+  const secret = all.find(({ object }) => object.metadata.name === 'db-credentials');
+  return {
+    group: secret && valueIn(secret.object as Secret, SECRET_KEY.groupName),
+    hasPods: all.some(({ kind }) => kind === 'StatefulSet'),
+  };
+}
+
+test("a follower's group name goes with its volumes, before any new one is made", () => {
+  const renamed = { group: groupName('shop', 'db'), hasPods: false };
+  assert.deepEqual(written(successor(0)), renamed);
+  const kept = successor(1);
+  assert.deepEqual(written(kept), { group: undefined, hasPods: true });
+  const claims = kept.claims.map((claim) => ({
+    ...claim,
+    metadata: { ...claim.metadata, deletionTimestamp: '2026-01-02T03:04:00Z' },
+  }));
+  assert.deepEqual(written({ ...kept, claims }), renamed);
+});
