@@ -22,7 +22,7 @@ const standalone: Feature = {
 
 const growth: Feature = {
   name: 'growth',
-  shows: 'ScalingUp',
+  shows: 'Joining',
   plain: () => ({ begin: (run) => run.resize(run.size + 2) }),
   troubles: {
     'no-group': () => {
@@ -121,7 +121,7 @@ const upgrade: Feature = {
 
 const recreate: Feature = {
   name: 'recreate',
-  shows: 'FullOutage',
+  shows: 'NotBootstrapped',
   plain: () => ({ begin: (run) => run.delete(), end: (run) => run.create() }),
 };
 

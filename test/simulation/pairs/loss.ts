@@ -90,7 +90,7 @@ const losing =
 
 export const loss: Feature = {
   name: 'loss',
-  shows: 'Errant',
+  shows: 'FullOutage',
   plain: losing({}),
   troubles: {
     'own-group': losing({ keepGroup: true }),

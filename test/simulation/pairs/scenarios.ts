@@ -31,6 +31,8 @@ interface Variant {
 export interface Scenario {
   readonly variants: readonly Variant[];
   readonly turns: readonly Turn[];
+  /** Neither trouble nor an overlap can keep a feature from its effect. */
+  readonly isUndisturbed: boolean;
 }
 
 const VARIANTS: readonly Variant[] = FEATURES.flatMap((feature) => [
@@ -53,7 +55,11 @@ export function scenarioOf(id: string): Scenario {
     return found;
   });
   if (variants.length > 2) throw new Error(`a pair has two features, not ${variants.length}`);
-  return { variants, turns: turns.filter(([which, act]) => variants[which]?.make()[act]) };
+  return {
+    variants,
+    turns: turns.filter(([which, act]) => variants[which]?.make()[act]),
+    isUndisturbed: order === 'after' && !names.includes(':'),
+  };
 }
 
 /** The ids of all scenarios. Of those that come to the same, as for features without an end, the first. */
@@ -76,14 +82,11 @@ export function pairs(): string[] {
   return [...ids.values()];
 }
 
-export interface Outcome {
-  /** What an oracle has found; empty: nothing. */
-  readonly faults: string[];
-  /** The reasons that the status has shown. */
-  readonly seen: ReadonlySet<string>;
-}
-
-export async function play({ variants, turns }: Scenario, trace?: (line: string) => void): Promise<Outcome> {
+/** What the first oracle that fails has found; empty: none fails. */
+export async function play(
+  { variants, turns, isUndisturbed }: Scenario,
+  trace?: (line: string) => void,
+): Promise<string[]> {
   const run = new Run(Object.assign({}, ...variants.map(({ feature }) => feature.created)), trace);
   const workloads = variants.map(({ make }) => make());
   try {
@@ -100,9 +103,12 @@ export async function play({ variants, turns }: Scenario, trace?: (line: string)
       }
       await finish(run);
     });
-    return { faults: [], seen: run.seen };
+    const unused = isUndisturbed ? variants.filter(({ feature }) => !run.seen.has(feature.shows)) : [];
+    return unused.map(
+      ({ name, feature }) => `${name} had no effect: the status never showed ${feature.shows}`,
+    );
   } catch (error) {
-    if (error instanceof Broken) return { faults: [error.message], seen: run.seen };
+    if (error instanceof Broken) return [error.message];
     throw error;
   }
 }

@@ -54,7 +54,7 @@ export async function run(id: string, trace?: (line: string) => void): Promise<R
   const [name = '', kindName = '', text = ''] = id.split('/');
   if (name === PAIRS) {
     const scenario = scenarioOf(id);
-    return judged(id, async () => (await play(scenario, trace)).faults);
+    return judged(id, () => play(scenario, trace));
   }
   const point = new Point(text);
   if (`${name}/${kindName}` === SEQUENCE) {

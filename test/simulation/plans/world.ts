@@ -534,7 +534,8 @@ function remembering(send: Send, api: Api): Send {
   api.onChange(({ stored }) => known.delete(stored.resource.split('.')[0] ?? ''));
   return async (request, signal) => {
     if (request.method !== 'GET') return send(request, signal);
-    const plural = /\/namespaces\/[^/]+\/([^/]+)/.exec(request.path)?.[1] ?? '';
+    const plural =
+      /\/namespaces\/[^/]+\/([^/]+)/.exec(request.path)?.[1] ?? request.path.split('/').at(-1) ?? '';
     const answers = known.get(plural) ?? new Map<string, unknown>();
     known.set(plural, answers);
     const key = `${request.path} ${JSON.stringify(request.query ?? {})}`;
