@@ -8,12 +8,14 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
 import { LABEL } from '../../src/api/names.ts';
+import { agentRole } from '../../src/controller/desired/agent.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type JsonObject, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
 import { PAIR } from '../support/pair.ts';
 import { requires } from '../support/requires.ts';
+import { aMysql } from '../support/settings.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
 import type { Pod } from './pod.ts';
@@ -28,10 +30,14 @@ describe('member routing', { skip }, () => {
   const requests: string[] = [];
   /** While this is a list, patches are refused and kept in it. */
   let withheld: { name: string; patch: JsonObject }[] | undefined;
+  let givenUp: readonly string[] = [];
   const server = createServer({ key: PAIR.key, cert: PAIR.certificate }, async (request, response) => {
     const { method, url = '', headers } = request;
     if (headers.authorization !== 'Bearer the-token') return void response.writeHead(401).end();
     requests.push(`${method} ${url}`);
+    const [, pod] = /\/pods\/([\w-]+)/.exec(url) ?? [];
+    const [rule] = agentRole(aMysql(), { replicas: 3 }, givenUp).rules ?? [];
+    if (pod && !rule?.resourceNames?.includes(pod)) return void response.writeHead(403).end();
     if (!withheld || method !== 'PATCH') return handlerFor(cluster.api)(request, response);
     if (!url.includes('dryRun'))
       withheld.push({ name: url.slice(-4), patch: (await json(request)) as JsonObject });
@@ -126,6 +132,17 @@ describe('member routing', { skip }, () => {
     await assert.rejects(pods[1].run('route.sh', 'claim'), { code: 10 });
     assert.equal(labels(), before);
     applyMysql(cluster, DB, SPEC);
+  });
+
+  test('changes nothing from a primary that was given up', async () => {
+    givenUp = ['db-1', 'db-2'];
+    requests.length = 0;
+    await assert.rejects(pods[1].run('route.sh', 'claim'), { code: 1 });
+    givenUp = [];
+    assert.deepEqual(
+      requests.filter((one) => !one.startsWith('GET')),
+      [],
+    );
   });
 
   test('reports a failure and tries again, and then no late patch of an earlier primary is taken', async () => {
