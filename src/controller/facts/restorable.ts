@@ -40,11 +40,14 @@ export function obstacleToRestore(
       message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
     };
   const outdated = outdatedBy(mysql, good, record);
-  if (outdated)
+  if (outdated) {
+    const next =
+      mysql.spec.size === 0 ? '. Keep the volumes, and raise spec.size to take it' : ', which is due now';
     return {
       reason: 'BackupOutdated',
-      message: `${outdated.message} A restore of later writes needs the next backup, which is due now.`,
+      message: `${outdated.message} A restore of later writes needs the next backup${next}.`,
     };
+  }
   const newest = versionsIn(observed).at(-1);
   if (version && newest && seriesOf(newest) !== seriesOf(version))
     return {

@@ -14,6 +14,7 @@ import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
 import { routing } from './areas/routing.ts';
 import { sleep } from './areas/sleep.ts';
+import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
 import { versions } from './areas/versions.ts';
 import { volumeGrowth } from './areas/volume-growth.ts';
@@ -38,6 +39,7 @@ export const guards: readonly Guard[] = [
   ...binlog,
   ...pointInTime,
   ...archive,
+  ...unsafe,
   ...users,
   ...certificates,
 ];

@@ -1,0 +1,47 @@
+/** How the archiver keeps and tells a transaction that is unsafe to replay. What follows from it: src/controller/reconcile.unsafe.test.ts. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ArchiveBench } from '../../../test/support/archive-bench.ts';
+import { editObject } from '../../../test/support/hands.ts';
+import { REF } from '../../../test/support/stage.ts';
+import { ANNOTATION, backupName } from '../../api/names.ts';
+
+test('the bucket keeps the last one through later segments and a lost record, without the name of its table', async () => {
+  await using bench = await ArchiveBench.create();
+  await bench.pass();
+  bench.convert();
+  const gtid = bench.convert();
+  await bench.pass();
+  const { unsafe } = bench.record ?? assert.fail();
+  assert.equal(unsafe?.gtid, gtid);
+  bench.stage.advance(60_000);
+  bench.write();
+  await bench.pass();
+  assert.deepEqual(bench.record?.unsafe, unsafe);
+
+  const annotations = { [ANNOTATION.archived]: null };
+  editObject(
+    bench.stage.cluster,
+    'batch/v1',
+    'CronJob',
+    { ...REF, name: backupName(REF.name) },
+    { metadata: { annotations } },
+  );
+  assert.equal(bench.record, undefined);
+  await bench.pass();
+  assert.equal((await bench.pieces()).at(-1)?.unsafe?.gtid, gtid);
+  assert.match(JSON.stringify(bench.record), new RegExp(`"gtid":"${gtid}"`));
+  assert.doesNotMatch(JSON.stringify(await bench.pieces()), /app\.t/);
+});
+
+test('it is forgotten when the volumes go back to before it: no backup could ever have it', async () => {
+  await using bench = await ArchiveBench.create();
+  await bench.pass();
+  const snapshot = bench.copy();
+  bench.convert();
+  await bench.pass();
+  assert.ok(bench.record?.unsafe);
+  bench.goBack(snapshot);
+  assert.equal((await bench.pass()).state, 'Archived');
+  assert.equal(bench.record?.unsafe, undefined);
+});
