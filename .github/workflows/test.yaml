@@ -38,4 +38,6 @@ jobs:
           variables=$(test/env/kind.sh)
           eval "$variables"
           servers=$PWD/.cache/env
-          MYSQLD_BEFORE_DIR=$servers/8.0/bin npm run test:all -- --gate --mysqld "$servers/8.4/bin,$servers/9/bin" --kubeconfig "$KUBECONFIG"
+          # as root, because some tests mount small volumes
+          sudo --preserve-env env "PATH=$PATH" "MYSQLD_BEFORE_DIR=$servers/8.0/bin" \
+            npm run test:all -- --gate --mysqld "$servers/8.4/bin,$servers/9/bin" --kubeconfig "$KUBECONFIG"
