@@ -1,5 +1,6 @@
 /** The suites that need no cluster. */
 import { globSync } from 'node:fs';
+import { matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
 import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
@@ -12,13 +13,27 @@ const SUITES: Readonly<Record<string, readonly string[]>> = {
   tools: ['test/bench/*.test.ts'],
 };
 
+/**
+ * The unit tests that share a process: each file is in that of the first pattern that it matches. Alone, a file spends up to three seconds on
+ * loading and warming up the operator and its fakes. The longest come first.
+ */
+const TOGETHER = ['src/controller/*', 'test/simulation/**', 'src/backup/**', 'src/controller/**', '**'];
+
+const together = (files: readonly string[]): readonly string[][] => {
+  const groups = Map.groupBy(files, (file) => TOGETHER.find((pattern) => matchesGlob(file, pattern)));
+  return TOGETHER.map((pattern) => groups.get(pattern)).filter((group) => group !== undefined);
+};
+
+/** Unit tests also wait for sockets and timers, so a third process keeps two cores busy. */
+const atOnce = (suite: string): string => (suite === 'unit' ? '3' : '2');
+
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
 Runs ${SUITES[suite]?.join(' and ')}. Fails when a tool that a test needs is missing.
 
   --only NAME,...    only files called NAME.test.ts
   --name PATTERN     only tests whose name matches
-  --concurrency N    files at once (2)
+  --concurrency N    processes at once (${atOnce(suite)})
   --verbose          print each test with its time
   --help             this text
 
@@ -28,7 +43,7 @@ const OPTIONS = {
   suite: { type: 'string', default: 'unit' },
   only: { type: 'string' },
   name: { type: 'string' },
-  concurrency: { type: 'string', default: '2' },
+  concurrency: { type: 'string' },
   verbose: { type: 'boolean', default: false },
 } as const;
 
@@ -41,10 +56,11 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
     return files;
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
+  const files = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
   const code = conclude(
     await runFiles({
-      files: (chosen ?? all).filter((_, index) => index % shards === shard - 1),
-      concurrency: wholeNumber('concurrency', concurrency),
+      files: suite === 'unit' && name === undefined ? together(files) : files,
+      concurrency: wholeNumber('concurrency', concurrency ?? atOnce(suite)),
       pattern: name,
       timeout: 900_000,
       isVerbose: verbose,

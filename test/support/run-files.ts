@@ -1,15 +1,20 @@
-/** Runs test files, each once and in a process of its own. Prints a line with the time of each file, and every failure. */
+/** Runs test files, each once. Prints a line with the time of each file, and every failure. */
 import { join, relative } from 'node:path';
 import { run } from 'node:test';
+import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 import { MISSING } from './requires.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
+const TOGETHER = join(import.meta.dirname, 'together.ts');
+
+/** What one process runs. The files of a list load and compile their modules only once. */
+type Files = string | readonly string[];
 
 export interface Run {
-  readonly files: readonly string[];
+  readonly files: readonly Files[];
   readonly concurrency: number;
-  /** Only tests whose name matches. */
+  /** Only tests whose name matches. Not for files that share a process. */
   readonly pattern?: string | undefined;
   /** Milliseconds for one test. */
   readonly timeout?: number;
@@ -30,39 +35,72 @@ const emptyTally = (): Tally => ({ passed: 0, skipped: 0, failed: [], missing: n
 const seconds = (milliseconds: number): string => `${(milliseconds / 1_000).toFixed(1).padStart(6)} s`;
 
 /** A signal ends the run as a failure, so that the caller can clean up. */
-export async function runFiles({ files, pattern, isVerbose, ...limits }: Run): Promise<Tally> {
+export async function runFiles({
+  files,
+  concurrency,
+  pattern,
+  isVerbose = false,
+  ...limits
+}: Run): Promise<Tally> {
   // otherwise each process strips the types of the same modules again
   process.env.NODE_COMPILE_CACHE ??= join(ROOT, '.cache/compiled');
   const interrupted = new AbortController();
   const interrupt = (): void => interrupted.abort();
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
   const tally = emptyTally();
-  const events = run({
-    files,
-    cwd: ROOT,
-    signal: interrupted.signal,
-    ...limits,
-    ...(pattern && { testNamePatterns: pattern }),
-  });
-  for await (const { type, data } of events) {
-    if (type === 'test:stdout' || type === 'test:stderr') process.stdout.write(data.message);
-    else if (type === 'test:summary' && data.file) {
-      console.log(`${data.success ? '✔' : '✖'} ${seconds(data.duration_ms)}  ${relative(ROOT, data.file)}`);
-    } else if (type === 'test:pass' && data.skip) {
-      tally.skipped += 1;
-      if (`${data.skip}`.startsWith(MISSING)) tally.missing.add(`${data.skip}`.slice(MISSING.length));
-      console.log(`    skipped: ${data.name} (${data.skip})`);
-    } else if (type === 'test:pass' && data.details.type !== 'suite' && !files.includes(data.name)) {
-      tally.passed += 1;
-      if (isVerbose) console.log(`    ${seconds(data.details.duration_ms)}  ${data.name}`);
-    } else if (type === 'test:fail' && data.details.error.failureType !== 'subtestsFailed') {
-      tally.failed.push(`${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`);
-      console.log(`✖ ${tally.failed.at(-1)}\n${inspect(data.details.error.cause ?? data.details.error)}`);
+  const waiting = [...files];
+  async function work(): Promise<void> {
+    for (let next = waiting.shift(); next && !interrupted.signal.aborted; next = waiting.shift()) {
+      const events = run({
+        ...(typeof next === 'string' ? { files: [next] } : { files: [TOGETHER], argv: next }),
+        cwd: ROOT,
+        signal: interrupted.signal,
+        ...limits,
+        ...(pattern && { testNamePatterns: pattern }),
+      });
+      const unfinished = new Set(typeof next === 'string' ? [] : next);
+      for await (const event of events) {
+        note(event, next, tally, isVerbose);
+        const end = endOfFile(event, next);
+        if (!end) continue;
+        unfinished.delete(end.file);
+        console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
+      }
+      // a test that ends its process must not hide the files behind it
+      tally.failed.push(...Array.from(unfinished, (file) => `${file} did not finish`));
     }
   }
+  await Promise.all(Array.from({ length: concurrency }, work));
   process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
   if (interrupted.signal.aborted) tally.failed.push('the run was interrupted');
   return tally;
+}
+
+function endOfFile({ type, data }: TestEvent, files: Files) {
+  if (typeof files === 'string' && type === 'test:summary' && data.file)
+    return { file: files, hasPassed: data.success, milliseconds: data.duration_ms };
+  if (
+    typeof files !== 'string' &&
+    (type === 'test:pass' || type === 'test:fail') &&
+    files.includes(data.name)
+  )
+    return { file: data.name, hasPassed: type === 'test:pass', milliseconds: data.details.duration_ms };
+  return undefined;
+}
+
+function note({ type, data }: TestEvent, files: Files, tally: Tally, isVerbose: boolean): void {
+  if (type === 'test:stdout' || type === 'test:stderr') process.stdout.write(data.message);
+  else if (type === 'test:pass' && data.skip) {
+    tally.skipped += 1;
+    if (`${data.skip}`.startsWith(MISSING)) tally.missing.add(`${data.skip}`.slice(MISSING.length));
+    console.log(`    skipped: ${data.name} (${data.skip})`);
+  } else if (type === 'test:pass' && data.details.type !== 'suite' && data.name !== files) {
+    tally.passed += 1;
+    if (isVerbose) console.log(`    ${seconds(data.details.duration_ms)}  ${data.name}`);
+  } else if (type === 'test:fail' && Reflect.get(data.details.error, 'failureType') !== 'subtestsFailed') {
+    tally.failed.push(`${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`);
+    console.log(`✖ ${tally.failed.at(-1)}\n${inspect(data.details.error.cause ?? data.details.error)}`);
+  }
 }
 
 /** Prints the closing lines and returns the exit code. */
