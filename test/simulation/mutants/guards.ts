@@ -8,6 +8,7 @@ import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
 import { events } from './areas/events.ts';
 import { followers } from './areas/followers.ts';
+import type { Guard } from './areas/guard.ts';
 import { initialization } from './areas/initialization.ts';
 import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
@@ -19,7 +20,6 @@ import { users } from './areas/users.ts';
 import { versions } from './areas/versions.ts';
 import { volumeGrowth } from './areas/volume-growth.ts';
 import { writeBlockers } from './areas/write-blockers.ts';
-import type { Guard } from './guard.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,

@@ -2,7 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../../../src/tools/command.ts';
-import type { Guard } from './guard.ts';
+import type { Guard } from './areas/guard.ts';
 import { guards } from './guards.ts';
 import { Copy } from './mutate.ts';
 import { SAMPLE } from './sample.ts';

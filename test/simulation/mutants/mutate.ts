@@ -3,7 +3,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import type { Guard } from './guard.ts';
+import type { Guard } from './areas/guard.ts';
 
 /** Begins a killer that is a choice of plans: `plans WORKLOADS KINDS`. */
 export const PLANS = 'plans ';

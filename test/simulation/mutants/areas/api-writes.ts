@@ -1,5 +1,5 @@
 /** Guards: writes to the API server. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 const CLIENT = ['src/kubernetes/client.test.ts'];
 

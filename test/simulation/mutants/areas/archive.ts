@@ -1,5 +1,5 @@
 /** Guards: the archive of the binary log. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const archive: readonly Guard[] = [
   {

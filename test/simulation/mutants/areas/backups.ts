@@ -1,5 +1,5 @@
 /** Guards: backups and restores. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const backups: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: the binary log. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const binlog: readonly Guard[] = [
   {

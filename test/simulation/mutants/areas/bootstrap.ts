@@ -1,5 +1,5 @@
 /** Guards: who starts the group. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const bootstrap: readonly Guard[] = [
   {

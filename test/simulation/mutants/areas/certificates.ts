@@ -1,5 +1,5 @@
 /** Guards: certificates. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const certificates: readonly Guard[] = [
   {

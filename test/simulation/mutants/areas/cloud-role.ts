@@ -1,5 +1,5 @@
 /** Guards: the archiver's cloud role. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const cloudRole: readonly Guard[] = [
   {

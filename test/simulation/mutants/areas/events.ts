@@ -1,5 +1,5 @@
 /** Guards: events and answers. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const events: readonly Guard[] = [
   {

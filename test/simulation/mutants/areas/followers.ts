@@ -1,5 +1,5 @@
 /** Guards: followers. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const followers: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: time zones, MEMORY tables and spec.initSql. These killers need a real server (MYSQLD_DIR). */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const initialization: readonly Guard[] = [
   {

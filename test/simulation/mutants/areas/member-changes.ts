@@ -1,5 +1,5 @@
 /** Guards: who joins, leaves and is replaced. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const memberChanges: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: who is in the group. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 const GROUP = [
   'src/mysql/group.test.ts',

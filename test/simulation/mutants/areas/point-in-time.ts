@@ -1,5 +1,5 @@
 /** Guards: restores to a moment. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 const CHAIN = ['src/backup/restore/chain.test.ts'];
 

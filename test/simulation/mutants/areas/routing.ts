@@ -1,5 +1,5 @@
 /** Guards: routing by the members. These killers need a real server (MYSQLD_DIR). */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const routing: readonly Guard[] = [
   {

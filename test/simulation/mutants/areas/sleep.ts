@@ -1,5 +1,5 @@
 /** Guards: sleep. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 const SLEEP = ['src/controller/reconcile.sleep.test.ts'];
 

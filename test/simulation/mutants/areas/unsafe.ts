@@ -1,5 +1,5 @@
 /** Guards: transactions that are unsafe to replay, and imports that leave their database. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const unsafe: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: databases and users. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const users: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: versions of MySQL. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const versions: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: volumes that grow by themselves. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const volumeGrowth: readonly Guard[] = [
   {

@@ -1,5 +1,5 @@
 /** Guards: a primary that cannot commit. */
-import type { Guard } from '../guard.ts';
+import type { Guard } from './guard.ts';
 
 export const writeBlockers: readonly Guard[] = [
   {
