@@ -4,7 +4,15 @@ import { readFileSync } from 'node:fs';
 import { CRD } from '../paths.ts';
 import { Buckets, ModelledJobs } from './backup/index.ts';
 import { ModelledClients } from './clients.ts';
-import { earliest, KubernetesCluster, type KubernetesOptions, type Runtime } from './kubernetes/index.ts';
+import {
+  copy,
+  earliest,
+  type JsonObject,
+  KubernetesCluster,
+  type KubernetesOptions,
+  parseManifest,
+  type Runtime,
+} from './kubernetes/index.ts';
 import { GroupModel, ModelledServers, ModelMembers, type ModelOptions } from './mysql/index.ts';
 
 export interface EmbeddedOptions
@@ -15,6 +23,9 @@ export interface EmbeddedOptions
   /** Runs pods instead of the models. */
   readonly processes?: Runtime;
 }
+
+/** Parsed once: tests make thousands of clusters. */
+let crd: readonly JsonObject[] | undefined;
 
 export class EmbeddedCluster extends KubernetesCluster {
   readonly model: GroupModel;
@@ -55,7 +66,8 @@ export class EmbeddedCluster extends KubernetesCluster {
   }
 
   installCrd(): void {
-    this.applyYaml(readFileSync(CRD, 'utf8'));
+    crd ??= parseManifest(readFileSync(CRD, 'utf8'));
+    this.applyAll(crd.map((object) => copy(object)));
   }
 }
 

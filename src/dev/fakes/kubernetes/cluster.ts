@@ -83,7 +83,12 @@ export class KubernetesCluster {
 
   /** Applies every object of a YAML text, as `kubectl apply --server-side` does; returns them. Throws StatusError. */
   applyYaml(text: string, namespace = 'default'): JsonObject[] {
-    return parseManifest(text).map((object) => {
+    return this.applyAll(parseManifest(text), namespace);
+  }
+
+  /** The same for objects that are parsed already. */
+  applyAll(objects: readonly JsonObject[], namespace = 'default'): JsonObject[] {
+    return objects.map((object) => {
       const kind = this.api.kindOf(textAt(object, 'apiVersion') ?? '', textAt(object, 'kind') ?? '');
       const name = textAt(object, 'metadata', 'name') ?? '';
       const within = textAt(object, 'metadata', 'namespace') ?? namespace;

@@ -2,7 +2,7 @@
 
 export { Api } from './api/api.ts';
 export type { Exec, ExecOrder, ExecRun } from './api/exec.ts';
-export { at, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
+export { at, copy, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
 export { apiVersionOf, type Kind, resourceKey } from './api/kinds.ts';
 export { isFromHere } from './api/loopback.ts';
 export {
@@ -30,3 +30,4 @@ export { filesOf, type MountedFiles } from './controllers/mounts.ts';
 export type { Ended, Running, Runtime } from './controllers/runtime.ts';
 export { earliest } from './controllers/work.ts';
 export { endpointsOf } from './endpoints.ts';
+export { parseManifest } from './manifest.ts';
