@@ -7,6 +7,7 @@ import { isFenced } from './fence.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
 import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
+import { startTrouble } from './start-trouble.ts';
 
 export async function readAnswer(name: string, session: Session): Promise<MemberAnswer> {
   const { server, dialect, version, uuid } = session;
@@ -36,7 +37,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
   const up = listed !== undefined && listed.state !== 'OFFLINE';
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
-  const [refusal] = own?.state === 'ONLINE' ? [] : await rows(server, dialect.refusal);
+  const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
   return {
@@ -56,11 +57,11 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     cloning: clone.running,
     halfCloned: clone.half,
     clonedAt: clone.completedAt,
-    refused: clone.half ? failedClone(clone) : refusalsIn(refusal),
+    refused: clone.half ? failedClone(clone) : start?.refused,
     agent,
     ...(blocker ? { blocker } : {}),
     users: jsonIn<SetUsers>(attribute?.users),
-    trouble: refusal && !clone.half ? said(refusal) : clone.failure && `clone failed: ${clone.failure}`,
+    trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
   };
 }
 
@@ -82,19 +83,9 @@ const toPeer = (row: Row): Peer => ({
   role: ROLES.find((role) => role === row.role),
 });
 
-/** Undefined when no start has failed since the member was last ONLINE. */
-const refusalsIn = (refusal: Row | undefined): Refusals | undefined =>
-  Number(refusal?.times ?? 0) > 0
-    ? { times: Number(refusal?.times), secondsAgo: Number(refusal?.ago) }
-    : undefined;
-
 /** The server remembers only the last clone. It counts as five refusals, because a clone tries a lot before it fails. */
 const failedClone = ({ failedAgo }: LastClone): Refusals | undefined =>
   failedAgo === undefined ? undefined : { times: 5, secondsAgo: failedAgo };
 
 /** A GTID set on one line: MySQL breaks long ones. */
 export const compact = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');
-
-/** A plugin's message without the words that the server puts around it. */
-const said = ({ message }: Row): string =>
-  String(message ?? '').replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');

@@ -110,7 +110,7 @@ test('a member in ERROR is stopped, then begins a history and starts the group; 
   });
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
-  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|START|STOP/.test(one));
+  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one));
   assert.deepEqual(told, [
     'STOP GROUP_REPLICATION',
     'SET GLOBAL super_read_only = OFF',

@@ -7,6 +7,7 @@ import { compact, ownState, readAnswer } from './answer.ts';
 import { holdChannel } from './channel.ts';
 import { cloneThreshold, lastClone } from './clone.ts';
 import { placeOf, type Target } from './connect.ts';
+import { notingFailure } from './failed-start.ts';
 import { serverError, silenceOf, toFailure } from './failure.ts';
 import { fenceBeforeStart, fencePrimary } from './fence.ts';
 import { isFollowerGroup } from './follower.ts';
@@ -17,6 +18,7 @@ import type {
   MemberReport,
   Members,
   ReadOnly,
+  StartKind,
   WantedUsers,
 } from './members.ts';
 import { inSession, rows, type Session } from './session.ts';
@@ -39,6 +41,9 @@ const DEADLINE = 1_000;
 const PATIENCE = 1_500;
 /** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
 const LONGEST = 180_000;
+/** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
+const LOCK_TIMEOUT = 5;
+const START = 'START GROUP_REPLICATION';
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 const ACCOUNTS_LIMIT = 8 * 1024 * 1024;
 
@@ -80,8 +85,8 @@ export class MysqlMembers implements Members {
     { expected, history, standalone, readOnly = false, logins = [] }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
-    return this.#order('bootstrap', member, access, signal, async (session) => {
-      if (await isInGroup(session)) return;
+    const kind = standalone ? 'standalone' : 'group';
+    return this.#start('bootstrap', kind, member, access, signal, async (session) => {
       const { server } = session;
       await clearError(session);
       const executed = await executedOn(session);
@@ -114,8 +119,7 @@ export class MysqlMembers implements Members {
   }
 
   join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void> {
-    return this.#order('join', member, access, signal, async (session) => {
-      if (await isInGroup(session)) return;
+    return this.#start('join', 'group', member, access, signal, async (session) => {
       const { server, dialect } = session;
       const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
@@ -227,6 +231,22 @@ export class MysqlMembers implements Members {
     return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
   }
 
+  /** An order to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
+  #start(
+    order: Order,
+    kind: StartKind,
+    member: Member,
+    access: Access,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<void>,
+  ): Promise<void> {
+    return this.#order(order, member, access, signal, async (session) => {
+      if (await hasStarted(session)) return;
+      await session.server.query(`SET SESSION lock_wait_timeout = ${LOCK_TIMEOUT}`);
+      await notingFailure(session, kind, hasStarted, () => work(session));
+    });
+  }
+
   /**
    * Gives an order whose statements may take long, and waits for them as long as `patience` allows. After that they continue on their own
    * connection; the server finishes the current statement even when this process ends. A member that still works on one order gets no
@@ -254,7 +274,7 @@ export class MysqlMembers implements Members {
       await session.server.query("SET SESSION sql_mode = ''");
       await work(session);
     }).finally(() => this.#underWay.delete(key));
-    // when this fails after the pass has stopped waiting, the next report shows it
+    // after the pass has stopped waiting, a failed start shows in the next report, and any other order is given again
     done.catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;
     const patience = new Promise<void>((resolve) => {
@@ -268,6 +288,19 @@ export class MysqlMembers implements Members {
       clearTimeout(timer);
     }
   }
+}
+
+/** In this order: a start that ends between the two questions is not missed. */
+const hasStarted = async (session: Session): Promise<boolean> =>
+  (await isStarting(session)) || isInGroup(session);
+
+/** Another process of the function may have given the order. The server goes on with it when that process is gone. */
+async function isStarting({ server }: Session): Promise<boolean> {
+  const running = await rows(
+    server,
+    `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
+  );
+  return running.length > 0;
 }
 
 async function isInGroup(session: Session): Promise<boolean> {
@@ -317,7 +350,7 @@ async function prepare(session: Session, { replication }: Access, seeds: string)
 const ALREADY_RUNNING = 3093;
 
 async function start({ server }: Session): Promise<void> {
-  await server.query('START GROUP_REPLICATION').catch((error: unknown) => {
+  await server.query(START).catch((error: unknown) => {
     if (serverError(error) !== ALREADY_RUNNING) throw error;
   });
 }

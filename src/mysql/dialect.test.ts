@@ -4,11 +4,12 @@ import { compareVersions, dialectFor, mayBeMadePrimary } from './dialect.ts';
 
 /** The statements for one version, as the server gets them. */
 const spoken = (version: string) => {
-  const { recoveryAccount, setPrimary, peers, view, ...rest } = dialectFor(version);
+  const { recoveryAccount, setPrimary, startError, peers, view, ...rest } = dialectFor(version);
   return {
     ...rest,
     recoveryAccount: recoveryAccount("'u'", "'p'"),
     setPrimary: setPrimary?.("'uuid'"),
+    startError: startError?.(7),
     roleFrom: /MEMBER_ROLE/.test(peers) ? 'column' : 'status variable',
     view,
   };
@@ -48,6 +49,8 @@ const NEW = {
   clone: CLONE,
   forgetTransactions: 'RESET BINARY LOGS AND GTIDS',
   refusal: REFUSAL,
+  startError: `SELECT DATA AS message FROM performance_schema.error_log WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= 7 ORDER BY LOGGED LIMIT 1`,
+  persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",
   users: USERS,
@@ -61,6 +64,7 @@ const WITHOUT_CLONE = {
   groupPort: 33061,
   recoveryAccount: MASTER,
   refusal: COUNTED,
+  startError: undefined,
   waitsForRoom: undefined,
   clone: undefined,
   forgetTransactions: undefined,
@@ -90,6 +94,7 @@ describe('each server gets the statements of its version', () => {
       groupPort: 33061,
       recoveryAccount: MASTER,
       refusal: COUNTED,
+      startError: undefined,
       waitsForRoom: undefined,
       hasMemberActions: false,
     },
@@ -98,6 +103,7 @@ describe('each server gets the statements of its version', () => {
     '5.7.44-log': {
       ...WITHOUT_CLONE,
       versions: '5.7',
+      persisted: undefined,
       setPrimary: undefined,
       roleFrom: 'status variable',
     },

@@ -30,6 +30,10 @@ export interface Dialect {
    * - ago: seconds since the last start, failed or not
    */
   readonly refusal: string;
+  /** One row (message): why a start failed that this session began at that time, in seconds since the epoch. Undefined where the error log is no table. */
+  readonly startError: ((since: number) => string) | undefined;
+  /** Rows (name): the variables of SET PERSIST. Undefined where the server has none. */
+  readonly persisted: string | undefined;
   /** An expression: the server has lately logged that its disk is full. Undefined where the error log is no table. */
   readonly waitsForRoom: string | undefined;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */

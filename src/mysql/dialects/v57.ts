@@ -20,6 +20,8 @@ export const v57: Dialect = {
     "SELECT 'could not start replication: the log of its container tells why' AS message, SUM_ERRORS AS times," +
     ' UNIX_TIMESTAMP() - UNIX_TIMESTAMP(LAST_SEEN) AS ago FROM performance_schema.events_statements_summary_by_digest' +
     " WHERE DIGEST_TEXT = 'START GROUP_REPLICATION' AND SUM_ERRORS > 0 ORDER BY LAST_SEEN DESC LIMIT 1",
+  startError: undefined,
+  persisted: undefined,
   waitsForRoom: undefined,
   setPrimary: undefined,
   users: undefined,

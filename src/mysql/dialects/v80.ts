@@ -13,7 +13,7 @@ export const v80 = (patch: number): Dialect => ({
   forgetTransactions: 'RESET MASTER',
   ...(patch < 17 ? { clone: undefined, forgetTransactions: undefined } : {}),
   ...(patch < 21 ? { users: undefined } : {}),
-  ...(patch < 22 ? { refusal: v57.refusal, waitsForRoom: undefined } : {}),
+  ...(patch < 22 ? { refusal: v57.refusal, startError: undefined, waitsForRoom: undefined } : {}),
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),
   hasMemberActions: patch >= 26,
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),

@@ -32,6 +32,9 @@ export const v84: Dialect = {
     " LEFT JOIN performance_schema.clone_progress p ON p.STAGE = 'DROP DATA'",
   forgetTransactions: 'RESET BINARY LOGS AND GTIDS',
   refusal: REFUSAL,
+  startError: (since) =>
+    `SELECT DATA AS message FROM ${LOG} WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= ${since} ORDER BY LOGGED LIMIT 1`,
+  persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
   // it repeats the message every ten minutes
   waitsForRoom:
