@@ -19,6 +19,8 @@ export const replacingBroken: Rule = (facts) => {
   const broken = facts.standings.find((standing) => {
     const { outdated, isNewest, deleting, stuck, state, answer } = standing;
     if (deleting) return false;
+    // it is about to be removed, perhaps in the middle of the upgrade of its data
+    if (facts.group && standing.ordinal >= facts.size) return false;
     if (!outdated) return isNewest === false && stuck;
     return state === 'NotReady' || (mayTouchRunning && !isServing(standing) && !answer?.cloning);
   });

@@ -23,6 +23,7 @@ import { initializing, initSqlFailed } from './initializing.ts';
 import { invalidBut } from './invalid.ts';
 import { askingAgain, cloningAnew, joining, removingStray } from './joining.ts';
 import { lockedOut } from './locked-out.ts';
+import { upgradingDonor } from './missing-donor.ts';
 import { nameConflict } from './name-conflict.ts';
 import { notBootstrapped } from './not-bootstrapped.ts';
 import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writable.ts';
@@ -109,6 +110,7 @@ export const rules: readonly Rule[] = [
   rebuilding, // the user wants a clone for a member that differs or cannot join: take it from the primary
   tablesDiffer, // members have other tables than the primary: name them, and keep the primary
   leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it
+  upgradingDonor, // new members have no donor of their version: upgrade one
   joining, // members are on their way into the group: wait for them
 
   // every member that stays is steady: one planned change at a time
@@ -116,7 +118,7 @@ export const rules: readonly Rule[] = [
   initializing, // spec.initSql runs: do not interrupt it
   scalingDown, // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
-  scalingUp, // more members: add them
+  scalingUp, // more members: add them, after the rollout of a new image
   haltingRollout, // a new pod's sidecar is not ready: replace no further pod
   rollingOut, // outdated pods: replace the secondaries one by one, the primary last
   awaitingRevision, // which pods are outdated is not known yet: wait

@@ -1,9 +1,22 @@
 import type { Facts } from '../facts/facts.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
+import { newSpec } from './rolling-out.ts';
 
 /** More members are wanted beside a group: the StatefulSet gets them, and they join. An outage is judged by the members that were there. */
 export const scalingUp: Rule = (facts) =>
-  facts.group && !facts.standalone && facts.size > facts.replicas ? growing(facts) : undefined;
+  facts.group && !facts.standalone && facts.size > facts.replicas && !awaitsImage(facts)
+    ? growing(facts)
+    : undefined;
+
+/**
+ * A new image is rolled out first: new members would get it, and cannot clone from donors of another version. A tag does not tell the version, so
+ * any new image counts. The image alone does not tell that one is to come, as admission webhooks rewrite it.
+ */
+function awaitsImage(facts: Facts): boolean {
+  const others = facts.staying.filter(({ pod }) => pod?.spec?.containers[0]?.image !== facts.spec.image);
+  const isUnknown = () => facts.awaitsController || newSpec(facts) !== undefined;
+  return others.some(({ outdated }) => outdated) || (others.length > 0 && isUnknown());
+}
 
 /** More members are wanted before there ever was a group. This is always safe: every member must answer before one starts the group. */
 export const growingUnstarted: Rule = (facts) =>

@@ -1,0 +1,82 @@
+/** A new image together with a new size. A member clones only from a donor of its own series. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { GROUP_NAME } from '../../test/contract/group.ts';
+import { aSettledStage, REF, type Stage } from '../../test/support/stage.ts';
+
+const [OLD, NEW] = ['mysql:8.0.40', 'mysql:8.4.3'];
+const servers = ({ cluster }: Stage) => cluster.model.clusterOf(REF.namespace, REF.name);
+
+async function withPurgedLogs(size: number): Promise<Stage> {
+  const stage = await aSettledStage({ size, image: OLD });
+  assert.ok(stage.cluster.model.write(stage.server(0), GROUP_NAME));
+  for (const server of servers(stage)) stage.cluster.model.purge(server);
+  return stage;
+}
+
+async function endsWith(stage: Stage, size: number, each: () => void = () => undefined): Promise<void> {
+  let pass = await stage.pass();
+  for (let passes = 0; passes < 600 && (pass.again || pass.state !== 'Healthy'); passes += 1) {
+    each();
+    stage.advance(500);
+    pass = await stage.pass();
+  }
+  assert.equal(pass.state, 'Healthy', pass.message);
+  assert.deepEqual(
+    servers(stage).map(({ version, state }) => `${version} ${state}`),
+    Array.from({ length: size }, () => '8.4.3 ONLINE'),
+  );
+  assert.equal(stage.cluster.model.lostWrites(REF.namespace, REF.name), '');
+}
+
+for (const [from, to] of [
+  [3, 5],
+  [1, 3],
+] as const) {
+  test(`${from} members are upgraded before they grow to ${to}`, async () => {
+    await using stage = await withPurgedLogs(from);
+    stage.apply({ size: to, image: NEW });
+    await endsWith(stage, to, () =>
+      assert.ok(servers(stage).length <= from || servers(stage).every(({ version }) => version === '8.4.3')),
+    );
+  });
+}
+
+test('members that are about to be removed are not upgraded', async () => {
+  await using stage = await withPurgedLogs(5);
+  const volumes = [3, 4].map((ordinal) => stage.server(ordinal).volume);
+  stage.apply({ size: 3, image: NEW });
+  await endsWith(stage, 3);
+  assert.deepEqual(
+    volumes.map(({ version }) => version),
+    ['8.0.40', '8.0.40'],
+  );
+});
+
+test('a group of one is upgraded and grows onto the volumes that it has kept', async () => {
+  await using stage = await withPurgedLogs(3);
+  stage.apply({ size: 1, image: OLD });
+  await stage.settled();
+  stage.cluster.model.write(stage.server(0), GROUP_NAME);
+  stage.cluster.model.purge(stage.server(0));
+  stage.apply({ size: 3, image: NEW });
+  await endsWith(stage, 3);
+});
+
+for (const [from, to] of [
+  [3, 5],
+  [1, 3],
+] as const) {
+  test(`${from} members are upgraded although the StatefulSet has ${to} already`, async () => {
+    await using stage = await withPurgedLogs(from);
+    stage.apply({ size: to, image: OLD });
+    for (let passes = 0; passes < 50 && stage.live('StatefulSet').spec.replicas < to; passes += 1)
+      await stage.pass();
+    assert.equal(stage.live('StatefulSet').spec.replicas, to);
+    stage.apply({ size: to, image: NEW });
+    await endsWith(stage, to, () => {
+      const online = servers(stage).filter(({ state }) => state === 'ONLINE');
+      assert.ok(online.length >= from - 1, 'one member at a time');
+    });
+  });
+}
