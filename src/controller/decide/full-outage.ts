@@ -7,6 +7,7 @@
 import type { State } from '../../api/reasons.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
+import type { StartKind } from '../../mysql/members.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
 import { isWaking } from '../facts/sleep.ts';
@@ -131,7 +132,8 @@ export const choosingStarter: Rule = (facts) => {
   const record = facts.record?.member === starter.name ? facts.record : undefined;
   // no group has run since a history was chosen for this member: it may have committed the mark already
   const history = record?.history ?? historyToBegin(facts, starter);
-  if (record?.executed === starter.answer.executed && record.history === history) return undefined;
+  if (record?.executed === starter.answer.executed && record.history === history && !record.done)
+    return undefined;
   const standalone = startsStandalone(facts, starter);
   return {
     state: starting(facts),
@@ -141,6 +143,7 @@ export const choosingStarter: Rule = (facts) => {
       ...recordOf(starter.answer, facts.at),
       ...(history ? { history } : {}),
       ...(standalone ? { standalone } : {}),
+      ...(record?.growth ? { growth: record.growth } : {}),
     },
   };
 };
@@ -170,7 +173,7 @@ export const refusedStart: Rule = (facts) => {
     return replace(starter, 'cannot bootstrap the group and is outdated: replacing it');
   return {
     state: withoutGroup(facts),
-    message: `The group cannot be bootstrapped: ${troubles([starter])}. Retrying every few minutes.`,
+    message: `${facts.record?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([starter])}. Retrying every few minutes.`,
     transitional: false,
     actions: mustWait(starter.answer) ? [] : [bootstrap(starter, facts)],
   };
@@ -182,12 +185,20 @@ export const startingGroup: Rule = (facts) => {
   return (
     starter && {
       state: starting(facts),
-      message: `${starter.name} ${facts.record?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.`,
+      message: `${starter.name} ${facts.record?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(starter, facts)}`,
       transitional: true,
       actions: [bootstrap(starter, facts)],
     }
   );
 };
+
+/** A start that is slow to fail would take minutes to count as refused. */
+const lastFailure = (starter: Answering, facts: Facts): string =>
+  starter.answer.refused?.failed === kindOfStart(facts)
+    ? ` The last attempt failed: ${troubles([starter])}.`
+    : '';
+
+const kindOfStart = ({ record }: Facts): StartKind => (record?.standalone ? 'standalone' : 'group');
 
 const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
 
@@ -208,5 +219,7 @@ const bootstrap = ({ member, answer }: Answering, { record, users, readOnly, obs
 function isRefused({ answer }: Answering, { record, at }: Facts): boolean {
   const { refused } = answer;
   if (!refused || !record || !isRefusedAgainAndAgain(answer)) return false;
+  // nor do those of a group keep a member from serving alone
+  if (record.standalone && refused.failed !== 'standalone') return false;
   return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(record.at);
 }

@@ -16,6 +16,7 @@ import {
   startingGroup,
 } from './full-outage.ts';
 import { fencingGivenUp, stoppingRejoins, unmarkingStarter } from './given-up.ts';
+import { givingUpGrowth } from './growth.ts';
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
 import { hibernating } from './hibernating.ts';
@@ -55,6 +56,7 @@ const outage: readonly Rule[] = [
   divergedMembers,
   notingGivenUp,
   stoppingRejoins,
+  givingUpGrowth,
   choosingStarter,
   unmarkingStarter,
   refusedStart,
@@ -97,6 +99,7 @@ export const rules: readonly Rule[] = [
   divergedMembers, // no member has every transaction: the user decides which ones may be lost
   notingGivenUp, // data was given up: mark it before its GTIDs are used again
   stoppingRejoins, // a survivor could rejoin the members that were given up: stop it
+  givingUpGrowth, // the first group of a standalone member has failed, or is no longer wanted: let it serve alone again
   choosingStarter, // record the member that is to start the group
   unmarkingStarter, // it was given up earlier, and is all that is left: remove its mark
   refusedStart, // the group cannot be started on it: replace an outdated pod, or try again after longer and longer pauses

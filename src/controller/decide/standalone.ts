@@ -2,31 +2,29 @@
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { isFollowerGroup } from '../../mysql/follower.ts';
-import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Answering, holdsData } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
+import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
 import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
 import { startingToSleep } from './sleeping.ts';
 
-export function startsStandalone(facts: Facts, { ordinal, answer, transactions, pod }: Answering): boolean {
+export function startsStandalone(facts: Facts, starter: Answering): boolean {
+  const { ordinal, answer, pod } = starter;
   const { record, size, replicas } = facts;
-  // only a group applies what a kept volume has in its relay log
-  if (ordinal !== 0 || !contains(parseGtidSet(answer.executed), transactions)) return false;
+  if (ordinal !== 0 || !hasAppliedAll(starter)) return false;
   if (isFollowerGroup(facts.observed.access?.groupName)) return false;
   if (record) return record.standalone === true;
   return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
 }
 
-/** The member has been made read-only in order to start its group: that is no outage. */
+/** The member has been made read-only in order to start its group, or is on its way back from that: this is no outage. */
 export const isStartingReplication = ({ record, size, replicas, observed }: Facts): boolean =>
-  replicas === 1 &&
-  size > 1 &&
   record !== undefined &&
-  !record.standalone &&
+  (record.growth !== undefined || (replicas === 1 && size > 1 !== (record.standalone === true))) &&
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
 
 /** Empty members clone what it wrote while it was standalone, or a follower's seed, and a server serves one clone at a time. */
@@ -37,26 +35,30 @@ export const isOnlyDonor = ({ online, primary, staying, follow }: Facts): boolea
 
 /**
  * More members are wanted. The status first records that the next start is that of a group. Then the member stops serving, and the rules of the full
- * outage start the group. Until it has stopped, the decision can be taken back.
+ * outage start the group. Until the group runs, the decision can be taken back (growth.ts).
  */
 export const growingStandalone: Rule = (facts) => {
   const { primary, record, size } = facts;
   if (!facts.standalone || !primary?.member || !record) return undefined;
   const staying =
     size > 1
-      ? obstacle(facts)
+      ? (obstacle(facts) ?? backingOff(facts))
       : (unreadySidecars(facts) ??
         (record.standalone ? startingToSleep(facts) : undefined) ??
         healthy(facts));
-  if (staying)
-    return record.standalone ? staying : { ...staying, bootstrap: { ...record, standalone: true } };
-  const { standalone, ...ofGroup } = record;
-  return {
+  const { standalone, growth, ...rest } = record;
+  if (staying) {
+    const kept = size > 1 && growth ? { growth } : {};
+    const isRecorded = standalone && kept.growth === growth;
+    return isRecorded ? staying : { ...staying, bootstrap: { ...rest, ...kept, standalone: true } };
+  }
+  const starting = {
     state: 'ScalingUp',
     message: `Starting Group Replication on ${primary.name}.`,
     transitional: true,
-    ...(standalone ? { bootstrap: ofGroup } : { actions: [{ do: 'leave', member: primary.member }] }),
-  };
+  } as const;
+  if (standalone) return { ...starting, bootstrap: { ...rest, growth: nextAttempt(facts) } };
+  return givingUpStop(facts) ?? { ...starting, actions: [{ do: 'leave', member: primary.member }] };
 };
 
 function obstacle({ primary }: Facts): Conclusion | undefined {

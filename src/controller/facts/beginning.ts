@@ -1,8 +1,9 @@
 /** With what data a group would begin, and which member would start it. Asked only while there is no group. */
 
-import type { BootstrapRecord, MysqlStatus } from '../../api/mysql.ts';
+import type { MysqlStatus } from '../../api/mysql.ts';
 import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
 import type { Claim } from './claims.ts';
+import { preferredStarter } from './preferred-starter.ts';
 import { type Answering, holdsData, isAnswering, type Standing } from './standing.ts';
 
 export interface Beginning {
@@ -23,6 +24,8 @@ interface Known {
   readonly claims: readonly Claim[];
   readonly acceptedLosses: ReadonlySet<string>;
   readonly status: MysqlStatus | undefined;
+  /** spec.primary. */
+  readonly primary: number | undefined;
 }
 
 export function beginningOf(known: Known): Beginning {
@@ -34,7 +37,7 @@ export function beginningOf(known: Known): Beginning {
   return {
     counted,
     everything,
-    starter: starterOf(counted, everything, known.status?.bootstrap),
+    starter: starterOf(counted, everything, known),
     lost: lostMembers(known),
     isEmpty: nothingIsLeft(known),
   };
@@ -58,17 +61,18 @@ function countedMembers({ members, acceptedLosses }: Known): readonly Standing[]
 
 /**
  * The recorded member stays the starter, also after a refusal: its bootstrap may still be running unseen, and another member would start a
- * second group.
+ * second group. Only once it is over may the preferred primary take its place.
  */
 function starterOf(
   counted: readonly Standing[],
   everything: GtidSet,
-  record: BootstrapRecord | undefined,
+  { members, primary, status }: Known,
 ): Answering | undefined {
   const candidates = counted
     .filter(isAnswering)
     .filter((standing) => contains(standing.transactions, everything));
-  return candidates.find((standing) => standing.name === record?.member) ?? candidates[0];
+  const recorded = candidates.find((standing) => standing.name === status?.bootstrap?.member);
+  return preferredStarter(candidates, members, primary, status) ?? recorded ?? candidates[0];
 }
 
 /**

@@ -20,6 +20,7 @@ import { type InitSql, initSqlOf } from './init-sql.ts';
 import { membershipOf, notedMembers } from './membership.ts';
 import { isLongOut } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
+import { withEndNoted } from './preferred-starter.ts';
 import { type Protection, protectionOf } from './protection.ts';
 import { type Restore, restoreOf } from './restore.ts';
 import { type Standing, standingOf, transactionsOf } from './standing.ts';
@@ -163,10 +164,13 @@ export function factsOf(observed: Observed): Facts {
     donor: donors.find((standing) => standing.role === 'SECONDARY') ?? donors[0],
     preferredPrimary: staying.find((standing) => standing.ordinal === spec.primary),
     beginning:
-      group || members.length === 0 ? undefined : beginningOf({ members, claims, acceptedLosses, status }),
-    record: group
-      ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone)
-      : status?.bootstrap,
+      group || members.length === 0
+        ? undefined
+        : beginningOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
+    record: withEndNoted(
+      group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
+      { spec, replicas, standings },
+    ),
     longOut: isLongOut(observed),
     claims,
     foreign: foreignObjects(observed),
@@ -210,7 +214,9 @@ const recordFor = (primary: Standing | undefined, at: Date): BootstrapRecord | u
 function begun(record: BootstrapRecord | undefined, isStandalone: boolean): BootstrapRecord | undefined {
   if (!record) return undefined;
   const { history: _, standalone, ...rest } = record;
-  return standalone && isStandalone ? { ...rest, standalone } : rest;
+  if (isStandalone) return standalone ? { ...rest, standalone } : rest;
+  const { growth: _over, ...ofGroup } = rest;
+  return ofGroup;
 }
 
 const isUnseen = (set: Live<StatefulSet> | undefined): boolean =>

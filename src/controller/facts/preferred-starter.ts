@@ -1,0 +1,41 @@
+/** When the member that spec.primary names bootstraps. Otherwise a switchover follows, which drops the clients that have only just connected. */
+import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
+import { compareVersions } from '../../mysql/dialect.ts';
+import { isOfDisk } from './blocked.ts';
+import type { Answering, Standing } from './standing.ts';
+
+interface Known {
+  readonly spec: MysqlSpec;
+  readonly replicas: number;
+  readonly standings: readonly Standing[];
+}
+
+/** The recorded bootstrap cannot be running any more once its member is in the group, or no pod is left. The next choice removes the note. */
+export function withEndNoted(
+  record: BootstrapRecord | undefined,
+  { spec, replicas, standings }: Known,
+): BootstrapRecord | undefined {
+  if (!record || spec.primary === undefined || record.history || record.standalone || record.growth)
+    return record;
+  const hasEnded =
+    (replicas === 0 && standings.length === 0) ||
+    standings.some(({ name, steady }) => steady && name === record.member);
+  return hasEnded ? { ...record, done: true } : record;
+}
+
+/** `candidates` have every transaction. */
+export function preferredStarter(
+  candidates: readonly Answering[],
+  members: readonly Standing[],
+  primary: number | undefined,
+  status: MysqlStatus | undefined,
+): Answering | undefined {
+  const wanted = candidates.find(({ ordinal }) => ordinal === primary);
+  if (!wanted || !status?.bootstrap?.done) return undefined;
+  const { version, refused } = wanted.answer;
+  // an older member could not join its group
+  const isNewer = members.some((other) => other.version && compareVersions(other.version, version) < 0);
+  // equal GTIDs do not mean equal tables then
+  const mayDiffer = status.differingTables !== undefined;
+  return isNewer || mayDiffer || refused || isOfDisk(wanted.blocker) ? undefined : wanted;
+}

@@ -1,0 +1,121 @@
+/** A standalone member whose group cannot start. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { GROUP_NAME } from '../../test/contract/group.ts';
+import { aSettledStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { conditionOf } from '../api/mysql.ts';
+import { LABEL } from '../api/names.ts';
+
+const WORDS = 'Unable to bind to the port';
+const MINUTE = 60_000;
+const fail = ({ cluster }: Stage, why?: string) => cluster.model.failGroupStart(REF.namespace, REF.name, why);
+const record = (stage: Stage) => stage.live('Mysql').status.bootstrap;
+
+function assertServesAlone(stage: Stage): void {
+  assert.ok(stage.server(0).view?.standalone);
+  assert.ok(stage.cluster.model.write(stage.server(0), GROUP_NAME));
+  assert.equal(stage.live('Pod', 'db-0').metadata.labels[LABEL.role], 'primary');
+  assert.equal(conditionOf(stage.live('Mysql').status, 'Available')?.status, 'True');
+}
+
+async function failToGrow(stage: Stage): Promise<void> {
+  fail(stage, WORDS);
+  stage.apply({ size: 3 });
+  const { state, message } = await stage.settled();
+  assert.equal(state, 'ScalingUp');
+  assert.match(String(message), /db-0 keeps serving alone.*Unable to bind to the port/);
+}
+
+async function untilItStops(stage: Stage): Promise<void> {
+  for (let passes = 0; passes < 10 && stage.server(0).view; passes += 1) await stage.pass();
+  assert.equal(stage.server(0).view, undefined);
+}
+
+test('it serves again with the words of mysqld, also after a crash, and nothing more is written', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  await failToGrow(stage);
+  assertServesAlone(stage);
+  stage.cluster.model.kill(stage.server(0));
+  assert.match(String((await stage.settled()).message), /Unable to bind/);
+  assertServesAlone(stage);
+  stage.requests.length = 0;
+  await stage.pass();
+  assert.deepEqual(stage.requests.filter(isWrite), []);
+});
+
+test('size 1 undoes it', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  await failToGrow(stage);
+  stage.apply({ size: 1 });
+  assert.equal((await stage.settled()).state, 'Healthy');
+  assertServesAlone(stage);
+  assert.equal(record(stage).growth, undefined);
+});
+
+test('size 1 undoes it also when the member has just stopped serving', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  stage.apply({ size: 3 });
+  await untilItStops(stage);
+  stage.apply({ size: 1 });
+  assert.equal((await stage.settled()).state, 'Healthy');
+  assertServesAlone(stage);
+});
+
+test('the pauses between attempts double up to an hour, and it grows once the cause is gone', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  await failToGrow(stage);
+  for (const minutes of [5, 10, 20, 40, 60, 60]) {
+    const { life } = stage.server(0);
+    stage.advance((minutes - 1) * MINUTE);
+    await stage.settled();
+    assert.equal(stage.server(0).life, life, 'it has served all the time');
+    stage.advance(MINUTE);
+    await stage.settled();
+    assert.equal(stage.server(0).life, life + 1, 'one attempt');
+    assertServesAlone(stage);
+  }
+  fail(stage);
+  stage.advance(60 * MINUTE);
+  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal(stage.cluster.model.lostWrites(REF.namespace, REF.name), '');
+});
+
+test('a change of the spec tries at once, and the group never goes back to standalone', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  await failToGrow(stage);
+  fail(stage);
+  stage.apply({ size: 2 });
+  assert.equal((await stage.settled()).state, 'Healthy');
+  stage.apply({ size: 1 });
+  await stage.settled();
+  fail(stage, WORDS);
+  stage.cluster.model.kill(stage.server(0));
+  assert.match(String((await stage.settled()).message), /cannot be bootstrapped.*Unable to bind/);
+});
+
+test('a start that kills mysqld each time leaves no words, and is given up too', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  const { model, members } = stage.cluster;
+  const bootstrap = members.bootstrap.bind(members);
+  members.bootstrap = async (member, access, data) =>
+    data.standalone ? bootstrap(member, access, data) : model.kill(stage.server(0));
+  stage.apply({ size: 3 });
+  assert.match(String((await stage.settled()).message), /keeps serving alone.*did not start within 30 s/);
+  assertServesAlone(stage);
+});
+
+test('a member that cannot be made read-only is not asked for ever', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  stage.cluster.members.leave = async () => undefined;
+  stage.apply({ size: 3 });
+  assert.match(String((await stage.settled()).message), /keeps serving alone.*read-only within 30 s/);
+  assertServesAlone(stage);
+});
+
+test('a reconciler that was away during the attempt makes the next one at once', async () => {
+  await using stage = await aSettledStage({ size: 1 });
+  stage.apply({ size: 3 });
+  await untilItStops(stage);
+  stage.advance(5 * MINUTE);
+  assert.equal((await stage.settled()).state, 'Healthy');
+});

@@ -1,0 +1,77 @@
+/** With spec.primary, the wanted member bootstraps where it may, so that no switchover drops the first clients. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { GROUP_NAME } from '../../test/contract/group.ts';
+import { aSettledStage, type Stage } from '../../test/support/stage.ts';
+
+const SPEC = { size: 2, primary: 1 };
+
+/** The primaries, in their order, until it is Healthy. */
+async function primaries(stage: Stage): Promise<string[]> {
+  const seen = new Set<string>();
+  for (let passes = 0; passes < 200; passes += 1) {
+    const { state, again } = await stage.pass();
+    seen.add(stage.live('Mysql').status.primary);
+    if (state === 'Healthy' && !again) return [...seen].filter(Boolean);
+    stage.advance(500);
+  }
+  return assert.fail('it does not settle');
+}
+
+function killAll(stage: Stage): void {
+  for (const ordinal of [0, 1]) stage.cluster.model.kill(stage.server(ordinal));
+}
+
+test('after hibernation, also when spec.primary comes with the new size', async () => {
+  await using stage = await aSettledStage({ size: 2 });
+  for (const primary of [1, 0]) {
+    stage.apply({ size: 0 });
+    await stage.settled();
+    stage.apply({ size: 2, primary });
+    assert.deepEqual(await primaries(stage), [`db-${primary}`]);
+  }
+});
+
+test('after a full outage', async () => {
+  await using stage = await aSettledStage(SPEC);
+  killAll(stage);
+  assert.deepEqual(await primaries(stage), ['db-1']);
+});
+
+test('not when it lacks a transaction', async () => {
+  await using stage = await aSettledStage(SPEC);
+  stage.cluster.model.write(stage.server(1), GROUP_NAME);
+  killAll(stage);
+  stage.cluster.model.writeErrant(stage.server(0));
+  assert.deepEqual(await primaries(stage), ['db-0', 'db-1']);
+});
+
+test('not in place of a member that has been told to bootstrap', async () => {
+  await using stage = await aSettledStage({ size: 2, primary: 0 });
+  const told = new Set<string>();
+  // the start runs, and no report shows it yet
+  stage.cluster.members.bootstrap = async ({ name }) => void told.add(name);
+  for (const primary of [0, 1]) {
+    stage.apply({ size: 2, primary });
+    killAll(stage);
+    for (let passes = 0; passes < 20; passes += 1) {
+      await stage.pass();
+      stage.advance(1_000);
+    }
+  }
+  assert.deepEqual([...told], ['db-0']);
+});
+
+test('the same holds when the member that bootstrapped last is chosen again with the same transactions', async () => {
+  await using stage = await aSettledStage({ size: 2, primary: 0 });
+  killAll(stage);
+  await stage.settled();
+  killAll(stage);
+  const records: unknown[] = [];
+  stage.cluster.members.bootstrap = async () => void records.push(stage.live('Mysql').status.bootstrap.done);
+  for (let passes = 0; passes < 20 && records.length === 0; passes += 1) {
+    await stage.pass();
+    stage.advance(1_000);
+  }
+  assert.deepEqual(records, [undefined]);
+});
