@@ -24,6 +24,8 @@ const LONGEST = 600;
 /** The errors of START GROUP_REPLICATION whose cause is only in the error log. */
 const SEE_THE_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097]);
 
+const SYNTAX_ERROR = 1064;
+
 async function read({ server }: Session): Promise<{ now: number; last: FailedStart | undefined }> {
   const [row] = await rows(
     server,
@@ -62,7 +64,10 @@ export async function notingFailure(
       const note = async () => {
         if (await isOvertaken(session)) return;
         const logged = SEE_THE_LOG.has(code) ? await loggedSince(session, began) : undefined;
-        await write(session, kind, last?.kind === kind ? last.times + 1 : 1, logged ?? error.message);
+        // every user can read the note, and a syntax error would quote a statement with a password
+        const message =
+          logged ?? (code === SYNTAX_ERROR ? error.message.replace(/ near '.*/s, '') : error.message);
+        await write(session, kind, last?.kind === kind ? last.times + 1 : 1, message);
       };
       await note().catch(() => undefined);
     }

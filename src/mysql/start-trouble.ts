@@ -3,6 +3,8 @@ import { lastFailedStart } from './failed-start.ts';
 import type { MemberAnswer, Refusals } from './members.ts';
 import { rows, type Session } from './session.ts';
 
+/** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
+export const NO_DONOR = 'No valid or ONLINE members exist to get the missing data from the group';
 const MOST_NAMED = 5;
 
 /** Undefined: no start has ever failed. */

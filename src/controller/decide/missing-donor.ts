@@ -1,7 +1,7 @@
 /** A member clones only from a donor of its own series, and before 8.0.37 of its own patch release (MySQL manual, Cloning Remote Data). */
+import { NO_DONOR } from '../../mysql/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
-import { isRefusedAgainAndAgain } from '../facts/refusals.ts';
-import { holdsData, type Standing } from '../facts/standing.ts';
+import type { Standing } from '../facts/standing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { initializing } from './initializing.ts';
@@ -9,7 +9,7 @@ import { rollingOut } from './rolling-out.ts';
 import { haltingRollout } from './sidecars.ts';
 
 /**
- * Empty members run the new version and cannot join, while the whole group has an old one: they were added before the rollout had begun. Waiting for
+ * Members of the new version need a clone, while the whole group has an old one, as when they were added before the rollout had begun. Waiting for
  * them would never end, so the rollout goes on as if they were not there, until one member can be their donor.
  */
 export const upgradingDonor: Rule = (facts) => {
@@ -22,9 +22,8 @@ export const upgradingDonor: Rule = (facts) => {
   return firstOf([initializing, configuring, haltingRollout, rollingOut], group);
 };
 
-/** One with data may be the first of the rollout, whose failure must stop it. */
+/** Any other failure may be the fault of the new image, and must stop the rollout. */
 const lacksDonor = (standing: Standing, { online }: Facts): boolean =>
-  !holdsData(standing) &&
+  standing.trouble.startsWith(NO_DONOR) &&
   !standing.listed &&
-  isRefusedAgainAndAgain(standing.answer) &&
   online.every(({ version }) => version !== standing.version);

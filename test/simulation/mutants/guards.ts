@@ -15,6 +15,7 @@ import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
 import { routing } from './areas/routing.ts';
 import { sleep } from './areas/sleep.ts';
+import { starts } from './areas/starts.ts';
 import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
 import { versions } from './areas/versions.ts';
@@ -28,6 +29,7 @@ export const guards: readonly Guard[] = [
   ...apiWrites,
   ...membership,
   ...bootstrap,
+  ...starts,
   ...routing,
   ...initialization,
   ...writeBlockers,

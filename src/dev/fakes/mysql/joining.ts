@@ -1,6 +1,7 @@
 /** Distributed recovery: a server that joins gets the data of the group from binary logs or by a clone. */
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
+import { NO_DONOR } from '../../../mysql/start-trouble.ts';
 import { seriesOf } from '../../../mysql/upgrade.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server } from './server.ts';
@@ -38,7 +39,7 @@ export class Joining {
     if (isEmpty(purged) && (!source || count(missing) <= this.#options.cloneThreshold))
       this.#recoverFromLogs(server);
     else if (source) this.clone(server, source);
-    else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
+    else this.#options.views.fail(server, NO_DONOR);
   }
 
   /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the order to join. */

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
+import { NO_DONOR } from '../../mysql/start-trouble.ts';
+
+const refused = { times: 1, secondsAgo: 1 };
+
+/** Two outdated members of 8.0, and one of 8.4 that has failed to join. */
+function withJoiner(trouble: string, executed = '') {
+  const cluster = aCluster({ size: 3 }).inView('v', [0, 1], { primary: 0 });
+  for (const ordinal of [0, 1]) cluster.version(ordinal, '8.0.40').pod(ordinal, { outdated: true });
+  return cluster.offline(2, executed, { state: 'ERROR', refused, trouble }).version(2, '8.4.3');
+}
+const deletions = (cluster: ReturnType<typeof aCluster>) =>
+  steps(cluster.decide().verdict).filter((step) => step.startsWith('delete'));
+
+test('a secondary is upgraded for a member that has no donor, whether that is empty or behind', () => {
+  for (const executed of ['', gtids('1-2')])
+    assert.deepEqual(deletions(withJoiner(NO_DONOR, executed)), ['delete Pod/db-1']);
+});
+
+test('a member that fails for another reason stops the rollout', () => {
+  assert.deepEqual(deletions(withJoiner('Binlog format should be ROW')), []);
+});
+
+test('nobody is replaced when a member of that version is there', () => {
+  assert.deepEqual(deletions(withJoiner(NO_DONOR).version(1, '8.4.3')), []);
+});
+
+test('nor while another member is away', () => {
+  const cluster = withJoiner(NO_DONOR).spec({ size: 4 }).replicas(4).offline(3);
+  assert.deepEqual(deletions(cluster), []);
+});
