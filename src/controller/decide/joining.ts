@@ -46,10 +46,15 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  * without asking: it holds nothing that anybody would want to look at first.
  */
 export const cloningAnew: Rule = (facts) => {
-  const member = facts.staying.find(
+  const half = facts.staying.find(
     (standing) => standing.halfCloned && !standing.deleting && !mustWait(standing.answer),
-  )?.member;
-  const donor = facts.donor?.member;
+  );
+  const member = half?.member;
+  // during an upgrade, only some members are of its series
+  const alike = [facts.donor, ...facts.online].find(
+    (one) => one?.steady && one.version === half?.version && !facts.tables.differing.includes(one),
+  );
+  const donor = (alike ?? facts.donor)?.member;
   if (!member || !donor) return undefined;
   const busy = facts.standings.some((standing) => standing.answer?.cloning);
   return {

@@ -31,3 +31,10 @@ test('nor while another member is away', () => {
   const cluster = withJoiner(NO_DONOR).spec({ size: 4 }).replicas(4).offline(3);
   assert.deepEqual(deletions(cluster), []);
 });
+
+test('an interrupted clone is repeated from a donor of the same version', () => {
+  const cluster = aCluster({ size: 4 }).inView('v', [0, 1, 2], { primary: 0 });
+  cluster.offline(3, '', { halfCloned: true });
+  for (const ordinal of [0, 1, 2, 3]) cluster.version(ordinal, ordinal < 2 ? '8.0.40' : '8.4.3');
+  assert.deepEqual(steps(cluster.decide().verdict), ['rebuild db-3 from db-2']);
+});
