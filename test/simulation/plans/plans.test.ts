@@ -1,10 +1,8 @@
 /** A fixed choice of plans, evenly from all workloads and kinds. `npm run plans` runs all of them. */
 import assert from 'node:assert/strict';
-import { availableParallelism } from 'node:os';
 import { describe, test } from 'node:test';
-import { runAll } from './crew.ts';
 import { KINDS } from './kinds.ts';
-import { plansOf, type Result, sequences, thinned } from './plan.ts';
+import { plansOf, type Result, run, sequences, thinned } from './plan.ts';
 import { WORKLOADS } from './workloads.ts';
 
 const PLANS = 150;
@@ -19,7 +17,8 @@ describe('plans', () => {
     const ids = thinned(all, PLANS);
     assert.equal(new Set(ids).size, PLANS);
     const results: Result[] = [];
-    await runAll(ids, availableParallelism(), (result) => results.push(result));
+    // in this thread, which has the undisturbed runs already: other test files keep the other cores busy
+    for (const id of ids) results.push(await run(id));
     assert.equal(results.length, PLANS);
     assert.deepEqual(
       results.filter(({ faults }) => faults.length > 0),
