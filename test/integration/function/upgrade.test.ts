@@ -1,17 +1,22 @@
-/** This operator and the next one, which writes the pod template in another way: only what the owner asks for restarts a database. */
+/**
+ * The released operator, this one, and a next one that writes the pod template in another way: only what the owner asks for restarts a database.
+ */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import type { reconcile } from '../../../src/controller/reconcile.ts';
 import { doubtAbout } from '../../../src/controller/resync/settled.ts';
 import { Summaries } from '../../../src/controller/resync/summary.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Copy } from '../../simulation/mutants/mutate.ts';
 import { deleteObject, editObject } from '../../support/hands.ts';
-import { aSettledStage, REF, type Stage, signal } from '../../support/stage.ts';
+import { checkOut, RELEASED } from '../../support/release.ts';
+import { aSettledStage, aStage, REF, type Stage, signal } from '../../support/stage.ts';
 
-const copy = new Copy(fileURLToPath(new URL('../../..', import.meta.url)));
+const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+const copy = new Copy(ROOT);
 copy.remove({
   name: 'next',
   against: '',
@@ -20,12 +25,17 @@ copy.remove({
   replace: 'const GRACE_SECONDS = 121;',
   killers: [],
 });
-const next: typeof reconcile = (await import(join(copy.folder, 'src/controller/reconcile.ts'))).reconcile;
+const reconcileIn = async (root: string): Promise<typeof reconcile> =>
+  (await import(join(root, 'src/controller/reconcile.ts'))).reconcile;
+const next = await reconcileIn(copy.folder);
+const released = await reconcileIn(checkOut(RELEASED, join(ROOT, '.cache')));
 after(() => copy[Symbol.dispose]());
 
-async function upgraded(stage: Stage): Promise<string> {
+const upgraded = (stage: Stage): Promise<string> => settledBy(next, stage);
+
+async function settledBy(operator: typeof reconcile, stage: Stage): Promise<string> {
   for (let passes = 0; passes < 300; passes += 1) {
-    const pass = await next(REF, stage.ports, signal());
+    const pass = await operator(REF, stage.ports, signal());
     stage.cluster.settle();
     if (!pass.again && pass.writes === 0) return pass.state;
     stage.advance(500);
@@ -57,6 +67,41 @@ function doubt(stage: Stage): string | undefined {
   summaries.addStatefulSet(stage.live('StatefulSet'));
   return doubtAbout(stage.live('Mysql'), summaries.get(`${REF.namespace}/${REF.name}`), stage.ports.clock());
 }
+
+const store = { bucket: 'backups', credentialsSecret: 's3' };
+/** The specs that a Mysql has had, and its state with the last one. */
+const RELEASED_MYSQLS: Readonly<Record<string, readonly [string, ...Partial<MysqlSpec>[]]>> = {
+  group: ['Healthy', { config: { max_connections: '200' }, metrics: {} }],
+  'group with users and backups': ['Healthy', { users: [{ name: 'app' }], backup: { store } }],
+  'read-only group': ['ReadOnly', {}, { readOnly: true }],
+  'standalone member': ['Healthy', { size: 1 }],
+  'grown member': ['Healthy', { size: 1 }, { size: 3 }],
+  'hibernated group': ['Hibernated', {}, { size: 0 }],
+  'sleeping group': ['Asleep', { sleep: { afterIdle: '1m' } }],
+};
+
+describe(`an upgrade from ${RELEASED}`, () => {
+  for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))
+    test(`leaves a ${what} its state, pods and passwords, there and back`, async () => {
+      await using stage = await aStage();
+      Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
+      stage.cluster.applyYaml(
+        '{ apiVersion: v1, kind: Secret, metadata: { name: s3 }, stringData: { AWS_ACCESS_KEY_ID: a, AWS_SECRET_ACCESS_KEY: b } }',
+      );
+      for (const spec of specs) {
+        stage.apply(spec);
+        await settledBy(released, stage);
+      }
+      stage.advance(60_000);
+      assert.equal(await settledBy(released, stage), state);
+      const untouched = () => [uidsOf(stage), stage.live('Secret', 'db-credentials').data];
+      const before = untouched();
+      assert.equal((await stage.settled()).state, state);
+      assert.deepEqual(untouched(), before);
+      assert.equal(await settledBy(released, stage), state);
+      assert.deepEqual(untouched(), before);
+    });
+});
 
 describe('an upgrade of the operator', () => {
   test('replaces no pod, there and back, and the resync lets the function sleep', async () => {
