@@ -1,4 +1,4 @@
-# npm run test:all, which has all that the gate leaves out, in shards that each fit a job's six hours.
+# Every suite, and so all that the gate leaves out, in shards that each fit the six hours of a job.
 name: schedule
 on:
   schedule:

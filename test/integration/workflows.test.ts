@@ -6,7 +6,9 @@ import { globSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { parse } from 'yaml';
 import project from '../../package.json' with { type: 'json' };
+import { everything, shardOf } from '../steps.ts';
 import { requires } from '../support/requires.ts';
 
 const run = promisify(execFile);
@@ -32,6 +34,21 @@ describe('the workflows', () => {
       actions.filter((action) => !/@[0-9a-f]{40}$/.test(action)),
       [],
     );
+  });
+
+  test('run each step of test:all on the schedule, at most two in a job', () => {
+    const { jobs } = parse(readFileSync(`${cwd}.github/workflows/schedule.yaml`, 'utf8'));
+    const all = everything({ servers: ['8.0', '8.4', '9'], images: ['8.4', '9.7'], cluster: [] });
+    for (const only of ['local', 'cluster']) {
+      const steps = all.filter(({ needsCluster = false }) => needsCluster === (only === 'cluster'));
+      const shards: readonly number[] = jobs[only].strategy.matrix.shard;
+      const shares = shards.map((shard) => shardOf(steps, shard, shards.length));
+      assert.deepEqual(new Set(shares.flat()), new Set(steps));
+      assert.ok(
+        shares.every(({ length }) => length <= 2),
+        `add a shard to the job ${only}`,
+      );
+    }
   });
 
   test('call only commands that package.json has', () => {
