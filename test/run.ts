@@ -2,6 +2,7 @@
 import { globSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
+import { temporaryFolder } from './support/folder.ts';
 import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
 const SUITES: Readonly<Record<string, readonly string[]>> = {
@@ -57,6 +58,9 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const files = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
+  // for test/mysqld/template.ts
+  using templates = temporaryFolder();
+  process.env.TEST_TEMPLATES = templates.path;
   const code = conclude(
     await runFiles({
       files: suite === 'unit' && name === undefined ? together(files) : files,

@@ -12,6 +12,7 @@ import { eventually } from '../support/eventually.ts';
 import { CERTIFICATES } from '../support/pair.ts';
 import { INSTALLED, type Installation } from './installation.ts';
 import { freePorts, Pod, podFolder, removeFolder } from './pod.ts';
+import { sharedTemplate } from './template.ts';
 
 const ROOT_PASSWORD = 'the root’s "own" $word';
 
@@ -31,7 +32,7 @@ export const OTHER_ACCESS: Access = {
   certificates: CERTIFICATES,
 };
 
-/** Makes pods in one folder. Only the first one initialises a data directory; the others begin with a copy. */
+/** Makes pods in one folder. Only the first one of a run initialises a data directory; the others begin with a copy. */
 export class Machine implements AsyncDisposable {
   readonly folder: string;
   readonly #pods: Pod[] = [];
@@ -71,7 +72,9 @@ export class Machine implements AsyncDisposable {
 
   /** A pod whose data directory is made. */
   async prepared(ordinal: number, nudgeUrl?: string): Promise<Pod> {
-    this.#template ??= this.#makeTemplate();
+    // each process has a certificate of its own, which is not in the data
+    const recipe = [this.#image, { ...this.access, certificates: [] }];
+    this.#template ??= sharedTemplate(recipe, () => this.#makeTemplate());
     const pod = await this.pod(ordinal, nudgeUrl);
     await pod.prepare(await this.#template);
     return pod;
