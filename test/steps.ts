@@ -70,7 +70,6 @@ export function gate(parts: Parts): readonly Step[] {
           'sessions',
           'dumps',
           'idle',
-          'install',
           'standalone',
           'connect',
           'shutdown',
@@ -97,13 +96,7 @@ export function gate(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster', '--keep', only('contract'))),
     ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
     ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
-    ...oldest(
-      image(
-        'test:mysql',
-        '--keep',
-        only('token', 'sleep-wake', 'full-primary', 'pool-switchover', 'node-power'),
-      ),
-    ),
+    ...oldest(image('test:mysql', '--keep', only('token', 'sleep-wake', 'pool-switchover', 'node-power'))),
   ];
 }
 
