@@ -21,6 +21,7 @@ export interface Rest extends Counters {
 interface Group {
   readonly namespace: string;
   readonly primary: string;
+  readonly standalone: boolean;
   /** Names of their pods. */
   readonly others: readonly string[];
 }
@@ -36,6 +37,7 @@ export function restOf({ api, model, buckets }: EmbeddedCluster, counters: Count
           {
             namespace: view.primary.namespace,
             primary: view.primary.pod,
+            standalone: view.standalone ?? false,
             others: members.filter((member) => member !== view.primary).map(({ pod }) => pod),
           },
         ]
@@ -49,10 +51,10 @@ export function adopt(cluster: EmbeddedCluster, { groups }: Rest, advance: (by: 
   const { model } = cluster;
   cluster.settle();
   advance(model.times.start);
-  for (const { namespace, primary, others } of groups) {
+  for (const { namespace, primary, standalone, others } of groups) {
     const founder = model.server(namespace, primary);
     if (!founder) throw new Error(`${namespace}/${primary} did not start`);
-    model.bootstrap(founder);
+    model.bootstrap(founder, standalone);
     for (const pod of others) {
       const server = model.server(namespace, pod);
       if (server) model.join(server, [founder.host]);
