@@ -16,6 +16,7 @@ export interface Mysql {
 
 export type Condition = NonNullable<MysqlStatus['conditions']>[number];
 export type BootstrapRecord = NonNullable<MysqlStatus['bootstrap']>;
+export type ShutdownRecord = NonNullable<MysqlStatus['shutdown']>;
 export type MemberStatus = NonNullable<MysqlStatus['members']>[number];
 
 /**

@@ -7,6 +7,7 @@ import type { Members } from '../mysql/members.ts';
 import { readScripts } from '../mysql/scripts.ts';
 import type { Config } from '../runtime/config.ts';
 import { MISSED } from '../runtime/event/concern.ts';
+import { keepAlive } from '../runtime/server/keep-alive.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { issue } from './issuer.ts';
 import { type AskDoorbell, askDoorbell } from './observe/doorbells.ts';
@@ -88,6 +89,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     doorbell,
     recent: new Recent(),
   };
+  const stayUp = keepAlive(nudgeUrl, clock);
   const server: RunningServer = await startServer({
     ...config,
     log,
@@ -97,6 +99,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     reconcile: async (ref, signal) => {
       if (ref.name === MISSED) return findMissed(cluster, (one) => server.hint(one, 'missed event'), signal);
       const pass = await reconcile(ref, ports, signal);
+      if (pass.hasTimeout) stayUp();
       onPass?.(ref, pass);
       return pass;
     },

@@ -5,4 +5,6 @@ import type { Pass as ServedPass } from '../runtime/server/pass.ts';
 export interface Pass extends ServedPass {
   /** `Gone`: there is no such Mysql, or it is being deleted; garbage collection does the rest. `Unknown`: it could not be read. */
   readonly state: State | 'Gone' | 'Unknown';
+  /** It waits for a time, of which no event will tell. */
+  readonly hasTimeout?: true;
 }

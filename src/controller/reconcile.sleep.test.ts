@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
-import { GROUP_NAME } from '../../test/contract/group.ts';
-import { deleteObject, editObject, primaryOf } from '../../test/support/hands.ts';
+import { deleteObject, editObject } from '../../test/support/hands.ts';
+import { condition, until, write } from '../../test/support/protected.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
-import { conditionOf, type MysqlSpec } from '../api/mysql.ts';
+import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND, LABEL, refKey } from '../api/names.ts';
 import { archive } from '../backup/archiver/pass.ts';
 import { recordOn } from '../backup/status/record.ts';
@@ -16,14 +16,11 @@ import { Summaries } from './resync/summary.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
 const [MINUTE, DAY] = [60_000, 86_400_000];
-const condition = (stage: Stage, type: string) => conditionOf(stage.live('Mysql').status, type);
 const stateOf = (stage: Stage) => condition(stage, 'Ready')?.reason;
 const keptAwakeBy = (stage: Stage) => stage.live('Mysql').status.sleep.keptAwakeBy;
 const replicas = (stage: Stage) => stage.live('StatefulSet').spec.replicas;
 const isRouted = (stage: Stage) =>
   ['db', 'db-read'].map((name) => LABEL.doorbell in stage.live('Service', name).spec.selector);
-const write = ({ cluster }: Stage) =>
-  cluster.model.write(primaryOf(cluster, REF) ?? assert.fail('no primary'), GROUP_NAME);
 const connect = (stage: Stage, user = 'app', service = 'db') =>
   stage.cluster.clients.connect(REF, user, undefined, service);
 const eventsOf = ({ cluster: { api } }: Stage) =>
@@ -48,18 +45,6 @@ async function asleep(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   write(stage);
   assert.equal(await rest(stage), 'Asleep');
   return stage;
-}
-
-/** The states on the way. */
-async function until(stage: Stage, isSo: () => unknown): Promise<string[]> {
-  const states = new Set<string>();
-  for (let passes = 0; !isSo(); passes += 1) {
-    assert.ok(passes < 600, JSON.stringify(stage.live('Mysql').status));
-    await stage.cluster.jobs.rested();
-    states.add((await stage.pass()).state);
-    stage.advance(500);
-  }
-  return [...states];
 }
 
 function doubtOf(stage: Stage) {
@@ -297,6 +282,10 @@ test('with backups, it stops only once its last write is archived, and after 100
   assert.equal((await bringLog()).failure, undefined);
 
   const last = () => stage.live('Mysql').status.backup.lastSuccessfulBackup.name;
+  const first = last();
+  stage.advance(DAY);
+  await until(stage, () => last() !== first);
+  assert.equal(await rest(stage), 'Asleep');
   const before = last();
   for (let days = 0; days < 100; days += 10) {
     stage.advance(10 * DAY);

@@ -70,6 +70,9 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     failure: worst([...applied.failures, ...told.failures]),
     // while a pod is awaited, its event comes sooner than a look
     ...(isClientWaiting(facts) && (canPeek || applied.writes + told.writes > 0) ? { isUrgent: true } : {}),
+    ...(verdict.shutdown && ['Hibernating', 'FallingAsleep'].includes(verdict.state)
+      ? { hasTimeout: true }
+      : {}),
     ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
   };
 }

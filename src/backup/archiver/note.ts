@@ -48,7 +48,7 @@ export const isNews = (after: ArchiveRecord, before: ArchiveRecord | undefined):
 
 /**
  * Whether the reconcile function should look at once. That the archive has begun anew is told until the status says so: a new backup is needed, and an
- * event may be lost. A failure that may pass by itself is no reason: when it lasts, the watch of the primary tells.
+ * event may be lost. So is that it has caught up. A failure that may pass by itself is no reason: when it lasts, the watch of the primary tells.
  */
 export const concernsStatus = (
   after: ArchiveRecord,
@@ -57,6 +57,7 @@ export const concernsStatus = (
   failure: Failure | undefined,
 ): boolean =>
   millisOf(after.since) !== millisOf(told?.backup?.continuousSince) ||
+  (told?.backup?.behindSince !== undefined && millisOf(after.at) >= millisOf(told.backup.behindSince)) ||
   (failure
     ? failure.name === 'Permanent' && before?.failed?.reason !== after.failed?.reason
     : before?.failed !== undefined);

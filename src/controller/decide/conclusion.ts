@@ -1,6 +1,6 @@
 /** What a rule concludes. decide() adds the duties and makes a Verdict of it. */
 
-import type { BootstrapRecord } from '../../api/mysql.ts';
+import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
 import type { AllowedDuties } from '../desired/owned.ts';
@@ -17,6 +17,8 @@ export interface Conclusion {
   /** Another membership than the live one. */
   readonly membership?: Membership;
   readonly bootstrap?: BootstrapRecord;
+  /** The members are about to stop. */
+  readonly shutdown?: ShutdownRecord;
   /** Default: all duties. */
   readonly duties?: AllowedDuties;
 }

@@ -6,6 +6,7 @@ import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import { dutiesOf, hasFinishedWishes } from './duties.ts';
 import { rules } from './rules.ts';
+import { keptShutdown, resumeWrites } from './shutdown.ts';
 import { stateOf } from './starting.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -18,12 +19,15 @@ export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const state = stateOf(conclusion, facts);
   const { message, unsure = false, bootstrap, actions = [], duties = 'all' } = conclusion;
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
+  const shutdown = conclusion.shutdown ?? keptShutdown(facts);
+  const resumed = conclusion.shutdown || duties === 'none' ? [] : resumeWrites(facts);
   return {
     state,
     message: AT_REST.has(state) ? [message, ...configWarnings(facts)].join(' ') : message,
     transitional: isUnderWay || facts.awaitsController || hasFinishedWishes(facts, duties),
     unsure,
-    actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...actions],
+    actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...resumed, ...actions],
     ...(bootstrap ? { bootstrap } : {}),
+    ...(shutdown ? { shutdown } : {}),
   };
 }

@@ -25,6 +25,7 @@ import { markedNames } from '../facts/claims.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { mustWait } from '../facts/refusals.ts';
+import { isWakeUnrecorded } from '../facts/sleep.ts';
 import { isErrant, type Standing } from '../facts/standing.ts';
 import { noteConfig } from './configuring.ts';
 import { setFence } from './fencing.ts';
@@ -235,7 +236,7 @@ const cleanUp: Duty = (facts) => {
   const { observed, primary, online } = facts;
   const { status } = observed.mysql;
   const isTold = status?.primary === primary?.name && status?.nodes?.length === online.length;
-  const wishes = isTold ? finishedWishes(facts) : [];
+  const wishes = isTold && !isWakeUnrecorded(facts) ? finishedWishes(facts) : [];
   return wishes.length > 0 ? [without(wishes, identityOf('Mysql', observed.mysql))] : [];
 };
 

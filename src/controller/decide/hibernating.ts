@@ -1,22 +1,26 @@
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
+import { shutdownStep } from './shutdown.ts';
+
+/** Milliseconds. Nobody wants to wait long for a cluster to hibernate, and its volumes keep what is not archived. */
+const TIMEOUT = 120_000;
 
 /**
  * `spec.size` is 0 and members still run. Their last writes go to the bucket first: while the cluster sleeps, nobody can read them anywhere else. Then the
  * replicas go to 0, and their number is noted in the same apply. Waking brings all members back before it judges which one has every transaction
  * (Starting).
  */
-export const hibernating: Rule = ({ size, replicas, noted = 0, standings, archive }) => {
+export const hibernating: Rule = (facts) => {
+  const { size, replicas, noted = 0, standings } = facts;
   if (size !== 0) return undefined;
-  if (replicas > 0 && archive?.isAwaited) {
-    return {
-      state: 'Hibernating',
-      message: 'Waiting until the last writes are archived, for two minutes at most. Then the members stop.',
-      transitional: true,
-    };
-  }
   if (replicas > 0) {
+    const { waitsFor, ...step } = shutdownStep(facts, TIMEOUT);
+    if (waitsFor) {
+      const message = `Waiting until ${waitsFor}, for two minutes at most. Then the members stop.`;
+      return { ...step, state: 'Hibernating', message, transitional: true };
+    }
     return {
+      ...step,
       state: 'Hibernating',
       message: `Stopping ${replicas} members; their volumes stay.`,
       transitional: true,

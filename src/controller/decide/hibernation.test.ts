@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aCluster, gtids, HISTORY, secondsAgo, writtenSet } from '../../../test/support/cluster.ts';
+import { aCluster, gtids, HISTORY, secondsAgo, settings, writtenSet } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
+import type { ArchiveRecord } from '../../backup/status/record.ts';
+import { factsOf } from '../facts/facts.ts';
+import { decide } from './decide.ts';
 
 describe('a hibernated cluster', () => {
   test('notes how many members it has in the same apply that stops them', () => {
@@ -11,18 +14,43 @@ describe('a hibernated cluster', () => {
     assert.equal(writtenSet(verdict)?.metadata?.annotations?.[ANNOTATION.members], '3');
   });
 
-  test('lets its last writes be archived first', () => {
+  describe('with an archive', () => {
     const backup = { store: { bucket: 'backups' } };
     const record = { history: HISTORY, since: secondsAgo(600), last: secondsAgo(60), at: secondsAgo(60) };
-    const archived = (transactions: string) =>
-      aCluster({ size: 0, backup })
-        .replicas(3)
-        .online()
-        .archived({ ...record, gtids: gtids(transactions) })
-        .decide().verdict;
-    const { state, transitional, actions } = archived('1-9');
-    assert.deepEqual([state, transitional, actions], ['Hibernating', true, []]);
-    assert.equal(writtenSet(archived('1-10'))?.spec?.replicas, 0);
+    const [all, some] = [gtids('1-10'), gtids('1-9')];
+    /** Its primary is read-only, and the status has had `executed` for so many seconds. */
+    function verdictOf(archived: ArchiveRecord | undefined, executed?: string, seconds = 5) {
+      const shutdown = { since: secondsAgo(seconds), generation: 1, ...(executed && { executed }) };
+      const cluster = aCluster({ size: 0, backup }).replicas(3).online().status({ shutdown });
+      const observed = (archived ? cluster.archived(archived) : cluster).observed();
+      const reports = observed.reports.map((report) => ({ ...report, superReadOnly: true }));
+      return decide(factsOf({ ...observed, reports }), settings);
+    }
+    const stops = (...args: Parameters<typeof verdictOf>) =>
+      writtenSet(verdictOf(...args))?.spec?.replicas === 0;
+
+    test('lets its last writes be archived first, but not for long', () => {
+      assert.equal(stops({ ...record, gtids: some }, all), false);
+      assert.equal(stops({ ...record, gtids: all }, all), true);
+      assert.equal(stops({ ...record, gtids: some }, all, 120), true);
+    });
+
+    test('does not wait when nobody can archive them', () => {
+      const failed = { reason: 'StoreRefused', message: 'The bucket is full', at: secondsAgo(5) } as const;
+      assert.equal(stops(undefined, all), true);
+      assert.equal(stops({ ...record, gtids: some, failed }, all), true);
+    });
+
+    test('stops only once the status has its last transactions', () => {
+      assert.equal(stops({ ...record, gtids: all }), false);
+      assert.equal(stops({ ...record, gtids: all }, some), false);
+      assert.equal(verdictOf({ ...record, gtids: all }, some).shutdown?.executed, all);
+    });
+
+    test('gives up knowing them when they still change at the timeout', () => {
+      assert.equal(verdictOf({ ...record, gtids: some }, some, 120).shutdown?.executed, undefined);
+      assert.equal(stops({ ...record, gtids: some }, undefined, 120), true);
+    });
   });
 
   test('waits for pods that are still ending', () => {

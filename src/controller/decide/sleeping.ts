@@ -10,6 +10,7 @@ import type { Facts } from '../facts/facts.ts';
 import { causeToWake, isWaking, keptAwakeBy } from '../facts/sleep.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
+import { resumeWrites, shutdownStep } from './shutdown.ts';
 import { writeNote } from './sleep-note.ts';
 import { route } from './sleep-routes.ts';
 
@@ -60,21 +61,31 @@ export const fallingAsleep: Rule = (facts) => {
   const [obstacle] = isWhole(facts)
     ? [causeToWake(facts) ?? [], keptAwakeBy(facts)].flat()
     : ['a member is not ONLINE'];
-  if (obstacle) return step(`Staying awake after all: ${obstacle}.`, writeNote(facts, undefined));
+  if (obstacle) {
+    // without the note, the doorbell relays its clients to the primary
+    const isReadOnly = facts.primary?.answer?.superReadOnly && resumeWrites(facts).length > 0;
+    return step(`Staying awake after all: ${obstacle}.`, isReadOnly ? [] : writeNote(facts, undefined));
+  }
 
   const routing = 'Routing new connections to the doorbell before the members stop.';
   const { routedAt, ...unrouted } = note;
   if (route(facts).length > 0) return step(routing, routedAt ? writeNote(facts, unrouted) : []);
   if (!routedAt) return step(routing, writeNote(facts, { ...note, routedAt: at.toISOString() }));
   if (at.getTime() - millisOf(routedAt) < ROUTE_LAG) return step(routing);
-  if (!isArchived(facts, note)) return step('Waiting until the last writes are archived.');
-  return step(
-    'Stopping the members; their volumes stay.',
-    writeNote(facts, { ...unrouted, phase: 'Asleep', since: timestamp(at) }, 0),
-  );
+  if (!facts.observed.mysql.status?.shutdown && !isArchived(facts, note))
+    return step('Waiting until the last writes are archived.');
+  const { waitsFor, ...last } = shutdownStep(facts);
+  if (waitsFor) return { ...step(`Waiting until ${waitsFor}.`), ...last };
+  return {
+    ...last,
+    ...step(
+      'Stopping the members; their volumes stay.',
+      writeNote(facts, { ...unrouted, phase: 'Asleep', since: timestamp(at) }, 0),
+    ),
+  };
 };
 
-/** Scheduled events may write all the time, so it is enough that the archive was complete after the clients had left. */
+/** The archive was complete after the clients had left. So the archiver works, and the primary will not be read-only for long. */
 const isArchived = ({ archive, primary }: Facts, { since }: SleepNote): boolean =>
   !archive ||
   millisOf(archive.record?.at) > millisOf(since) ||

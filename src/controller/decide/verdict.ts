@@ -1,6 +1,6 @@
 /** What one pass concludes: one word for the state, one sentence for a person, and what is to be done about it now. */
 
-import type { BootstrapRecord } from '../../api/mysql.ts';
+import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
 
@@ -16,4 +16,6 @@ export interface Verdict {
   readonly unsure: boolean;
   /** The choice to be recorded in status (by compare-and-swap) before a later pass may act on it. */
   readonly bootstrap?: BootstrapRecord;
+  /** What the status is to keep of a hibernation or sleep. */
+  readonly shutdown?: ShutdownRecord;
 }

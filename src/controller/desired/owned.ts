@@ -25,6 +25,7 @@ import {
 import type { Kind, Kinds, Live, Named } from '../../kubernetes/cluster.ts';
 import { agentAccount, agentRole, agentRoleBinding, agentToken } from './agent.ts';
 import { backupJob, suspended, verifyJob } from './backup.ts';
+import { isBackedUp } from './backup-due.ts';
 import { type Change, changeTo } from './change.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
@@ -95,14 +96,18 @@ const hasBackups = ({ spec }: Mysql): boolean => spec.backup !== undefined;
 type Build = typeof backupJob;
 
 /** One of the CronJobs. The condition Protected tells whether there may be one of an earlier spec. */
-const scheduled = (name: (cluster: string) => string, build: Build): Owned<'CronJob'> => ({
+const scheduled = (
+  name: (cluster: string) => string,
+  build: Build,
+  restsInSleep: (mysql: Mysql) => boolean = () => true,
+): Owned<'CronJob'> => ({
   kind: 'CronJob',
   name,
   change: ({ mysql, image, settings, canVerify, isStopped }, live) => {
     const { backup } = mysql.spec;
     if (!backup || !image) return undefined;
     const wanted = build(mysql, backup, image, settings.podDefaults, canVerify);
-    return changeTo(mysql, 'CronJob', isStopped ? suspended(wanted) : wanted, live);
+    return changeTo(mysql, 'CronJob', isStopped && restsInSleep(mysql) ? suspended(wanted) : wanted, live);
   },
   whenForeign: 'all',
   isWanted: hasBackups,
@@ -195,7 +200,8 @@ const OWNED = {
     whenForeign: 'all',
     mayExist: mayHaveDoorbell,
   },
-  backupJob: scheduled(backupName, backupJob),
+  // the pod of a backup wakes the Mysql
+  backupJob: scheduled(backupName, backupJob, isBackedUp),
   verifyJob: scheduled(verifyName, verifyJob),
 } satisfies Readonly<Record<string, Owned>>;
 

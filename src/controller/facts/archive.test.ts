@@ -79,6 +79,15 @@ describe('an archive that stands still', () => {
     assert.equal(factsOf(young.observed()).archive?.behindSince, undefined);
   });
 
+  test('is late at once when the agent of the primary has waited for three minutes', () => {
+    const reasonAfter = (seconds: number) => {
+      const observed = facts(archived(seconds), NEWER).observed;
+      const reports = observed.reports.map((report) => ({ ...report, agent: { archive: 'late' } }));
+      return factsOf({ ...observed, reports }).protection.reason;
+    };
+    assert.deepEqual([reasonAfter(4 * MINUTE), reasonAfter(MINUTE)], ['ArchiveLate', 'Fresh']);
+  });
+
   test('is not late by what it has caught up with since', () => {
     const { protection } = facts(archived(20 * MINUTE), NEWER, { behindSince: secondsAgo(HOUR) });
     assert.deepEqual([protection.reason, protection.status?.behindSince], ['Fresh', secondsAgo(0)]);
@@ -88,7 +97,10 @@ describe('an archive that stands still', () => {
     const said = (reason: 'StoreRefused' | 'ArchiveFailed', seconds: number) =>
       facts(archived(MINUTE, { failed: { reason, message: 'The bucket is full', at: secondsAgo(seconds) } }))
         .protection;
-    assert.equal(said('StoreRefused', 5).message, 'The binary log is not archived: The bucket is full.');
+    assert.equal(
+      said('StoreRefused', 5).message,
+      `The binary log is not archived: The bucket is full. Writes after ${secondsAgo(MINUTE)} may be missing from the bucket.`,
+    );
     assert.equal(said('ArchiveFailed', MINUTE).reason, 'Fresh');
     assert.equal(said('ArchiveFailed', 5 * MINUTE).reason, 'ArchiveFailed');
   });
@@ -107,14 +119,14 @@ describe('a gap in the archive', () => {
 
 describe('without continuous archiving', () => {
   test('nothing is said of an archive', () => {
-    const backup = { store, continuous: false };
+    const backup = { store, continuous: false, schedule: '0 12 * * *' };
     const [continuousSince, lastRecoverabilityPoint, behindSince] = [3, 2, 1].map((hours) =>
       secondsAgo(hours * HOUR),
     );
     const told = { continuousSince, lastRecoverabilityPoint, behindSince } as MysqlStatus['backup'];
     const { archive, protection } = facts(undefined, NEWER, told, { backup });
     assert.deepEqual([archive, protection.reason], [undefined, 'Fresh']);
-    assert.deepEqual(Object.keys(protection.status ?? {}), ['lastSuccessfulBackup']);
+    assert.deepEqual(Object.keys(protection.status ?? {}), ['lastSuccessfulBackup', 'due']);
   });
 });
 
@@ -122,39 +134,5 @@ describe('a record that somebody has edited', () => {
   test('counts as none', () => {
     for (const edit of [{ gtids: 'all' }, { since: 'today' }, { at: 'now' }])
       assert.equal(facts(archived(MINUTE, edit)).archive?.record, undefined);
-  });
-});
-
-describe('a cluster that is to hibernate', () => {
-  const ending = (record: ArchiveRecord | undefined, executed = NEWER) =>
-    facts(record, executed, {}, { size: 0 }).archive?.isAwaited;
-  /** It has waited for so many seconds. */
-  const waiting = (seconds: number, record: ArchiveRecord) => {
-    const behindSince = secondsAgo(seconds);
-    const conditions = [{ ...READY, reason: 'Hibernating' }];
-    return facts(record, NEWER, { behindSince }, { size: 0 }, { conditions }).archive?.isAwaited;
-  };
-  const READY = {
-    type: 'Ready',
-    status: 'False',
-    message: '',
-    lastTransitionTime: secondsAgo(MINUTE),
-  } as const;
-
-  test('waits for its last writes, but not for long', () => {
-    assert.equal(ending(archived(MINUTE)), true);
-    assert.equal(ending(archived(MINUTE), gtids('1-10')), false, 'all is archived');
-    assert.equal(waiting(MINUTE, archived(5 * MINUTE)), true);
-    assert.equal(waiting(2 * MINUTE, archived(5 * MINUTE)), false);
-  });
-
-  test('does not wait for clients that go on writing', () => {
-    assert.equal(waiting(MINUTE, archived(30)), false);
-  });
-
-  test('does not wait when nobody can archive them', () => {
-    assert.equal(ending(undefined), false);
-    const failed = { reason: 'StoreRefused', message: 'The bucket is full', at: secondsAgo(5) } as const;
-    assert.equal(ending(archived(MINUTE, { failed })), false);
   });
 });

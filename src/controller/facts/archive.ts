@@ -3,14 +3,15 @@
  * archive follows the clients by about a minute, so it nearly always lacks something while they write. That alone is no trouble.
  */
 
-import { isArchived, type MysqlStatus } from '../../api/mysql.ts';
+import { conditionOf, isArchived, type MysqlStatus } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
-import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
+import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import { archiveBeganBy, reachesArchive } from '../desired/backup-now.ts';
 import type { Observed } from '../observe/observed.ts';
 import { sentence } from './sentence.ts';
+import type { Written } from './written.ts';
 
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
@@ -23,20 +24,18 @@ export interface Archive {
   readonly isLate: boolean;
   /** Why nothing is archived, when the archive function could tell. */
   readonly failure: ArchiveRecord['failed'];
-  /** The cluster is to hibernate, and should let its last writes be archived first. */
-  readonly isAwaited: boolean;
 }
 
 /** Milliseconds since everything was archived. If something is missing then, either the archive stands still, or somebody writes after a long rest. */
 const SUSPICIOUS = 600_000;
 /** Milliseconds after which a person should know that something is missing. */
-const LATE = 240_000;
-/** Milliseconds. Nobody wants to wait long for a cluster to hibernate, and its volumes keep what is not archived. */
-const MOST_AWAITED = 120_000;
+export const LATE = 240_000;
+/** Milliseconds that a write has waited when the primary's agent says so (scripts/agent-archive.sh). */
+const LATE_BY_AGENT = 180_000;
 
-/** `executed`: all transactions of the group; undefined while there is none. Undefined: nothing is to be archived. */
-export function archiveOf(observed: Observed, executed: GtidSet | undefined): Archive | undefined {
-  const { mysql, children, at } = observed;
+/** Undefined: nothing is to be archived. */
+export function archiveOf(observed: Observed, written: Written): Archive | undefined {
+  const { mysql, children, reports, at } = observed;
   if (!isArchived(mysql)) return undefined;
   const age = (time: number): number => at.getTime() - time;
   const record = recordOn(children.backupJob);
@@ -44,32 +43,31 @@ export function archiveOf(observed: Observed, executed: GtidSet | undefined): Ar
   // what is refused stays refused. Other failures may pass by themselves
   const failure = failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > LATE ? failed : undefined;
 
-  const lacks = executed !== undefined && !contains(parseGtidSet(record?.gtids ?? ''), executed);
-  const isEnding = mysql.spec.size === 0;
-  const wholeAt = Math.max(millisOf(record?.at), archiveBeganBy(mysql, children.backupJob));
-  const isMissed = lacks && (isEnding || age(wholeAt) > SUSPICIOUS);
-  // Nobody can tell how old the missing transactions are, so the time runs from the look that misses them first. Those that an earlier look has
-  // missed have arrived if everything was archived since. But while the cluster waits to hibernate, its clients may write all the time
+  const wholeAt = millisOf(record?.at) || archiveBeganBy(mysql, children.backupJob);
+  // The reconciler cannot tell how old the missing transactions are, so the time runs from the look that misses them first. Those that an earlier
+  // look has missed have arrived if everything was archived since
   const missedAt = millisOf(mysql.status?.backup?.behindSince);
-  const isKnown = missedAt > wholeAt || (missedAt > 0 && isEnding && isHibernating(mysql.status));
-  const behindSince = isMissed ? (isKnown ? missedAt : at.getTime()) : undefined;
-  const canArrive = record !== undefined && !failure;
+  const isKnown = missedAt > wholeAt;
+  const lacks =
+    mysql.status?.bootstrap !== undefined &&
+    (!contains(parseGtidSet(record?.gtids ?? ''), written.transactions) || (isKnown && !written.isComplete));
+  const isOverdue =
+    (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
+    (age(wholeAt) > LATE_BY_AGENT && reports.some((one) => one.answered && one.agent?.archive === 'late'));
+  const isMissed = lacks && (isKnown || isOverdue || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
   return {
     record,
-    behindSince: behindSince === undefined ? undefined : new Date(behindSince),
-    isLate: !isEnding && behindSince !== undefined && age(behindSince) > LATE,
+    behindSince: isMissed ? new Date(isKnown ? missedAt : at) : undefined,
+    isLate: lacks && isOverdue,
     failure,
-    isAwaited:
-      isEnding &&
-      canArrive &&
-      behindSince !== undefined &&
-      wholeAt <= behindSince &&
-      age(behindSince) < MOST_AWAITED,
   };
 }
 
-const isHibernating = (status: MysqlStatus | undefined): boolean =>
-  status?.conditions?.some(({ type, reason }) => type === 'Ready' && reason === 'Hibernating') ?? false;
+/** A restart of the members changes nothing about these. */
+const UNARCHIVED: ReadonlySet<string | undefined> = new Set<ProtectionReason>([
+  'ArchiveLate',
+  'WritesMissing',
+]);
 
 /**
  * Milliseconds. While clients write, the archive moves on every minute. If the status followed each time, its change would wake the function, which would
@@ -94,15 +92,16 @@ export function troubleWith(
   { record, failure, isLate }: Archive,
   { lastSuccessfulBackup: good, lastRecoverabilityPoint: last }: BackupStatus,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
+  const reached = last ? ` Writes after ${last} may be missing from the bucket.` : '';
   if (failure) {
     return {
       reason: failure.reason,
-      message: `The binary log is not archived: ${sentence(failure.message)}`,
+      message: `The binary log is not archived: ${sentence(failure.message)}${reached}`,
     };
   }
   if (isLate) {
     const message = last
-      ? `Binlog archiving is behind: it has reached ${last}.`
+      ? `Binlog archiving is behind.${reached}`
       : 'The binary log is not archived, and the archiver has never reported.';
     return { reason: 'ArchiveLate', message };
   }

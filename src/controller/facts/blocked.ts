@@ -45,6 +45,8 @@ export function blockerOf(report: MemberReport, { mysql: { status }, at }: Obser
   if (blocker !== 'PrimaryReadOnly') return blocker;
   // the agent of an earlier release knows nothing of the fence
   if (report.fenced || isCatchingUp(report)) return undefined;
+  // the operator has done it (decide/shutdown.ts)
+  if (status?.shutdown) return undefined;
   // without an agent that has seen it last, it counts only on a primary that has been in office
   const hasServed =
     available?.status === 'True' && at.getTime() - millisOf(available.lastTransitionTime) > JUST_STARTED;

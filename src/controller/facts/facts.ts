@@ -27,6 +27,7 @@ import { type Standing, standingOf, transactionsOf } from './standing.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
 import { type Users, usersOf } from './users.ts';
+import { writtenOf } from './written.ts';
 
 export interface Facts {
   /** What the facts were derived from. The duties and the report need it; of the rules only newSpec does. */
@@ -139,7 +140,8 @@ export function factsOf(observed: Observed): Facts {
   ]);
   const follow = followOf(observed, standings, primary);
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
-  const archive = archiveOf(observed, group && groupHas);
+  const written = writtenOf(observed, members, group && groupHas);
+  const archive = archiveOf(observed, written);
   return {
     observed,
     at: observed.at,
@@ -175,7 +177,7 @@ export function factsOf(observed: Observed): Facts {
     claims,
     foreign: foreignObjects(observed),
     archive,
-    protection: protectionOf(observed, archive),
+    protection: protectionOf(observed, written, archive),
     certificate: certificateOf(observed),
     storage: storageOf(
       observed,

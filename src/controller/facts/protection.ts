@@ -5,27 +5,29 @@
 
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
-import { isStopped } from '../../api/sleep.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { afterWake, dueBy } from '../desired/backup-due.ts';
+import { despiteSleep, dueBy } from '../desired/backup-due.ts';
 import { isOfThisPlace } from '../desired/backup-now.ts';
 import { NOT_CONFIGURED } from '../desired/owned.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveStatus, troubleWith } from './archive.ts';
+import { shortfallOf } from './missing-writes.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
 import { type Run, runOf } from './runs.ts';
 import { sentence } from './sentence.ts';
+import type { Written } from './written.ts';
 
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
 export interface Protection {
   readonly status: BackupStatus | undefined;
-  readonly holds: boolean;
+  /** Undefined: unknown. */
+  readonly holds: boolean | undefined;
   readonly reason: ProtectionReason;
   readonly message: string;
 }
 
-export function protectionOf(observed: Observed, archive: Archive | undefined): Protection {
+export function protectionOf(observed: Observed, written: Written, archive: Archive | undefined): Protection {
   const { mysql, children, jobs } = observed;
   const { backup } = mysql.spec;
   const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
@@ -44,11 +46,9 @@ export function protectionOf(observed: Observed, archive: Archive | undefined): 
     };
   }
   const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
-  const due =
-    mysql.spec.size > 0 && children.backupJob && !isStopped(observed.sleepNote)
-      ? afterWake(mysql, dueBy(backup.schedule, told.lastSuccessfulBackup, since))
-      : undefined;
   const { lastSuccessfulBackup: good } = told;
+  const next = mysql.spec.size > 0 && children.backupJob ? dueBy(backup.schedule, good, since) : undefined;
+  const due = despiteSleep(mysql, observed.sleepNote, good, next);
   const status = {
     ...ofRuns,
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.record) }),
@@ -57,7 +57,7 @@ export function protectionOf(observed: Observed, archive: Archive | undefined): 
   };
   return {
     status: isEmpty(status) ? undefined : status,
-    ...judged(observed, ofThisPlace(mysql, status), due, archive),
+    ...judged(observed, ofThisPlace(mysql, status), due, written, archive),
   };
 }
 
@@ -83,12 +83,16 @@ function judged(
   observed: Observed,
   status: BackupStatus,
   due: Date | undefined,
+  written: Written,
   archive: Archive | undefined,
 ): Judgement {
   const { children, at, jobs } = observed;
   const { lastSuccessfulBackup: good, lastFailedBackup: bad, lastFailedVerification: doubted } = status;
   const fails = (reason: ProtectionReason, message: string): Judgement => ({ holds: false, reason, message });
   const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
+  const shortfall = good && shortfallOf(observed, written, good, archive);
+  // first, as whoever reads this may be about to delete the volumes
+  if (shortfall?.holds === false && written.isStopped) return shortfall;
   if (bad && (!good || isLater(bad.time, good.time)))
     return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
   if (due && at > due) return fails('BackupLate', `A backup was due by ${timestamp(due)}. ${last}`);
@@ -97,8 +101,13 @@ function judged(
   if (trouble) return { holds: false, ...trouble };
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
+  if (shortfall) return shortfall;
   if (good) {
-    const log = status.continuousSince ? ' The binary log since then is in the bucket, too.' : '';
+    const log = status.continuousSince
+      ? ' The binary log since then is in the bucket, too.'
+      : due && !archive
+        ? ' Later writes reach the bucket with the next scheduled backup.'
+        : '';
     const warning = good.warning ? ` ${sentence(good.warning)}` : '';
     return { holds: true, reason: 'Fresh', message: `${last}${log}${warning}` };
   }

@@ -3,7 +3,7 @@ import { endOf } from '../../api/ended.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, doorbellName, LABEL } from '../../api/names.ts';
 import { isReady } from '../../api/ready.ts';
-import { millisOf } from '../../api/timestamp.ts';
+import { durationOf, millisOf, timestamp } from '../../api/timestamp.ts';
 import { idleSettings } from '../desired/idle.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { Facts } from './facts.ts';
@@ -31,14 +31,16 @@ export const isIdle = ({ spec, members }: Facts): boolean =>
   members.every(({ answer }) => answer?.agent?.idle === 'yes' && answer.agent.sleep === idleSettings(spec));
 
 /** Why the members must run, whatever they say themselves. Undefined: they need not. */
-export function causeToWake({ observed }: Facts): string | undefined {
-  const { mysql, sleepNote: note, doorbells, jobs } = observed;
+export function causeToWake({ observed, protection }: Facts): string | undefined {
+  const { mysql, sleepNote: note, doorbells, jobs, at } = observed;
   if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
   if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
   if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
     return `the annotation ${ANNOTATION.wake} is set`;
   if (jobs.pods.some((pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0))
     return 'a backup is running';
+  const due = protection.status?.due;
+  if (note?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
   return doorbellTrouble(observed);
 }
 
@@ -66,11 +68,39 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
   const { spec, members, protection, users, observed } = facts;
   return [
     causeToWake(facts),
-    spec.backup && !protection.holds && `Protected is False (${protection.reason})`,
+    wakeRequestedAt(facts) !== undefined && `a wake request within the last ${spec.sleep?.afterIdle}`,
+    spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
     observed.dueBackup && 'a backup is due',
     users && !users.areSet && 'spec.users is being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');
+}
+
+/** These two say that no backup will come, so waiting would not help. */
+const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
+  !holds && reason !== 'WritesMissing' && reason !== 'NotCompared';
+
+/** Milliseconds. An older record is of an earlier request. */
+const JUST_RECORDED = 10_000;
+
+const sinceWakeRequest = ({ mysql, at }: Observed): number =>
+  at.getTime() - millisOf(mysql.status?.sleep?.wakeRequestedAt);
+
+/** The annotation goes only once the status has its time: the members know nothing of it, and still say that they are idle. */
+export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
+  ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) &&
+  spec.sleep !== undefined &&
+  spec.size > 0 &&
+  !spec.paused &&
+  group !== undefined &&
+  sinceWakeRequest(observed) > JUST_RECORDED;
+
+/** Undefined: there was none within spec.sleep.afterIdle. */
+function wakeRequestedAt(facts: Facts): string | undefined {
+  const { spec, at, observed } = facts;
+  if (isWakeUnrecorded(facts)) return timestamp(at);
+  const isRecent = spec.sleep && sinceWakeRequest(observed) < durationOf(spec.sleep.afterIdle);
+  return isRecent ? observed.mysql.status?.sleep?.wakeRequestedAt : undefined;
 }
 
 function usersOfMembers({ spec, members }: Facts): readonly string[] {
@@ -97,8 +127,10 @@ export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
   } = facts;
   if (note) return { phase: note.phase, since: note.since };
   if (!spec.sleep || spec.size === 0) return children.doorbell && { keptAwakeBy: [] };
+  const requestedAt = wakeRequestedAt(facts);
   return {
     ...(isIdle(facts) && { idle: true }),
+    ...(requestedAt && { wakeRequestedAt: requestedAt }),
     keptAwakeBy: ['Healthy', 'ReadOnly', 'FallingAsleep'].includes(state)
       ? [...keptAwakeBy(facts)]
       : [`it is ${state}`],

@@ -37,6 +37,8 @@ export function ofBackups({ observed: { mysql }, protection }: Facts): readonly 
 const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
   'BackupLate',
   'ArchiveLate',
+  'WritesMissing',
+  'NotCompared',
   'ArchiveFailed',
   'StoreRefused',
   'Gap',

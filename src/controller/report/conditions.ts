@@ -67,7 +67,8 @@ function availability(facts: Facts, { state }: Verdict): Draft {
   if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
-  if (primary && (primary.answer ? primary.answer.fenced && primary.answer.superReadOnly : facts.readOnly))
+  const isMeant = primary?.answer?.fenced || state === 'Hibernating' || state === 'FallingAsleep';
+  if (primary && (primary.answer ? isMeant && primary.answer.superReadOnly : facts.readOnly))
     return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
   if (primary && isCatchingUp(primary.answer))
     return ['Available', false, 'PrimaryCatchingUp', `${primary.name} is applying its backlog.`];

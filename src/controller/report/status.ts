@@ -33,6 +33,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     observedGeneration: mysql.metadata.generation,
     ...(bootstrap ? { bootstrap } : {}),
     ...(isPlannedStart(facts) && verdict.state !== 'FullOutage' ? { starting: true } : {}),
+    ...(verdict.shutdown ? { shutdown: verdict.shutdown } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),
@@ -51,7 +52,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
 /** Characters. Many texts quote a server. */
 const LONGEST = 4_096;
 
-/** The GTID set of a bootstrap is compared later, so it stays whole. */
+/** The GTID sets of a bootstrap and a shutdown are compared later, so they stay whole. */
 const withShortTexts = (status: MysqlStatus): MysqlStatus =>
   JSON.parse(JSON.stringify(status), (key, value: unknown) =>
     typeof value === 'string' && key !== 'executed' ? shorten(value, LONGEST) : value,

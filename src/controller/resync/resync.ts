@@ -4,8 +4,9 @@
  * binary log is archived late: the watch of its primary may be older than the archive, or its events may be lost.
  */
 
-import type { Mysql } from '../../api/mysql.ts';
+import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { Post } from '../../runtime/event/post.ts';
 import { hasTurn } from './schedule.ts';
@@ -75,7 +76,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       // is being deleted: garbage collection does the rest
       if (mysql.metadata.deletionTimestamp) continue;
       tally.mysqls += 1;
-      if (mysql.status?.backup?.behindSince) late.push(refOf(mysql));
+      if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
       if (!needsLook(mysql)) {
         tally.settled += 1;
         continue;
@@ -88,6 +89,10 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   await Promise.all(underWay);
   return { ...tally, late: late.length };
 }
+
+/** The archiver has nobody to ask. */
+const isDown = (mysql: Mysql): boolean =>
+  isAsleep(mysql) || conditionOf(mysql.status, 'Ready')?.reason === 'Hibernated';
 
 async function each<T>(pages: AsyncIterable<readonly T[]>, add: (item: T) => void): Promise<void> {
   for await (const page of pages) for (const item of page) add(item);

@@ -49,7 +49,7 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   const { backup } = status;
   if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
   // silence must be told, and no event comes of it
-  if (condition(status, 'Protected')?.status === 'True') {
+  if (condition(status, 'Protected')?.status !== 'False') {
     if (backup?.due && now > new Date(backup.due)) return 'its backup is late';
     if (backup?.behindSince) return 'its archive lacked something';
   }

@@ -14,6 +14,7 @@ import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
 import { routing } from './areas/routing.ts';
+import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
 import { starts } from './areas/starts.ts';
 import { unsafe } from './areas/unsafe.ts';
@@ -25,6 +26,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 export const guards: readonly Guard[] = [
   ...followers,
   ...sleep,
+  ...shutdown,
   ...cloudRole,
   ...apiWrites,
   ...membership,

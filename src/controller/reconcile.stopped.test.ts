@@ -1,0 +1,255 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { editObject } from '../../test/support/hands.ts';
+import { aProtectedStage, bringLog, condition, STORE, until, write } from '../../test/support/protected.ts';
+import { isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
+import { recordOn } from '../backup/status/record.ts';
+import { formatGtidSet } from '../mysql/gtid.ts';
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const archived = { store: STORE };
+/** The stage begins at 03:04. */
+const nightly = { store: STORE, continuous: false, schedule: '30 3 * * *' };
+const sleep = { afterIdle: '1m' };
+
+const protection = (stage: Stage) => {
+  const { status, reason } = condition(stage, 'Protected') ?? assert.fail();
+  return `${status} ${reason}`;
+};
+const said = (stage: Stage, type = 'Protected') => condition(stage, type)?.message ?? '';
+const reaches = (stage: Stage, state: string, step?: number) =>
+  until(stage, () => condition(stage, 'Ready')?.reason === state, step);
+const awaitsArchive = (stage: Stage) => until(stage, () => /are archived/.test(said(stage, 'Ready')), 2_000);
+const executed = (stage: Stage) => formatGtidSet(stage.server(0).volume.executed);
+const lastBackup = (stage: Stage) => stage.live('Mysql').status.backup.lastSuccessfulBackup;
+const isSuspended = (stage: Stage) => stage.live('CronJob', 'db-backup').spec.suspend;
+
+/** As an earlier release left it. */
+function forgetShutdown({ cluster: { api } }: Stage) {
+  const options = { manager: 'test', subresource: 'status' } as const;
+  const patch = { status: { shutdown: null } };
+  api.patch(api.kindOf(API_VERSION, KIND), REF.namespace, REF.name, 'merge', patch, options);
+}
+
+describe('hibernation', () => {
+  for (const size of [1, 3])
+    test(`of ${size} refuses writes, waits for the last one, and is Protected`, async () => {
+      await using stage = await aProtectedStage({ size, backup: archived });
+      write(stage);
+      stage.apply({ size: 0, backup: archived });
+      await until(stage, () => !write(stage));
+      const last = executed(stage);
+      await stage.pass();
+      assert.match(said(stage, 'Ready'), /are archived/);
+      assert.equal(condition(stage, 'Available')?.reason, 'ReadOnly');
+      assert.ok(!stage.server(0).volume.fenced, 'a fence would promote a standby that waits for one');
+      await bringLog(stage);
+      assert.equal((await stage.settled()).state, 'Hibernated');
+      assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, last);
+      assert.equal(protection(stage), 'True Fresh');
+
+      stage.advance(DAY);
+      stage.apply({ size, backup: archived });
+      await until(stage, () => {
+        assert.equal(protection(stage), 'True Fresh');
+        return condition(stage, 'Ready')?.reason === 'Healthy';
+      });
+      assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
+    });
+
+  test('without the archiver ends in time, and is not Protected until the writes have arrived', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    write(stage);
+    stage.apply({ size: 0, backup: archived });
+    const began = stage.ports.clock().getTime();
+    assert.equal((await stage.pass()).hasTimeout, true);
+    await until(stage, () => stage.live('StatefulSet').spec.replicas === 0, 5_000);
+    assert.ok(stage.ports.clock().getTime() - began <= 2 * MINUTE + 5_000);
+    await stage.settled();
+    assert.equal(protection(stage), 'False WritesMissing');
+    assert.match(said(stage), /^The writes after 2026-\S+ are only on the volumes/);
+    stage.advance(DAY);
+    stage.requests.length = 0;
+    await stage.pass();
+    assert.deepEqual(stage.requests.filter(isWrite), []);
+
+    stage.apply({ backup: archived });
+    await until(stage, () => {
+      assert.equal(condition(stage, 'Protected')?.status, 'False');
+      return condition(stage, 'Ready')?.reason === 'Healthy';
+    });
+    assert.equal(await bringLog(stage), true);
+    await stage.settled();
+    assert.equal(protection(stage), 'True Fresh');
+  });
+
+  test('that is called off makes the primary writable again', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    write(stage);
+    stage.apply({ size: 0, backup: archived });
+    await awaitsArchive(stage);
+    stage.apply({ backup: archived });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
+  });
+
+  test('that is called off leaves spec.readOnly in force', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    write(stage);
+    stage.apply({ size: 0, backup: archived });
+    await awaitsArchive(stage);
+    stage.apply({ backup: archived, readOnly: true });
+    assert.equal((await stage.settled()).state, 'ReadOnly');
+    assert.equal(write(stage), false);
+  });
+
+  for (const [writes, expected] of [
+    [true, 'False WritesMissing'],
+    [false, 'True Fresh'],
+  ] as const)
+    test(`without an archive is ${expected} ${writes ? 'after' : 'without'} a write since the backup`, async () => {
+      await using stage = await aProtectedStage({ backup: nightly });
+      if (writes) write(stage);
+      stage.apply({ size: 0, backup: nightly });
+      assert.equal((await stage.settled()).state, 'Hibernated');
+      assert.equal(protection(stage), expected);
+    });
+
+  test('during an outage with a silent member is Unknown', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    for (const ordinal of [0, 1]) stage.cluster.model.hang(stage.server(ordinal));
+    stage.apply({ size: 0, backup: archived });
+    await reaches(stage, 'Hibernated', 5_000);
+    assert.equal(protection(stage), 'Unknown NotCompared');
+  });
+
+  test('by an earlier release is Unknown', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    stage.apply({ size: 0, backup: archived });
+    await stage.settled();
+    forgetShutdown(stage);
+    await stage.settled();
+    assert.equal(protection(stage), 'Unknown NotCompared');
+    assert.match(said(stage), /has the writes up to 2026-/);
+  });
+});
+
+describe('while no member answers', () => {
+  const silence = (stage: Stage) => {
+    for (const ordinal of [0, 1, 2]) stage.cluster.model.hang(stage.server(ordinal));
+  };
+
+  test('a late archive stays late', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    write(stage);
+    await until(stage, () => protection(stage) === 'False ArchiveLate', MINUTE);
+    silence(stage);
+    await stage.pass();
+    assert.equal(protection(stage), 'False ArchiveLate');
+  });
+
+  test('Protected becomes Unknown after some minutes', async () => {
+    await using stage = await aProtectedStage({ backup: archived });
+    silence(stage);
+    await stage.pass();
+    assert.equal(protection(stage), 'True Fresh');
+    stage.advance(5 * MINUTE);
+    await stage.pass();
+    assert.equal(protection(stage), 'Unknown NotCompared');
+  });
+});
+
+describe('sleep', () => {
+  for (const backup of [nightly, { ...nightly, continuous: true }])
+    test(`is broken for one scheduled backup after a write, ${backup.continuous ? 'with' : 'without'} the archive`, async () => {
+      await using stage = await aProtectedStage({ size: 1, backup, sleep });
+      const { name } = lastBackup(stage);
+      write(stage);
+      const last = executed(stage);
+      if (backup.continuous) await bringLog(stage);
+      await reaches(stage, 'Asleep', 5_000);
+      await stage.settled();
+      assert.deepEqual([protection(stage), isSuspended(stage)], ['True Fresh', false]);
+
+      stage.advance(26 * MINUTE);
+      await until(stage, () => lastBackup(stage).name !== name, 2_000);
+      assert.equal(lastBackup(stage).gtidExecuted, last);
+      await reaches(stage, 'Asleep', 5_000);
+      await stage.settled();
+      assert.equal(isSuspended(stage), true);
+      stage.advance(10 * DAY);
+      assert.deepEqual([(await stage.settled()).state, protection(stage)], ['Asleep', 'True Fresh']);
+    });
+
+  test('is broken for a backup that the schedule has missed', async () => {
+    await using stage = await aProtectedStage({ size: 1, backup: nightly, sleep });
+    const { name } = lastBackup(stage);
+    write(stage);
+    await reaches(stage, 'Asleep', 5_000);
+    await stage.settled();
+    const cronJob = { ...REF, name: 'db-backup' };
+    editObject(stage.cluster, 'batch/v1', 'CronJob', cronJob, { spec: { suspend: true } });
+    stage.advance(3 * HOUR);
+    await stage.pass();
+    await until(stage, () => {
+      if (lastBackup(stage).name !== name) return true;
+      assert.equal(protection(stage), 'False BackupLate');
+    });
+    assert.equal(protection(stage), 'True Fresh');
+  });
+
+  test('waits for what an event writes after the clients have left', async () => {
+    await using stage = await aProtectedStage({ size: 1, backup: archived, sleep });
+    await reaches(stage, 'FallingAsleep', 5_000);
+    const { volume } = stage.server(0);
+    for (let round = 0; stage.live('StatefulSet').spec.replicas > 0; round += 1) {
+      assert.ok(round < 30);
+      await bringLog(stage);
+      write(stage);
+      await stage.pass();
+      stage.advance(2_000);
+    }
+    assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, formatGtidSet(volume.executed));
+  });
+
+  test('holds a client that comes while the primary is read-only until it is writable', async () => {
+    await using stage = await aProtectedStage({ size: 1, backup: archived, sleep });
+    await until(stage, () => stage.server(0).isReadOnly, 2_000);
+    const client = stage.cluster.clients.connect(REF, 'app');
+    await until(stage, () => {
+      if (client.state === 'held') return false;
+      assert.equal(write(stage), true);
+      return true;
+    });
+  });
+
+  test('that is asked to end stays away for afterIdle', async () => {
+    await using stage = await aProtectedStage({ size: 1, backup: nightly, sleep });
+    await reaches(stage, 'FallingAsleep', 5_000);
+    editObject(stage.cluster, API_VERSION, KIND, REF, {
+      metadata: { annotations: { [ANNOTATION.wake]: 'true' } },
+    });
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal(stage.live('Mysql').metadata.annotations?.[ANNOTATION.wake], undefined);
+    stage.advance(50_000);
+    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.match(stage.live('Mysql').status.sleep.keptAwakeBy.join(), /wake request/);
+    stage.advance(11_000);
+    assert.equal((await stage.settled()).state, 'Asleep');
+  });
+});
+
+test('with neither a schedule nor the archive, writes are missing an hour after the backup, and it may still sleep', async () => {
+  const backup = { store: STORE, continuous: false };
+  await using stage = await aProtectedStage({ size: 1, backup });
+  stage.advance(2 * HOUR);
+  await stage.settled();
+  assert.equal(protection(stage), 'True Fresh');
+  write(stage);
+  await stage.settled();
+  assert.equal(protection(stage), 'False WritesMissing');
+  stage.apply({ size: 1, backup, sleep });
+  await reaches(stage, 'Asleep', 5_000);
+  assert.equal(protection(stage), 'False WritesMissing');
+});

@@ -1,0 +1,55 @@
+/** Guards: what the bucket has when the members stop. */
+import type { Guard } from './guard.ts';
+
+const STOPPED = ['src/controller/reconcile.stopped.test.ts'];
+
+export const shutdown: readonly Guard[] = [
+  {
+    name: 'shutdown-read-only',
+    against: 'a write follows the last comparison with the bucket',
+    file: 'src/controller/decide/shutdown.ts',
+    find: 'primary.answer?.superReadOnly && !isCatchingUp(primary.answer)',
+    replace: 'primary.answer',
+    killers: STOPPED,
+  },
+  {
+    name: 'shutdown-recorded-first',
+    against: 'the members stop, and the status has an older GTID set as their last one',
+    file: 'src/controller/decide/shutdown.ts',
+    find: '!live || live.executed !== executed',
+    replace: '!live',
+    killers: ['src/controller/decide/hibernation.test.ts'],
+  },
+  {
+    name: 'shutdown-called-off',
+    against: 'the primary stays read-only after a hibernation that was called off',
+    file: 'src/controller/decide/decide.ts',
+    find: '...resumed, ',
+    replace: '',
+    killers: STOPPED,
+  },
+  {
+    name: 'stopped-writes-missing',
+    against: 'a hibernated Mysql is Protected although the bucket lacks writes',
+    file: 'src/controller/facts/missing-writes.ts',
+    find: '!contains(transactions, written.transactions)',
+    replace: 'false',
+    killers: STOPPED,
+  },
+  {
+    name: 'stopped-unknown',
+    against: 'a hibernated Mysql is Protected although nobody has seen its last writes',
+    file: 'src/controller/facts/missing-writes.ts',
+    find: 'if (written.isComplete) return',
+    replace: 'if (true) return',
+    killers: STOPPED,
+  },
+  {
+    name: 'backup-during-sleep',
+    against: 'a Mysql that sleeps every night is never backed up',
+    file: 'src/controller/desired/backup-due.ts',
+    find: 'return contains(parseGtidSet(held), parseGtidSet(written));',
+    replace: 'return true;',
+    killers: STOPPED,
+  },
+];

@@ -1,0 +1,53 @@
+/** A stage whose Mysql has backups, and what clients and the archiver do on it. */
+import assert from 'node:assert/strict';
+import { conditionOf, isArchived, type MysqlSpec } from '../../src/api/mysql.ts';
+import { archive } from '../../src/backup/archiver/pass.ts';
+import { archiveOn } from '../../src/dev/fakes/archive.ts';
+import { GROUP_NAME } from '../contract/group.ts';
+import { primaryOf } from './hands.ts';
+import { aStage, REF, type Stage, signal } from './stage.ts';
+
+export const STORE = { bucket: 'backups', credentialsSecret: 's3' };
+
+export const condition = (stage: Stage, type: string) => conditionOf(stage.live('Mysql').status, type);
+
+/** Whether the write was acknowledged. */
+export const write = ({ cluster }: Stage) =>
+  cluster.model.write(primaryOf(cluster, REF) ?? assert.fail('no primary'), GROUP_NAME);
+
+/** One run of the archiver. Resolves with whether it has called the reconciler. */
+export async function bringLog({ cluster, ports }: Stage) {
+  let isCalled = false;
+  const nudge = async () => {
+    isCalled = true;
+    return undefined;
+  };
+  await archive(REF, { ...archiveOn(cluster), cluster: ports.cluster, clock: ports.clock, nudge }, signal());
+  return isCalled;
+}
+
+/** Reconciles every `step` milliseconds. Resolves with the states on the way. */
+export async function until(stage: Stage, isSo: () => unknown, step = 500) {
+  const states = new Set<string>();
+  for (let passes = 0; !isSo(); passes += 1) {
+    assert.ok(passes < 600, JSON.stringify(stage.live('Mysql').status));
+    await stage.cluster.jobs.rested();
+    states.add((await stage.pass()).state);
+    stage.advance(step);
+  }
+  return [...states];
+}
+
+export async function aProtectedStage(spec: Partial<MysqlSpec>) {
+  const stage = await aStage();
+  Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
+  const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
+  stage.cluster.applyYaml(
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
+  );
+  stage.apply(spec);
+  await stage.settled();
+  if (isArchived(stage.live('Mysql'))) await bringLog(stage);
+  await until(stage, () => condition(stage, 'Protected')?.status === 'True', 2_000);
+  return stage;
+}
