@@ -72,7 +72,7 @@ export const archive: readonly Guard[] = [
     name: 'resync-calls-archive',
     against: 'a primary was started before there was an archive, never calls for it, and nobody else does',
     file: 'src/controller/resync/resync.ts',
-    find: 'if (mysql.status?.backup?.behindSince)',
+    find: 'if (mysql.status?.backup?.behindSince && !isDown(mysql))',
     replace: 'if (mysql.metadata.uid === undefined)',
     killers: ['src/controller/resync/resync.test.ts'],
   },
