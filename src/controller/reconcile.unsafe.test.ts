@@ -1,0 +1,133 @@
+/** A transaction that is unsafe to replay is followed by a backup, whatever happens next. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { primaryOf } from '../../test/support/hands.ts';
+import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
+import { isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { archive, type Ports } from '../backup/archiver/pass.ts';
+import { archiveOn } from '../dev/fakes/archive.ts';
+import { contains, formatGtidSet, parseGtidSet, subtract } from '../mysql/gtid.ts';
+
+const backup = { store: STORE };
+const protection = (stage: Stage) => condition(stage, 'Protected');
+const primary = (stage: Stage) => primaryOf(stage.cluster, REF) ?? assert.fail('no primary');
+const jobs = ({ cluster: { api } }: Stage) => api.list(api.kindOf('batch/v1', 'Job'), REF.namespace).length;
+
+/** Commits a conversion, and returns its GTID. */
+function convert(stage: Stage): string {
+  const { volume } = primary(stage);
+  const before = volume.executed;
+  assert.ok(write(stage));
+  return formatGtidSet(subtract(volume.executed, before));
+}
+
+/** One run of the archiver, which finds that transaction unsafe. `lost`: why its call does not arrive. */
+function bring(stage: Stage, gtid: string, lost?: string) {
+  const ports = archiveOn(stage.cluster);
+  const unsafe = { kind: 'engine', gtid, committedAt: stage.ports.clock().toISOString() };
+  const read: Ports['read'] = (...wanted) => {
+    const log = ports.read(...wanted);
+    const isIn = () => contains(log.result().added, parseGtidSet(gtid));
+    return { ...log, result: () => ({ ...log.result(), ...(isIn() && { unsafe }) }) };
+  };
+  const nudge = async () => lost ?? void (await stage.pass());
+  return archive(
+    REF,
+    { ...ports, read, nudge, cluster: stage.ports.cluster, clock: stage.ports.clock },
+    signal(),
+  );
+}
+
+/** Until the last backup has that transaction. Before, it is never Protected. */
+async function untilBackedUp(stage: Stage, gtid: string): Promise<void> {
+  const isBackedUp = () => {
+    const { gtidExecuted } = stage.live('Mysql').status.backup.lastSuccessfulBackup;
+    const has = contains(parseGtidSet(gtidExecuted), parseGtidSet(gtid));
+    assert.ok(has || protection(stage)?.status === 'False', protection(stage)?.message);
+    return has;
+  };
+  await until(stage, isBackedUp, 2_000);
+}
+
+test('the Mysql is not Protected until one more backup has it, and then nothing is written', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup });
+  const gtid = convert(stage);
+  await bring(stage, gtid);
+  assert.equal(protection(stage)?.reason, 'BackupOutdated');
+  assert.match(protection(stage)?.message ?? '', new RegExp(`${gtid}, .* changed the engine of a table`));
+  await untilBackedUp(stage, gtid);
+  await stage.settled();
+  assert.deepEqual([protection(stage)?.reason, jobs(stage)], ['Fresh', 2]);
+  await bring(stage, gtid);
+  stage.requests.length = 0;
+  await stage.pass();
+  await bring(stage, gtid);
+  assert.deepEqual(stage.requests.filter(isWrite), []);
+});
+
+test('the archiver fails while the reconciler has not heard of it, so that the primary calls again', async () => {
+  await using stage = await aProtectedStage({ backup });
+  const gtid = convert(stage);
+  for (const _ of ['found', 'known'])
+    assert.equal((await bring(stage, gtid, 'no answer')).failure?.name, 'Retryable');
+  assert.equal((await bring(stage, gtid)).failure, undefined);
+  assert.equal(protection(stage)?.reason, 'BackupOutdated');
+});
+
+test('a backup that had copied the data before is followed by another', async () => {
+  await using stage = await aProtectedStage({ backup });
+  await bring(stage, convert(stage));
+  const { api } = stage.cluster;
+  const isUploading = () =>
+    api
+      .list(api.kindOf('v1', 'Pod'), REF.namespace)
+      .some((pod) => /"name":"upload"[^}]*"running"/.test(JSON.stringify(pod.status)));
+  await until(stage, isUploading);
+  const gtid = convert(stage);
+  await bring(stage, gtid);
+  await untilBackedUp(stage, gtid);
+  assert.equal(jobs(stage), 3);
+});
+
+test('a growth follows', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup });
+  const gtid = convert(stage);
+  stage.apply({ size: 3, backup });
+  await stage.settled();
+  await bring(stage, gtid);
+  await untilBackedUp(stage, gtid);
+});
+
+test('a failover follows', async () => {
+  await using stage = await aProtectedStage({ backup });
+  const gtid = convert(stage);
+  const old = primary(stage);
+  stage.cluster.model.kill(old);
+  await until(stage, () => (primaryOf(stage.cluster, REF) ?? old) !== old);
+  await bring(stage, gtid);
+  await untilBackedUp(stage, gtid);
+});
+
+test('hibernation follows: it says what to keep, and the backup is taken when it resumes', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup });
+  const gtid = convert(stage);
+  stage.apply({ size: 0, backup });
+  await stage.pass();
+  await bring(stage, gtid);
+  await until(stage, () => condition(stage, 'Ready')?.reason === 'Hibernated', 2_000);
+  assert.equal(protection(stage)?.reason, 'BackupOutdated');
+  assert.match(protection(stage)?.message ?? '', /Keep the volumes/);
+  stage.apply({ size: 1, backup });
+  await untilBackedUp(stage, gtid);
+});
+
+test('sleep follows: it waits for the backup', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup, sleep: { afterIdle: '1m' } });
+  const gtid = convert(stage);
+  stage.advance(120_000);
+  await stage.pass();
+  await bring(stage, gtid);
+  await untilBackedUp(stage, gtid);
+  await until(stage, () => condition(stage, 'Ready')?.reason === 'Asleep', 2_000);
+  assert.equal(protection(stage)?.status, 'True');
+});
