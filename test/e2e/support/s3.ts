@@ -8,8 +8,21 @@ const BUCKET = 'backups';
 /** The Secret with the credentials. Each namespace with a Mysql that uses the store needs it. */
 export const credentials = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData: KEY };
 
+/** Stops or continues the server of a store that `canHang`. Its connections stay open. */
+export const signalStore = (at: Story, name: 'STOP' | 'CONT'): Promise<string> =>
+  at.kubectl(
+    ...['exec', 's3', '-c', 'shell', '--', 'bash', '-c'],
+    `for p in /proc/[0-9]*; do [ "$(<$p/comm)" != versitygw ] || exec bash -c "kill -${name} \${p##*/}"; done; exit 1`,
+  );
+
 /** Starts the server and returns the `store` for specs. */
-export async function s3In(at: Story): Promise<object> {
+export async function s3In(at: Story, { canHang = false } = {}): Promise<object> {
+  const shell = {
+    name: 'shell',
+    image: suite().mysqlImage,
+    command: ['bash', '-c', 'read -r _ <> <(:)'],
+    securityContext: { runAsUser: 0 },
+  };
   const labels = { role: 's3' };
   const data = { name: 'data', mountPath: '/data' };
   await at.apply(
@@ -27,6 +40,7 @@ export async function s3In(at: Story): Promise<object> {
       spec: {
         terminationGracePeriodSeconds: 0,
         automountServiceAccountToken: false,
+        shareProcessNamespace: canHang,
         initContainers: [
           {
             name: 'bucket',
@@ -45,6 +59,7 @@ export async function s3In(at: Story): Promise<object> {
             ],
             volumeMounts: [data],
           },
+          ...(canHang ? [shell] : []),
         ],
         volumes: [{ name: 'data', emptyDir: {} }],
       },

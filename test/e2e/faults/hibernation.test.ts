@@ -1,0 +1,46 @@
+/** Hibernation on Knative, which ends the function's pod when no event comes. */
+import assert from 'node:assert/strict';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { missing } from '../../support/requires.ts';
+import { eventually } from '../support/kubectl.ts';
+import { suite } from '../support/names.ts';
+import { s3In, signalStore } from '../support/s3.ts';
+import { realMysql } from '../support/samples.ts';
+import { story } from '../support/story.ts';
+import { workloadOn } from '../support/workload.ts';
+
+story(
+  'hung-store: hibernation ends by its own timeout, and Protected waits for the missing row',
+  async (at) => {
+    const store = await s3In(at, { canHang: true });
+    const isProtected = () =>
+      eventually('it is Protected', 300, async () => {
+        return conditionOf((await at.get('mysql', 'shop')).status, 'Protected')?.status === 'True';
+      });
+    const scale = (size: number) => at.kubectl('scale', 'mysql', 'shop', `--replicas=${size}`);
+    await at.apply(realMysql('shop', { size: 1, backup: { store } }));
+    await at.until('shop', 'Healthy', 240);
+    const application = await workloadOn(at, 'shop');
+    await isProtected();
+
+    await signalStore(at, 'STOP');
+    await application.sql('CREATE TABLE app.last SELECT 7 AS id');
+    await scale(0);
+    const { status } = await at.until('shop', 'Hibernated', 420);
+    const protection = conditionOf(status, 'Protected');
+    assert.deepEqual([protection?.status, protection?.reason], ['False', 'WritesMissing']);
+    const stop = at.passes().find(({ msg }) => msg.startsWith('Stopping 1 members'));
+    const seconds = (Date.parse(stop?.time ?? '') - Date.parse(status?.shutdown?.since ?? '')) / 1_000;
+    // the timeout is 120 s; a resync would come up to 300 s later
+    assert.ok(seconds < 160, `${seconds} s`);
+    console.log(`the members stopped after ${seconds} s: ${protection?.message}`);
+
+    await signalStore(at, 'CONT');
+    await scale(1);
+    await isProtected();
+    await at.apply(realMysql('again', { size: 1, restore: { store, name: 'shop' } }));
+    await at.until('again', 'Healthy', 300);
+    assert.equal((await (await workloadOn(at, 'again')).sql('SELECT id FROM app.last')).trim(), '7');
+  },
+  { minutes: 15, skip: suite().s3Image ? undefined : missing('--s3-image') },
+);
