@@ -1,7 +1,7 @@
 /** A restore reads the bucket, and the binary log comes there about a minute late: what it lacks would be missing without a word. */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../api/live.ts';
-import { isArchived, type Mysql } from '../api/mysql.ts';
+import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName } from '../api/names.ts';
 import { millisOf } from '../api/timestamp.ts';
 import { recordOn } from '../backup/status/record.ts';
@@ -14,6 +14,9 @@ const ARRIVES_WITHIN = 120_000;
 /** `at`: the moment that is to be restored; undefined: now. */
 export async function untilArchived(kubectl: Kubectl, source: Mysql, at: string | undefined): Promise<void> {
   const { name } = source.metadata;
+  const protection = conditionOf(source.status, 'Protected');
+  if (protection && protection.status !== 'True')
+    console.error(`${name} is not Protected, so the copy may lack its last writes. ${protection.message}`);
   const now = Date.now();
   const moment = at === undefined ? now : millisOf(at);
   const end = moment + ARRIVES_WITHIN;

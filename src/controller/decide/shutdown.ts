@@ -1,5 +1,5 @@
 /**
- * Before the members of a Mysql with backups stop (docs/adr/0034): make the primary read-only, record its last transaction in the status, and wait
+ * Before the members of a Mysql with backups stop (docs/adr/0035): make the primary read-only, record its last transaction in the status, and wait
  * until that is archived. Once they have stopped, nobody can be asked what the bucket lacks.
  */
 import type { ShutdownRecord } from '../../api/mysql.ts';
