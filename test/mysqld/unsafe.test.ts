@@ -13,6 +13,7 @@ import { noMysqld, without } from './installation.ts';
 import type { Pod } from './pod.ts';
 
 const { signal } = new AbortController();
+const SYNTAX_ERROR = 1064;
 
 describe('the log of a real server', {
   skip: noMysqld || without('compressed transactions', '8.0.20'),
@@ -28,7 +29,7 @@ describe('the log of a real server', {
     const executed = await executedOn(first);
     await eventually('it is applied', 60, async () => contains(await executedOn(reader), executed));
     const log = readFrom(() => reader.port)(reader.member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
-    await Array.fromAsync(log.chunks());
+    assert.ok((await Array.fromAsync(log.chunks())).length > 0, 'nothing was logged');
     return log.result().unsafe?.kind;
   }
   const anew = (definition: string, ...more: string[]) =>
@@ -84,7 +85,21 @@ describe('the log of a real server', {
     const redo = (how: string) => `ALTER INSTANCE ${how} INNODB REDO_LOG`;
     if (!without('a switch for the redo log', '8.0.21'))
       assert.equal(await kindOf([redo('DISABLE'), ROWS, redo('ENABLE')]), undefined);
-    await assert.rejects(first.sql('ALTER TABLE app.t ADD r CHAR(36) DEFAULT (UUID())'), { errno: 1674 });
+    const accepted = [];
+    for (const column of [
+      ...['UUID()', 'RAND()', 'RANDOM_BYTES(4)', 'SYSDATE(6)', 'USER()', 'UUID_SHORT()', 'VERSION()'].map(
+        (call) => `r VARBINARY(99) DEFAULT (${call})`,
+      ),
+      'r CHAR(36), ALTER r SET DEFAULT (UUID())',
+    ]) {
+      await anew('(id INT PRIMARY KEY)', ROWS);
+      const isRefused = await first.sql(`ALTER TABLE app.t ADD ${column}`).then(
+        () => false,
+        ({ errno }: { errno: number }) => errno !== SYNTAX_ERROR,
+      );
+      if (!isRefused) accepted.push(column);
+    }
+    assert.deepEqual(accepted, []);
   });
 
   test('lacks the rows of an imported tablespace', async () => {
