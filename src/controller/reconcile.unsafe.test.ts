@@ -55,6 +55,8 @@ test('the Mysql is not Protected until one more backup has it, and then nothing 
   await bring(stage, gtid);
   assert.equal(protection(stage)?.reason, 'BackupOutdated');
   assert.match(protection(stage)?.message ?? '', new RegExp(`${gtid}, .* changed the engine of a table`));
+  const { api } = stage.cluster;
+  assert.ok(api.list(api.kindOf('v1', 'Event')).some(({ reason }) => reason === 'BackupOutdated'));
   await untilBackedUp(stage, gtid);
   await stage.settled();
   assert.deepEqual([protection(stage)?.reason, jobs(stage)], ['Fresh', 2]);

@@ -47,7 +47,7 @@ describe('a MEMORY table that is converted to InnoDB', { skip: noSite }, () => {
     ]);
     converted = new Date().toISOString();
     await protectedByOtherThan(first);
-    assert.match(site.output, /BackupOutdated/);
+    assert.match(await site.kubectl(['get', 'events']), /changed the engine of a table/);
     await site.apply('copy', { size: 1, restore: { name: 'db', store } });
     await site.until('copy', 'Healthy', /./, 180);
     const rows = await eventually('the Service answers', 60, () =>

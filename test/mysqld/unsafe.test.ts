@@ -4,7 +4,7 @@ import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { readFrom } from '../../src/backup/archiver/function.ts';
-import { contains, formatGtidSet } from '../../src/mysql/gtid.ts';
+import { contains, formatGtidSet, type GtidSet } from '../../src/mysql/gtid.ts';
 import { eventually } from '../support/eventually.ts';
 import { ALTERS } from '../support/unsafe-statements.ts';
 import { executedOn } from './content.ts';
@@ -28,6 +28,9 @@ describe('the log of a real server', {
     await first.sql('USE app', ...statements);
     const executed = await executedOn(first);
     await eventually('it is applied', 60, async () => contains(await executedOn(reader), executed));
+    return kindSince(have, reader);
+  }
+  async function kindSince(have: GtidSet, reader: Pod): Promise<string | undefined> {
     const log = readFrom(() => reader.port)(reader.member, ACCESS, have, Number.POSITIVE_INFINITY, signal);
     assert.ok((await Array.fromAsync(log.chunks())).length > 0, 'nothing was logged');
     return log.result().unsafe?.kind;
@@ -100,6 +103,17 @@ describe('the log of a real server', {
       if (!isRefused) accepted.push(column);
     }
     assert.deepEqual(accepted, []);
+  });
+
+  test('has an incident in place of rows that did not fit into its cache', async () => {
+    await anew(MEMORY, 'SET GLOBAL max_binlog_stmt_cache_size = 4096, GLOBAL binlog_stmt_cache_size = 4096');
+    const fill = `INSERT INTO t VALUES ${Array.from({ length: 9_000 }, (_, id) => `(${id})`)}`;
+    const have = await executedOn(first);
+    await assert.rejects(first.sql('USE app', fill), { errno: 1705 });
+    await first.sql(
+      'SET GLOBAL max_binlog_stmt_cache_size = DEFAULT, GLOBAL binlog_stmt_cache_size = DEFAULT',
+    );
+    assert.equal(await kindSince(have, first), 'incident');
   });
 
   test('lacks the rows of an imported tablespace', async () => {

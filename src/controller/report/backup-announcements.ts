@@ -43,6 +43,7 @@ const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
   'StoreRefused',
   'Gap',
   'BackupMissing',
+  'BackupOutdated',
   'VolumeTooSmall',
 ]);
 
