@@ -7,8 +7,11 @@ brief_sql() { timeout 10 "${CLIENT_COMMAND[@]}" "$@" 2>&1; }
 # What the server knows against a purge. One that has timed out here may still wait there, and more of them would use up the connections.
 # Not information_schema.PROCESSLIST: its temporary table needs room on the volume
 own_retention='@@global.expire_logs_days > 0'
-! at_least 8.0.0 || own_retention="EXISTS (SELECT 1 FROM performance_schema.variables_info WHERE VARIABLE_SOURCE <> 'COMPILED'
-  AND VARIABLE_NAME IN ('binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge', 'expire_logs_days'))"
+# After SET GLOBAL … = DEFAULT, as for a removed entry of spec.config, the source stays DYNAMIC: only the value tells
+! at_least 8.0.0 || own_retention="EXISTS (SELECT 1 FROM performance_schema.variables_info JOIN performance_schema.global_variables USING (VARIABLE_NAME)
+  WHERE VARIABLE_SOURCE <> 'COMPILED' AND VARIABLE_NAME IN ('binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge', 'expire_logs_days')
+  AND (VARIABLE_SOURCE <> 'DYNAMIC' OR CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE)
+    NOT IN ('binlog_expire_logs_seconds=2592000', 'binlog_expire_logs_auto_purge=ON', 'expire_logs_days=0')))"
 purge_obstacles="SELECT IF($own_retention, 'retention', ''),
   IF(EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %'), 'purging', ''),
   IF(EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid), 'recovery', '')"
