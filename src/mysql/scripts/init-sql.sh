@@ -11,6 +11,11 @@ query() { sql --raw -e "SET sql_mode = ''; $1"; }
 finish() { echo "$*"; exit 0; }
 set_state() { query "UPDATE $RECORD SET state = '$2', error = $(quoted "${3:-}") WHERE file = $(quoted "$1")"; } # set_state FILE STATE [ERROR]
 text_of() { case $1 in *.gz) gzip -dc ;; *) cat ;; esac <"$INIT_SQL/$1"; }
+statements_of() { # as `mysql < file` reads them: --binary-mode would keep the CR of each CRLF. A file with NUL is binary, and stays as it is
+  local line
+  [ "$(text_of "$1" | tr -dc '\0' | wc -c)" = 0 ] || { text_of "$1"; return; }
+  text_of "$1" | while IFS= read -r line || [ -n "$line" ]; do printf '%s\n' "${line%$'\r'}"; done
+}
 
 open_record() { # sets `whole`: pending, completed or skipped
   local exists tables=0
@@ -45,7 +50,7 @@ run_file() {
   query "INSERT INTO $RECORD (file, state) VALUES ($(quoted "$1"), 'started')"
   echo "running $1"
   # --binary-mode turns off the client's commands, such as `system`, except for DELIMITER
-  if said=$(text_of "$1" | sql --binary-mode --comments --skip-reconnect --local-infile=0 --max-allowed-packet=1G \
+  if said=$(statements_of "$1" | sql --binary-mode --comments --skip-reconnect --local-infile=0 --max-allowed-packet=1G \
     ${database:+"--database=$database"} 2>&1 >/dev/null); then
     set_state "$1" completed
     return
