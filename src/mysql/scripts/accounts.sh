@@ -13,7 +13,8 @@ secret() { # secret KEY: its value as a SQL string literal, without line breaks 
   quoted "$value"
 }
 account() { # account NAME PASSWORD [HOST], the password as a SQL literal
-  printf "CREATE USER IF NOT EXISTS '%s'@'%s';\n" "$1" "${3:-%}"
+  # with its password at once: validate_password refuses an account without one
+  printf "CREATE USER IF NOT EXISTS '%s'@'%s' %s %s;\n" "$1" "${3:-%}" "$(identified_by "$2")" "$(account_rules)"
   printf "ALTER USER '%s'@'%s' %s REQUIRE SSL %s;\n" "$1" "${3:-%}" "$(identified_by "$2")" "$(account_rules)"
 }
 
