@@ -914,6 +914,23 @@ spec:
                           message: { type: string, description: Why binary logs are kept although the volume is nearly full. }
                     expandingSince: { type: string, format: date-time, description: When a pending expansion was first seen. }
                     warning: { type: string, description: 'A volume is nearly full or its expansion has failed, and what to do.' }
+                settings:
+                  type: object
+                  description: Settings that can lose writes, and what they may have left behind.
+                  properties:
+                    unsafe:
+                      type: array
+                      description: As each member has reported last.
+                      items:
+                        type: object
+                        required: [name, value]
+                        properties:
+                          member: { type: string, description: Pod name. Absent for an entry of spec.config that no member has reported. }
+                          name: { type: string, description: The variable or option. }
+                          value: { type: string, description: The beginning of its value. }
+                          persisted: { type: boolean, description: It comes from SET PERSIST. }
+                    membersMayDiffer: { type: string, description: 'The setting that may have kept writes from other members, until that is accepted.' }
+                    unloggedUntil: { type: string, format: date-time, description: A restore of a backup from before this time may lack writes. }
                 differingTables:
                   type: array
                   description: The last comparison of the members' tables, for as long as they differ.

@@ -984,6 +984,40 @@ expandingSince?: string
 warning?: string
 }
 /**
+ * Settings that can lose writes, and what they may have left behind.
+ */
+settings?: {
+/**
+ * As each member has reported last.
+ */
+unsafe?: {
+/**
+ * Pod name. Absent for an entry of spec.config that no member has reported.
+ */
+member?: string
+/**
+ * The variable or option.
+ */
+name: string
+/**
+ * The beginning of its value.
+ */
+value: string
+/**
+ * It comes from SET PERSIST.
+ */
+persisted?: boolean
+}[]
+/**
+ * The setting that may have kept writes from other members, until that is accepted.
+ */
+membersMayDiffer?: string
+/**
+ * A restore of a backup from before this time may lack writes.
+ */
+unloggedUntil?: string
+}
+/**
  * The last comparison of the members' tables, for as long as they differ.
  */
 differingTables?: {

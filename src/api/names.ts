@@ -88,6 +88,8 @@ export const ANNOTATION = {
   wake: 'mysql.example.com/wake',
   /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
+  /** On the Mysql, by the user: the primary may move, although a setting has kept writes from the other members. */
+  acceptUnloggedWrites: 'mysql.example.com/accept-unlogged-writes',
 } as const;
 
 /** In the annotation that accepts a loss: the server that a follower replicates from. */

@@ -33,6 +33,7 @@ export const STATES = {
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
+  Unsafe: 'a member has a setting that can lose writes, or had one and may have other rows. It keeps serving',
   FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
   Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
   Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
@@ -89,6 +90,8 @@ export const CONDITIONS = {
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
       BackupMissing: 'the last backup is missing from the bucket, or damaged',
       BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',
+      UnloggedWrites:
+        'a setting keeps writes out of the binary log, or from being replayed as they were made',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       VerifyFailed: 'verification of the newest backup failed',

@@ -6,6 +6,7 @@ import { type LastClone, lastClone } from './clone.ts';
 import { isFenced } from './fence.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
+import { readSettings } from './settings.ts';
 import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
 import { startTrouble } from './start-trouble.ts';
 
@@ -40,6 +41,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
   const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
+  const settings = await readSettings(session);
   return {
     answered: true,
     name,
@@ -59,6 +61,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     clonedAt: clone.completedAt,
     refused: clone.half ? failedClone(clone) : start?.refused,
     agent,
+    settings,
     ...(blocker ? { blocker } : {}),
     users: jsonIn<SetUsers>(attribute?.users),
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,

@@ -5,7 +5,9 @@
  * Every order is idempotent and bounded. It returns when the server has carried it out, or when a long one (START GROUP_REPLICATION, CLONE)
  * is under way; then the next report shows the result. Orders throw `Retryable` or `Permanent` (src/errors.ts).
  */
+
 import type { Blocker } from './blocker.ts';
+import type { ServerSettings } from './settings.ts';
 
 /** The pod of a member, and how to reach it. */
 export interface Member {
@@ -88,6 +90,8 @@ export interface MemberAnswer {
   readonly users: SetUsers | undefined;
   /** What its agent publishes, by name (agent.ts). Nothing while the agent reconnects, and in pods of earlier releases. */
   readonly agent?: Readonly<Record<string, string>>;
+  /** Undefined: unknown. */
+  readonly settings?: ServerSettings | undefined;
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
   readonly blocker?: Blocker;
   /** For a person: the last reason why it could not join or was expelled, from the error log or the clone status. '' when none. */

@@ -1,5 +1,6 @@
 /** The entries of spec.config as options of mysqld. Which ones exist, and of what type, only the server knows (scripts/options.sh). */
 import { RESERVED, type Reserved } from './reserved.ts';
+import { isUnsafe } from './unsafe.ts';
 
 /** The CRD cannot limit the values to scalars. */
 export type Config = Readonly<Record<string, unknown>> | undefined;
@@ -60,6 +61,43 @@ export const refusedConfig = (config: Config): readonly string[] =>
     const fault = faultOf(name, value);
     return fault ? `spec.config.${name} ${fault}` : [];
   });
+
+export interface Entry {
+  /** As the user has spelled it. */
+  readonly key: string;
+  /** Without modifiers. */
+  readonly name: string;
+  /** As mysqld gets it. */
+  readonly value: string;
+  /** In my.cnf. */
+  readonly line: string;
+}
+
+/** Entries that can lose writes (unsafe.ts). The reserved ones are left to refusedConfig. */
+export const unsafeEntries = (config: Config): readonly Entry[] =>
+  Object.entries(config ?? {})
+    .filter(([key]) => !reservedAs(key))
+    .map(([key, value]) => ({
+      key,
+      name: variable(key),
+      value: effectiveValue(key, value),
+      line: lineOf(normal(key), value),
+    }))
+    .filter(({ name, value }) => isUnsafe(name, value));
+
+/** Whether spec.config turns this switch on. */
+export const turnsOn = (config: Config, name: string): boolean =>
+  Object.entries(config ?? {}).some(
+    ([key, value]) => variable(key) === name && asSwitch(effectiveValue(key, value)) === true,
+  );
+
+/** A modifier gives any option the value 0 or 1, not only a switch: skip-binlog-error-action means IGNORE_ERROR. The last modifier counts. */
+function effectiveValue(key: string, value: unknown): string {
+  const modifiers = normal(key).slice(0, -variable(key).length);
+  const modifier = modifiers.match(/skip|disable|enable/g)?.at(-1);
+  if (modifier) return (asSwitch(value) !== false) === (modifier === 'enable') ? '1' : '0';
+  return typeof value === 'boolean' ? onOff(value) : String(value ?? '');
+}
 
 /** Entries that give one variable different values, in several spellings. */
 export const contradictions = (config: Config): readonly (readonly string[])[] =>

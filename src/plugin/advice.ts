@@ -57,6 +57,8 @@ const ADVICE: Readonly<Record<string, Advice>> = {
   ReadOnly: (_, name) => `kubectl mysql connect ${name}`,
   Errant: rebuild,
   TablesDiffer: rebuild,
+  Unsafe: ({ status }, name) =>
+    status?.settings?.membersMayDiffer ? `kubectl mysql checksum ${name}` : `kubectl describe mysql ${name}`,
   NotWritable: ({ status }, name) => {
     const cause = conditionOf(status, 'Available')?.reason ?? '';
     if (['DiskFull', 'TooManyConnections'].includes(cause)) return `kubectl edit mysql ${name}`;

@@ -1,9 +1,13 @@
-/** Entries of spec.config that do not take effect as they are written. Clusters run with such entries, so they are no reason for Invalid. */
+/** Settings that do not take effect as they are written, or that trade durability. Clusters run with them, so they are no reason for Invalid. */
 import type { Mysql } from '../../api/mysql.ts';
-import { contradictions } from '../../mysql/options.ts';
+import { contradictions, turnsOn } from '../../mysql/options.ts';
+import { QUERY_LOGS } from '../../mysql/settings.ts';
+import { DURABLE } from '../../mysql/unsafe.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { Standing } from '../facts/standing.ts';
+import { names } from './sentences.ts';
 
-export const configWarnings = ({ observed: { mysql }, primary }: Facts): readonly string[] => [
+export const configWarnings = ({ observed: { mysql }, primary, members }: Facts): readonly string[] => [
   ...droppedByKubectl(mysql).map(
     (name) => `spec.config.${name} has no value, so kubectl apply left it out: write true, or remove it.`,
   ),
@@ -11,7 +15,28 @@ export const configWarnings = ({ observed: { mysql }, primary }: Facts): readonl
     (names) => `spec.config has different values for ${names.join(' and ')}: keep one.`,
   ),
   ...(primary?.config?.detail ? [`MySQL warns about spec.config: ${primary.config.detail}.`] : []),
+  ...closedLogs(mysql, members),
+  ...tradedDurability(members),
 ];
+
+const closedLogs = ({ spec }: Mysql, members: readonly Standing[]): readonly string[] =>
+  QUERY_LOGS.filter((log) => turnsOn(spec.config, log)).flatMap((log) => {
+    const closed = members.filter(({ answer }) => answer?.settings?.running[log] === '0');
+    return closed.length === 0
+      ? []
+      : `spec.config turns ${log} on, but it is off on ${names(closed)}: mysqld could not open ${log}_file, whose folder must exist, or SQL turned it off.`;
+  });
+
+function tradedDurability(members: readonly Standing[]): readonly string[] {
+  const tradesOf = ({ answer }: Standing): readonly string[] =>
+    Object.entries(DURABLE).flatMap(([name, durable]) => {
+      const value = answer?.settings?.running[name];
+      return value === undefined || durable.test(value) ? [] : `${name} = ${value}`;
+    });
+  const trading = members.filter((member) => tradesOf(member).length > 0);
+  const trades = [...new Set(trading.flatMap(tradesOf))].join(', ');
+  return trades ? [`With ${trades} on ${names(trading)}, a power loss can lose acknowledged writes.`] : [];
+}
 
 /** To client-side apply, null means "remove". Only its annotation still has the entry. */
 function droppedByKubectl({ metadata, spec: { config = {} } }: Mysql): readonly string[] {

@@ -1,16 +1,36 @@
 /** Facts → Verdict: the first rule that matches says what the state is, and the duties go on beside it. No I/O; only new passwords are random. */
+
 import type { State } from '../../api/reasons.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import { dutiesOf, hasFinishedWishes } from './duties.ts';
+import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
 import { keptShutdown, resumeWrites } from './shutdown.ts';
 import { stateOf } from './starting.ts';
+import { unsafeSentences } from './unsafe.ts';
 import type { Verdict } from './verdict.ts';
 
 const AT_REST: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly']);
+/** An unsafe setting may be their cause, or they can last and would hide it. */
+const BESIDE_UNSAFE: ReadonlySet<State> = new Set([
+  'Invalid',
+  'Joining',
+  'FullOutage',
+  'Errant',
+  'TablesDiffer',
+  'FollowBroken',
+  'Promoting',
+  'Asleep',
+  'Hibernated',
+]);
+
+function notesOn(state: State, facts: Facts): readonly string[] {
+  if (AT_REST.has(state)) return [...configWarnings(facts), ...rootWarnings(facts)];
+  return BESIDE_UNSAFE.has(state) ? unsafeSentences(facts) : [];
+}
 
 export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const conclusion = firstOf(rules, facts);
@@ -23,7 +43,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Verdict {
   const resumed = conclusion.shutdown || duties === 'none' ? [] : resumeWrites(facts);
   return {
     state,
-    message: AT_REST.has(state) ? [message, ...configWarnings(facts)].join(' ') : message,
+    message: [message, ...notesOn(state, facts)].join(' '),
     transitional: isUnderWay || facts.awaitsController || hasFinishedWishes(facts, duties),
     unsure,
     actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...resumed, ...actions],

@@ -36,6 +36,7 @@ import { memberToRebuild } from './rebuilding.ts';
 import { dropNote, isHeldBack } from './sleep-note.ts';
 import { route } from './sleep-routes.ts';
 import { isOnlyDonor } from './standalone.ts';
+import { dropAcceptance } from './unsafe.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -264,6 +265,7 @@ const duties: readonly Duty[] = [
   noteConfig,
   noteFollow,
   cleanUp,
+  dropAcceptance,
 ];
 
 /** Those that write objects. */

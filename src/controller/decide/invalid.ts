@@ -1,11 +1,13 @@
 import { quantity } from '../../kubernetes/quantity.ts';
-import { refusedConfig } from '../../mysql/options.ts';
+import { refusedConfig, unsafeEntries } from '../../mysql/options.ts';
+import { unsafeByName } from '../../mysql/unsafe.ts';
 import { obstacleTo } from '../../mysql/upgrade.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
 import { clashesIn } from '../desired/clashes.ts';
 import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memory.ts';
 import { faultsInMetadata } from '../desired/metadata-faults.ts';
 import type { Facts } from '../facts/facts.ts';
+import { isRolledOut } from '../facts/settings.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { refusedFollow } from './invalid-follow.ts';
 
@@ -71,6 +73,7 @@ function faultsOf(facts: Facts): readonly string[] {
     ...refusedUpgrade(facts),
     ...refusedMemory(facts),
     ...refusedConfig(spec.config),
+    ...refusedUnsafe(facts),
     ...clashesIn(facts.observed.mysql),
     ...faultsInMetadata(spec),
   ];
@@ -99,6 +102,17 @@ function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readon
   return [
     `spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`,
   ];
+}
+
+/** An entry that the members have already is not refused, as that would freeze their objects: the state is Unsafe. */
+function refusedUnsafe(facts: Facts): readonly string[] {
+  const named = refusedFollow(facts).join();
+  return unsafeEntries(facts.spec.config)
+    .filter((entry) => !isRolledOut(entry, facts.observed))
+    .filter(({ line }) => !named.includes(`spec.config.${line.split(' ')[0]} `))
+    .map(
+      ({ key, name }) => `spec.config.${key} ${unsafeByName(name)?.effect}, which can lose data: remove it`,
+    );
 }
 
 const isOrdinalBelow = (value: number, size: number): boolean =>

@@ -1,4 +1,5 @@
 /** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
+
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { errant } from './errant.ts';
@@ -40,6 +41,7 @@ import { asleep, awake, fallingAsleep, startingToSleep, waking } from './sleepin
 import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
+import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
 
 /**
@@ -119,12 +121,14 @@ export const rules: readonly Rule[] = [
   // every member that stays is steady: one planned change at a time
   waking, // the clients still come through the doorbell: that ends first
   initializing, // spec.initSql runs: do not interrupt it
+  keepingUnloggedWrites, // a setting has kept writes from the other members: keep the primary until the user has saved them
   scalingDown, // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
   scalingUp, // more members: add them, after the rollout of a new image
   haltingRollout, // a new pod's sidecar is not ready: replace no further pod
   rollingOut, // outdated pods: replace the secondaries one by one, the primary last
   awaitingRevision, // which pods are outdated is not known yet: wait
+  refusingUnsafeSuccessor, // spec.primary names a member that may skip writes: wait
   switchingOver, // spec.primary names another member: switch over
   newSpec, // this pass applies a new spec: say so, and look again
 
@@ -135,6 +139,7 @@ export const rules: readonly Rule[] = [
   storageDegraded, // the volume of a secondary is full or fails: the same
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   unreadySidecars, // a sidecar keeps its member from the read Service: name it
+  unsafe, // a member has a setting that can lose writes: name it and the way out
   following, // spec.follow: tell how the channel is, or what the promotion waits for
   startingToSleep, // no client has come for spec.sleep.afterIdle: note it
   healthy, // nothing is left to do

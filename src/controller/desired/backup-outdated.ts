@@ -1,9 +1,11 @@
 /** What has happened since the last backup that a replay of the binary log would not reproduce. Only another backup helps, so one is due at once. */
+
 import type { Mysql } from '../../api/mysql.ts';
 import type { ArchiveRecord } from '../../backup/status/record.ts';
 import { unsafeSince } from '../../backup/status/unsafe.ts';
 import { whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Good } from './backup-due.ts';
+import { unsafeSetting } from './unlogged-writes.ts';
 
 export interface Outdated {
   /** Names the Job, together with the backup. It must stay the same from one reconcile to the next. */
@@ -29,6 +31,6 @@ const unsafeTransaction: Cause = (_, good, record) => {
   );
 };
 
-const CAUSES: readonly Cause[] = [unsafeTransaction];
+const CAUSES: readonly Cause[] = [unsafeSetting, unsafeTransaction];
 
 export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];

@@ -1,4 +1,5 @@
 /** What the observations mean, in the words that the rules ask for. Derived once in each look. */
+
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
@@ -23,6 +24,7 @@ import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
 import { withEndNoted } from './preferred-starter.ts';
 import { type Protection, protectionOf } from './protection.ts';
 import { type Restore, restoreOf } from './restore.ts';
+import { type Settings, settingsOf } from './settings.ts';
 import { type Standing, standingOf, transactionsOf } from './standing.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
@@ -87,6 +89,7 @@ export interface Facts {
   /** What the status tells of the volumes. */
   readonly storage: MysqlStatus['storage'];
   readonly tables: Tables;
+  readonly settings: Settings;
   /** Undefined: no restore is asked for, or it is done. */
   readonly restore: Restore | undefined;
   readonly pendingJobs: readonly PendingJob[];
@@ -184,6 +187,7 @@ export function factsOf(observed: Observed): Facts {
       members.map(({ name }) => name),
     ),
     tables,
+    settings: settingsOf(observed),
     restore: restoreOf(observed, pendingJobs),
     pendingJobs,
     users: usersOf(observed, primary),

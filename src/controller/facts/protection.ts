@@ -15,6 +15,7 @@ import { shortfallOf } from './missing-writes.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
 import { type Run, runOf } from './runs.ts';
 import { sentence } from './sentence.ts';
+import { troubleWithSettings } from './settings.ts';
 import type { Written } from './written.ts';
 
 type BackupStatus = NonNullable<MysqlStatus['backup']>;
@@ -99,6 +100,8 @@ function judged(
   const trouble =
     (archive && troubleWith(archive, status)) ?? (good && obstacleToRestore(good, observed, archive?.record));
   if (trouble) return { holds: false, ...trouble };
+  const unlogged = troubleWithSettings(observed, good);
+  if (unlogged) return { holds: false, ...unlogged };
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (shortfall) return shortfall;

@@ -103,6 +103,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
   'FullOutage',
   'Errant',
   'TablesDiffer',
+  'Unsafe',
   'InitSqlFailed',
   'StorageDegraded',
   'FollowBroken',

@@ -42,6 +42,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(sleep ? { sleep } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),
     ...(facts.tables.record ? { differingTables: facts.tables.record } : {}),
+    ...(facts.settings.status ? { settings: facts.settings.status } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),
     ...(facts.pendingJobs.length > 0 ? { pendingJobs: [...facts.pendingJobs] } : {}),

@@ -26,3 +26,18 @@ apply_config() {
   config_tried=$stamp config_done='' config_next_try=$((SECONDS + config_pause)); double config_pause
   bash "$SCRIPTS/reconfigure.sh" "$stamp" >"$RUN/config.outcome" & config_pid=$!
 }
+
+# Notifies the operator when SQL has changed a setting that it judges (src/mysql/settings.ts)
+replica=slave; ! at_least 8.0.26 || replica=replica
+settings_query="SELECT CRC32(CONCAT_WS(',', @@global.binlog_error_action, @@global.binlog_format, @@global.default_storage_engine, @@global.gtid_mode,"
+settings_query+=" @@global.init_connect, @@global.init_$replica, @@global.${replica}_exec_mode, @@global.${replica}_type_conversions, @@global.sync_binlog,"
+settings_query+=" @@global.innodb_flush_log_at_trx_commit, @@global.innodb_doublewrite, @@global.innodb_checksum_algorithm, @@global.innodb_log_checksums,"
+settings_query+=" @@global.innodb_log_compressed_pages, @@global.slow_query_log, @@global.general_log))"
+! at_least 8.0.0 || settings_query+=", (SELECT SUM(CRC32(CONCAT(VARIABLE_NAME, VARIABLE_VALUE))) FROM performance_schema.persisted_variables),
+  (SELECT SUM(CRC32(FILTER_RULE)) FROM performance_schema.replication_applier_global_filters),
+  (SELECT SUM(CRC32(FILTER_RULE)) FROM performance_schema.replication_applier_filters WHERE FILTER_RULE <> 'mysql.%')"
+settings_query=${settings_query//$'\n'/ }
+watch_settings() {
+  [ "$state" != DOWN ] && [ "$tick" = 0 ] && ask "$settings_query;" && [[ $row = [0-9]* ]] || return
+  publish settings "$row" "${published[settings]-}" # no news the first time
+}

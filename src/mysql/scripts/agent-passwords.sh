@@ -35,3 +35,34 @@ set_accounts() { # returns 2 when a backup holds its lock: try again later
   [ -z "$trouble" ] || { say "accounts not set: $trouble"; return 1; }
   say "accounts set again: the Secret has changed"
 }
+
+# Publishes `root`: ok, denied or missing (src/controller/decide/root-warnings.ts). It tries the Secret's password whenever an account may have changed
+account_counters="SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_user', 'Com_create_user', 'Com_drop_user', 'Com_rename_user', 'Com_set_password');"
+root_pid='' root_seen='' root_tried=''
+check_root() {
+  local now=$client_pid$taken
+  [ "$state" = ONLINE ] && [ "$tick" = 0 ] && reap root_pid || return
+  case $code in
+    '') ;;
+    0) publish root ok "${published[root]-}" ;; # no news the first time
+    3) publish root denied news ;;
+    4) publish root missing news ;;
+    *) root_tried='' ;;
+  esac
+  [ -z "$rotate_pid" ] && ask "$account_counters SELECT 'end';" && [[ $row = Com_* ]] || return
+  while [[ $row = Com_* ]]; do now+=$row; read -r -t 2 row <&8 || { disconnect; return; }; done
+  # a statement counts when it begins, so its effect may show only in the next look
+  [ "$now" = "$root_seen" ] || { root_seen=$now; return; }
+  [ "$now" = "$root_tried" ] || { root_tried=$now; try_root & root_pid=$!; }
+}
+try_root() { # over TCP, as the socket leads to root@localhost. With a database that cannot exist, no session begins that would count for spec.sleep
+  local file=$CREDENTIALS/user-root-password
+  [ -e "$file" ] || file=$CREDENTIALS/root-password
+  [ "$(brief_sql -e "SELECT COUNT(*) FROM mysql.user WHERE User = 'root' AND Host = '%'")" != 0 ] || return 4
+  case $(timeout 10 "$MYSQL" --defaults-file=<(printf '[client]\nuser=root\npassword=%s\n' "$(quoted "$(<"$file")")") \
+    --default-character-set=utf8mb4 --host=127.0.0.1 --port="$PORT" --database='none ' --execute='' 2>&1) in
+    *'ERROR 1102 '* | *'ERROR 1049 '* | *'ERROR 1044 '*) return 0 ;;
+    *'ERROR 1045 '* | *'ERROR 1862 '* | *'ERROR 3118 '*) return 3 ;;
+    *) return 1 ;;
+  esac
+}

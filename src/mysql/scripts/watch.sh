@@ -47,6 +47,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   trigger_archive
   manage_events
   apply_config
+  watch_settings
   align_peers
   run_init_sql
   manage_storage
@@ -58,6 +59,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   flush_published
   notify_operator
   rotate_passwords
+  check_root
   reload_tls
   warm_auth_cache
   await_tick

@@ -1,4 +1,5 @@
 /** The guards of every area. When no test notices that one is gone, either a test is missing or the guard does nothing. */
+
 import { apiWrites } from './areas/api-writes.ts';
 import { archive } from './areas/archive.ts';
 import { backups } from './areas/backups.ts';
@@ -14,6 +15,7 @@ import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
 import { routing } from './areas/routing.ts';
+import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
 import { starts } from './areas/starts.ts';
@@ -26,6 +28,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 export const guards: readonly Guard[] = [
   ...followers,
   ...sleep,
+  ...settings,
   ...shutdown,
   ...cloudRole,
   ...apiWrites,

@@ -1,0 +1,20 @@
+/** Whether root gets in with the password of its Secret. Each member's agent tries it (src/mysql/scripts/agent-passwords.sh); older agents do not tell. */
+import { secretName } from '../../api/names.ts';
+import type { Facts } from '../facts/facts.ts';
+import { names } from './sentences.ts';
+
+export function rootWarnings({ name, spec, members }: Facts): readonly string[] {
+  const secret = `the Secret ${spec.credentialsSecret ?? secretName(name)}`;
+  const on = (outcome: string): string =>
+    names(members.filter(({ answer }) => answer?.agent?.root === outcome));
+  const [missing, denied] = [on('missing'), on('denied')];
+  const policy = "If MySQL has refused to set a password, as validate_password may, the pod's log says so.";
+  return [
+    ...(missing ? [`root@% is missing on ${missing}. Each start creates it from ${secret}. ${policy}`] : []),
+    ...(denied
+      ? [
+          `root@% cannot log in on ${denied} with the password in ${secret}, which each start sets again. To change it, change root-password there. ${policy}`,
+        ]
+      : []),
+  ];
+}

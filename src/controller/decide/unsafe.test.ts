@@ -1,0 +1,216 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../../../test/support/cluster.ts';
+import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import type { ServerSettings } from '../../mysql/settings.ts';
+import { outdatedBy } from '../desired/backup-outdated.ts';
+import { configDigest } from '../desired/config-digest.ts';
+import { factsOf } from '../facts/facts.ts';
+import { statusOf } from '../report/status.ts';
+import { decide } from './decide.ts';
+
+const SAFE: ServerSettings = { running: {}, persisted: {}, binlog: { running: {}, isComplete: true } };
+const FILTER = { binlog_ignore_db: 'audit' };
+const FILTERING: ServerSettings = { ...SAFE, binlog: { running: FILTER, isComplete: false } };
+const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
+
+/** One reconcile, whose status the cluster keeps. `said`: of all members, or by ordinal. */
+function pass(
+  cluster: ClusterBuilder,
+  said: ServerSettings | readonly ServerSettings[] = SAFE,
+  agent: MemberAnswer['agent'] = {},
+) {
+  const observed = cluster.observed();
+  const config = `${configDigest(observed.mysql.spec)} applied`;
+  const reports = observed.reports.map((report, ordinal) => ({
+    ...report,
+    settings: 'running' in said ? said : (said[ordinal] ?? SAFE),
+    agent: { config, ...agent },
+  }));
+  const facts = factsOf({ ...observed, reports });
+  const verdict = decide(facts, settings);
+  const status = statusOf(facts, verdict, []);
+  cluster.status({ settings: status.settings ?? {} });
+  const moves = steps(verdict).filter((step) => /setPrimary|delete Pod|leave/.test(step));
+  return { ...verdict, facts, status, moves };
+}
+const reasonOf = (status: MysqlStatus, type: string): string => {
+  const condition = conditionOf(status, type);
+  return `${condition?.status} ${condition?.reason}`;
+};
+
+describe('an entry of spec.config that loses writes', () => {
+  test('is refused for a new Mysql and as a change, and reaches no member', () => {
+    const { configMap, statefulSet } = aCluster().observed().children;
+    const changed = aCluster()
+      .online()
+      .child('configMap', () => configMap)
+      .child('statefulSet', () => statefulSet)
+      .spec({ config: FILTER });
+    const fresh = aCluster({ config: FILTER })
+      .replicas(undefined)
+      .child('configMap', () => undefined);
+    for (const cluster of [changed, fresh]) {
+      const { state, message, actions } = pass(cluster);
+      assert.equal(state, 'Invalid');
+      assert.match(message, /^spec.config.binlog_ignore_db keeps writes out of the binary log.*remove it\.$/);
+      assert.ok(actions.every((action) => action.do === 'annotate'));
+    }
+  });
+
+  test('that the members have already makes it Unsafe, and freezes no object', () => {
+    const cluster = aCluster({ config: FILTER })
+      .online()
+      .child('configMap', () => undefined);
+    const { state, message, status, actions } = pass(cluster, FILTERING);
+    assert.equal(state, 'Unsafe');
+    assert.match(
+      message,
+      /spec.config.binlog_ignore_db .*remove it.*checksum.*export.*accept-unlogged-writes/,
+    );
+    assert.deepEqual(
+      ['Ready', 'Available', 'Degraded'].map((type) => reasonOf(status, type)),
+      ['False Unsafe', 'True PrimaryWritable', 'True Unsafe'],
+    );
+    assert.ok(actions.some((action) => 'kind' in action && action.kind === 'ConfigMap'));
+  });
+
+  test('does not keep a group from starting again', () => {
+    const outage = (config = {}) => aCluster({ config }).offline(0).offline(1).offline(2).bootstrapped();
+    const { state, bootstrap } = pass(outage(FILTER), FILTERING);
+    assert.equal(state, pass(outage()).state);
+    assert.equal(bootstrap?.member, 'db-0');
+  });
+
+  test('counts although no server shows it', () => {
+    const { state, moves } = pass(aCluster({ config: { binlog_do_db: '' }, primary: 1 }).online());
+    assert.deepEqual([state, moves], ['Unsafe', []]);
+  });
+});
+
+describe('after writes may have bypassed the binary log', () => {
+  const PLANS: Record<string, (cluster: ClusterBuilder) => ClusterBuilder> = {
+    'a switchover': (cluster) => cluster.spec({ primary: 1 }),
+    'a rollout': (cluster) => cluster.pod(0, { outdated: true }),
+    'a scale-down': (cluster) => cluster.spec({ size: 2 }),
+  };
+  for (const [name, plan] of Object.entries(PLANS))
+    test(`${name} waits, also once the setting is gone, until the user accepts it`, () => {
+      const cluster = plan(aCluster().online());
+      for (const said of [FILTERING, SAFE]) {
+        const { state, moves } = pass(cluster, said);
+        assert.deepEqual([state, moves], ['Unsafe', []]);
+      }
+      assert.equal(pass(cluster.annotated(ACCEPTED)).moves.length, 1);
+    });
+
+  test('the annotation goes only after the status has let go', () => {
+    const cluster = aCluster().online().annotated(ACCEPTED);
+    const drops = (said: ServerSettings) =>
+      pass(cluster, said).actions.some((one) => one.do === 'annotate' && one.target.kind === 'Mysql');
+    assert.deepEqual([FILTERING, FILTERING, SAFE, SAFE].map(drops), [false, false, false, true]);
+    assert.equal(pass(cluster.annotated({})).state, 'Healthy');
+  });
+
+  test('a single member is cured by its restart, but does not grow unasked', () => {
+    const cluster = aCluster({ size: 1 }).online().pod(0, { outdated: true });
+    assert.deepEqual(pass(cluster, FILTERING).moves, ['delete Pod/db-0']);
+    assert.equal(pass(cluster.pod(0, { outdated: false })).state, 'Healthy');
+    assert.equal(pass(cluster.spec({ size: 3 })).state, 'Unsafe');
+  });
+
+  test('a filter for a database that does not exist holds nothing back', () => {
+    const idle = { ...SAFE, binlog: { running: FILTER, isComplete: true } };
+    const cluster = aCluster({ config: FILTER }).online();
+    assert.equal(pass(cluster, idle).state, 'Unsafe');
+    assert.equal(pass(cluster.spec({ config: {} }).pod(0, { outdated: true }), idle).moves.length, 1);
+  });
+
+  test('a filter stays known while the server cannot tell', () => {
+    const cluster = aCluster({ size: 1 }).online();
+    const { status } = pass(cluster, FILTERING);
+    assert.deepEqual(pass(cluster, { ...SAFE, binlog: undefined }).status.settings, status.settings);
+    assert.deepEqual(pass(cluster.silent(0)).status.settings, status.settings);
+  });
+});
+
+describe('Protected', () => {
+  const good = { name: 'earlier', time: secondsAgo(60), bytes: 1, seconds: 1 };
+  const backedUp = (size: number) =>
+    aCluster({ size, backup: { store: { bucket: 'b' }, continuous: false } })
+      .online()
+      .status({ backup: { lastSuccessfulBackup: good } });
+  const protection = (cluster: ClusterBuilder, said?: ServerSettings) =>
+    pass(cluster, said).facts.protection.reason;
+
+  test('is False while writes may bypass the log, and then until a later backup', () => {
+    const cluster = backedUp(1);
+    assert.equal(protection(cluster), 'Fresh');
+    assert.equal(protection(cluster, FILTERING), 'UnloggedWrites');
+    assert.equal(protection(cluster), 'BackupOutdated');
+    assert.ok(outdatedBy(cluster.observed().mysql, good, undefined));
+    const later = { ...good, time: secondsAgo(0) };
+    assert.equal(protection(cluster.status({ backup: { lastSuccessfulBackup: later } })), 'Fresh');
+  });
+
+  test('stays False while a backup may come from a member that lacks rows', () => {
+    const cluster = backedUp(3);
+    pass(cluster, FILTERING);
+    assert.equal(protection(cluster), 'UnloggedWrites');
+    assert.equal(protection(cluster.annotated(ACCEPTED)), 'BackupOutdated');
+  });
+
+  test('stays False while no member runs', () => {
+    const cluster = backedUp(1);
+    pass(cluster, { ...SAFE, persisted: { binlog_error_action: 'IGNORE_ERROR' } });
+    assert.equal(protection(cluster.spec({ size: 0 }).replicas(0).noted(1)), 'UnloggedWrites');
+  });
+});
+
+describe('a setting that SQL has made', () => {
+  const idempotent = { replica_exec_mode: 'IDEMPOTENT' };
+  const said = [
+    SAFE,
+    { ...SAFE, running: idempotent, persisted: { ...idempotent, slave_exec_mode: 'IDEMPOTENT' } },
+  ];
+
+  test('is named once with its member and the way out, and ends by that', () => {
+    const cluster = aCluster().online();
+    const { state, message } = pass(cluster, said);
+    assert.equal(state, 'Unsafe');
+    assert.match(
+      message,
+      /^On db-1, replica_exec_mode = IDEMPOTENT .*RESET PERSIST replica_exec_mode; SET GLOBAL/,
+    );
+    assert.doesNotMatch(message, /slave/);
+    assert.equal(pass(cluster).state, 'Healthy');
+  });
+
+  test('keeps its member from being made the primary', () => {
+    assert.deepEqual(pass(aCluster({ primary: 1 }).online(), said).moves, []);
+    assert.equal(pass(aCluster({ primary: 2 }).online(), said).moves.length, 1);
+  });
+
+  test('is named for a member that it keeps out of the group', () => {
+    const cluster = aCluster().inView('v', [1, 2], { primary: 1 }).offline(0);
+    const { state, message } = pass(cluster, [{ ...SAFE, persisted: { binlog_format: 'MIXED' } }]);
+    assert.equal(state, 'Joining');
+    assert.match(message, /On db-0, binlog_format = MIXED .*RESET PERSIST binlog_format/);
+  });
+});
+
+test('trades of durability, a closed log and a root that differs are named beside Healthy', () => {
+  const cluster = aCluster({ size: 1, config: { 'slow-query-log': 1 } }).online();
+  const running = { sync_binlog: '0', innodb_doublewrite: 'ON', slow_query_log: '0', general_log: '0' };
+  const { state, message } = pass(cluster, { ...SAFE, running }, { root: 'denied' });
+  assert.equal(state, 'Healthy');
+  assert.match(
+    message,
+    /slow_query_log on, but it is off on db-0.*With sync_binlog = 0 on db-0.*root@% cannot log in/,
+  );
+  assert.doesNotMatch(message, /general_log/);
+  assert.match(pass(cluster, SAFE, { root: 'missing' }).message, /root@% is missing on db-0.*db-credentials/);
+  assert.doesNotMatch(pass(cluster).message, /root/);
+});

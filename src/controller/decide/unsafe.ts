@@ -1,0 +1,97 @@
+/** A member has a setting that can lose writes. It keeps serving: only the user knows which rows are right, and what the setting was for. */
+import { ANNOTATION } from '../../api/names.ts';
+import { identityOf } from '../../kubernetes/cluster.ts';
+import { unsafeByName } from '../../mysql/unsafe.ts';
+import type { Action } from '../actions/action.ts';
+import type { Facts } from '../facts/facts.ts';
+import { type Finding, harmOf, isSame } from '../facts/settings.ts';
+import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
+import { following } from './following.ts';
+import { notWritable, storageDegraded } from './not-writable.ts';
+import { names } from './sentences.ts';
+
+const isHeld = ({ settings, size, members }: Facts): boolean =>
+  settings.membersMayDiffer !== undefined && !settings.isAccepted && Math.max(size, members.length) > 1;
+
+/** Rows that bypassed the binary log are on one member. Switchovers, rollouts and scaling wait, as their rules come later. */
+export const keepingUnloggedWrites: Rule = (facts) =>
+  facts.group && isHeld(facts) ? concluding(facts) : undefined;
+
+/** `spec.primary` names a member that may have skipped writes. A rollout is not held back: it is what removes the setting. */
+export const refusingUnsafeSuccessor: Rule = (facts) => {
+  const { preferredPrimary: target, primary, settings } = facts;
+  const mayLackRows = settings.findings.some(
+    (finding) => finding.member === target?.name && harmOf(finding) === 'skipped',
+  );
+  return primary && target !== primary && mayLackRows
+    ? concluding(facts, `The switchover to ${target?.name} waits.`)
+    : undefined;
+};
+
+export const unsafe: Rule = (facts) => {
+  const { group, settings, observed } = facts;
+  if (!group) return undefined;
+  if (unsafeSentences(facts).length > 0) return concluding(facts);
+  // the next reconcile removes the annotation
+  return settings.isAccepted && observed.mysql.status?.settings?.membersMayDiffer
+    ? { state: 'Unsafe', message: 'Every write is in the binary log again.', transitional: true }
+    : undefined;
+};
+
+/** Not before the status has let go of the difference, or it would hold the primary again. */
+export const dropAcceptance = ({ settings, observed: { mysql } }: Facts): readonly Action[] =>
+  settings.isAccepted && !settings.membersMayDiffer && !mysql.status?.settings?.membersMayDiffer
+    ? [
+        {
+          do: 'annotate',
+          target: identityOf('Mysql', mysql),
+          annotations: { [ANNOTATION.acceptUnloggedWrites]: null },
+        },
+      ]
+    : [];
+
+/** What keeps clients from their data comes first. */
+function concluding(facts: Facts, ...more: readonly string[]): Conclusion {
+  const other = firstOf([notWritable, storageDegraded, following], facts);
+  return other && other.state !== 'Following'
+    ? other
+    : { state: 'Unsafe', message: [...unsafeSentences(facts), ...more].join(' '), transitional: false };
+}
+
+/** Each setting with its way out, and what may differ already. */
+export function unsafeSentences(facts: Facts): readonly string[] {
+  const { findings, entries } = facts.settings;
+  const ofSql = findings.filter((one) => one.persisted || !entries.some((entry) => isSame(entry, one)));
+  const alike = Map.groupBy(ofSql, ({ name, value, persisted }) => `${name} ${value} ${persisted}`);
+  return [
+    ...entries.map(({ key, name }) => `spec.config.${key} ${unsafeByName(name)?.effect}: remove it.`),
+    ...[...alike.values()].flatMap(sentenceFor),
+    ...([...findings, ...entries].some((one) => harmOf(one) === 'skipped')
+      ? ['Members may differ already: kubectl mysql checksum compares them.']
+      : []),
+    ...(isHeld(facts) ? [whileHeld(facts)] : []),
+  ];
+}
+
+function sentenceFor(alike: readonly Finding[]): readonly string[] {
+  const [first] = alike;
+  const unsafe = first && unsafeByName(first.name);
+  if (!unsafe) return [];
+  const { name, value, persisted } = first;
+  const members = names(alike.map(({ member = '' }) => ({ name: member })));
+  const steps = [
+    ...(persisted ? [`RESET PERSIST ${name}`] : []),
+    ...(unsafe.isDynamic ? [`SET GLOBAL ${name} = DEFAULT`] : []),
+  ];
+  const wayOut = [
+    ...(steps.length > 0 ? [`Run ${steps.join('; ')} there.`] : []),
+    ...(unsafe.isDynamic ? [] : [`${persisted ? 'Then it' : 'It'} ends with the next restart.`]),
+  ];
+  return [`On ${members}, ${name} = ${value} ${unsafe.effect}.`, ...wayOut];
+}
+
+const whileHeld = ({ name, primary, settings }: Facts): string =>
+  `Rows that ${settings.membersMayDiffer} kept out of the binary log are only on the member that was the primary then, so a failover hides them. ` +
+  `Switchovers, rollouts and scaling wait. Stop those writes, compare the members with kubectl mysql checksum ${name}, and save the databases that differ` +
+  ` from ${primary?.name ?? 'the primary'} with kubectl mysql export. Then annotate with ${ANNOTATION.acceptUnloggedWrites}: "true", and import them once the state is Healthy.` +
+  ' What you have not saved may be lost.';

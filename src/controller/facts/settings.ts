@@ -1,0 +1,141 @@
+/**
+ * Settings that can lose writes (src/mysql/unsafe.ts), as the servers report them. The status keeps what a member has said last, and that writes may
+ * have bypassed the binary log: removing the setting does not bring those to the other members, nor into a backup.
+ */
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION, podName } from '../../api/names.ts';
+import type { ProtectionReason } from '../../api/reasons.ts';
+import { shorten } from '../../api/shorten.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import { type Entry, unsafeEntries } from '../../mysql/options.ts';
+import { BINLOG_OPTIONS, type ServerSettings } from '../../mysql/settings.ts';
+import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/unsafe.ts';
+import type { Good } from '../desired/backup-due.ts';
+import { configDigest } from '../desired/config-digest.ts';
+import { unloggedAfter } from '../desired/unlogged-writes.ts';
+import type { Observed } from '../observe/observed.ts';
+import { configOn } from './config.ts';
+import { notedMembers } from './membership.ts';
+
+type Status = NonNullable<MysqlStatus['settings']>;
+export type Finding = NonNullable<Status['unsafe']>[number];
+
+export interface Settings {
+  readonly status: Status | undefined;
+  readonly findings: readonly Finding[];
+  /** Unsafe entries of spec.config that the members have been given. */
+  readonly entries: readonly Entry[];
+  /** The setting by which members may have different rows, until the user accepts that and no member has it any more. */
+  readonly membersMayDiffer: string | undefined;
+  readonly isAccepted: boolean;
+  /** The setting because of which no backup is known to restore every write. */
+  readonly unprotectedBy: string | undefined;
+}
+
+/** Characters of a value that the status keeps. */
+const LONGEST = 100;
+
+export const harmOf = ({ name }: { readonly name: string }): Harm | undefined => unsafeByName(name)?.harm;
+
+/** An earlier operator has accepted it. The StatefulSet tells that too, or a deleted ConfigMap would never come back. */
+export function isRolledOut({ line }: Entry, { mysql, children }: Observed): boolean {
+  const template = children.statefulSet?.spec?.template;
+  return (
+    children.configMap?.data?.['my.cnf']?.split('\n').includes(line) ||
+    (template !== undefined && configOn(template) === configDigest(mysql.spec))
+  );
+}
+
+export function settingsOf(observed: Observed): Settings {
+  const { mysql, children, reports, sleepNote, at } = observed;
+  const before = mysql.status?.settings ?? {};
+  const set = children.statefulSet;
+  const size = set?.spec?.replicas || (notedMembers(set) ?? sleepNote?.members ?? 0);
+  const members = Array.from({ length: size }, (_, ordinal) => {
+    const name = podName(mysql.metadata.name, ordinal);
+    const report = reports.find((one) => one.name === name);
+    const said = report?.answered ? report.settings : undefined;
+    const earlier = (before.unsafe ?? []).filter(({ member }) => member === name);
+    return { said, findings: said ? findingsOn(name, said, earlier) : earlier };
+  });
+  const findings = members.flatMap((member) => member.findings);
+  const entries = unsafeEntries(mysql.spec.config).filter((entry) => isRolledOut(entry, observed));
+  // no server shows an empty filter, and one that sleeps shows nothing
+  const unseen = entries.filter((entry) => !findings.some((finding) => isSame(finding, entry)));
+  const bypassing = [
+    ...members.flatMap(({ said, findings }) => findings.filter((finding) => isBypassing(finding, said))),
+    ...unseen,
+  ].find((one) => harmOf(one) === 'unlogged');
+  const isAccepted = ANNOTATION.acceptUnloggedWrites in (mysql.metadata.annotations ?? {});
+  const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
+  const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
+  // a backup comes from one member
+  const cause = (all: readonly { name: string }[], mayDiffer: string | undefined): string | undefined =>
+    all.find(breaksRestores)?.name ?? (size > 1 ? mayDiffer : undefined);
+  const unprotectedBy = cause([...findings, ...entries], membersMayDiffer);
+  const hasEnded = !unprotectedBy && cause(before.unsafe ?? [], before.membersMayDiffer);
+  const unloggedUntil = hasEnded ? timestamp(at) : before.unloggedUntil;
+  const unsafe = [
+    ...findings,
+    ...unseen.map(({ name, value }) => ({ name, value: shorten(value, LONGEST) })),
+  ];
+  const status = {
+    ...(unsafe.length > 0 && { unsafe }),
+    ...(membersMayDiffer && { membersMayDiffer }),
+    ...(unloggedUntil && { unloggedUntil }),
+  };
+  return {
+    status: Object.keys(status).length > 0 ? status : undefined,
+    findings,
+    entries,
+    membersMayDiffer,
+    isAccepted,
+    unprotectedBy,
+  };
+}
+
+export const isSame = (a: { readonly name: string }, b: { readonly name: string }): boolean =>
+  currentName(a.name) === currentName(b.name);
+
+const breaksRestores = (setting: { readonly name: string }): boolean =>
+  harmOf(setting) === 'unlogged' || harmOf(setting) === 'unreplayable';
+
+/** It is in effect, and has something to act on. */
+function isBypassing({ name }: Finding, said: ServerSettings | undefined): boolean {
+  if (BINLOG_OPTIONS.includes(name)) return said?.binlog?.isComplete === false;
+  const value = said?.running[name];
+  return value !== undefined && isUnsafe(name, value);
+}
+
+function findingsOn(member: string, said: ServerSettings, earlier: readonly Finding[]): readonly Finding[] {
+  const unsafeIn = (values: ServerSettings['running']): readonly Finding[] =>
+    Object.entries(values)
+      .filter(([name, value]) => isUnsafe(name, value))
+      .map(([name, value]) => ({ member, name, value: shorten(value, LONGEST) }));
+  const all = [
+    ...unsafeIn(said.persisted).map((finding) => ({ ...finding, persisted: true })),
+    ...unsafeIn(said.running),
+    ...(said.binlog
+      ? unsafeIn(said.binlog.running)
+      : earlier.filter(({ name }) => BINLOG_OPTIONS.includes(name))),
+  ];
+  // SET PERSIST writes a variable under its old name, too
+  return all
+    .sort((a, b) => a.name.localeCompare(b.name))
+    .filter((finding, index) => all.findIndex((one) => isSame(one, finding)) === index);
+}
+
+/** For the condition Protected. */
+export function troubleWithSettings(
+  observed: Observed,
+  good: Good,
+): { readonly reason: ProtectionReason; readonly message: string } | undefined {
+  const { unprotectedBy, status } = settingsOf(observed);
+  if (unprotectedBy)
+    return {
+      reason: 'UnloggedWrites',
+      message: `Because of ${unprotectedBy}, a restore may lack writes. The condition Ready says what to do while the members run; a new backup follows.`,
+    };
+  const outdated = good && unloggedAfter(status?.unloggedUntil, good);
+  return outdated && { reason: 'BackupOutdated', message: `${outdated.message} The next backup is due now.` };
+}

@@ -1,0 +1,47 @@
+/** Guards: settings that can lose writes. */
+import type { Guard } from './guard.ts';
+
+const killers = ['src/controller/decide/unsafe.test.ts'];
+
+export const settings: readonly Guard[] = [
+  {
+    name: 'unsafe-refused',
+    against: 'a filter of the binary log reaches the members',
+    file: 'src/controller/decide/invalid.ts',
+    find: '    ...refusedUnsafe(facts),\n',
+    replace: '',
+    killers,
+  },
+  {
+    name: 'unlogged-keeps-primary',
+    against: 'a planned change moves the primary away from rows that only it has',
+    file: 'src/controller/decide/unsafe.ts',
+    find: 'facts.group && isHeld(facts)',
+    replace: 'false',
+    killers,
+  },
+  {
+    name: 'unlogged-remembered',
+    against: 'removing the setting lets the primary move, although the members still differ',
+    file: 'src/controller/facts/settings.ts',
+    find: 'before.membersMayDiffer ?? ',
+    replace: '',
+    killers,
+  },
+  {
+    name: 'unsafe-successor',
+    against: 'a member that skips writes is made the primary',
+    file: 'src/controller/decide/unsafe.ts',
+    find: ' && mayLackRows',
+    replace: ' && false',
+    killers,
+  },
+  {
+    name: 'unlogged-unprotected',
+    against: 'Protected is True while writes bypass the binary log',
+    file: 'src/controller/facts/settings.ts',
+    find: '  if (unprotectedBy)\n',
+    replace: '  if (false)\n',
+    killers,
+  },
+];
