@@ -84,6 +84,19 @@ describe('a member', { skip: noMysqld || without('current names of variables', '
     assert.equal((await answer()).settings?.binlog?.isComplete, false);
   });
 
+  test('tells of a filter on the channel of a follower, except for the operator’s own', async () => {
+    const filtered = async (tables: string) => {
+      await pod.sql(
+        `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = (${tables}) FOR CHANNEL 'follow'`,
+      );
+      return (await answer()).settings?.running.replicate_wild_ignore_table;
+    };
+    await pod.sql("CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'none' FOR CHANNEL 'follow'");
+    assert.equal(await filtered("'mysql.%'"), undefined);
+    assert.match((await filtered("'mysql.%', 'app.%'")) ?? '', /app\.%/);
+    await pod.sql("RESET REPLICA ALL FOR CHANNEL 'follow'");
+  });
+
   test('tells what SQL has set, and notifies the operator of it', async () => {
     await answer(({ agent }) => agent?.settings);
     for (const [statement, holds] of [
