@@ -13,6 +13,7 @@ import { canSwitchTo, switchingOver } from './switching-over.ts';
 export const leavingBlockedPrimary: Rule = (facts) => {
   const { primary, preferredPrimary: target, members } = facts;
   if (!primary?.pod || primary.deleting || !target || target.ordinal === primary.ordinal) return undefined;
+  if (facts.settings.keepsPrimary) return undefined;
   const others = members.filter(({ ordinal }) => ordinal !== primary.ordinal);
   const canCarryOn = others.length >= 2 && others.every(({ steady, blocker }) => steady && !blocker);
   if (!canCarryOn || !canSwitchTo(facts, target)) return undefined;

@@ -106,6 +106,19 @@ describe('after writes may have bypassed the binary log', () => {
       assert.equal(pass(cluster.annotated(ACCEPTED)).moves.length, 1);
     });
 
+  test('a primary that is blocked stays, too', () => {
+    const blocked = (said: ServerSettings) => {
+      const observed = aCluster({ primary: 1 }).online().observed();
+      const reports = observed.reports.map((report, ordinal) => ({
+        ...report,
+        settings: said,
+        agent: { blocker: ordinal === 0 ? 'DiskFull' : 'none' },
+      }));
+      return decide(factsOf({ ...observed, reports }), settings).state;
+    };
+    assert.deepEqual([SAFE, FILTERING].map(blocked), ['SwitchingOver', 'NotWritable']);
+  });
+
   test('the annotation goes only after the status has let go', () => {
     const cluster = aCluster().online().annotated(ACCEPTED);
     const drops = (said: ServerSettings) =>

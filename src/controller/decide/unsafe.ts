@@ -10,12 +10,9 @@ import { following } from './following.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { names } from './sentences.ts';
 
-const isHeld = ({ settings, size, members }: Facts): boolean =>
-  settings.membersMayDiffer !== undefined && !settings.isAccepted && Math.max(size, members.length) > 1;
-
 /** Rows that bypassed the binary log are on one member. Switchovers, rollouts and scaling wait, as their rules come later. */
 export const keepingUnloggedWrites: Rule = (facts) =>
-  facts.group && isHeld(facts) ? concluding(facts) : undefined;
+  facts.group && facts.settings.keepsPrimary ? concluding(facts) : undefined;
 
 /** `spec.primary` names a member that may have skipped writes. A rollout is not held back: it is what removes the setting. */
 export const refusingUnsafeSuccessor: Rule = (facts) => {
@@ -69,7 +66,7 @@ export function unsafeSentences(facts: Facts): readonly string[] {
     ...([...findings, ...entries].some((one) => harmOf(one) === 'skipped')
       ? ['Members may differ already: kubectl mysql checksum compares them.']
       : []),
-    ...(isHeld(facts) ? [whileHeld(facts)] : []),
+    ...(facts.settings.keepsPrimary ? [whileHeld(facts)] : []),
   ];
 }
 

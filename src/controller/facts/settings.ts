@@ -28,6 +28,8 @@ export interface Settings {
   /** The setting by which members may have different rows, until the user accepts that and no member has it any more. */
   readonly membersMayDiffer: string | undefined;
   readonly isAccepted: boolean;
+  /** No planned change may move the primary. */
+  readonly keepsPrimary: boolean;
   /** The setting because of which no backup is known to restore every write. */
   readonly unprotectedBy: string | undefined;
 }
@@ -90,6 +92,7 @@ export function settingsOf(observed: Observed): Settings {
     entries,
     membersMayDiffer,
     isAccepted,
+    keepsPrimary: membersMayDiffer !== undefined && !isAccepted && Math.max(size, mysql.spec.size) > 1,
     unprotectedBy,
   };
 }

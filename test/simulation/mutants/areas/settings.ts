@@ -5,7 +5,7 @@ const killers = ['src/controller/decide/unsafe.test.ts'];
 
 export const settings: readonly Guard[] = [
   {
-    name: 'unsafe-refused',
+    name: 'unsafe-setting-refused',
     against: 'a filter of the binary log reaches the members',
     file: 'src/controller/decide/invalid.ts',
     find: '    ...refusedUnsafe(facts),\n',
@@ -16,8 +16,16 @@ export const settings: readonly Guard[] = [
     name: 'unlogged-keeps-primary',
     against: 'a planned change moves the primary away from rows that only it has',
     file: 'src/controller/decide/unsafe.ts',
-    find: 'facts.group && isHeld(facts)',
+    find: 'facts.group && facts.settings.keepsPrimary',
     replace: 'false',
+    killers,
+  },
+  {
+    name: 'unlogged-keeps-blocked-primary',
+    against: 'a waiting switchover goes ahead as soon as the primary is blocked',
+    file: 'src/controller/decide/not-writable.ts',
+    find: '  if (facts.settings.keepsPrimary) return undefined;\n',
+    replace: '',
     killers,
   },
   {
