@@ -368,7 +368,7 @@ export class World {
   async #finishUpload(): Promise<boolean> {
     const upload = this.#uploads.shift();
     if (!upload) return false;
-    await upload.work.catch(() => undefined);
+    await upload.work;
     upload.release();
     return true;
   }
@@ -446,7 +446,8 @@ export class World {
         void this.#post({ headers: nudgeHeaders(ref.namespace, ref.name, 'archive'), body: '' }),
       quiet: (work) => {
         const { promise, resolve } = Promise.withResolvers<void>();
-        this.#uploads.push({ work, release: resolve });
+        // an upload may fail before its turn
+        this.#uploads.push({ work: work.catch(() => undefined), release: resolve });
         return promise;
       },
     });
