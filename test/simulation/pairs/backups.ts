@@ -6,7 +6,7 @@ import type { Feature, Workload } from './feature.ts';
 import { BUCKET } from './oracles.ts';
 import type { Outage } from './outages.ts';
 import type { Run } from './run.ts';
-import { conditionIn, HOUR, isProtected, isStopped, MINUTE } from './site.ts';
+import { conditionIn, HOUR, isProtected, isStopped, MINUTE, mysqlIn, SECOND } from './site.ts';
 
 const WITH_ARCHIVE = { store: { bucket: BUCKET, credentialsSecret: 's3' }, schedule: '0 * * * *' };
 const WITHOUT_ARCHIVE = { ...WITH_ARCHIVE, continuous: false };
@@ -54,6 +54,14 @@ async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
   if (!run.spec.backup) run.change({ backup: WITH_ARCHIVE });
   await run.until(() => isProtected(world), 5 * MINUTE);
   const { isHibernated } = run;
+  const { isIdle } = client;
+  if (isPlanned && isProtected(world) && mysqlIn(world)?.spec.backup?.continuous === false) {
+    run.act('a backup after the last write');
+    client.isIdle = true;
+    await run.wait(30 * SECOND);
+    world.backUp(DB, 'db-backup-last');
+    await run.wait(MINUTE);
+  }
   if (isPlanned) {
     run.act('hibernate');
     run.hibernate(true);
@@ -62,6 +70,7 @@ async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
       5 * MINUTE,
     );
   }
+  client.isIdle = isIdle;
   if (!isProtected(world)) {
     run.act('no restore: it is not protected');
     return run.hibernate(isHibernated);

@@ -38,10 +38,11 @@ export class Oracles {
 
   /** Whether Protected promises now that a restore has this write. */
   isDue(write: Write, stopped = isStopped(this.#world)): boolean {
-    const backup = mysqlIn(this.#world)?.spec.backup;
+    const { backup, size } = mysqlIn(this.#world)?.spec ?? {};
     if (!backup) return false;
+    // only a sleeping Mysql without the archive has a later chance: its schedule wakes it
+    if (stopped && (size === 0 || backup.continuous !== false)) return true;
     const at = Math.max(write.at, this.#kind?.since ?? 0);
-    if (stopped && backup.continuous !== false) return true;
     const deadline = this.#deadlines.get(write) ?? restorableBy(backup, at);
     this.#deadlines.set(write, deadline);
     return this.#world.time.now >= deadline;

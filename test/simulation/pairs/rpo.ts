@@ -11,13 +11,13 @@ type Backup = NonNullable<Mysql['spec']['backup']>;
 /** Between two runs of the resync. The passing of time sends no event, so the status may learn of it that much later. */
 export const RESYNC = 5 * MINUTE;
 
-/** The agent tells of ten minutes without success, and calls once a minute. Four minutes later, the archive is late. */
+/** The agent of the first release tells of ten minutes without success, and calls once a minute. Four minutes later, the archive is late. */
 const WITH_ARCHIVE = 11 * MINUTE + 4 * MINUTE + RESYNC;
 
 /** A scheduled backup is late after an hour and twice the time of the last one. */
 const GRACE = HOUR + MINUTE + RESYNC;
 
-/** From when a restore must have a write of the time `at`. Once the members have stopped, the archive must have all at once. */
+/** From when a restore must have a write of the time `at`. That is sooner once the members have stopped (oracles.ts). */
 export function restorableBy({ continuous, schedule }: Backup, at: number): number {
   if (continuous !== false) return at + WITH_ARCHIVE;
   const next = schedule ? new Cron(schedule, { timezone: 'UTC' }).nextRun(new Date(at)) : null;

@@ -1,12 +1,31 @@
-/** The oracles notice damage that is done behind the operator's back, and the scenarios cover every pair. */
+/** A sample of ../pairs, and tests of its oracles. It stands here to share a process with the other plans. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DB } from '../plans/workloads.ts';
-import { FEATURES } from './features.ts';
-import { BUCKET } from './oracles.ts';
-import { Run } from './run.ts';
-import { pairs, scenarioOf } from './scenarios.ts';
-import { HOUR, MINUTE } from './site.ts';
+import { Random, SEED } from '../../support/random.ts';
+import { FEATURES } from '../pairs/features.ts';
+import { BUCKET } from '../pairs/oracles.ts';
+import { Run } from '../pairs/run.ts';
+import { pairs, play, scenarioOf } from '../pairs/scenarios.ts';
+import { HOUR, MINUTE } from '../pairs/site.ts';
+import { DB } from './workloads.ts';
+
+/** Each of these has lost writes, or hidden their loss. */
+const KNOWN = [
+  'pair/after/read-only,loss:own-group',
+  'pair/around/archive:archiver-away,hibernation',
+  'pair/after/no-archive,sleep:long',
+  'pair/after/standalone,growth:no-group',
+];
+const DRAWN = 2;
+
+const random = new Random(SEED);
+const all = pairs();
+for (const id of [...KNOWN, ...Array.from({ length: DRAWN }, () => random.pick(all))]) {
+  test(`${id} keeps every write, and is Protected only while a restore has them`, async () => {
+    assert.ok(all.includes(id), 'it is one of the generated scenarios');
+    assert.deepEqual(await play(scenarioOf(id)), []);
+  });
+}
 
 async function aSingleMember(spec = {}): Promise<Run> {
   const run = new Run({ size: 1, ...spec });
