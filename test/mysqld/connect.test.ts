@@ -64,7 +64,8 @@ describe('text that is not ASCII', { skip: noSite || requires('script', '--versi
     child.stdin.write(`${line}\r`);
     await shows(/ sec\).*mysql> /s);
     child.stdin.write('exit\r');
-    assert.deepEqual(await closed, [0, null], screen);
+    const [code] = await closed;
+    assert.deepEqual({ code, hasTimedOut: child.killed }, { code: 0, hasTimedOut: false }, screen);
     return screen;
   }
 

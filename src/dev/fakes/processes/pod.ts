@@ -119,10 +119,11 @@ export class PodProcesses implements Running {
     // as in an image, the server's programs are on the PATH
     const folder = dirname(this.#options.installation.mysqld);
     const PATH = folder === '.' ? process.env.PATH : `${folder}:${process.env.PATH}`;
-    // `script` gives it a terminal
     const quoted = whole.map((part) => `'${part.replaceAll("'", "'\\''")}'`).join(' ');
+    // `script` waits for all of its children, so a shell stays in between: the guard of the group must not be one of them
+    const onTerminal = ['sh', '-c', 'script -qec "$0" /dev/null; exit', quoted];
     const env = { ...this.#environment(container), PATH, TERM: process.env.TERM };
-    const child = spawnGuarded(tty ? ['script', '-qec', quoted, '/dev/null'] : whole, env, { stdin: 'pipe' });
+    const child = spawnGuarded(tty ? onTerminal : whole, env, { stdin: 'pipe' });
     const { stdin, stdout, stderr } = child;
     if (!stdin || !stdout || !stderr) throw new Error('a process without its streams');
     this.#execs.add(child);
