@@ -16,7 +16,8 @@ test('members that were given up never win, neither as a majority nor by rejoini
 }, async () => {
   await using machine = await Machine.create();
   const pods = [await machine.started(0), await machine.started(1), await machine.started(2)] as const;
-  const [survivor, ...lost] = pods;
+  // the primary is among them: a new one would number its transactions from another block, which the survivor does not reuse
+  const [lost, survivor] = [[pods[0], pods[1]], pods[2]] as const;
   const [closed = assert.fail()] = await freePorts(1);
   let isCut = false;
   const operator = operatorOf(pods, (pod) => ({
@@ -25,15 +26,14 @@ test('members that were given up never win, neither as a majority nor by rejoini
   }));
   operator.apply();
   await operator.until('Healthy');
-  await survivor.sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
+  await lost[0].sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
+  await eventually('the table is replicated', 30, () => survivor.sql('SELECT * FROM app.t'));
 
   isCut = true;
   await survivor.replace();
-  await eventually('the others have a primary', 60, () =>
-    Promise.any(lost.map((pod) => pod.sql("INSERT INTO app.t VALUES ('lost')"))),
-  );
+  await lost[0].sql("INSERT INTO app.t VALUES ('lost')");
   await answers(survivor);
-  operator.apply({ [ANNOTATION.acceptDataLoss]: 'db-1,db-2' });
+  operator.apply({ [ANNOTATION.acceptDataLoss]: 'db-0,db-1' });
   await operator.until('Joining');
   for (const value of ['new-1', 'new-2', 'new-3', 'new-4', 'new-5'])
     await survivor.sql(`INSERT INTO app.t VALUES ('${value}')`);
@@ -42,7 +42,7 @@ test('members that were given up never win, neither as a majority nor by rejoini
   const assertKeptOut = async () => {
     const { message } = await operator.until('Errant');
     assert.equal(await rowsOf(operator.labelled() ?? assert.fail('no primary')), kept);
-    assert.match(message, /db-1 was declared lost.*db-2 was declared lost/);
+    assert.match(message, /db-0 was declared lost.*db-1 was declared lost/);
     for (const pod of lost) {
       assert.equal(await stateOf(pod), 'OFFLINE');
       await assert.rejects(pod.sql("INSERT INTO app.t VALUES ('late')"), /read-only/);
@@ -55,16 +55,19 @@ test('members that were given up never win, neither as a majority nor by rejoini
   // as auto-rejoin does. The group admits it, because it has given the GTID of 'lost' to another row
   const { signal } = new AbortController();
   await membersOf(...pods).join(lost[0].member, ACCESS, [survivor.member], signal);
-  await eventually('it has joined', 60, async () => (await stateOf(lost[0])) === 'ONLINE');
+  await eventually('it has joined', 60, async () => {
+    assert.equal(await stateOf(lost[0]), 'ONLINE', lost[0].log.slice(-2_000));
+    return true;
+  });
   assert.match(await rowsOf(lost[0]), /lost/);
   await assertKeptOut();
 
-  operator.apply({ [ANNOTATION.rebuild]: 'db-1' });
-  await eventually('db-1 is a member again', 120, async () => {
+  operator.apply({ [ANNOTATION.rebuild]: 'db-0' });
+  await eventually('db-0 is a member again', 120, async () => {
     await operator.until('Errant');
-    return operator.status()?.nodes?.includes('db-1') === true;
+    return operator.status()?.nodes?.includes('db-0') === true;
   });
-  operator.apply({ [ANNOTATION.rebuild]: 'db-2' });
+  operator.apply({ [ANNOTATION.rebuild]: 'db-1' });
   await operator.until('Healthy');
   for (const pod of pods) assert.equal(await rowsOf(pod), kept);
 });
