@@ -975,7 +975,15 @@ spec:
                         dataBytes: { type: integer, format: int64, description: Size once restored. }
                         gtidExecuted: { type: string, description: The transactions in it. Absent if the set is very long. }
                         place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
+                        settings: { type: string, description: A digest of the time zone and the settings with which the binary log after it is replayed. }
                         warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
+                    settings:
+                      type: object
+                      description: The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
+                      required: [digest]
+                      properties:
+                        digest: { type: string, description: A digest of them. }
+                        changedAt: { type: string, format: date-time, description: When the last change was noticed. }
                     lastFailedBackup: &failure
                       type: object
                       description: The last run that failed.

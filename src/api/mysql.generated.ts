@@ -1108,9 +1108,26 @@ gtidExecuted?: string
  */
 place?: string
 /**
+ * A digest of the time zone and the settings with which the binary log after it is replayed.
+ */
+settings?: string
+/**
  * A non-fatal error such as a failure to delete old backups.
  */
 warning?: string
+}
+/**
+ * The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
+ */
+settings?: {
+/**
+ * A digest of them.
+ */
+digest: string
+/**
+ * When the last change was noticed.
+ */
+changedAt?: string
 }
 /**
  * The last run that failed.

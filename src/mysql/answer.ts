@@ -5,6 +5,7 @@ import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
 import { isFenced } from './fence.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
+import { settingsDigest } from './replay-settings.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
 import { readSettings } from './settings.ts';
 import { asGroupOfOne, IS_STANDALONE } from './standalone.ts';
@@ -41,6 +42,9 @@ export async function readAnswer(name: string, session: Session): Promise<Member
   const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
+  // the rest of the answer matters more
+  const replaySettings =
+    own?.role === 'PRIMARY' ? await settingsDigest(session).catch(() => undefined) : undefined;
   const settings = await readSettings(session);
   return {
     answered: true,
@@ -63,6 +67,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     agent,
     settings,
     ...(blocker ? { blocker } : {}),
+    ...(replaySettings && { replaySettings }),
     users: jsonIn<SetUsers>(attribute?.users),
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
   };

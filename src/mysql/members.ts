@@ -94,6 +94,8 @@ export interface MemberAnswer {
   readonly settings?: ServerSettings | undefined;
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
   readonly blocker?: Blocker;
+  /** Only of a primary: a digest of the settings that its binary log does not carry (replay-settings.ts). */
+  readonly replaySettings?: string;
   /** For a person: the last reason why it could not join or was expelled, from the error log or the clone status. '' when none. */
   readonly trouble: string;
 }

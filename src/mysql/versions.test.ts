@@ -164,11 +164,10 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "SHOW SLAVE STATUS FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "SHOW REPLICA STATUS FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
   },
-  resume_replay_idempotent: {
-    "SET GLOBAL slave_exec_mode = IDEMPOTENT; START SLAVE SQL_THREAD FOR CHANNEL 'restore'":
-      '5.7.22 to 8.0.23',
-    "SET GLOBAL replica_exec_mode = IDEMPOTENT; START REPLICA SQL_THREAD FOR CHANNEL 'restore'":
-      '8.0.26 to 9.7.4',
+  resume_replay: {
+    "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = (X) FOR CHANNEL 'restore';": '5.7.22 to 9.7.4',
+    'START SLAVE SQL_THREAD': '5.7.22 to 8.0.21',
+    'START REPLICA SQL_THREAD': '8.0.22 to 9.7.4',
   },
   end_replay: {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',

@@ -1,9 +1,12 @@
 /** Time zones, functions, MEMORY tables and spec.initSql with existing data, mixed releases, clones, failovers and restores. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
+import { createReadStream, existsSync } from 'node:fs';
 import { appendFile, copyFile, mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
+import { sieve } from '../../src/mysql/binlog/sieve.ts';
+import { mayHaveStatement } from '../../src/mysql/binlog/transaction.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
 import { eventually } from '../support/eventually.ts';
 import { executedOn } from './content.ts';
@@ -144,6 +147,15 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
     const logs = (await readFile(join(source.data, 'binlog.index'), 'utf8')).trim().split('\n');
     for (const log of logs.slice(0, -1))
       await copyFile(join(source.data, log), join(job, 'log', log.replace('binlog', 'relay-restore')));
+    const statements: string[] = [];
+    for (const log of logs.slice(0, -1))
+      await buffer(
+        sieve(createReadStream(join(source.data, log)), ({ source, number }, event) => {
+          if (mayHaveStatement(event)) statements.push(`${source}:${number}`);
+          return false;
+        }),
+      );
+    await writeFile(join(job, 'statements'), statements.join());
     await source.kill();
     await copy.finish('adopt.sh', { LOOK: '1' });
     await copy.configure(LISBON);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { PAIR } from '../support/pair.ts';
 import { noFollower } from './follower.ts';
 import { Machine } from './group.ts';
@@ -56,6 +57,21 @@ describe('the seed', { skip: noFollower }, () => {
     ])
       assert.match(message, obstacle);
     assert.ok(!existsSync(join(pod.folder, 'volume', 'copy')));
+  });
+
+  test('names a time zone and settings with which DDL would give other values here', async () => {
+    await source.sql('SET GLOBAL div_precision_increment = 9');
+    const refusal = (spec: Partial<MysqlSpec>) =>
+      seed(pod, source.port, MOVER, spec).then(assert.fail, (error: Error) => error.message);
+    const tokyo = { podTemplate: { env: [{ name: 'TZ', value: 'Asia/Tokyo' }] } };
+    const message = await refusal(tokyo);
+    assert.match(message, /system time zone .* there is .* 09:00:00 here\): set TZ in spec.podTemplate.env/);
+    assert.match(message, /set div_precision_increment: "9" in spec.config/);
+
+    await pod.configure({ div_precision_increment: 9 });
+    assert.doesNotMatch(await refusal({}), /time zone|div_precision_increment/);
+    await source.sql("SET GLOBAL time_zone = '+01:00'");
+    assert.doesNotMatch(await refusal(tokyo), /time zone/);
   });
 
   test('says what a dump cannot keep', async () => {

@@ -7,13 +7,15 @@ import { OPERATOR_USER } from '../../api/accounts.ts';
 import { pinnedIn } from '../../api/secrets.ts';
 import { readAnswer } from '../../mysql/answer.ts';
 import type { Target } from '../../mysql/connect.ts';
+import { canClone } from '../../mysql/dialect.ts';
 import { silenceOf } from '../../mysql/failure.ts';
+import { readReplaySettings } from '../../mysql/replay-settings.ts';
 import { inSession, rows } from '../../mysql/session.ts';
 import type { Address, Settings } from '../job/settings.ts';
 import type { Reply } from './donors.ts';
 
 /** Milliseconds for each member. */
-const DEADLINE = 3_000;
+const DEADLINE = 10_000;
 
 /** Measured on 9.7.4: while a member serves a clone, its connections show this command. */
 const SERVING =
@@ -72,6 +74,8 @@ async function ask(
         donor: `${own?.host || host}:${port}`,
         answer,
         serving: Number(threads?.clones) > 0,
+        ...(answer.state === 'ONLINE' &&
+          canClone(answer.version) && { settings: await readReplaySettings(session) }),
       };
     });
   } catch (error) {

@@ -8,20 +8,21 @@ import { encryptingKey } from '../repository/encryption.ts';
 import { folderOf } from '../repository/names.ts';
 import { StoreError } from '../store/store.ts';
 import { askMembers } from './ask.ts';
-import { chooseDonors } from './donors.ts';
+import { type Choice, chooseDonors } from './donors.ts';
 
 /** Milliseconds between two looks at the members. */
 const PAUSE = 1_000;
 
-/** Leaves the members to copy from in job/donors. */
+/** Leaves the members to copy from in job/donors, and the settings to record in job/settings.json. */
 export async function check(job: Job): Promise<undefined> {
   const { settings, say } = job;
   encryptingKey(settings.keys);
   await tryStore(job);
-  const donors = await findDonors(job);
+  const { donors, settings: recorded } = await findDonors(job);
   const file = join(settings.volume, SHARED.donors);
   await mkdir(dirname(file), { recursive: true });
   await writeFile(file, donors.map((donor) => `${donor}\n`).join(''));
+  if (recorded) await writeFile(join(settings.volume, SHARED.recorded), JSON.stringify(recorded));
   say(`the data will be copied from ${donors.join(', or else from ')}`);
 }
 
@@ -38,17 +39,18 @@ async function tryStore({ settings: { cluster, place }, store, say, signal }: Jo
   }
 }
 
-async function findDonors({ settings, say, signal }: Job): Promise<readonly string[]> {
+async function findDonors({ settings, say, signal }: Job): Promise<Choice> {
   const { donors: names, patience } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
   const end = performance.now() + patience * 1_000;
   for (let said = ''; ; ) {
-    const { donors, wait, busy } = chooseDonors(await askMembers(names, settings, signal));
-    if (!wait) return donors;
+    const choice = chooseDonors(await askMembers(names, settings, signal));
+    const { donors, wait, busy } = choice;
+    if (!wait) return choice;
     if (performance.now() > end && !busy) {
       if (donors.length === 0) throw new Retryable(`${wait}, and waiting for ${patience} s did not help`);
       say(`not waiting any longer: ${wait}`);
-      return donors;
+      return choice;
     }
     if (wait !== said) say(`waiting: ${wait}`);
     said = wait;

@@ -41,6 +41,15 @@ test('a member with other tables than the primary is left out', () => {
   assert.deepEqual(chooseDonors(members).donors, ['db-2:3306', 'db-0:3306']);
 });
 
+test('the settings are those of the primary, and a member with other ones is left out', () => {
+  const members = group(3).map((member, ordinal) => ({
+    ...member,
+    settings: { digest: `${ordinal % 2}`, variables: {}, systemZone: {} },
+  }));
+  const { donors, settings } = chooseDonors([...members.slice(1), ...members.slice(0, 1)]);
+  assert.deepEqual([donors, settings?.digest], [['db-2:3306', 'db-0:3306'], '0']);
+});
+
 test('a member that answers at two addresses counts once', () => {
   const [one, two] = group(2);
   assert.ok(one && two);

@@ -1,6 +1,7 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
 import { newestHistory } from '../../mysql/group.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
+import type { ReplaySettings } from '../../mysql/replay-settings.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
 
 /** What one address of the cluster says. */
@@ -12,6 +13,8 @@ export type Reply =
       readonly answer: MemberAnswer;
       /** Somebody copies from it now. It refuses a second one. */
       readonly serving: boolean;
+      /** Undefined: it is not ONLINE, or too old for backups. */
+      readonly settings?: ReplaySettings;
     }
   /** There is a pod, and its server will listen soon. */
   | { readonly is: 'starting' }
@@ -24,6 +27,8 @@ export interface Choice {
   readonly wait: string | undefined;
   /** All that could serve it are busy. That ends by itself, however long it takes. */
   readonly busy?: boolean;
+  /** Those of the primary, which writes the log. */
+  readonly settings?: ReplaySettings;
 }
 
 export function chooseDonors(replies: readonly Reply[]): Choice {
@@ -44,9 +49,13 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
-  // a backup is to have the tables that clients see
-  const wanted = tableDigest(online.find(({ answer }) => answer.role === 'PRIMARY')?.answer);
-  const alike = online.filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted));
+  // a backup is to have the tables that clients see, and their values: with other settings, as during a rollout, DDL gives other ones
+  const primary = online.find(({ answer }) => answer.role === 'PRIMARY');
+  const wanted = tableDigest(primary?.answer);
+  const settings = (primary ?? online[0])?.settings;
+  const alike = online
+    .filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted))
+    .filter((member) => member.settings?.digest === settings?.digest);
   const free = alike.filter(({ serving }) => !serving);
   const [only] = free;
   if (!only)
@@ -66,7 +75,7 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
     free.length === 1 && unserved > 0
       ? `a member that wants to join goes first, as ${only.donor} can serve only one of the two`
       : undefined;
-  return { donors, wait };
+  return { donors, wait, ...(settings && { settings }) };
 }
 
 const said = (replies: readonly Reply[]): string =>

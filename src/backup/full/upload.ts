@@ -1,5 +1,8 @@
 /** The last step of a backup: the copy goes from the volume into the bucket, in one pass, and old backups go. */
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import type { ReplaySettings } from '../../mysql/replay-settings.ts';
 import { type Facts, factOf, fixedIn, readFacts } from '../job/facts.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { duration, Progress, size } from '../job/progress.ts';
@@ -27,6 +30,7 @@ const LONGEST_SET = 2_048;
 export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
   const { settings, store, clock, say, signal } = job;
   const facts = await readFacts(join(settings.volume, SHARED.facts));
+  const recorded = await recordedOn(settings.volume);
   const started = new Date(factOf(facts, 'STARTED'));
   const catalogue = new Catalogue(store, settings.cluster);
   const name = newName(started);
@@ -43,6 +47,7 @@ export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
       seconds: Math.round((clock().getTime() - started.getTime()) / 1_000),
       gtidExecuted: factOf(facts, 'GTID_EXECUTED'),
       fixed: fixedIn(facts),
+      ...(recorded && { settings: recorded }),
       ...data,
     };
     await catalogue.complete(manifest, signal);
@@ -66,10 +71,17 @@ export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
       version: server,
       dataBytes,
       ...(gtidExecuted.length <= LONGEST_SET && { gtidExecuted }),
+      ...(recorded && { settings: recorded.digest }),
     },
     first,
     ...(warnings.length > 0 && { warning: warnings.join('. ') }),
   };
+}
+
+/** Undefined: the server is too old to tell. */
+async function recordedOn(volume: string): Promise<ReplaySettings | undefined> {
+  const file = join(volume, SHARED.recorded);
+  return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;
 }
 
 function warningsIn(facts: Facts): readonly string[] {

@@ -18,6 +18,10 @@ export const SHARED = {
   copy: 'copy',
   donors: 'job/donors',
   facts: 'job/facts',
+  /** What the check before a backup has read of the primary's settings. */
+  recorded: 'job/settings.json',
+  /** Those of the backup that is restored, for its replay. */
+  settings: 'job/settings',
   promised: 'job/promised',
   outcome: 'job/outcome',
   /** When spec.restore.targetTime was first asked for. */

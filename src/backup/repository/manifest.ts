@@ -1,4 +1,5 @@
 /** What a backup says about itself. The manifest is written last: a folder without one is no backup. */
+import type { ReplaySettings } from '../../mysql/replay-settings.ts';
 import {
   type Check,
   isEncryption,
@@ -35,6 +36,8 @@ export interface Manifest {
   readonly gtidExecuted: string;
   /** The variables that must be the same for a server that opens the data. */
   readonly fixed: Readonly<Record<string, string>>;
+  /** With which the log after it is to be replayed. Absent from backups of earlier releases, whose readers pass over it. */
+  readonly settings?: ReplaySettings;
   /** Length of all files together. */
   readonly dataBytes: number;
   /** Length of all objects together. */
@@ -52,6 +55,22 @@ const isKey = matches(/^[\w-][\w.-]*$/);
 const isPiece: Check = (value) =>
   isRecord(value) && isKey(value.key) && isLength(value.bytes) && isHash(value.sha256);
 
+const isTexts: Check = (value) => isRecord(value) && Object.values(value).every(isText);
+
+const isZone: Check = (value) =>
+  isRecord(value) &&
+  '0' in value &&
+  Object.entries(value).every(
+    ([from, offset]) =>
+      /^\d+$/.test(from) &&
+      Number(from) < 2 ** 31 &&
+      Number.isInteger(offset) &&
+      Math.abs(Number(offset)) < 2 ** 31,
+  );
+const isSettings: Check = (value) =>
+  value === undefined ||
+  (isRecord(value) && isFilled(value.digest) && isTexts(value.variables) && isZone(value.systemZone));
+
 /** Called with the name of the folder in which the text lies. Throws Permanent. */
 export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
   cluster: isFilled,
@@ -60,7 +79,8 @@ export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
   started: isTime,
   seconds: isLength,
   gtidExecuted: isText,
-  fixed: (value) => isRecord(value) && Object.values(value).every(isText),
+  fixed: isTexts,
+  settings: isSettings,
   dataBytes: isLength,
   bytes: isLength,
   encryption: isEncryption,

@@ -29,6 +29,8 @@ export interface Choice {
   readonly cutoff: Cutoff;
   /** The log ends before spec.restore.targetTime. */
   readonly isShort: boolean;
+  /** The next backup, if it records other settings for a replay. When they changed, the bucket does not tell. */
+  readonly changedBefore?: string;
 }
 
 /** Milliseconds that a run may take: the deadline of its Job. */
@@ -106,13 +108,20 @@ async function upTo(cutoff: Cutoff, { place, runs, read, log, unusable }: Bucket
   if (refused && (why || isShorter)) throw refused;
   if (why) throw unreachable(cutoff, backup, chain, why, next && (await orNothing(read(next))));
   if ('before' in cutoff && end.is === 'last') throw noSuchTransaction(cutoff.before, backup, chain);
+  const later = next && backup.settings && pieces.length > 0 ? await orNothing(read(next)) : undefined;
   return {
+    ...(later && hasOtherSettings(backup, later) && { changedBefore: later.name }),
     backup,
     pieces,
     cutoff,
     isShort: 'until' in cutoff && cutoff.until < EVERYTHING.until && end.is === 'last',
   };
 }
+
+const hasOtherSettings = (backup: Manifest, later: Manifest): boolean =>
+  later.settings !== undefined &&
+  later.settings.digest !== backup.settings?.digest &&
+  historyOf(parseGtidSet(later.gtidExecuted)) === historyOf(parseGtidSet(backup.gtidExecuted));
 
 /** Undefined: it is damaged. */
 async function orNothing(manifest: Promise<Manifest>): Promise<Manifest | undefined> {
@@ -155,7 +164,7 @@ export async function newestBefore<
 
 /** Which data there are after a restore, when the log had this selection. */
 export function inWords(
-  { backup, isShort }: Pick<Choice, 'backup' | 'isShort'>,
+  { backup, isShort, changedBefore }: Pick<Choice, 'backup' | 'isShort' | 'changedBefore'>,
   { last, isOver, isDoubtful }: Selection,
 ): string {
   const log =
@@ -164,5 +173,8 @@ export function inWords(
   const doubt = isDoubtful
     ? ' Later transactions in the binary log have earlier timestamps: spec.restore.beforeGtid can reach them.'
     : '';
-  return `Restored backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}`;
+  const settings = changedBefore
+    ? ` The time zone or another setting changed before backup ${changedBefore}: DDL after that change may have given other values here.`
+    : '';
+  return `Restored backup ${backup.name}, of ${backup.time}${log}.${short}${doubt}${settings}`;
 }

@@ -16,6 +16,7 @@ import { fromStored } from '../repository/piece.ts';
 import { unpack } from '../repository/tar.ts';
 import type { Outcome } from '../status/outcome.ts';
 import { type Choice, choose, inWords } from './choose.ts';
+import { laySettings } from './lay-settings.ts';
 import { Log } from './log.ts';
 import { obstacleToReplay } from './obstacle.ts';
 import { assertOpens } from './read-back.ts';
@@ -90,6 +91,7 @@ async function bring(found: Choice, job: Job): Promise<void> {
     at(SHARED.log),
     job,
   );
+  await laySettings(backup.settings, at(SHARED.settings));
   await bringData(backup, copy, progress, job);
   const message = inWords(choice, selection) + warning;
   const outcome: Outcome = settings.verify ? { verified: { name, time } } : { restored: { message } };

@@ -455,3 +455,21 @@ describe('a restore past a transaction that is unsafe to replay', () => {
     assert.match(message, /Rows may differ from the original: .* numbered the rows of app\.t/);
   });
 });
+
+test('a restore to a time between two backups says when they record different settings', async () => {
+  for (const [digest, isTold] of [
+    ['berlin', false],
+    ['tokyo', true],
+  ] as const) {
+    await using bench = await BackupBench.create();
+    const record = (one: string) =>
+      bench.write('job/settings.json', JSON.stringify({ digest: one, variables: {}, systemZone: { 0: 0 } }));
+    record('berlin');
+    await backUp(bench, '03:00:41', 9);
+    await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00'), written(11, '14:02:00')]);
+    record(digest);
+    await backUp(bench, '14:02:30', 11);
+    const { message } = await fetched(bench, to('14:01:00'));
+    assert.equal(/another setting changed before backup/.test(message), isTold, message);
+  }
+});

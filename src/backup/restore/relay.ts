@@ -3,13 +3,14 @@
  * several threads, and not as text through one connection.
  */
 import { createWriteStream } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
 import { sieve } from '../../mysql/binlog/sieve.ts';
+import { mayHaveStatement } from '../../mysql/binlog/transaction.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
-import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
+import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
 import type { Choice } from './choose.ts';
 import { mayBeLate, Selection } from './cutoff.ts';
@@ -18,7 +19,7 @@ import { tooLate } from './refusals.ts';
 import { Unusable } from './unusable.ts';
 
 /**
- * `folder`: is made. Resolves with what is in it. Throws Unusable for a damaged piece, and for the backup when it turns out to have transactions that are
+ * `folder`: is made, and the file `statements` beside it. Resolves with what is in it. Throws Unusable for a damaged piece, and for the backup when it turns out to have transactions that are
  * not wanted.
  */
 export async function layLog(
@@ -29,15 +30,18 @@ export async function layLog(
   onUnsafe: (unsafe: Unsafe) => void,
 ): Promise<Selection> {
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
+  const statements = new GrowingSet();
   await mkdir(folder, { mode: 0o750 });
   for (const [place, piece] of pieces.entries()) {
     const seen = new GrowingSet();
     const stored = log.read(piece, (chunks) => progress.through(chunks));
     const wanted = sieve(
       stored,
-      (transaction) => {
+      (transaction, first) => {
         seen.add(transaction.source, transaction.number);
-        return selection.takes(transaction);
+        const isTaken = selection.takes(transaction);
+        if (isTaken && mayHaveStatement(first)) statements.add(transaction.source, transaction.number);
+        return isTaken;
       },
       onUnsafe,
     );
@@ -50,5 +54,7 @@ export async function layLog(
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }
+  // only these can change which tables are MEMORY tables
+  await writeFile(join(dirname(folder), 'statements'), formatGtidSet(statements.set));
   return selection;
 }

@@ -13,6 +13,8 @@ export interface BackupDone {
   readonly dataBytes?: number;
   /** GTID set. Absent from Jobs of earlier releases, and when it is too long for a termination message. */
   readonly gtidExecuted?: string;
+  /** Digest of the settings with which its log is replayed. Absent from Jobs of earlier releases. */
+  readonly settings?: string;
 }
 
 export type FailureReason = 'StoreRefused' | 'BackupFailed' | 'VerifyFailed' | 'RestoreFailed';

@@ -5,6 +5,7 @@ import type { ArchiveRecord } from '../../backup/status/record.ts';
 import { unsafeSince } from '../../backup/status/unsafe.ts';
 import { whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Good } from './backup-due.ts';
+import { settingsChanged } from './settings-changed.ts';
 import { unsafeSetting } from './unlogged-writes.ts';
 
 export interface Outdated {
@@ -31,6 +32,6 @@ const unsafeTransaction: Cause = (_, good, record) => {
   );
 };
 
-const CAUSES: readonly Cause[] = [unsafeSetting, unsafeTransaction];
+const CAUSES: readonly Cause[] = [unsafeSetting, unsafeTransaction, settingsChanged];
 
 export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];

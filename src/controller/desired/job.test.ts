@@ -24,3 +24,29 @@ test('a server that opens a copy may use as much memory as a member: it has as m
   assert.equal(limitWith({ memory: '8Gi' }), '8Gi');
   assert.equal(limitWith({ cpu: '2' }), undefined);
 });
+
+test('the server of a Job gets the time zone of the members, and none of their other variables and volumes', () => {
+  const zone = { name: 'TZ', valueFrom: { configMapKeyRef: { name: 'site', key: 'zone' } } };
+  const podTemplate = {
+    env: [zone, { name: 'LD_PRELOAD', value: '/own/malloc.so' }],
+    volumes: [
+      { name: 'keys', hostPath: { path: '/etc/localtime' } },
+      { name: 'own', emptyDir: {} },
+    ],
+    volumeMounts: [
+      { name: 'keys', mountPath: '/etc/localtime' },
+      { name: 'own', mountPath: '/usr/share/zoneinfo' },
+    ],
+  };
+  const pod = restoreJob(aCluster({ podTemplate }).observed().mysql, {}, 'operator:1').spec?.template.spec;
+  const { env = [], volumeMounts = [] } = pod?.containers[0] ?? {};
+  assert.deepEqual(
+    env.filter(({ name }) => ['TZ', 'LD_PRELOAD'].includes(name)),
+    [zone],
+  );
+  assert.deepEqual(volumeMounts.at(-1), { name: 'zone-0', mountPath: '/etc/localtime' });
+  assert.deepEqual(
+    pod?.volumes?.filter(({ name }) => /^(zone-|keys|own)/.test(name)),
+    [{ name: 'zone-0', hostPath: { path: '/etc/localtime' } }],
+  );
+});

@@ -20,6 +20,7 @@ import { digest } from './digest.ts';
 import type { Mounted } from './follow.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
+import { zoneOf } from './job-zone.ts';
 import { withCommonMetadata } from './owner.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { memberMounts, memberVolumes, placement } from './pod-template.ts';
@@ -99,6 +100,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
             data,
             ...memberVolumes(mysql),
             ...(wish.mounted?.volumes ?? []),
+            ...zoneOf(mysql.spec).volumes,
             ...secretVolume('keys', encryptionSecret),
             ...secretVolume('store-ca', store?.caSecret),
           ],
@@ -126,6 +128,7 @@ function container(step: Step, { mysql, kind, image, store, encryptionSecret, mo
     volumeMounts: [
       ...memberMounts,
       ...(mounted?.mounts ?? []),
+      ...(isOperator ? [] : zoneOf(mysql.spec).mounts),
       ...(isOperator && encryptionSecret
         ? [{ name: 'keys', mountPath: '/etc/backup-keys', readOnly: true }]
         : []),
@@ -140,12 +143,13 @@ function container(step: Step, { mysql, kind, image, store, encryptionSecret, mo
 const byName = (variables: readonly EnvVar[]): Iterable<EnvVar> =>
   new Map(variables.map((variable) => [variable.name, variable])).values();
 
-const memberEnv = ({ metadata: { namespace, name } }: Mysql): readonly EnvVar[] => [
+const memberEnv = ({ metadata: { namespace, name }, spec }: Mysql): readonly EnvVar[] => [
   // the scripts find the member's number in it
   { name: 'POD_NAME', value: podName(name, 0) },
   { name: 'POD_NAMESPACE', value: namespace },
   { name: 'CLUSTER', value: name },
   { name: 'NODES_SERVICE', value: nodesServiceName(name) },
+  ...zoneOf(spec).env,
 ];
 
 const operatorEnv = (

@@ -12,6 +12,7 @@ import { NOT_CONFIGURED } from '../desired/owned.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveStatus, troubleWith } from './archive.ts';
 import { shortfallOf } from './missing-writes.ts';
+import { settingsStatus } from './replay-settings.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
 import { type Run, runOf } from './runs.ts';
 import { sentence } from './sentence.ts';
@@ -53,6 +54,7 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   const status = {
     ...ofRuns,
     ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.record) }),
+    ...settingsStatus(observed),
     ...(due ? { due: timestamp(due) } : {}),
     ...(archive ? archiveStatus(archive, told, observed.at) : {}),
   };
@@ -131,7 +133,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
   if (status.seenUntil && isLater(status.seenUntil, time)) return status;
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {
-    const { name, bytes, seconds, version, dataBytes, gtidExecuted } = outcome.backup;
+    const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings } = outcome.backup;
     const warning = outcome.warning?.slice(0, LONGEST);
     return {
       ...seen,
@@ -144,6 +146,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
         ...(version && { version }),
         ...(dataBytes && { dataBytes }),
         ...(gtidExecuted && { gtidExecuted }),
+        ...(settings && { settings }),
         ...(place && { place }),
         ...(warning && { warning }),
       },

@@ -8,6 +8,7 @@ import { obstacleTo, seriesOf } from '../../mysql/upgrade.ts';
 import type { Good } from '../desired/backup-due.ts';
 import { outdatedBy } from '../desired/backup-outdated.ts';
 import type { Observed } from '../observe/observed.ts';
+import { settingsStatus } from './replay-settings.ts';
 
 type Backup = NonNullable<Good>;
 
@@ -39,7 +40,8 @@ export function obstacleToRestore(
       reason: 'BackupMissing',
       message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
     };
-  const outdated = outdatedBy(mysql, good, record);
+  const backup = { ...mysql.status?.backup, ...settingsStatus(observed) };
+  const outdated = outdatedBy({ ...mysql, status: { ...mysql.status, backup } }, good, record);
   if (outdated) {
     const next =
       mysql.spec.size === 0 ? '. Keep the volumes, and raise spec.size to take it' : ', which is due now';

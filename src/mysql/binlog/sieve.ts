@@ -10,7 +10,7 @@ import { type Unsafe, unsafeIn } from './unsafe.ts';
  */
 export async function* sieve(
   file: AsyncIterable<Uint8Array>,
-  keep: (transaction: Transaction) => boolean,
+  keep: (transaction: Transaction, first: Buffer) => boolean,
   onUnsafe?: (unsafe: Unsafe) => void,
 ): AsyncGenerator<Uint8Array> {
   let current: Transaction | undefined;
@@ -18,7 +18,7 @@ export async function* sieve(
     (event) => {
       if (!isTransaction(event)) return true;
       current = transactionIn(event);
-      return keep(current);
+      return keep(current, event);
     },
     (event) => {
       const unsafe = onUnsafe && current && unsafeIn(event, current);

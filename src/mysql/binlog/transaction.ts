@@ -16,10 +16,13 @@ export function transactionIn(event: Buffer): Transaction {
   return { source, number, committedAt, origin: event.readUInt32LE(SERVER_ID_AT) };
 }
 
+/** False: it has only rows, and so defines no table. `rbr_only` in the output of mysqlbinlog. */
+export const mayHaveStatement = (event: Buffer): boolean => (fieldsOf(event).flags & 1) === 1;
+
 /** Bytes of the whole transaction in this log, with this event. 0: MySQL 5.7 does not tell. */
 export const lengthIn = (event: Buffer): number => fieldsOf(event).length;
 
-type Fields = Omit<Transaction, 'origin'> & { readonly length: number };
+type Fields = Omit<Transaction, 'origin'> & { readonly length: number; readonly flags: number };
 
 const fieldsOf = (event: Buffer): Fields =>
   typeOf(event) === BEGINS.taggedTransaction ? tagged(event) : plain(event);
@@ -36,6 +39,7 @@ const plain = (event: Buffer): Fields => ({
   // MySQL 5.7 has only the whole second in which the transaction began
   committedAt: timeIn(event) || event.readUInt32LE(0) * 1_000_000,
   length: plainLength(event),
+  flags: event.readUInt8(HEADER),
 });
 
 /** 0 when the primary did not tell. */
@@ -72,20 +76,21 @@ function tagged(event: Buffer): Fields {
   const message = new Message(event, HEADER);
   // version of the coding, length, last field that must be understood
   for (let head = 0; head < 3; head += 1) message.integer();
-  let [source, number, time, original] = ['', 0, 0, 0];
+  let [source, number, time, original, flags] = ['', 0, 0, 0, 0];
   let field = message.integer();
   for (; field < FIELD.length; field = message.integer()) {
-    if (field === FIELD.uuid) source = uuidFrom(message.bytes(16).toString('hex'));
+    if (field === FIELD.flags) flags = message.integer();
+    else if (field === FIELD.uuid) source = uuidFrom(message.bytes(16).toString('hex'));
     else if (field === FIELD.number) number = message.integer() / 2;
     else if (field === FIELD.tag) source += `:${message.text()}`;
     else if (field === FIELD.time) time = message.integer();
     else if (field === FIELD.originalTime) original = message.integer();
     else message.integer();
   }
-  return { source, number, committedAt: original || time, length: message.integer() };
+  return { source, number, committedAt: original || time, flags, length: message.integer() };
 }
 
-const FIELD = { uuid: 1, number: 2, tag: 3, time: 6, originalTime: 7, length: 8 } as const;
+const FIELD = { flags: 0, uuid: 1, number: 2, tag: 3, time: 6, originalTime: 7, length: 8 } as const;
 
 class Message {
   readonly #event: Buffer;

@@ -31,6 +31,7 @@ new_mark() { # new_mark GTID_SET: sets `mark`, the GTID with which the history o
   mark=${number:0:8}-${number:8}-7${random:15}:1
 }
 
+[ ! -d "$RECORDED" ] || export TZ=:$RECORDED/zone
 start_private "$COPY"
 promised=$(quoted "$(<"$JOB/promised")")
 keep_full_text_in_order

@@ -27,7 +27,7 @@ FOLLOW_LOCK=mysql_operator.follow # SQL: while somebody holds it, the channel of
 follower_group() { # the group's name if this Mysql was created with spec.follow, otherwise nothing (src/mysql/follower.ts)
   [[ ! $(<"$CONFIG/my.cnf") =~ group_name\ =\ ([0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f-]{21}) ]] || echo "${BASH_REMATCH[1]}"
 }
-say() { printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }
+say() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }
 give_up() { # for good: only a change from outside helps. The status of the Mysql tells the reason
   say "$*"
   [ ! -w "$TERMINATION_LOG" ] || printf '%s' "$*" >"$TERMINATION_LOG"

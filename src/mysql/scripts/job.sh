@@ -3,10 +3,14 @@
 # the work allows, changes nothing by itself, and knows of spec.config little more than init.cnf has.
 . "$SCRIPTS/memory.sh"
 . "$SCRIPTS/server.sh"
-. "$SCRIPTS/replay.sh"
 JOB=$VOLUME/job   # where the containers of a Job leave each other what they found out
 COPY=$VOLUME/copy # the data, until it is whole
 LOG=$RUN/mysqld.log
+. "$SCRIPTS/replay.sh"
+# What a statement does depends on these, and the binary log does not carry them (src/mysql/replay-settings.ts)
+REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
+  innodb_default_row_format innodb_ft_enable_stopword innodb_ft_max_token_size innodb_ft_min_token_size innodb_ft_server_stopword_table
+  innodb_ft_user_stopword_table ngram_token_size partial_revokes)
 
 trap 'kill -KILL $(jobs -p) 2>/dev/null || :' EXIT
 trap 'exit 143' TERM INT
@@ -22,13 +26,21 @@ keep_off_data() {
 
 pause() { read -r -t "$1" _ <> <(:) || :; } # a sleep without a program
 time_of() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T' "$1"; } # time_of SECONDS, or -1 for now
-fixed_variables() { # NAME=VALUE: what is fixed with the data, as this member would make it
+values_in() { # values_in FILE NAME…: NAME=VALUE, as a server with this option file would have them
   local name value
   # without a folder that exists, mysqld takes the file system for one that does not tell apart A and a
   # shellcheck disable=SC2086
-  "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
-    case $name in innodb-data-file-path|innodb-page-size|lower-case-table-names) echo "${name//-/_}=$value" ;; esac
+  "$MYSQLD" --defaults-file="$1" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
+    [[ -z $name || " ${*:2} " != *" ${name//-/_} "* ]] || echo "${name//-/_}=$value"
   done
+}
+fixed_variables() { values_in "$CONFIG/init.cnf" innodb_data_file_path innodb_page_size lower_case_table_names; } # with the data
+
+own_settings() { # the lines of spec.config that set one of REPLAY_VARIABLES
+  local line name
+  while read -r line; do
+    for name in "${REPLAY_VARIABLES[@]}"; do [[ ${line%% *} != *"$name" ]] || echo "$line"; done
+  done <"$CONFIG/my.cnf"
 }
 
 private_config() {
@@ -36,6 +48,7 @@ private_config() {
   # the variables without which the data would be others. The settings after them win
   echo "!include $CONFIG/init.cnf"
   server_options
+  own_settings
   printf '%s\n' 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
   # after a crash, the Job makes its data anew

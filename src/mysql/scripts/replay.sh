@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154
 # Carries out the log that `backup fetch` has laid on the volume: the private server (job.sh) reads it as if a replication source had sent it.
 LOOK=${LOOK:-5} # seconds between two lines about the progress
+RECORDED=$JOB/settings # of the members that wrote the log (src/backup/restore/lay-settings.ts). Without it, those of this Mysql apply
 
 has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
 # Without the second line, all that a member with our own server_id has committed would be skipped, without a word. Without the third one, a table
@@ -9,8 +10,10 @@ replay_options() {
   local line
   printf '%s\n' "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'
   echo 'max_heap_table_size = 16G' # a session may have raised it
+  echo 'max_allowed_packet = 1G'   # it limits the results of functions in DDL
   # where a member made an InnoDB table in place of a disabled engine, the log still names that engine
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
+  [ ! -d "$RECORDED" ] || printf '%s\n' "$(<"$RECORDED/static.cnf")"
 }
 
 load_zones() { # the log names the time zone of each session, and the backup may be older than the zones
@@ -20,11 +23,23 @@ load_zones() { # the log names the time zone of each session, and the backup may
   own "SET GLOBAL super_read_only = OFF; $statements SET GLOBAL super_read_only = ON;"
 }
 # A MEMORY table is empty in a backup and after a restart, so the log may change rows that it lacks, or add rows that it has
-stopped_at_memory_table() {
+stopped_at_memory_table() { # sets `table`, as SQL
   local pattern="Could not execute [A-Za-z_]+ event on table ([^;]+); (Can't find record|Duplicate entry)"
   [[ $(<"$LOG") =~ $pattern ]] || return
-  own "SELECT 1 FROM information_schema.TABLES WHERE ENGINE = 'MEMORY' AND CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}")"
-  [ -n "$answer" ]
+  own "SELECT MIN(CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')) FROM information_schema.TABLES
+    WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAVING MIN(ENGINE <=> 'MEMORY')"
+  table=$answer
+  [ -n "$table" ]
+}
+# The server can tolerate errors only in all tables at once. So the rows of these tables are left out, and only up to the next statement, which may
+# give their names to InnoDB tables
+resume() { # with `ignored`. Sets `statements`: the GTIDs before which the server stops by itself
+  statements=''
+  if [ -n "$ignored" ]; then
+    own "SELECT GTID_SUBTRACT($(quoted "$(<"$JOB/statements")"), @@global.gtid_executed)"; statements=$answer
+  fi
+  : >"$LOG"
+  own "$(resume_replay "$ignored")${statements:+ UNTIL SQL_BEFORE_GTIDS = $(quoted "$statements")} FOR CHANNEL 'restore'"
 }
 
 # How many threads have something to do. The others say what they wait for
@@ -33,7 +48,7 @@ SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
 AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'
 SQL
 
-look() { # sets `running`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
+look() { # sets `running`, `error_number`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
   local name value file=1 position=0 size
   own "$(replay_status)" --vertical --column-names
   while IFS=: read -r name value; do
@@ -41,13 +56,14 @@ look() { # sets `running`, and how many bytes of the log it has `reached`. The s
       Relay_Log_File) file=$((10#${value##*.})) ;;
       Relay_Log_Pos) position=${value# } ;;
       Replica_SQL_Running|Slave_SQL_Running) running=${value# } ;;
+      Last_SQL_Errno) error_number=${value# } ;;
     esac
   done <<<"$answer"
   reached=$position
   for size in "${sizes[@]:0:file-1}"; do reached=$((reached + size)); done
 }
 replay() { # replay GTID_SET (a literal): returns when the server has these transactions, or when the log has no more
-  local running reached files sizes=() total=0 size was_busy=yes
+  local running reached files sizes=() total=0 size was_busy=yes error_number table ignored='' statements='' wait=$LOOK told=$SECONDS
   has_log || return 0
   files=("$JOB"/log/relay-restore.[0-9]*)
   printf '%s\n' "${files[@]}" >"$JOB/log/relay-restore.index"
@@ -55,18 +71,23 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
   for size in "${sizes[@]}"; do total=$((total + size)); done
   load_zones
+  [ ! -d "$RECORDED" ] || own "$(<"$RECORDED/dynamic.sql")"
   say "replaying $((total / 1048576)) MiB"
   own "$(replay_log)"
-  while own "SELECT WAIT_FOR_EXECUTED_GTID_SET($1, $LOOK)"; [ "$answer" != 0 ]; do
+  while own "SELECT WAIT_FOR_EXECUTED_GTID_SET($1, $wait)"; [ "$answer" != 0 ]; do
     look
-    if [ "$running" != Yes ] && stopped_at_memory_table; then
-      say 'the log changes a MEMORY table: missing and duplicate rows are tolerated from here on'
-      : >"$LOG"
-      own "$(resume_replay_idempotent)"
+    if [ "$running" != Yes ]; then
+      if [ "$error_number" = 0 ] && [ -n "$statements" ]; then ignored=''
+      elif [ -e "$JOB/statements" ] && stopped_at_memory_table && [[ ,$ignored, != *",$table,"* ]]; then
+        say "the log does not fit the rows of the MEMORY table $table: they are left out"
+        ignored+=${ignored:+,}$table wait=0.05 # more stops will follow
+      else broken 'the log cannot be replayed' "channel 'restore'"; fi
+      resume
       was_busy=yes
       continue
     fi
-    [ "$running" = Yes ] || broken 'the log cannot be replayed' "channel 'restore'"
+    [ "$wait" = "$LOOK" ] || [ $((SECONDS - told)) -gt "$LOOK" ] || continue
+    told=$SECONDS
     say "replayed $((reached * 100 / total)) % of $((total / 1048576)) MiB"
     own "$busy_threads"
     [ -n "$was_busy" ] || [ "$answer" != 0 ] || break

@@ -13,6 +13,8 @@ check_source() {
   check_log
   check_privileges
   check_settings
+  check_replay_variables
+  check_zone
   check_tables
   check_accounts
   may_clone || [ -z "$no_mysqldump" ] || obstacles+=("It cannot be cloned, and $no_mysqldump")
@@ -25,7 +27,7 @@ check_source() {
 read_variables() {
   local name value advice='Check spec.follow.host and port, and that it accepts TLS'
   if ! ask_source "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'log_bin', 'gtid_mode', 'binlog_format', 'partial_revokes',
-    'lower_case_table_names', 'log_slave_updates', 'log_replica_updates')"; then
+    'lower_case_table_names', 'log_slave_updates', 'log_replica_updates', 'time_zone', 'system_time_zone'$(printf ", '%s'" "${REPLAY_VARIABLES[@]}"))"; then
     case $(error_number "$answer") in
       1045 | 1524) advice='Check the Secret that spec.follow.credentialsSecret names' ;;
       2026) [ -z "$source_ca" ] || advice='Its certificate must come from the CA in spec.follow.caSecret' ;;
@@ -78,6 +80,35 @@ check_settings() {
   [[ $(fixed_variables) = *"lower_case_table_names=${theirs[lower_case_table_names]}"* ]] ||
     obstacles+=("Its table names compare differently: create this Mysql again with lower_case_table_names: \"${theirs[lower_case_table_names]}\" in spec.config")
   [ "${theirs[partial_revokes]:-OFF}" = OFF ] || is_on partial_revokes || obstacles+=('It has partial revokes: set partial_revokes: true in spec.config')
+}
+
+check_replay_variables() {
+  local name value wanted=''
+  { echo '[mysqld]'; own_settings; } >"$RUN/own.cnf"
+  while IFS='=' read -r name value; do
+    case $value in TRUE) value=ON ;; FALSE) value=OFF ;; '(No default value)') value='' ;; esac
+    # check_settings and check_tables cover two of these, and accounts are not replicated
+    [[ $name = @(partial_revokes|default_storage_engine|automatic_sp_privileges) || ${value,,} = "${theirs[$name],,}" ]] || wanted+="${wanted:+, }$name: \"${theirs[$name]}\""
+  done < <(values_in "$RUN/own.cnf" "${REPLAY_VARIABLES[@]}")
+  [ -z "$wanted" ] || obstacles+=("Its DDL would give other values or tables here: set $wanted in spec.config")
+}
+
+# DDL that is logged in the zone SYSTEM is applied in ours. An abbreviation does not tell a zone, so the clocks are compared, in each week of a TIMESTAMP
+check_zone() {
+  local times='' time there here now example=''
+  [ "${theirs[time_zone]}" = SYSTEM ] || return 0
+  printf -v now '%(%s)T' -1
+  for ((time = 86400; time < 2 ** 31 - 86400; time += 7 * 86400)); do times+=${times:+,}$time; done
+  ask_source "SELECT t, FROM_UNIXTIME(t) FROM JSON_TABLE('[$times]', '\$[*]' COLUMNS (t INT PATH '\$')) AS times ORDER BY t LIMIT 9999" ||
+    { obstacles+=("A check has failed: ${answer:-timeout}"); return; }
+  while IFS=$'\t' read -r time there; do
+    printf -v here '%(%F %T)T' "$time"
+    [ "$here" != "$there" ] || continue
+    example="$there there is $here here"
+    [ "$time" -lt "$now" ] || break
+  done <<<"$answer"
+  [ -z "$example" ] || obstacles+=("Its system time zone (${theirs[system_time_zone]}) is not ours, so DDL would shift times ($example): set TZ in \
+spec.podTemplate.env to the name of its zone, or set its time_zone to a name or an offset and reconnect its clients")
 }
 
 name_some() { # name_some NAME FROM…: sets `answer` to the first of these names, and how many more there are. Fails when there is none

@@ -116,9 +116,9 @@ replay_log() {
 }
 replay_status() { if at_least 8.0.22; then echo "SHOW REPLICA STATUS FOR CHANNEL 'restore'"
   else echo "SHOW SLAVE STATUS FOR CHANNEL 'restore'"; fi; }
-resume_replay_idempotent() {
-  if at_least 8.0.26; then echo "SET GLOBAL replica_exec_mode = IDEMPOTENT; START REPLICA SQL_THREAD FOR CHANNEL 'restore'"
-  else echo "SET GLOBAL slave_exec_mode = IDEMPOTENT; START SLAVE SQL_THREAD FOR CHANNEL 'restore'"; fi
+resume_replay() { # resume_replay TABLES: without the changes to these. UNTIL and FOR CHANNEL may follow
+  echo "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ($1) FOR CHANNEL 'restore';"
+  if at_least 8.0.22; then echo 'START REPLICA SQL_THREAD'; else echo 'START SLAVE SQL_THREAD'; fi
 }
 end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
 

@@ -1,0 +1,73 @@
+/** Recorded settings on their way from the check before a backup to the server that replays its log. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { existsSync, rmSync } from 'node:fs';
+import { test } from 'node:test';
+import { BackupBench } from '../../../test/support/backup-job.ts';
+import { REPLAY_VARIABLES } from '../../mysql/replay-settings.ts';
+import { readScripts } from '../../mysql/scripts.ts';
+import { upload } from '../full/upload.ts';
+import { fetchBackup } from './fetch.ts';
+
+const SUMMER = Date.UTC(2026, 2, 29, 1) / 1_000;
+const systemZone = { 0: 3_600, [SUMMER]: 7_200 };
+
+async function restoredWith(bench: BackupBench, settings: object) {
+  bench.write('copy/mysql.ibd', 'data');
+  bench.write('job/settings.json', JSON.stringify({ digest: 'one', variables: {}, systemZone, ...settings }));
+  const outcome = await upload(bench.job());
+  await fetchBackup(bench.job());
+  return outcome;
+}
+
+test('the replay gets the recorded variables as values, and no other options', async () => {
+  await using bench = await BackupBench.create();
+  const variables = {
+    div_precision_increment: '9',
+    innodb_ft_server_stopword_table: '',
+    block_encryption_mode: "'; DO 1",
+    ngram_token_size: '3',
+    innodb_ft_min_token_size: '3\ninit_file = x',
+    init_file: '1',
+  };
+  const outcome = await restoredWith(bench, { variables });
+  assert.equal('backup' in outcome && outcome.backup.settings, 'one');
+  assert.equal(bench.read('job/settings/static.cnf'), 'ngram_token_size = 3\n');
+  assert.deepEqual(bench.read('job/settings/dynamic.sql').split('\n').slice(1, -1), [
+    'SET GLOBAL div_precision_increment = 9;',
+    'SET GLOBAL innodb_ft_server_stopword_table = NULL;',
+    "SET GLOBAL block_encryption_mode = _utf8mb4 x'273b20444f2031';",
+  ]);
+});
+
+test('the C library reads the recorded zone, to the second', async () => {
+  await using bench = await BackupBench.create();
+  await restoredWith(bench, {});
+  const clocks = execFileSync('bash', ['-c', `printf '%(%T)T ' ${SUMMER - 1} ${SUMMER}`], {
+    env: { PATH: process.env.PATH, TZ: `:${bench.path('job/settings/zone')}` },
+    stdio: ['ignore', 'pipe', 'pipe'],
+  });
+  assert.equal(String(clocks), '01:59:59 03:00:00 ');
+});
+
+test('a backup that records nothing leaves the settings to the restoring Mysql', async () => {
+  await using bench = await BackupBench.create();
+  await restoredWith(bench, {});
+  rmSync(bench.path('job/settings.json'));
+  bench.tell({ STARTED: '2026-12-17T03:00:50Z', TIME: '2026-12-17T03:00:55Z' });
+  await upload(bench.job());
+  await fetchBackup(bench.job());
+  assert.ok(!existsSync(bench.path('job/settings')));
+});
+
+test('a zone that no file could hold is damage', async () => {
+  for (const zone of [{}, { 0: 0.5 }, { 0: 0, [2 ** 31]: 0 }]) {
+    await using bench = await BackupBench.create();
+    await assert.rejects(restoredWith(bench, { systemZone: zone }), /its field "settings"/);
+  }
+});
+
+test('the scripts know the same variables', () => {
+  const [, names = ''] = /^REPLAY_VARIABLES=\(([^)]*)\)/m.exec(readScripts()['job.sh'] ?? '') ?? [];
+  assert.deepEqual(names.split(/\s+/), [...REPLAY_VARIABLES.keys()]);
+});

@@ -1,0 +1,30 @@
+/** Lays the settings that a backup has recorded on the volume, for the server that replays the log after it (scripts/replay.sh). */
+import { mkdir, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/replay-settings.ts';
+import { zoneFile } from './zone-file.ts';
+
+/** Backups of earlier releases have none. Then there is no `folder`, and the settings of the restoring Mysql apply. */
+export async function laySettings(settings: ReplaySettings | undefined, folder: string): Promise<void> {
+  await rm(folder, { recursive: true, force: true });
+  if (!settings) return;
+  const options: string[] = [];
+  const statements = ['DO 0;'];
+  for (const [name, value] of Object.entries(settings.variables)) {
+    // others may write to the bucket, and must not choose the server's options
+    const variable = REPLAY_VARIABLES.get(name);
+    if (variable && !variable.isStatic) statements.push(`SET GLOBAL ${name} = ${literalOf(value)};`);
+    else if (variable && isNumber(value)) options.push(`${name} = ${value}`);
+  }
+  await mkdir(folder);
+  await writeFile(join(folder, 'static.cnf'), `${options.join('\n')}\n`);
+  await writeFile(join(folder, 'dynamic.sql'), `${statements.join('\n')}\n`);
+  await writeFile(join(folder, 'zone'), zoneFile(settings.systemZone));
+}
+
+const isNumber = (value: string): boolean => /^\d+$/.test(value);
+
+function literalOf(value: string): string {
+  if (value === '') return 'NULL';
+  return isNumber(value) ? value : `_utf8mb4 x'${Buffer.from(value).toString('hex')}'`;
+}
