@@ -1,5 +1,6 @@
 /** This build takes over real servers that keep the released build's pods and agent. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
@@ -41,13 +42,14 @@ describe('after an upgrade of the operator', { skip: noMysqld || without('follow
   const ids = async (name: string) =>
     (await sql(name, 'SELECT id FROM app.t ORDER BY id')).map(({ id }) => id);
   /** It changes when mysqld starts again, also within its container. */
-  const startOf = (name: string) => sql(name, 'SELECT MIN(LOGGED) + 0 FROM performance_schema.error_log');
+  const pidOf = async (name: string) =>
+    readFile(String((await sql(name, 'SELECT @@pid_file AS file'))[0]?.file), 'utf8');
   const untouched = async () => ({
     pods: all('Pod')
       .filter((pod) => /-\d$/.test(nameOf(pod)))
       .map(uidOf),
     secrets: all('Secret').map(({ data }) => data),
-    starts: [await startOf('east'), await startOf('west')],
+    pids: [await pidOf('east'), await pidOf('west')],
   });
 
   before(async () => {
