@@ -8,24 +8,27 @@ import { jsonIn, rows, type Session } from './session.ts';
 export type Zone = Readonly<Record<string, number>>;
 
 const DAY = 86_400;
+/** TO_SECONDS('1970-01-01'). */
+const EPOCH = 719_528 * DAY;
 /** CONVERT_TZ leaves alone what lies outside the range of a TIMESTAMP. */
 const [FIRST, LAST] = [DAY, 2 ** 31 - DAY];
 
 const every = (days: number): number[] =>
   Array.from({ length: Math.ceil((LAST - FIRST) / (days * DAY)) }, (_, index) => FIRST + index * days * DAY);
 
+/** Without any table: a new primary holds up other queries until it has applied its backlog. */
 async function offsetsAt({ server }: Session, times: readonly number[]): Promise<Zone> {
-  const utc = "TIMESTAMP '1970-01-01 00:00:00' + INTERVAL t SECOND";
-  const [row] = await rows(
-    server,
-    `SELECT JSON_OBJECTAGG(t, TIMESTAMPDIFF(SECOND, ${utc}, CONVERT_TZ(${utc}, '+00:00', 'SYSTEM'))) AS offsets
-    FROM JSON_TABLE('[${times}]', '$[*]' COLUMNS (t INT PATH '$')) AS times`,
-  );
-  return jsonIn<Zone>(row?.offsets) ?? {};
+  const clocks = times.map((time) => {
+    const utc = new Date(time * 1_000).toISOString().slice(0, 19);
+    return `TO_SECONDS(CONVERT_TZ('${utc}', '+00:00', 'SYSTEM'))`;
+  });
+  const [row] = await rows(server, `SELECT JSON_ARRAY(${clocks}) AS clocks LIMIT 1`);
+  const told = jsonIn<number[]>(row?.clocks) ?? [];
+  return Object.fromEntries(told.map((clock, index) => [times[index], clock - EPOCH - Number(times[index])]));
 }
 
 /** Enough to tell zones apart, and cheap. The samples drift through the seasons. */
-export const sampleZone = (session: Session): Promise<Zone> => offsetsAt(session, every(97));
+export const sampleZone = (session: Session): Promise<Zone> => offsetsAt(session, every(193));
 
 /** Each change to the second, if its offset holds for three days. */
 export async function readZone(session: Session): Promise<Zone> {

@@ -1,5 +1,7 @@
 /** What a replay must know besides the log, and which of its errors it may pass over. */
 import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { verifyJob } from '../../src/controller/desired/backup.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
@@ -96,6 +98,20 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
       'CREATE TABLE app.later (id INT PRIMARY KEY)',
     );
     const pod = await restored();
+    assert.deepEqual(await valuesOn(pod), await valuesOn(source));
+    await pod.kill();
+  });
+
+  test('takes those of the restoring Mysql when the backup records none', async () => {
+    const pod = await bucket.volume();
+    await pod.configure(SETTINGS);
+    pod.variables = { TZ: 'Europe/Berlin' };
+    const { initContainers = [] } = bucket.job({}).template.spec ?? {};
+    await runJob(pod, { template: { spec: { containers: initContainers } } }, bucket.fake.env);
+    await rm(join(pod.folder, 'volume/job/settings'), { recursive: true });
+    await pod.finish('adopt.sh');
+    pod.start();
+    await answers(pod);
     assert.deepEqual(await valuesOn(pod), await valuesOn(source));
     await pod.kill();
   });

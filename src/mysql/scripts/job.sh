@@ -48,7 +48,8 @@ private_config() {
   # the variables without which the data would be others. The settings after them win
   echo "!include $CONFIG/init.cnf"
   server_options
-  own_settings
+  # only where they matter: an entry that the members refuse must not stop backups
+  if [ -n "${FOLLOW_SOURCE:-}" ] || { has_log && [ ! -d "$RECORDED" ]; }; then own_settings; fi
   printf '%s\n' 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
   # after a crash, the Job makes its data anew
