@@ -1,6 +1,6 @@
 /** What must hold whatever is observed, on random clusters in random trouble. */
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { after, describe, test } from 'node:test';
 import {
   aCluster,
   type ClusterBuilder,
@@ -104,9 +104,25 @@ function build(draft: Draft): ClusterBuilder {
   return cluster;
 }
 
-const always = (property: (cluster: ClusterBuilder) => void) =>
+type Decided = Pick<ClusterBuilder, 'decide' | 'observed'>;
+/** The seed is fixed, so every property meets the same drafts. */
+const known = new Map<string, Decided>();
+after(() => known.clear());
+
+function decided(draft: Draft): Decided {
+  const key = JSON.stringify(draft);
+  const found = known.get(key);
+  if (found) return found;
+  const cluster = build(draft);
+  const decision = cluster.decide();
+  const made = { decide: () => decision, observed: () => cluster.observed() };
+  known.set(key, made);
+  return made;
+}
+
+const always = (property: (cluster: Decided) => void) =>
   fc.assert(
-    fc.property(troubled, (draft) => property(build(draft))),
+    fc.property(troubled, (draft) => property(decided(draft))),
     { numRuns: 1_000 },
   );
 
