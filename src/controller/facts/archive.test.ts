@@ -115,6 +115,13 @@ describe('a gap in the archive', () => {
       'Fresh',
     );
   });
+
+  test('begins with a new timeline, before the archiver has noted that', () => {
+    const later = '019b7cc6-6934-7971-be3c-ba320e521d01';
+    const { protection } = facts(archived(MINUTE), `${gtids('1-10')},${later}:1`);
+    assert.deepEqual([protection.holds, protection.reason], [false, 'Gap']);
+    assert.match(protection.message, /^A new timeline began at 2026-01-02T03:35:36Z\./);
+  });
 });
 
 describe('without continuous archiving', () => {

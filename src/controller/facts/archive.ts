@@ -8,6 +8,7 @@ import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
+import { historyOf, timeOf } from '../../mysql/history.ts';
 import { archiveBeganBy, reachesArchive } from '../desired/backup-now.ts';
 import type { Observed } from '../observe/observed.ts';
 import { sentence } from './sentence.ts';
@@ -24,6 +25,8 @@ export interface Archive {
   readonly isLate: boolean;
   /** Why nothing is archived, when the archive function could tell. */
   readonly failure: ArchiveRecord['failed'];
+  /** When the members began a history that is newer than the record's. From the archiver's next upload on, a restore needs a new backup. */
+  readonly newHistorySince: Date | undefined;
 }
 
 /** Milliseconds since everything was archived. If something is missing then, either the archive stands still, or somebody writes after a long rest. */
@@ -55,11 +58,13 @@ export function archiveOf(observed: Observed, written: Written): Archive | undef
     (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
     (age(wholeAt) > LATE_BY_AGENT && reports.some((one) => one.answered && one.agent?.archive === 'late'));
   const isMissed = lacks && (isKnown || isOverdue || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
+  const history = historyOf(written.transactions);
   return {
     record,
     behindSince: isMissed ? new Date(isKnown ? missedAt : at) : undefined,
     isLate: lacks && isOverdue,
     failure,
+    newHistorySince: record?.history && history > record.history ? new Date(timeOf(history)) : undefined,
   };
 }
 
@@ -89,7 +94,7 @@ export function archiveStatus({ record, behindSince }: Archive, told: BackupStat
 
 /** Why no restore reaches the last minutes; undefined: it does. `status`: what will be told now. */
 export function troubleWith(
-  { record, failure, isLate }: Archive,
+  { record, failure, isLate, newHistorySince }: Archive,
   { lastSuccessfulBackup: good, lastRecoverabilityPoint: last }: BackupStatus,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const reached = last ? ` Writes after ${last} may be missing from the bucket.` : '';
@@ -104,6 +109,12 @@ export function troubleWith(
       ? `Binlog archiving is behind.${reached}`
       : 'The binary log is not archived, and the archiver has never reported.';
     return { reason: 'ArchiveLate', message };
+  }
+  if (newHistorySince && good) {
+    return {
+      reason: 'Gap',
+      message: `A new timeline began at ${timestamp(newHistorySince)}. Recovery beyond it needs the next backup, which starts once the archiver has run.`,
+    };
   }
   if (!record?.since || !good || reachesArchive(good, record)) return undefined;
   return {

@@ -61,6 +61,14 @@ export const backups: readonly Guard[] = [
     killers: ['src/controller/facts/archive.test.ts'],
   },
   {
+    name: 'gap-at-new-history',
+    against: 'after an accepted loss, a Mysql says that it is protected while a restore is refused',
+    file: 'src/controller/facts/archive.ts',
+    find: 'history > record.history',
+    replace: 'false',
+    killers: ['src/controller/facts/archive.test.ts'],
+  },
+  {
     name: 'status-follows-slowly',
     against: 'each look at a cluster that is written to changes its status, and so causes the next look',
     file: 'src/controller/facts/archive.ts',
