@@ -6,9 +6,11 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { idleSettings } from '../../src/controller/desired/idle.ts';
 import { storageSettings } from '../../src/mysql/config.ts';
 import type { MemberAnswer } from '../../src/mysql/members.ts';
 import { eventually } from '../support/eventually.ts';
+import { aMysql } from '../support/settings.ts';
 import { configure, outcomeOf } from './config.ts';
 import { mountInitSql, publishes, select, signal } from './defaults.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
@@ -132,14 +134,16 @@ describe('a member', { skip: noMysqld || without('current names of variables', '
 
   test('tells when root has another password than the Secret, without counting as a client', async () => {
     await rootIs('ok');
-    const logins = () =>
-      asOperator("SELECT TOTAL_CONNECTIONS FROM performance_schema.users WHERE USER = 'root'");
-    const first = await logins();
+    await writeFile(
+      join(pod.folder, 'config', 'sleep'),
+      idleSettings(aMysql({ sleep: { afterIdle: '1h' } }).spec),
+    );
+    await answer(({ agent }) => agent?.sleep);
     await asOperator("ALTER USER root@'%' IDENTIFIED BY 'New-pass-123'");
     await rootIs('denied');
     await pod.setSecret(ACCESS.operator.password, ACCESS.replication.password, 'ñew "one" #1');
     await rootIs('ok');
-    assert.deepEqual(await logins(), first);
+    assert.equal((await answer()).agent?.used_by ?? '', '');
   });
 
   test('tells when root is missing, and makes it again under a policy that its password meets', async () => {

@@ -2,7 +2,8 @@
 # Whether this member has had a client within spec.sleep.afterIdle, and which users. The totals catch a connection between two polls. Failed logins
 # and TCP probes have no user. The agent's own logins and scheduled events come from localhost, and count only for as long as one of them lasts.
 idle_query="SELECT IF(@@performance_schema, JSON_ARRAYAGG(fact), 'unknown=open') FROM ("
-idle_query+="SELECT CONCAT(HEX(u.USER), '=', u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0)) AS fact FROM performance_schema.users u"
+idle_query+="SELECT CONCAT(HEX(u.USER), '=', u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0) - IFNULL(r.TOTAL_CONNECTIONS, 0)) AS fact FROM performance_schema.users u"
+idle_query+=" LEFT JOIN performance_schema.accounts r ON r.USER = u.USER AND r.HOST = '$ROOT_CHECK_ADDRESS'"
 idle_query+=" LEFT JOIN performance_schema.accounts a ON a.USER = u.USER AND a.HOST = 'localhost' WHERE u.USER NOT IN ('', 'mysql')"
 idle_query+=" UNION SELECT CONCAT('lost=', VARIABLE_VALUE) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Performance_schema_users_lost'"
 idle_query+=" UNION SELECT CONCAT(HEX(PROCESSLIST_USER), '=', IF(CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost', CONCAT('local', THREAD_ID), 'open'))"
