@@ -48,6 +48,12 @@ export const snapshots: Feature = {
 /** The most members that a scenario has. */
 const MOST_MEMBERS = 5;
 
+/** A restore that has failed waits for an hour, unless the user does what the status says. */
+function retryRestore({ world, outages }: Run): void {
+  const [, job] = /503 .* delete the Job ([\w-]+)/.exec(conditionIn(world, 'Ready')?.message ?? '') ?? [];
+  if (job && !outages.isStoreAway) world.delete('batch/v1', 'Job', { ...DB, name: job });
+}
+
 /** The user trusts Protected, and so accepts the loss of the writes within the RPO and of no others. */
 async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
   const { world, client, oracles } = run;
@@ -83,6 +89,7 @@ async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
   await run.wait(MINUTE);
   client.keepOnly((write) => due.has(write));
   run.excuses.add(() => run.outages.isStoreAway);
+  run.reactions.add(() => retryRestore(run));
   run.act('restore');
   run.change({ restore: {} });
   run.hibernate(isHibernated);
