@@ -570,6 +570,9 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[0-9a-fA-F]{8}(-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}(:[a-zA-Z_][a-zA-Z0-9_]{0,31})?:[1-9][0-9]{0,15}$')
                           message: 'beforeGtid must be a single transaction, for example "3e11fa47-71ca-11e1-9e33-c80aa9429562:23"'
+                    allowMissingRows:
+                      type: boolean
+                      description: Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing.
                     encryptionSecret:
                       type: string
                       maxLength: 253

@@ -499,6 +499,10 @@ targetTime?: string
  */
 beforeGtid?: string
 /**
+ * Replay a change whose rows the binary log lacks, such as a converted MEMORY table. Those rows are then missing.
+ */
+allowMissingRows?: boolean
+/**
  * Secret whose entries decrypt the backups and binlog segments. Defaults to that of spec.backup.
  */
 encryptionSecret?: string

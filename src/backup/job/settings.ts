@@ -27,6 +27,8 @@ export interface Settings {
   readonly targetTime: number | undefined;
   /** Everything that was committed before this transaction. */
   readonly beforeGtid: string | undefined;
+  /** A change whose rows the log lacks is replayed all the same. */
+  readonly allowMissingRows: boolean;
   /** The backup is fetched only to see whether it can be. */
   readonly verify: boolean;
   readonly volume: string;
@@ -66,6 +68,7 @@ export function readSettings(env: Environment): Settings {
     backup: env.BACKUP || undefined,
     targetTime: env.TARGET_TIME ? timeOf(env.TARGET_TIME) : undefined,
     beforeGtid: env.BEFORE_GTID ? gtidOf(env.BEFORE_GTID) : undefined,
+    allowMissingRows: env.ALLOW_MISSING_ROWS === 'true',
     verify: env.ADOPT === 'verify',
     volume: env.VOLUME || '/var/lib/mysql',
     credentials: env.CREDENTIALS || '/etc/mysql-credentials',
@@ -123,6 +126,7 @@ export const settingsHelp = (): string =>
     ['BACKUP', 'fetch: backup to restore without binlog replay (the latest recoverable state)'],
     ['TARGET_TIME', 'fetch: everything that was committed by then, as in 2026-12-17T04:00:00.123456Z'],
     ['BEFORE_GTID', 'fetch: everything that was committed before this transaction'],
+    ['ALLOW_MISSING_ROWS', 'fetch: "true" to replay a change whose rows the binary log lacks'],
     ['ADOPT', 'fetch: "verify" for backup verification'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],

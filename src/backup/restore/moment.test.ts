@@ -433,6 +433,14 @@ describe('a restore past a transaction that is unsafe to replay', () => {
     assert.doesNotMatch(message, /may differ/);
   });
 
+  test('is replayed with everything after it when the user allows missing rows', async () => {
+    await using bench = await BackupBench.create();
+    await aDayWith(bench, CONVERSION);
+    const { log, message } = await fetched(bench, { ALLOW_MISSING_ROWS: 'true' });
+    assert.deepEqual(log, [10, 11, 12, 13]);
+    assert.match(message, /Rows are missing: .*changed the engine of app\.t/);
+  });
+
   test('is refused when the backup ended later, but had copied the data before', async () => {
     await using bench = await BackupBench.create();
     await aDayWith(bench, CONVERSION);

@@ -76,7 +76,7 @@ export function unreachable(
 export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: Unsafe): Permanent =>
   new Permanent(
     `${asked(cutoff)} cannot be reached: transaction ${whatItDid(unsafe)}. Those rows are neither in the binary log nor in backup ${name}. ` +
-      `You can choose a time from the next backup on, if there is one, or do without all later writes: set spec.restore.beforeGtid to ${unsafe.gtid}`,
+      `You can choose a time from the next backup on, if there is one; or do without those rows: set spec.restore.allowMissingRows; or do without all later writes: set spec.restore.beforeGtid to ${unsafe.gtid}`,
   );
 
 export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>

@@ -13,7 +13,7 @@ export interface SafeLog {
 }
 
 /**
- * `lay`: lays the log of a choice in `folder`. Throws Permanent when rows would be missing. A verification ends before that transaction instead: the
+ * `lay`: lays the log of a choice in `folder`. Throws Permanent when rows would be missing, unless that is allowed. A verification ends before that transaction instead: the
  * condition Protected tells of it until the next backup, and a failed verification would stay beyond that.
  */
 export async function safeLog(
@@ -28,6 +28,8 @@ export async function safeLog(
   });
   const { lacking, doubtful } = first;
   if (!lacking) return { selection, warning: doubtful ? warningOf(doubtful) : '' };
+  if (settings.allowMissingRows)
+    return { selection, warning: ` Rows are missing: transaction ${whatItDid(lacking)}.` };
   if (!settings.verify) throw notInLog(choice.cutoff, choice.backup, lacking);
   say(`transaction ${whatItDid(lacking)}: the binary log is verified up to there`);
   await removeFolder(folder);

@@ -110,7 +110,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
 }
 
 function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
-  const { store, name, namespace, backup, targetTime, beforeGtid } = restore;
+  const { store, name, namespace, backup, targetTime, beforeGtid, allowMissingRows } = restore;
   const env = Object.entries({
     // the field that a refusal of the store names
     STORE_FIELD: store && 'spec.restore.store',
@@ -119,6 +119,7 @@ function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
     BACKUP: backup,
     TARGET_TIME: targetTime,
     BEFORE_GTID: beforeGtid,
+    ALLOW_MISSING_ROWS: allowMissingRows && 'true',
   }).flatMap(([variable, value]): EnvVar[] => (value ? [{ name: variable, value }] : []));
   return [
     { name: 'facts', of: 'member', run: 'facts.sh' },
