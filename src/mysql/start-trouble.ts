@@ -5,6 +5,11 @@ import { rows, type Session } from './session.ts';
 
 /** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
 export const NO_DONOR = 'No valid or ONLINE members exist to get the missing data from the group';
+/** Without a donor to clone, a member may also try the binary logs, and stay RECOVERING until its retries are used up. */
+const LOGS_PURGED = /error 1236 .*purged/s;
+export const needsClone = (trouble: string): boolean =>
+  trouble.startsWith(NO_DONOR) || LOGS_PURGED.test(trouble);
+
 const MOST_NAMED = 5;
 
 /** Undefined: no start has ever failed. */

@@ -43,7 +43,7 @@ describe(`two members of ${OLD} whose logs are purged become three of ${NEW}`, {
       const operator = operatorOf(pods);
       const [ports, startPods] = [operator.ports(), kubelet(operator, pods)];
       const healthy = (size: number) =>
-        eventually(`${size} members are Healthy`, 180, async () => {
+        eventually(`${size} members are Healthy`, 240, async () => {
           await startPods();
           const { again } = await operator.pass(ports);
           const ready = conditionOf(operator.status(), 'Ready');

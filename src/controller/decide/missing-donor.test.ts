@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, steps } from '../../../test/support/cluster.ts';
 import { NO_DONOR } from '../../mysql/start-trouble.ts';
+import { factsOf } from '../facts/facts.ts';
+import { upgradingDonor } from './missing-donor.ts';
 
 const refused = { times: 1, secondsAgo: 1 };
 
@@ -17,6 +19,16 @@ const deletions = (cluster: ReturnType<typeof aCluster>) =>
 test('a secondary is upgraded for a member that has no donor, whether that is empty or behind', () => {
   for (const executed of ['', gtids('1-2')])
     assert.deepEqual(deletions(withJoiner(NO_DONOR, executed)), ['delete Pod/db-1']);
+});
+
+test('also while it is still RECOVERING, and asks for logs that are purged', () => {
+  const cluster = aCluster({ size: 3 }).inView('v', [0, 1, 2], { primary: 0, sees: { 2: 'RECOVERING' } });
+  for (const ordinal of [0, 1]) cluster.version(ordinal, '8.0.40').pod(ordinal, { outdated: true });
+  const observed = cluster.version(2, '8.4.3').observed();
+  const trouble =
+    "Got fatal error 1236 from source: 'Cannot replicate because the source purged required binary logs.'";
+  const reports = observed.reports.map((one) => (one.name === 'db-2' ? { ...one, trouble } : one));
+  assert.match(String(upgradingDonor(factsOf({ ...observed, reports }))?.message), /^db-1 is outdated/);
 });
 
 test('a member that fails for another reason stops the rollout', () => {

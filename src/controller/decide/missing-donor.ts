@@ -1,5 +1,5 @@
 /** A member clones only from a donor of its own series, and before 8.0.37 of its own patch release (MySQL manual, Cloning Remote Data). */
-import { NO_DONOR } from '../../mysql/start-trouble.ts';
+import { needsClone } from '../../mysql/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Standing } from '../facts/standing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
@@ -24,6 +24,4 @@ export const upgradingDonor: Rule = (facts) => {
 
 /** Any other failure may be the fault of the new image, and must stop the rollout. */
 const lacksDonor = (standing: Standing, { online }: Facts): boolean =>
-  standing.trouble.startsWith(NO_DONOR) &&
-  !standing.listed &&
-  online.every(({ version }) => version !== standing.version);
+  needsClone(standing.trouble) && online.every(({ version }) => version !== standing.version);
