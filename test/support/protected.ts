@@ -3,9 +3,10 @@ import assert from 'node:assert/strict';
 import { conditionOf, isArchived, type MysqlSpec } from '../../src/api/mysql.ts';
 import { archive } from '../../src/backup/archiver/pass.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
-import { GROUP_NAME } from '../contract/group.ts';
 import { primaryOf } from './hands.ts';
 import { aStage, REF, type Stage, signal } from './stage.ts';
+
+const GROUP_NAME = 'aaaaaaaa-0000-4000-8000-000000000000';
 
 export const STORE = { bucket: 'backups', credentialsSecret: 's3' };
 

@@ -38,10 +38,11 @@ const BEGINS_BEFORE = 1_000;
  * Whether a restore of this backup can go on with the binary log: the archive begins with this very backup, or before it was started. One that was under
  * way when the archive began may lack something.
  */
-export function reachesArchive({ name, time }: NonNullable<Good>, { since }: ArchiveRecord): boolean {
-  const started = startOf(name)?.getTime() ?? 0;
-  return millisOf(time) === millisOf(since) || started >= millisOf(since) - BEGINS_BEFORE;
-}
+export const reachesArchive = (good: NonNullable<Good>, { since }: ArchiveRecord): boolean =>
+  millisOf(good.time) === millisOf(since) || (startedAt(good) ?? 0) >= millisOf(since) - BEGINS_BEFORE;
+
+/** In milliseconds since 1970. */
+export const startedAt = ({ name }: NonNullable<Good>): number | undefined => startOf(name)?.getTime();
 
 export interface DueBackup {
   /** Of its Job. It follows from the cause, so that there is one Job for it. */

@@ -2,11 +2,10 @@
 import { conditionOf } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { startOf } from '../../backup/repository/names.ts';
 import type { ArchiveRecord } from '../../backup/status/record.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { type Good, SLACK } from '../desired/backup-due.ts';
-import { reachesArchive } from '../desired/backup-now.ts';
+import { reachesArchive, startedAt } from '../desired/backup-now.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, LATE } from './archive.ts';
 import type { Written } from './written.ts';
@@ -66,7 +65,7 @@ function restorableFrom(good: NonNullable<Good>, record: ArchiveRecord | undefin
   const sets = [good.gtidExecuted, log?.gtids].flatMap((set) =>
     set !== undefined && isGtidSet(set) ? [parseGtidSet(set)] : [],
   );
-  const started = startOf(good.name)?.getTime() ?? millisOf(good.time);
+  const started = startedAt(good) ?? millisOf(good.time);
   return {
     transactions: sets.length > 0 ? union(...sets) : undefined,
     upTo: timestamp(new Date(Math.max(started, millisOf(log?.last)))),
