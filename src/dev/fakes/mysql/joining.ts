@@ -39,7 +39,8 @@ export class Joining {
     if (isEmpty(purged) && (!source || count(missing) <= this.#options.cloneThreshold))
       this.#recoverFromLogs(server);
     else if (source) this.clone(server, source);
-    else this.#options.views.fail(server, NO_DONOR);
+    else if (dialectFor(server.version).clone) this.#options.views.fail(server, NO_DONOR);
+    else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
   }
 
   /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the order to join. */
