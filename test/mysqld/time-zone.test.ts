@@ -38,6 +38,7 @@ test('a restore has the times that the members had, and a backup follows a chang
   await site.until('db', 'Hibernated', /./, 180);
   await site.apply('copy', { size: 1, restore: { name: 'db', store }, ...inZone('Europe/Berlin') });
   await site.until('copy', 'Healthy', /./, 180);
+  await eventually('its Service has an endpoint', 60, () => site.sql('copy', ['SELECT 1']));
   assert.deepEqual(await site.sql('copy', ['SELECT HOUR(at) AS hour FROM app.t']), [{ hour: 12 }]);
 
   await site.patch('db', { size: 1, ...inZone('Asia/Tokyo') });
