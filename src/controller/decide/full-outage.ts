@@ -221,5 +221,7 @@ function isRefused({ answer }: Answering, { record, at }: Facts): boolean {
   if (!refused || !record || !isRefusedAgainAndAgain(answer)) return false;
   // nor do those of a group keep a member from serving alone
   if (record.standalone && refused.failed !== 'standalone') return false;
+  // a growth has its own pauses, in which the member serves; the log still counts its earlier attempts
+  if (record.growth && !refused.failed) return false;
   return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(record.at);
 }

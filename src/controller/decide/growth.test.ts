@@ -21,6 +21,12 @@ test('the log of an earlier attempt does not end this one', () => {
   assert.match(steps(verdict).join(), /^bootstrap db-0/);
 });
 
+test('the log of many earlier attempts does not delay this one', () => {
+  const verdict = verdictOn({ growth: growth(1) }, { refused: { times: 9, secondsAgo: 5 } });
+  assert.match(steps(verdict).join(), /^bootstrap db-0/);
+  assert.ok(verdict.transitional);
+});
+
 test('a start that hangs is given up with what it has logged, and is not repeated at once', () => {
   const { bootstrap } = verdictOn({ growth: growth(31) }, { refused: { times: 1, secondsAgo: 30 } });
   assert.equal(bootstrap?.standalone, true);
