@@ -11,6 +11,7 @@ import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.t
 import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
 import { startingToSleep } from './sleeping.ts';
+import { unsafe } from './unsafe.ts';
 
 export function startsStandalone(facts: Facts, starter: Answering): boolean {
   const { ordinal, answer, pod } = starter;
@@ -44,6 +45,7 @@ export const growingStandalone: Rule = (facts) => {
     size > 1
       ? (obstacle(facts) ?? backingOff(facts))
       : (unreadySidecars(facts) ??
+        unsafe(facts) ??
         (record.standalone ? startingToSleep(facts) : undefined) ??
         healthy(facts));
   const { standalone, growth, ...rest } = record;

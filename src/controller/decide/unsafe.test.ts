@@ -127,6 +127,13 @@ describe('after writes may have bypassed the binary log', () => {
     assert.equal(pass(cluster.annotated({})).state, 'Healthy');
   });
 
+  test('only "true" accepts it', () => {
+    const cluster = aCluster({ primary: 1 })
+      .online()
+      .annotated({ [ANNOTATION.acceptUnloggedWrites]: 'false' });
+    assert.deepEqual(pass(cluster, FILTERING).moves, []);
+  });
+
   test('a single member is cured by its restart, but does not grow unasked', () => {
     const cluster = aCluster({ size: 1 }).online().pod(0, { outdated: true });
     assert.deepEqual(pass(cluster, FILTERING).moves, ['delete Pod/db-0']);
@@ -199,6 +206,20 @@ describe('a setting that SQL has made', () => {
     );
     assert.doesNotMatch(message, /slave/);
     assert.equal(pass(cluster).state, 'Healthy');
+  });
+
+  test('is named on a standalone member', () => {
+    const alone = (settingsOfIt: ServerSettings) => {
+      const cluster = aCluster({ size: 1 }).online();
+      const observed = cluster.observed();
+      const reports = observed.reports.map((one) => ({
+        ...one,
+        standalone: true as const,
+        settings: settingsOfIt,
+      }));
+      return decide(factsOf({ ...observed, reports }), settings).state;
+    };
+    assert.deepEqual(said.map(alone), ['Healthy', 'Unsafe']);
   });
 
   test('keeps its member from being made the primary', () => {

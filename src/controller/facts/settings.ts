@@ -68,7 +68,7 @@ export function settingsOf(observed: Observed): Settings {
     ...members.flatMap(({ said, findings }) => findings.filter((finding) => isBypassing(finding, said))),
     ...unseen,
   ].find((one) => harmOf(one) === 'unlogged');
-  const isAccepted = ANNOTATION.acceptUnloggedWrites in (mysql.metadata.annotations ?? {});
+  const isAccepted = mysql.metadata.annotations?.[ANNOTATION.acceptUnloggedWrites] === 'true';
   const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
   const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
   // a backup comes from one member

@@ -37,6 +37,14 @@ export const settings: readonly Guard[] = [
     killers,
   },
   {
+    name: 'unsafe-standalone',
+    against: 'a standalone member is Healthy, and falls asleep, with a setting that loses writes',
+    file: 'src/controller/decide/standalone.ts',
+    find: '        unsafe(facts) ??\n',
+    replace: '',
+    killers,
+  },
+  {
     name: 'unsafe-successor',
     against: 'a member that skips writes is made the primary',
     file: 'src/controller/decide/unsafe.ts',
