@@ -10,6 +10,8 @@ import { readZone, sampleZone, type Zone } from './system-zone.ts';
 interface Variable {
   /** It must be set when the server starts. */
   readonly isStatic?: true;
+  /** It names a table, which SET GLOBAL wants to exist. The log may have yet to create it. */
+  readonly isTable?: true;
 }
 
 export const REPLAY_VARIABLES: ReadonlyMap<string, Variable> = new Map<string, Variable>([
@@ -22,8 +24,8 @@ export const REPLAY_VARIABLES: ReadonlyMap<string, Variable> = new Map<string, V
   ['innodb_ft_enable_stopword', {}],
   ['innodb_ft_max_token_size', { isStatic: true }],
   ['innodb_ft_min_token_size', { isStatic: true }],
-  ['innodb_ft_server_stopword_table', {}],
-  ['innodb_ft_user_stopword_table', {}],
+  ['innodb_ft_server_stopword_table', { isTable: true }],
+  ['innodb_ft_user_stopword_table', { isTable: true }],
   ['ngram_token_size', { isStatic: true }],
   ['partial_revokes', { isStatic: true }],
 ]);

@@ -22,6 +22,7 @@ const SETTINGS = {
   div_precision_increment: 12,
   innodb_default_row_format: 'compact',
   innodb_ft_enable_stopword: 'OFF',
+  innodb_ft_server_stopword_table: 'app/not_in_the_backup',
 };
 const COLUMNS = [
   'MODIFY at DATETIME',

@@ -40,6 +40,20 @@ test('the replay gets the recorded variables as values, and no other options', a
   ]);
 });
 
+test('a stopword table is an option, as the backup may be older than the table', async () => {
+  await using bench = await BackupBench.create();
+  const variables = {
+    innodb_ft_server_stopword_table: 'my@002dapp/stop_words',
+    innodb_ft_user_stopword_table: 'app/stop\ninit_file = x',
+  };
+  await restoredWith(bench, { variables });
+  assert.equal(
+    bench.read('job/settings/static.cnf'),
+    'innodb_ft_server_stopword_table = my@002dapp/stop_words\n',
+  );
+  assert.doesNotMatch(bench.read('job/settings/dynamic.sql'), /server_stopword/);
+});
+
 test('the C library reads the recorded zone, to the second', async () => {
   await using bench = await BackupBench.create();
   await restoredWith(bench, {});

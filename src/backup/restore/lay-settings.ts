@@ -13,8 +13,10 @@ export async function laySettings(settings: ReplaySettings | undefined, folder: 
   for (const [name, value] of Object.entries(settings.variables)) {
     // others may write to the bucket, and must not choose the server's options
     const variable = REPLAY_VARIABLES.get(name);
-    if (variable && !variable.isStatic) statements.push(`SET GLOBAL ${name} = ${literalOf(value)};`);
-    else if (variable && isNumber(value)) options.push(`${name} = ${value}`);
+    if (!variable) continue;
+    if (variable.isStatic ? isNumber(value) : variable.isTable && isTableName(value))
+      options.push(`${name} = ${value}`);
+    else if (!variable.isStatic) statements.push(`SET GLOBAL ${name} = ${literalOf(value)};`);
   }
   await mkdir(folder);
   await writeFile(join(folder, 'static.cnf'), `${options.join('\n')}\n`);
@@ -23,6 +25,8 @@ export async function laySettings(settings: ReplaySettings | undefined, folder: 
 }
 
 const isNumber = (value: string): boolean => /^\d+$/.test(value);
+/** As InnoDB spells it, with other characters encoded as in `@002d`. */
+const isTableName = (value: string): boolean => /^[\w@$-]+\/[\w@$-]+$/.test(value);
 
 function literalOf(value: string): string {
   if (value === '') return 'NULL';

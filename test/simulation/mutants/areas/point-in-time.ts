@@ -90,7 +90,7 @@ export const pointInTime: readonly Guard[] = [
     name: 'recorded-variables',
     against: 'a bucket chooses the options of the server that replays its log',
     file: 'src/backup/restore/lay-settings.ts',
-    find: 'variable && isNumber(value)',
+    find: 'variable.isStatic ? isNumber(value) : variable.isTable && isTableName(value)',
     replace: 'true',
     killers: ['src/backup/restore/lay-settings.test.ts'],
   },
