@@ -94,6 +94,15 @@ describe('hibernation', () => {
     assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
   });
 
+  test('that is paused makes the primary writable again', async () => {
+    await using stage = await aProtectedStage({ size: 1, backup: archived });
+    stage.apply({ size: 0, backup: archived });
+    await until(stage, () => !write(stage));
+    stage.apply({ size: 0, backup: archived, paused: true });
+    assert.equal((await stage.settled()).state, 'Paused');
+    assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
+  });
+
   test('that is called off leaves spec.readOnly in force', async () => {
     await using stage = await aProtectedStage({ backup: archived });
     write(stage);

@@ -1,4 +1,5 @@
 import type { Rule } from './conclusion.ts';
+import { resumeWrites } from './shutdown.ts';
 import { route } from './sleep-routes.ts';
 
 /** `spec.paused`: nothing is changed, and the status goes on telling what is there. */
@@ -10,7 +11,7 @@ export const paused: Rule = (facts) => {
     message: `spec.paused is true: nothing is changed until it is false again.${sleepNote ? ' Until then no connection wakes it.' : ''}`,
     transitional: false,
     duties: 'none',
-    // the pause has called off a sleep, and the clients must get their members back
-    actions: sleepNote ? [] : route(facts),
+    // the pause has called off a sleep or a hibernation, and the clients must get their members back
+    actions: sleepNote ? [] : [...route(facts), ...resumeWrites(facts)],
   };
 };
