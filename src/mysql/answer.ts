@@ -21,7 +21,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
         .catch(() => undefined),
     rows(
       server,
-      `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, @@report_host AS host, ${IS_STANDALONE} AS marked`,
+      `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked`,
     ),
     peersOf(session),
     rows(server, dialect.view),
@@ -59,6 +59,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     executed: compact(self?.executed),
     received: compact(channel?.received),
     superReadOnly: Number(self?.readonly) === 1,
+    ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
     fenced,
     cloning: clone.running,
     halfCloned: clone.half,

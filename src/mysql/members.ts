@@ -76,6 +76,8 @@ export interface MemberAnswer {
   /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
   readonly received: string;
   readonly superReadOnly: boolean;
+  /** super_read_only already reads ON while its SET waits for running writes. Those still commit, and the SET may time out. */
+  readonly becomingReadOnly?: boolean;
   /** As the primary it stays read-only (fence.ts). Undefined: its server cannot. */
   readonly fenced?: boolean | undefined;
   /** True while a clone into this member runs. */

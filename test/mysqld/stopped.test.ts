@@ -59,6 +59,25 @@ describe('a Mysql with backups', { skip: noSite, concurrency: true }, () => {
     assert.deepEqual(await restoredRows('shop'), [{ id: 7 }]);
   });
 
+  test('that hibernates during a long write records it as its last transaction', async () => {
+    await site.apply('busy', { size: 1, backup: { store, continuous: false } });
+    await isProtected('busy');
+    const [earlier] = await site.sql('busy', [
+      ...TABLE,
+      "SELECT REPLACE(@@gtid_executed, '\\n', '') AS gtids",
+    ]);
+    const long = site.sql('busy', ['INSERT INTO app.t VALUES (SLEEP(15))']).then(() => 'committed', String);
+    await eventually('the write runs', 30, async () => {
+      const query =
+        "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND INFO LIKE 'INSERT%'";
+      return (await site.sql('busy', [query])).length > 0;
+    });
+    await site.patch('busy', { size: 0 });
+    const { status } = await site.until('busy', 'Hibernated', /./, 180);
+    assert.notEqual(status?.shutdown?.executed ?? assert.fail('no record'), earlier?.gtids);
+    assert.equal(await long, 'committed');
+  });
+
   test('that sleeps without an archive wakes for its scheduled backup, and for a command while it falls asleep', async () => {
     await site.apply('nap', { size: 1, backup: { store, continuous: false }, sleep: { afterIdle: '1m' } });
     await isProtected('nap');

@@ -51,6 +51,18 @@ describe('a hibernated cluster', () => {
       assert.equal(verdictOf({ ...record, gtids: some }, some, 120).shutdown?.executed, undefined);
       assert.equal(stops({ ...record, gtids: some }, undefined, 120), true);
     });
+
+    test('records nothing while running writes keep the primary from becoming read-only', () => {
+      const shutdown = { since: secondsAgo(5), generation: 1 };
+      const observed = aCluster({ size: 0, backup }).replicas(3).online().status({ shutdown }).observed();
+      const reports = observed.reports.map((one) => ({
+        ...one,
+        superReadOnly: true,
+        becomingReadOnly: true,
+      }));
+      const verdict = decide(factsOf({ ...observed, reports }), settings);
+      assert.deepEqual([verdict.shutdown, writtenSet(verdict)?.spec?.replicas === 0], [shutdown, false]);
+    });
   });
 
   test('waits for pods that are still ending', () => {

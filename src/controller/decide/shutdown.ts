@@ -55,7 +55,7 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
 /** Undefined while somebody can write, or may have written more. */
 function lastTransactions({ primary, members }: Facts): string | undefined {
   if (primary)
-    return primary.answer?.superReadOnly && !isCatchingUp(primary.answer)
+    return primary.answer?.superReadOnly && !primary.answer.becomingReadOnly && !isCatchingUp(primary.answer)
       ? primary.answer.executed
       : undefined;
   const counted = members.filter(({ givenUp }) => !givenUp);
