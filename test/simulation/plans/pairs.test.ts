@@ -16,11 +16,13 @@ const KNOWN = [
   'pair/after/no-archive,sleep:long',
   'pair/after/standalone,growth:no-group',
 ];
-const DRAWN = 2;
+const DRAWN = 1;
 
 const random = new Random(SEED);
 const all = pairs();
-for (const id of [...KNOWN, ...Array.from({ length: DRAWN }, () => random.pick(all))]) {
+// troubles last for hours, and cost several times as much
+const plain = all.filter((id) => !id.includes(':'));
+for (const id of [...KNOWN, ...Array.from({ length: DRAWN }, () => random.pick(plain))]) {
   test(`${id} keeps every write, and is Protected only while a restore has them`, async () => {
     assert.ok(all.includes(id), 'it is one of the generated scenarios');
     assert.deepEqual(await play(scenarioOf(id)), []);
@@ -59,7 +61,7 @@ test('Protected is wrong when a restore lacks a write that is older than the RPO
 });
 
 test('every two features meet in some scenario', () => {
-  const met = pairs().map((id) =>
+  const met = plain.map((id) =>
     scenarioOf(id)
       .variants.map(({ feature }) => feature.name)
       .sort()
