@@ -49,7 +49,10 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   const told = await report(facts, verdict, applied.failures, ports.cluster, signal);
   const isUnderWay = verdict.transitional || applied.writes > 0;
   remember(seen, told, isUnderWay || told.writes > 0, ports);
-  const canPeek = verdict.transitional && applied.writes === 0 && waitsForMembers(facts);
+  const hasTimeout =
+    verdict.shutdown !== undefined && ['Hibernating', 'FallingAsleep'].includes(verdict.state);
+  // members tell nothing of a timeout, nor of the archive
+  const canPeek = verdict.transitional && !hasTimeout && applied.writes === 0 && waitsForMembers(facts);
   return {
     state: verdict.state,
     message: verdict.message,
@@ -70,9 +73,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     failure: worst([...applied.failures, ...told.failures]),
     // while a pod is awaited, its event comes sooner than a look
     ...(isClientWaiting(facts) && (canPeek || applied.writes + told.writes > 0) ? { isUrgent: true } : {}),
-    ...(verdict.shutdown && ['Hibernating', 'FallingAsleep'].includes(verdict.state)
-      ? { hasTimeout: true }
-      : {}),
+    ...(hasTimeout ? { hasTimeout } : {}),
     ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
   };
 }
