@@ -80,8 +80,8 @@ export const backups: readonly Guard[] = [
     name: 'backup-after-gap',
     against: 'a Mysql passes for protected although no backup leads into its archive',
     file: 'src/controller/desired/backup-now.ts',
-    find: 'millisOf(time) === millisOf(since) || started >= millisOf(since) - BEGINS_BEFORE',
-    replace: 'started > 0',
+    find: 'millisOf(good.time) === millisOf(since) || (startedAt(good) ?? 0) >= millisOf(since) - BEGINS_BEFORE',
+    replace: '(startedAt(good) ?? 0) > 0',
     killers: ['src/controller/facts/archive.test.ts'],
   },
   {
