@@ -18,7 +18,13 @@ const SUITES: Readonly<Record<string, readonly string[]>> = {
  * The unit tests that share a process: each file is in that of the first pattern that it matches. Alone, a file spends up to three seconds on
  * loading and warming up the operator and its fakes. The longest come first.
  */
-const TOGETHER = ['test/simulation/plans/*', 'src/controller/*', 'src/backup/**', 'src/controller/**', '**'];
+const TOGETHER = [
+  'test/simulation/{plans,pairs,runner}/*',
+  'src/controller/*',
+  'src/backup/**',
+  'src/controller/**',
+  '**',
+];
 
 const together = (files: readonly string[]): readonly string[][] => {
   const groups = Map.groupBy(files, (file) => TOGETHER.find((pattern) => matchesGlob(file, pattern)));

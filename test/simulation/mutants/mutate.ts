@@ -54,7 +54,7 @@ export class Copy implements Disposable {
     const patience = killer.startsWith('test/mysqld/') ? 10 : 1;
     const args =
       only && kinds
-        ? ['test/simulation/plans/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
+        ? ['test/simulation/runner/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
         : ['--test', `--test-timeout=${20_000 * patience}`, killer];
     // a test runner inside a test runner would report to the outer one
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;

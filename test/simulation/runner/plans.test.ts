@@ -1,9 +1,9 @@
 /** A fixed choice of plans, evenly from all workloads and kinds. `npm run plans` runs all of them. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { KINDS } from './kinds.ts';
+import { KINDS } from '../plans/kinds.ts';
+import { WORKLOADS } from '../plans/workloads.ts';
 import { plansOf, type Result, run, sequences, thinned } from './plan.ts';
-import { WORKLOADS } from './workloads.ts';
 
 const PLANS = 150;
 

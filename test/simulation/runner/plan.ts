@@ -1,9 +1,9 @@
 /** A plan is a workload with a fault at one point. Its id says everything about it: `create/crash-after/write=7`. */
 import { PAIRS, play, scenarioOf } from '../pairs/scenarios.ts';
-import { COMBINED, KINDS, type PlanKind, Point } from './kinds.ts';
-import { baselineOf, judge } from './run.ts';
-import { incremental, sequenceOf } from './sequences.ts';
-import { WORKLOADS, type Workload, workloadOf } from './workloads.ts';
+import { COMBINED, KINDS, type PlanKind, Point } from '../plans/kinds.ts';
+import { baselineOf, judge } from '../plans/run.ts';
+import { incremental, sequenceOf } from '../plans/sequences.ts';
+import { WORKLOADS, type Workload, workloadOf } from '../plans/workloads.ts';
 
 export interface Chosen {
   readonly workloads: readonly Workload[];

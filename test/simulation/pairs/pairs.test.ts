@@ -2,12 +2,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random, SEED } from '../../support/random.ts';
-import { FEATURES } from '../pairs/features.ts';
-import { BUCKET } from '../pairs/oracles.ts';
-import { Run } from '../pairs/run.ts';
-import { pairs, play, scenarioOf } from '../pairs/scenarios.ts';
-import { HOUR, MINUTE } from '../pairs/site.ts';
-import { DB } from './workloads.ts';
+import { DB } from '../plans/workloads.ts';
+import { FEATURES } from './features.ts';
+import { BUCKET } from './oracles.ts';
+import { Run } from './run.ts';
+import { pairs, play, scenarioOf } from './scenarios.ts';
+import { HOUR, MINUTE } from './site.ts';
 
 /** Each of these has lost writes, or hidden their loss. */
 const KNOWN = [

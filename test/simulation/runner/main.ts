@@ -2,11 +2,11 @@
 import { availableParallelism } from 'node:os';
 import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
+import { KINDS } from '../plans/kinds.ts';
+import { WORKLOADS, workloadOf } from '../plans/workloads.ts';
 import { runAll } from './crew.ts';
-import { KINDS } from './kinds.ts';
 import { kindOf, plansOf, type Result, run, SEQUENCES, sequences, thinned } from './plan.ts';
 import { tableOf, tallyBy } from './table.ts';
-import { WORKLOADS, workloadOf } from './workloads.ts';
 
 const HELP = `npm run plans -- [options]
 
