@@ -63,6 +63,11 @@ export function gate(parts: Parts): readonly Step[] {
           'data',
           'follow-source',
           'moment',
+          'time-zone',
+          'converted',
+          'accepted-loss',
+          'failed-start',
+          'unsafe-settings',
           'follow-migration',
           'released',
           'routing',
@@ -80,6 +85,7 @@ export function gate(parts: Parts): readonly Step[] {
       server(
         'test:mysqld',
         only(
+          'replay',
           'writable',
           'binlog-purge',
           'events',
@@ -89,14 +95,23 @@ export function gate(parts: Parts): readonly Step[] {
           'defaults',
           'config',
           'users',
+          'unsafe',
+          'settings',
           'own-scripts',
+          'options-review',
         ),
       ),
     ),
     ...newest(image('test:cluster', '--keep', only('contract'))),
     ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
     ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
-    ...oldest(image('test:mysql', '--keep', only('token', 'sleep-wake', 'pool-switchover', 'node-power'))),
+    ...oldest(
+      image(
+        'test:mysql',
+        '--keep',
+        only('token', 'hung-store', 'sleep-wake', 'pool-switchover', 'node-power'),
+      ),
+    ),
   ];
 }
 
