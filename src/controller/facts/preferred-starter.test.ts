@@ -20,6 +20,11 @@ test('not when it has failed to start', () => {
   assert.equal(starter(stopped().offline(1, gtids('1-10'), { refused })), 'db-0');
 });
 
+test('not when it may have skipped writes', () => {
+  const settings = { unsafe: [{ member: 'db-1', name: 'replica_skip_errors', value: 'ALL' }] };
+  assert.equal(starter(stopped().status({ bootstrap, settings })), 'db-0');
+});
+
 test('not while tables differ', () => {
   const differingTables = [{ name: 'db-1', digest: 'a', tables: '1 in app', uuid: 'b' }];
   assert.equal(starter(stopped().status({ bootstrap, differingTables })), 'db-0');

@@ -2,6 +2,7 @@
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { isOfDisk } from './blocked.ts';
+import { harmOf } from './settings.ts';
 import type { Answering, Standing } from './standing.ts';
 
 interface Known {
@@ -35,7 +36,9 @@ export function preferredStarter(
   const { version, refused } = wanted.answer;
   // an older member could not join its group
   const isNewer = members.some((other) => other.version && compareVersions(other.version, version) < 0);
-  // equal GTIDs do not mean equal tables then
-  const mayDiffer = status.differingTables !== undefined;
+  // equal GTIDs do not mean equal rows then
+  const mayDiffer =
+    status.differingTables !== undefined ||
+    status.settings?.unsafe?.some((one) => one.member === wanted.name && harmOf(one) === 'skipped');
   return isNewer || mayDiffer || refused || isOfDisk(wanted.blocker) ? undefined : wanted;
 }
