@@ -54,6 +54,17 @@ test('a stopword table is an option, as the backup may be older than the table',
   assert.doesNotMatch(bench.read('job/settings/dynamic.sql'), /server_stopword/);
 });
 
+test('partial_revokes is recorded only as a need, as the log after the backup may have the first such revoke', async () => {
+  for (const [value, option] of [
+    ['0', '\n'],
+    ['1', 'partial_revokes = 1\n'],
+  ]) {
+    await using bench = await BackupBench.create();
+    await restoredWith(bench, { variables: { partial_revokes: value } });
+    assert.equal(bench.read('job/settings/static.cnf'), option);
+  }
+});
+
 test('the C library reads the recorded zone, to the second', async () => {
   await using bench = await BackupBench.create();
   await restoredWith(bench, {});

@@ -14,6 +14,8 @@ export async function laySettings(settings: ReplaySettings | undefined, folder: 
     // others may write to the bucket, and must not choose the server's options
     const variable = REPLAY_VARIABLES.get(name);
     if (!variable) continue;
+    // the restoring Mysql may turn it on, for a partial revoke after the backup
+    if (name === 'partial_revokes' && value === '0') continue;
     if (variable.isStatic ? isNumber(value) : variable.isTable && isTableName(value))
       options.push(`${name} = ${value}`);
     else if (!variable.isStatic) statements.push(`SET GLOBAL ${name} = ${literalOf(value)};`);
