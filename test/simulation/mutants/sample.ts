@@ -31,7 +31,7 @@ export const SAMPLE: readonly string[] = [
   'backup-after-gap',
   'last-writes-archived',
   'stopped-writes-missing',
-  'backup-during-sleep',
+  'shutdown-recorded-first',
   'conversion-found',
   'donor-of-majority',
   'hash-of-object',
