@@ -222,9 +222,11 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
 
   test('tells no secret when it has failed at a statement', async () => {
     const pod = await bucket.volume();
-    // without spec.config of the source
+    // without spec.config of the source, and without recorded settings, as from an earlier release
     await pod.configure({});
-    await assert.rejects(runJob(pod, bucket.job({}), bucket.fake.env), ({ message }: Error) => {
+    await prepare(pod, bucket.job({}));
+    await rm(at(pod, 'job/settings'), { recursive: true });
+    await assert.rejects(pod.finish('adopt.sh'), ({ message }: Error) => {
       assert.match(message, /the log cannot be replayed: .*no such grant/);
       assert.doesNotMatch(message, /REVOKE/);
       return true;
