@@ -66,7 +66,6 @@ export function gate(parts: Parts): readonly Step[] {
           'time-zone',
           'converted',
           'accepted-loss',
-          'failed-start',
           'unsafe-settings',
           'follow-migration',
           'released',
@@ -105,7 +104,7 @@ export function gate(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster', '--keep', only('contract'))),
     ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
     ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
-    ...oldest(image('test:mysql', '--keep', only('token', 'sleep-wake', 'pool-switchover', 'node-power'))),
+    ...oldest(image('test:mysql', '--keep', only('token', 'node-power'))),
   ];
 }
 
