@@ -8,14 +8,6 @@ import { MISSING } from './requires.ts';
 export const ROOT = join(import.meta.dirname, '../..');
 const TOGETHER = join(import.meta.dirname, 'together.ts');
 
-/** With V8's defaults, the buffers of the backup tests start a full garbage collection again and again: a third of their time. */
-const FEWER_COLLECTIONS = [
-  '--min-semi-space-size=64',
-  '--max-semi-space-size=64',
-  '--initial-old-space-size=512',
-  '--external-memory-accounted-in-global-limit',
-];
-
 /** What one process runs. The files of a list load and compile their modules only once. */
 type Files = string | readonly string[];
 
@@ -60,9 +52,7 @@ export async function runFiles({
   async function work(): Promise<void> {
     for (let next = waiting.shift(); next && !interrupted.signal.aborted; next = waiting.shift()) {
       const events = run({
-        ...(typeof next === 'string'
-          ? { files: [next] }
-          : { files: [TOGETHER], argv: next, execArgv: FEWER_COLLECTIONS }),
+        ...(typeof next === 'string' ? { files: [next] } : { files: [TOGETHER], argv: next }),
         cwd: ROOT,
         signal: interrupted.signal,
         ...limits,

@@ -1,6 +1,6 @@
 /**
- * Passes over one Mysql on an embedded cluster, without the function's own server. The test moves the time. Requests to the API server are
- * recorded; the members are modelled.
+ * Passes over one Mysql on an embedded cluster, without the function's own server. The test moves the time. Requests to the API server go
+ * over HTTP and are recorded; the members are modelled.
  */
 
 import type { MysqlSpec } from '../../src/api/mysql.ts';
@@ -8,13 +8,10 @@ import { API_VERSION, podName } from '../../src/api/names.ts';
 import type { Pass } from '../../src/controller/pass.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
-import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
+import { type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { serveCluster } from '../../src/dev/fakes/served.ts';
-import { KubernetesClient } from '../../src/kubernetes/client.ts';
-import { type Send, sender } from '../../src/kubernetes/request.ts';
 import { applyMysql } from './hands.ts';
-import { sendTo } from './in-process.ts';
 import { samePair } from './pair.ts';
 import { someSettings } from './settings.ts';
 
@@ -74,19 +71,16 @@ export async function aStage(): Promise<Stage> {
   let now = Date.parse('2026-01-02T03:04:05.678Z');
   const clock = () => new Date(now);
   const requests: Sent[] = [];
-  const intercept = (sent: Sent) => {
-    requests.push(sent);
-    return stage.intercept?.(sent);
-  };
-  const served = await serveCluster({ clock, intercept });
-  const { cluster } = served;
-  const overHttp = sender({ server: new URL(served.api.url), options: async () => ({}) });
-  const inProcess = sendTo(handlerFor(cluster.api, { intercept }));
-  // a socket costs much CPU, and only faults and deadlines need one
-  const send: Send = (request, limit) =>
-    (stage.intercept || limit.aborted ? overHttp : inProcess)(request, limit);
+  const served = await serveCluster({
+    clock,
+    intercept: (sent) => {
+      requests.push(sent);
+      return stage.intercept?.(sent);
+    },
+  });
+  const { cluster, client } = served;
   const ports: Ports = {
-    cluster: new KubernetesClient({ send, clock, instance: 'embedded' }),
+    cluster: client,
     members: cluster.members,
     clock,
     issue: samePair,
