@@ -3,9 +3,13 @@ import { Cron } from 'croner';
 import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
 import type { SleepNote } from '../../api/sleep.ts';
 import { millisOf } from '../../api/timestamp.ts';
+import { startOf } from '../../backup/repository/names.ts';
 import { contains, isGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 
 export type Good = NonNullable<MysqlStatus['backup']>['lastSuccessfulBackup'];
+
+/** In milliseconds since 1970. */
+export const startedAt = ({ name }: NonNullable<Good>): number | undefined => startOf(name)?.getTime();
 
 /** Milliseconds that a backup may be late without anybody being told: a node may have to be started for it. */
 export const SLACK = 3_600_000;

@@ -9,11 +9,10 @@ import type { Live, Named } from '../../api/live.ts';
 import { conditionOf, isArchived, type Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, backupName } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { startOf } from '../../backup/repository/names.ts';
 import { outgrownFrom } from '../../backup/status/growth.ts';
 import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
 import { seriesOf } from '../../mysql/upgrade.ts';
-import { dueBy, type Good } from './backup-due.ts';
+import { dueBy, type Good, startedAt } from './backup-due.ts';
 import { outdatedBy } from './backup-outdated.ts';
 import { digest } from './digest.ts';
 import { placeOf } from './job.ts';
@@ -40,9 +39,6 @@ const BEGINS_BEFORE = 1_000;
  */
 export const reachesArchive = (good: NonNullable<Good>, { since }: ArchiveRecord): boolean =>
   millisOf(good.time) === millisOf(since) || (startedAt(good) ?? 0) >= millisOf(since) - BEGINS_BEFORE;
-
-/** In milliseconds since 1970. */
-export const startedAt = ({ name }: NonNullable<Good>): number | undefined => startOf(name)?.getTime();
 
 export interface DueBackup {
   /** Of its Job. It follows from the cause, so that there is one Job for it. */

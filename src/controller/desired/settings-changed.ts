@@ -1,15 +1,14 @@
 /** A backup records one set of settings for the replay of its log (src/mysql/replay-settings.ts). What the primary writes with another set needs a new one. */
 import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { startOf } from '../../backup/repository/names.ts';
-import type { Good } from './backup-due.ts';
+import { type Good, startedAt } from './backup-due.ts';
 
 export function settingsChanged(mysql: Mysql, good: NonNullable<Good>) {
   const now = mysql.status?.backup?.settings;
   if (!now || !isArchived(mysql)) return undefined;
   const differs = good.settings !== undefined && good.settings !== now.digest;
   // also when they were changed back, and when the backup records none
-  const isLater = millisOf(now.changedAt) > (startOf(good.name)?.getTime() ?? 0);
+  const isLater = millisOf(now.changedAt) > (startedAt(good) ?? 0);
   if (!differs && !isLater) return undefined;
   return {
     what: 'settings',

@@ -1,14 +1,13 @@
 /** A backup from the time when a setting kept writes out of the binary log lacks some of them, and no replay brings them. */
 import type { Mysql } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { startOf } from '../../backup/repository/names.ts';
-import type { Good } from './backup-due.ts';
+import { type Good, startedAt } from './backup-due.ts';
 
 export function unloggedAfter(
   until: string | undefined,
-  { name, time }: NonNullable<Good>,
+  good: NonNullable<Good>,
 ): { readonly what: string; readonly message: string } | undefined {
-  const started = startOf(name)?.getTime() ?? millisOf(time);
+  const started = startedAt(good) ?? millisOf(good.time);
   return until && started < millisOf(until)
     ? {
         what: `settings ${until}`,
