@@ -26,6 +26,10 @@ export const METRICS_PORT = 9_104;
 
 /** The container of a member's server. */
 export const SERVER_CONTAINER = 'mysqld';
+/** That of its agent, unless a user's container has this name (agent-container.ts). The kubelet sorts statuses by name, so the server's stays first. */
+export const AGENT_CONTAINER = 'mysqld-agent';
+/** The volume with the agent's API token. */
+export const AGENT_TOKEN_VOLUME = 'agent-token';
 
 /** Labels and annotations under it are the operator's. */
 export const DOMAIN = 'mysql.example.com';

@@ -58,6 +58,7 @@ describe('a Mysql with backups', () => {
 
   test('serves all the same when the operator does not know its own image', async () => {
     await using stage = await aSettledStage();
+    Object.assign(stage.ports, { ownImage: async () => undefined });
     stage.apply({ backup });
     assert.equal((await stage.settled()).state, 'Healthy');
     assert.match(protection(stage).message, /set OPERATOR_IMAGE/);

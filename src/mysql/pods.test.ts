@@ -6,7 +6,11 @@ import type { Live } from '../api/live.ts';
 import { podTemplate } from '../controller/desired/pod-template.ts';
 import { memberOf } from './pods.ts';
 
-const pod = (name: string, status: PodStatus = {}, { spec } = podTemplate(aMysql())): Live<Pod> => ({
+const pod = (
+  name: string,
+  status: PodStatus = {},
+  { spec } = podTemplate(aMysql(), 'operator:1'),
+): Live<Pod> => ({
   metadata: { name, namespace: 'shop', uid: 'pod-uid', resourceVersion: '1' },
   ...(spec ? { spec } : {}),
   status,
@@ -25,7 +29,7 @@ describe('a pod', () => {
   test('has to prove who it is, unless its server is too old for that, or it was made before there was a certificate', () => {
     const isFree = (template: PodTemplateSpec) =>
       memberOf(aMysql(), pod('db-2', { podIP: '10.0.0.1' }, template))?.provesNothing;
-    const of = (image: string) => podTemplate(aMysql({ image }));
+    const of = (image: string) => podTemplate(aMysql({ image }), 'operator:1');
     for (const image of ['mysql:8.0.16', 'mysql:8.0', 'mysql:8', 'registry:5000/mysql', 'mysql@sha256:57'])
       assert.equal(isFree(of(image)), undefined, image);
     for (const image of ['mysql:5.7', 'mysql:8.0.15-debian']) assert.equal(isFree(of(image)), true, image);

@@ -51,6 +51,7 @@ export function operatorOf(
     members: onRealServers(pods, front),
     clock,
     issue: samePair,
+    ownImage: async () => 'operator:1',
     settings: someSettings(),
   });
   const pass = async (with_: Ports): Promise<Pass> => {

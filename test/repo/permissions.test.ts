@@ -245,7 +245,8 @@ test('docs/security.md tells every port that a pod listens on, and those of the 
     ports.split(', ').map(Number),
   ).flat();
   const members =
-    podTemplate(aMysql({ metrics: {} })).spec?.containers.flatMap(({ ports = [] }) => ports) ?? [];
+    podTemplate(aMysql({ metrics: {} }), 'operator:1').spec?.containers.flatMap(({ ports = [] }) => ports) ??
+    [];
   const listening = [...members.map(({ containerPort }) => containerPort), PROGRESS_PORT];
   assert.deepEqual(new Set(told), new Set([...listening, 80, 443]));
 });

@@ -85,6 +85,7 @@ export async function aStage(): Promise<Stage> {
     clock,
     issue: samePair,
     doorbell: async (address) => cluster.clients.answerAt(address),
+    ownImage: async () => 'operator:1',
     settings: someSettings(),
   };
   const stage: Stage = {

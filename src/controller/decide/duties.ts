@@ -3,6 +3,7 @@
  * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
  */
 
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
@@ -94,7 +95,7 @@ const restore: Duty = (facts, { membership, settings }) => {
       !(change.kind === 'Role' && revokeRouting(facts, { membership }).length > 0) &&
       !(
         change.kind === 'StatefulSet' &&
-        (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, settings.podDefaults))
+        (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, change.object as StatefulSet))
       ),
   );
 };

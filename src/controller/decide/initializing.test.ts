@@ -16,7 +16,7 @@ interface Options {
 function pass(agent: Record<string, string>, { spec, before, isMounted = true }: Options = {}): MysqlStatus {
   const cluster = aCluster({ initSql: { configMap: 'schema' }, ...spec }).online();
   const observed = (before ? cluster.status(before) : cluster).observed();
-  const volumes = (isMounted && podTemplate(observed.mysql).spec?.volumes) || [];
+  const volumes = (isMounted && podTemplate(observed.mysql, 'operator:1').spec?.volumes) || [];
   const facts = factsOf({
     ...observed,
     pods: observed.pods.map((pod) => ({ ...pod, spec: { containers: [], ...pod.spec, volumes } })),

@@ -18,7 +18,9 @@ const outdated = (...ordinals: readonly number[]) => {
 function upgraded(mysql: Mysql, live: NonNullable<Children['statefulSet']>, alike: readonly string[]) {
   const note = JSON.stringify({ ...noteOn(live), alike });
   const noted = { ...live, metadata: { ...live.metadata, annotations: { [ANNOTATION.revisions]: note } } };
-  const { annotations = {} } = withDigest(statefulSet(mysql, { replicas: 3 }, noted)).metadata;
+  const { annotations = {} } = withDigest(
+    statefulSet(mysql, { replicas: 3 }, noted, 'operator:1') ?? assert.fail(),
+  ).metadata;
   return { ...live, metadata: { ...live.metadata, annotations } };
 }
 

@@ -1,12 +1,14 @@
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
-import { statefulSet } from '../desired/statefulset.ts';
+import { isAsAsked } from '../desired/revisions.ts';
+import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type Standing } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
+import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
 
 /**
  * An outdated pod that does not serve is replaced first. This disturbs nobody, and a corrected image repairs the cluster without further help. So is
@@ -99,9 +101,10 @@ export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAIT
  * The members match the live StatefulSet, but this pass is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
  * edited, or that the API server stores in another form, still carries the digest of this spec.
  */
-export const newSpec: Rule = ({ membership, observed: { mysql, children, podDefaults } }) => {
+export const newSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {
   const live = children.statefulSet;
-  return isAppliedFrom(statefulSet(mysql, membership, live, podDefaults), live)
-    ? undefined
-    : AWAITING_REVISION;
+  if (live && !agentImageFor(jobs.image, live) && !isAsAsked(mysql, live))
+    return { state: 'RollingOut', message: UNKNOWN_AGENT_IMAGE, transitional: true };
+  const wanted = statefulSet(mysql, membership, live, jobs.image, podDefaults);
+  return wanted && isAppliedFrom(wanted, live) ? undefined : AWAITING_REVISION;
 };

@@ -2,6 +2,9 @@ import { waitsForLeftovers } from '../facts/leftovers.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 
+export const UNKNOWN_AGENT_IMAGE =
+  'The operator does not know its own image, which the member agent runs: set OPERATOR_IMAGE on it.';
+
 /**
  * Pods of the membership do not exist or do not run, in a cluster that has its group or never had one. In a cluster that lost its group, a
  * missing pod is a matter of QuorumLost or FullOutage, which name the same causes and the way out.
@@ -16,7 +19,9 @@ export const waitingForPods: Rule = (facts) => {
     };
   }
   if (replicas === 0) {
-    return { state: 'WaitingForPods', message: 'The StatefulSet is being created.', transitional: true };
+    const canCreate = observed.children.statefulSet !== undefined || observed.jobs.image !== undefined;
+    const message = canCreate ? 'The StatefulSet is being created.' : UNKNOWN_AGENT_IMAGE;
+    return { state: 'WaitingForPods', message, transitional: true };
   }
   if (!group && record) return undefined;
   const needed = group ? staying : members.filter((one) => !acceptedLosses.has(one.name));

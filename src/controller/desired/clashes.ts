@@ -21,7 +21,7 @@ export function clashesIn(mysql: Mysql): readonly string[] {
   if (!user) return [];
   const { env = [], volumes = [], volumeMounts = [] } = user;
   // with /etc/passwd, whatever the installer has chosen
-  const own = ownPod(mysql, { platformIds: true });
+  const own = ownPod(mysql, 'any-image', { platformIds: true });
   const ownContainers = [...own.containers, ...(own.initContainers ?? [])];
   const [server] = own.containers;
   const ownVolumes = ['data', ...namesOf(own.volumes)];

@@ -23,14 +23,18 @@ const sleepy = mysqlWith({ sleep: { afterIdle: '1h' } });
 
 test('a NetworkPolicy that selects the members by their labels selects the doorbell, which has no token, volume or Secret', () => {
   const { metadata, spec } = doorbell(sleepy, 'operator:1', someSettings()).spec?.template ?? {};
-  assert.deepEqual(metadata?.labels, { ...podTemplate(sleepy).metadata?.labels, [LABEL.doorbell]: 'true' });
+  assert.deepEqual(metadata?.labels, {
+    ...podTemplate(sleepy, 'operator:1').metadata?.labels,
+    [LABEL.doorbell]: 'true',
+  });
   assert.deepEqual([spec?.automountServiceAccountToken, spec?.volumes], [false, undefined]);
   assert.doesNotMatch(JSON.stringify(spec), /secret/i);
 });
 
 test('anti-affinity, topology spread and the disruption budget count only members; without spec.sleep they are as they were', () => {
   const exclusions = (mysql: Mysql) =>
-    JSON.stringify([podTemplate(mysql), disruptionBudget(mysql)]).split(LABEL.doorbell).length - 1;
+    JSON.stringify([podTemplate(mysql, 'operator:1'), disruptionBudget(mysql)]).split(LABEL.doorbell).length -
+    1;
   assert.deepEqual([exclusions(sleepy), exclusions(mysqlWith({}))], [3, 0]);
 });
 

@@ -4,7 +4,7 @@
  * and the permissions (knative/base).
  */
 
-import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
+import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Secret, Service } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
@@ -47,7 +47,7 @@ export interface BuildInput {
   readonly settings: DesiredSettings;
   /** The group's name as the live Secret has it, unless a follower is being seeded. */
   readonly groupName: string | undefined;
-  /** The operator's own image. It is asked for only when a Job or the doorbell needs it; undefined when it cannot be known now. */
+  /** The operator's own image; undefined when it cannot be known now. */
   readonly image: string | undefined;
   /** The certificate that the members are to show from now on. Undefined: the one that they have. */
   readonly pair: Pair | undefined;
@@ -173,12 +173,15 @@ const OWNED = {
   primaryService: kept('Service', primaryServiceName, ({ mysql }) => primaryService(mysql)),
   readService: kept('Service', readServiceName, ({ mysql }) => readService(mysql)),
   disruptionBudget: kept('PodDisruptionBudget', disruptionBudgetName, ({ mysql }) => disruptionBudget(mysql)),
-  statefulSet: kept(
-    'StatefulSet',
-    statefulSetName,
-    ({ mysql, membership, settings }, live) => statefulSet(mysql, membership, live, settings.podDefaults),
-    'none',
-  ),
+  statefulSet: {
+    kind: 'StatefulSet',
+    name: statefulSetName,
+    change: ({ mysql, membership, image, settings }: BuildInput, live: Live<StatefulSet> | undefined) => {
+      const wanted = statefulSet(mysql, membership, live, image, settings.podDefaults);
+      return wanted && changeTo(mysql, 'StatefulSet', wanted, live);
+    },
+    whenForeign: 'none',
+  },
   doorbell: {
     kind: 'Deployment',
     name: doorbellName,

@@ -17,7 +17,7 @@ const SAFE = {
 function podsOf(spec: Partial<MysqlSpec>, defaults?: PodDefaults) {
   const mysql = aMysql({ backup, ...spec });
   return [
-    podTemplate(mysql, defaults),
+    podTemplate(mysql, 'operator:1', defaults),
     ...[backupJob, verifyJob].map(
       (job) => job(mysql, backup, 'operator', defaults).spec?.jobTemplate.spec?.template,
     ),

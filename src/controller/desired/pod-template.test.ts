@@ -3,6 +3,7 @@ import { describe, test } from 'node:test';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { AGENT_NODE_FLAGS } from './agent-container.ts';
 import { podTemplate } from './pod-template.ts';
 
 const labels = {
@@ -13,7 +14,35 @@ const labels = {
   'mysql.example.com/cluster': 'db',
 };
 
-const annotations = { 'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run' };
+const annotations = {
+  'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
+  'kubectl.kubernetes.io/default-container': 'mysqld',
+};
+
+const env = [
+  { name: 'POD_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } },
+  {
+    name: 'POD_NAMESPACE',
+    valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } },
+  },
+  { name: 'POD_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } },
+  { name: 'CLUSTER', value: 'db' },
+  { name: 'NODES_SERVICE', value: 'db-nodes' },
+];
+const securityContext = {
+  allowPrivilegeEscalation: false,
+  capabilities: { drop: ['ALL'] },
+  readOnlyRootFilesystem: true,
+};
+const volumeMounts = [
+  { name: 'data', mountPath: '/var/lib/mysql' },
+  { name: 'config', mountPath: '/etc/mysql-operator', readOnly: true },
+  { name: 'credentials', mountPath: '/etc/mysql-credentials', readOnly: true },
+  { name: 'tmp', mountPath: '/tmp' },
+  { name: 'run', mountPath: '/var/run/mysqld' },
+  { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
+  { name: 'pod-info', mountPath: '/etc/mysql-pod', readOnly: true },
+];
 
 /** Running pods keep an earlier template (docs/adr/0026), so the function and the scripts must work with both. */
 const PINNED: PodTemplateSpec = {
@@ -49,16 +78,7 @@ const PINNED: PodTemplateSpec = {
         name: 'mysqld',
         image: 'mysql:8.4',
         command: ['bash', '/etc/mysql-operator/run.sh'],
-        env: [
-          { name: 'POD_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } },
-          {
-            name: 'POD_NAMESPACE',
-            valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.namespace' } },
-          },
-          { name: 'POD_IP', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'status.podIP' } } },
-          { name: 'CLUSTER', value: 'db' },
-          { name: 'NODES_SERVICE', value: 'db-nodes' },
-        ],
+        env,
         ports: [
           { name: 'mysql', containerPort: 3306, protocol: 'TCP' },
           { name: 'group', containerPort: 33061, protocol: 'TCP' },
@@ -78,19 +98,19 @@ const PINNED: PodTemplateSpec = {
           failureThreshold: 1,
         },
         lifecycle: { preStop: { exec: { command: ['bash', '/etc/mysql-operator/stop.sh'] } } },
-        securityContext: {
-          allowPrivilegeEscalation: false,
-          capabilities: { drop: ['ALL'] },
-          readOnlyRootFilesystem: true,
-        },
+        securityContext,
+        volumeMounts,
+      },
+      {
+        name: 'mysqld-agent',
+        image: 'operator:1',
+        imagePullPolicy: 'IfNotPresent',
+        command: ['node', ...AGENT_NODE_FLAGS, '/app/agent.cjs'],
+        env,
+        securityContext,
+        terminationMessagePolicy: 'FallbackToLogsOnError',
         volumeMounts: [
-          { name: 'data', mountPath: '/var/lib/mysql' },
-          { name: 'config', mountPath: '/etc/mysql-operator', readOnly: true },
-          { name: 'credentials', mountPath: '/etc/mysql-credentials', readOnly: true },
-          { name: 'tmp', mountPath: '/tmp' },
-          { name: 'run', mountPath: '/var/run/mysqld' },
-          { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
-          { name: 'pod-info', mountPath: '/etc/mysql-pod', readOnly: true },
+          ...volumeMounts,
           { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
         ],
       },
@@ -135,7 +155,7 @@ const PINNED: PodTemplateSpec = {
 
 describe('the pod template of a plain Mysql', () => {
   test('changes only on purpose', () => {
-    assert.deepEqual(podTemplate(aMysql()), PINNED);
+    assert.deepEqual(podTemplate(aMysql(), 'operator:1'), PINNED);
   });
 });
 
@@ -150,13 +170,14 @@ describe('spec.podTemplate', () => {
       imagePullSecrets: [{ name: 'registry' }],
       serviceAccountName: 'db',
     };
-    const { spec } = podTemplate(aMysql({ podTemplate: user }));
+    const { spec } = podTemplate(aMysql({ podTemplate: user }), 'operator:1');
     assert.deepEqual({ ...PINNED.spec, ...user, serviceAccount: 'db' }, spec);
   });
 
   test('adds labels and annotations, but the operator’s own win', () => {
     const { metadata } = podTemplate(
       aMysql({ podTemplate: { labels: { team: 'shop', app: 'mine' }, annotations: { note: 'x' } } }),
+      'operator:1',
     );
     assert.deepEqual(metadata, {
       labels: { ...labels, team: 'shop' },
@@ -173,6 +194,7 @@ describe('spec.podTemplate', () => {
           annotations: { [ANNOTATION.config]: 'x' },
         },
       }),
+      'operator:1',
     );
     assert.deepEqual(metadata, { labels, annotations });
   });
@@ -181,7 +203,7 @@ describe('spec.podTemplate', () => {
 describe('the pod template', () => {
   test('changes with a variable in spec.config, but not with the order of the variables', () => {
     const annotation = (config: Record<string, string>) =>
-      podTemplate(aMysql({ config })).metadata?.annotations?.[ANNOTATION.config];
+      podTemplate(aMysql({ config }), 'operator:1').metadata?.annotations?.[ANNOTATION.config];
     const first = annotation({ max_connections: '500', wait_timeout: '60' });
     assert.match(first ?? '', /^[0-9a-f]{16}$/);
     assert.equal(annotation({ wait_timeout: '60', max_connections: '500' }), first);
@@ -191,11 +213,14 @@ describe('the pod template', () => {
 
   test('gives the resources to the container as they are', () => {
     const resources = { limits: { memory: '1Gi' }, requests: { cpu: 0.5 } };
-    assert.deepEqual(podTemplate(aMysql({ resources })).spec?.containers[0]?.resources, resources);
+    assert.deepEqual(
+      podTemplate(aMysql({ resources }), 'operator:1').spec?.containers[0]?.resources,
+      resources,
+    );
   });
 
   test('takes root’s password from the user’s Secret, and the others from the generated one', () => {
-    const volume = podTemplate(aMysql({ credentialsSecret: 'mine' })).spec?.volumes?.find(
+    const volume = podTemplate(aMysql({ credentialsSecret: 'mine' }), 'operator:1').spec?.volumes?.find(
       ({ name }) => name === 'credentials',
     );
     assert.deepEqual(volume?.projected?.sources, [

@@ -12,6 +12,7 @@ import type {
 } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import {
+  AGENT_TOKEN_VOLUME,
   ANNOTATION,
   agentName,
   certificateName,
@@ -27,6 +28,7 @@ import {
   selectorLabels,
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
+import { agentContainer } from './agent-container.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { exporter } from './exporter.ts';
 import { followParts } from './follow.ts';
@@ -51,17 +53,18 @@ const PROBE: Probe = {
 /** The kubelet restarts a container after so many failures of its startup probe. But a member may wait for days, for a clone or for a person. */
 const NEVER = 2 ** 31 - 1;
 
-export function podTemplate(mysql: Mysql, defaults: PodDefaults = {}): PodTemplateSpec {
+export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefaults = {}): PodTemplateSpec {
   const { name } = mysql.metadata;
   const { podTemplate: user = {} } = mysql.spec;
   const config = configDigest(mysql.spec);
   const annotations = {
     // the cluster autoscaler takes an emptyDir for data, and would keep the node
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
+    'kubectl.kubernetes.io/default-container': SERVER_CONTAINER,
     ...withoutOwn(user.annotations),
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
-  const pod = withAdditions(ownPod(mysql, defaults), mysql.spec);
+  const pod = withAdditions(ownPod(mysql, agentImage, defaults), mysql.spec);
   return {
     metadata: {
       labels: { ...withoutOwn(user.labels), ...ownedLabels(name) },
@@ -72,14 +75,14 @@ export function podTemplate(mysql: Mysql, defaults: PodDefaults = {}): PodTempla
 }
 
 /** Without the user's containers, variables and volumes. */
-export function ownPod(mysql: Mysql, defaults: PodDefaults): PodSpec {
+export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults): PodSpec {
   const {
     metadata: { name },
     spec,
   } = mysql;
   const { podTemplate: user = {} } = spec;
-  const server = container(mysql);
   const hasPasswd = needsPasswd(spec, defaults);
+  const server = hasPasswd ? withPasswd(container(mysql)) : container(mysql);
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
@@ -91,8 +94,8 @@ export function ownPod(mysql: Mysql, defaults: PodDefaults): PodSpec {
     ...(user.topologySpreadConstraints
       ? { topologySpreadConstraints: user.topologySpreadConstraints as unknown as TopologySpreadConstraint[] }
       : {}),
-    ...(hasPasswd && { initContainers: [passwdFor(server)] }),
-    containers: [hasPasswd ? withPasswd(server) : server, ...exporter(mysql, defaults)],
+    ...(hasPasswd && { initContainers: [passwdFor(container(mysql))] }),
+    containers: [server, ...exporter(mysql, defaults), agentContainer(spec, agentImage, server)],
     volumes: [
       ...memberVolumes(mysql),
       tlsVolume(name),
@@ -183,7 +186,7 @@ export const hasOwnScripts = (pod: PodSpec | undefined): boolean =>
 
 /** Mounted also where there is no such Secret, so that switching member routing on or off changes no pod. */
 const agentVolume = (cluster: string): Volume => ({
-  name: 'agent-token',
+  name: AGENT_TOKEN_VOLUME,
   secret: { secretName: agentName(cluster), defaultMode: 0o440, optional: true },
 });
 
@@ -224,7 +227,6 @@ function container(mysql: Mysql): Container {
       ...memberMounts,
       { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
       { name: POD_INFO.name, mountPath: '/etc/mysql-pod', readOnly: true },
-      { name: 'agent-token', mountPath: '/etc/mysql-agent', readOnly: true },
       ...initSqlParts(mysql.spec).mounts,
       ...followParts(mysql.spec).mounts,
     ],

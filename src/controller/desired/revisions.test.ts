@@ -8,13 +8,13 @@ import { revisionNote } from './revisions.ts';
 
 describe('the note of revisions', () => {
   const noteOf = (spec: Partial<MysqlSpec>) =>
-    revisionNote(aMysql(spec), podTemplate(aMysql(spec)), undefined);
+    revisionNote(aMysql(spec), podTemplate(aMysql(spec), 'operator:1'), undefined);
 
   test('leaves it to the pods whether another spec.config replaces them', () => {
     const live = aCluster().observed().children.statefulSet;
     const alikeAfter = (spec: Partial<MysqlSpec>) => {
       const { mysql } = aCluster(spec).observed();
-      return revisionNote(mysql, podTemplate(mysql), live).alike;
+      return revisionNote(mysql, podTemplate(mysql, 'operator:1'), live).alike;
     };
     assert.deepEqual(alikeAfter({ config: { a: 1 } }), ['new']);
     assert.deepEqual(alikeAfter({ config: { a: 1 }, credentialsSecret: 'mine' }), []);

@@ -5,8 +5,6 @@ import type { Live } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
 import { digest } from './digest.ts';
-import { podTemplate } from './pod-template.ts';
-import type { PodDefaults } from './settings.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
 const askedOfPods = ({
@@ -61,15 +59,12 @@ function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): reado
 }
 
 /** The revision that belongs into the note is not known yet. Without it, the change would restart every database. */
-export function isTooEarly(
-  mysql: Mysql,
-  live: Live<StatefulSet> | undefined,
-  defaults?: PodDefaults,
-): boolean {
-  if (!live || newestRevision(live) !== undefined) return false;
-  const note = noteOn(live);
-  return (
-    note !== undefined &&
-    isOnlyOurs(mysql, note, revisionNote(mysql, podTemplate(mysql, defaults), live), live)
-  );
+export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined, wanted: StatefulSet): boolean {
+  const note = live && noteOn(live);
+  if (!note || !wanted.spec || newestRevision(live) !== undefined) return false;
+  return isOnlyOurs(mysql, note, revisionNote(mysql, wanted.spec.template, live), live);
 }
+
+/** Whether the live template was made from a spec that asked the same of the pods. */
+export const isAsAsked = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
+  noteOn(live)?.asked === askedOfPods(mysql);

@@ -10,7 +10,8 @@ import { podTemplate } from './pod-template.ts';
 import { statefulSet } from './statefulset.ts';
 
 const made = (mysql: Mysql, live?: Live<StatefulSet>): Live<StatefulSet> => {
-  const { metadata, ...set } = statefulSet(mysql, { replicas: mysql.spec.size }, live);
+  const { metadata, ...set } =
+    statefulSet(mysql, { replicas: mysql.spec.size }, live, 'operator:1') ?? assert.fail();
   return { ...set, metadata: { ...metadata, uid: 'u', resourceVersion: '1' } };
 };
 const claimSpec = (set: StatefulSet) => set.spec?.volumeClaimTemplates?.[0]?.spec;
@@ -28,19 +29,20 @@ describe('the StatefulSet', () => {
       persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
       selector: { matchLabels: { app: 'mysql', 'mysql.example.com/cluster': 'db' } },
     });
-    assert.deepEqual(template, podTemplate(mysql));
+    assert.deepEqual(template, podTemplate(mysql, 'operator:1'));
     assert.equal(volumeClaimTemplates?.length, 1);
     assert.deepEqual(made(mysql).metadata?.ownerReferences, [ownerReference(mysql)]);
   });
 
   test('has the replicas that the rules decided on, not spec.size', () => {
-    const set = statefulSet(aMysql({ size: 5 }), { replicas: 3 }, undefined);
+    const set = statefulSet(aMysql({ size: 5 }), { replicas: 3 }, undefined, 'operator:1') ?? assert.fail();
     assert.equal(set.spec?.replicas, 3);
     assert.equal(set.metadata?.annotations?.[ANNOTATION.members], undefined);
   });
 
   test('notes the number of members while it has none', () => {
-    const set = statefulSet(aMysql({ size: 0 }), { replicas: 0, noted: 3 }, undefined);
+    const set =
+      statefulSet(aMysql({ size: 0 }), { replicas: 0, noted: 3 }, undefined, 'operator:1') ?? assert.fail();
     assert.deepEqual([set.spec?.replicas, set.metadata?.annotations?.[ANNOTATION.members]], [0, '3']);
   });
 

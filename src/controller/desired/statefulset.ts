@@ -5,6 +5,7 @@
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
+import { agentContainerOf } from '../../api/agent-container.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
@@ -15,20 +16,33 @@ import { podTemplate } from './pod-template.ts';
 import { revisionNote } from './revisions.ts';
 import type { Membership, PodDefaults } from './settings.ts';
 
+/** Undefined: the operator does not know its own image now, and the live template has no agent whose image could stay. */
+export const agentImageFor = (
+  ownImage: string | undefined,
+  live: StatefulSet | undefined,
+): string | undefined => ownImage ?? agentContainerOf(live?.spec?.template.spec)?.image;
+
+/** Without an image for the agent, the live template stays and members can still be added, stopped and started. Undefined: there is none. */
 export function statefulSet(
   mysql: Mysql,
   membership: Membership,
   live: Live<StatefulSet> | undefined,
+  ownImage: string | undefined,
   defaults?: PodDefaults,
-): Named<StatefulSet> {
+): Named<StatefulSet> | undefined {
   const { name } = mysql.metadata;
-  const template = podTemplate(mysql, defaults);
+  const agentImage = agentImageFor(ownImage, live);
+  const template = agentImage ? podTemplate(mysql, agentImage, defaults) : live?.spec?.template;
+  if (!template) return undefined;
+  const revisions = agentImage
+    ? JSON.stringify(revisionNote(mysql, template, live))
+    : live?.metadata.annotations?.[ANNOTATION.revisions];
   return {
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata: ownedMetadata(mysql, statefulSetName(name), {
       annotations: {
-        [ANNOTATION.revisions]: JSON.stringify(revisionNote(mysql, template, live)),
+        ...(revisions && { [ANNOTATION.revisions]: revisions }),
         ...(membership.noted === undefined ? {} : { [ANNOTATION.members]: `${membership.noted}` }),
       },
     }),

@@ -9,7 +9,7 @@ import { podTemplate } from './pod-template.ts';
 /** The pod of a backup, while so many members are from before there were certificates. */
 function podBeside(old: number) {
   const observed = aCluster({ backup: { store: { bucket: 'backups' } } }).observed();
-  const { spec = assert.fail() } = podTemplate(observed.mysql);
+  const { spec = assert.fail() } = podTemplate(observed.mysql, 'operator:1');
   const pods = observed.pods.map((pod, index) => ({
     ...pod,
     spec: index < old ? { ...spec, volumes: [] } : spec,

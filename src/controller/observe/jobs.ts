@@ -15,7 +15,7 @@ export interface Jobs {
   readonly idle: readonly IdleJob[];
   /** How much of a restore is downloaded; undefined when nobody can tell. */
   readonly percent: number | undefined;
-  /** The operator's own image, which the Jobs and the doorbell run; undefined when neither is asked for, or when it cannot be known now. */
+  /** The operator's own image, which the Jobs, the doorbell and the member agent run; undefined when it cannot be known now. */
   readonly image: string | undefined;
 }
 
@@ -44,8 +44,7 @@ export async function readJobs(
   signal: AbortSignal,
 ): Promise<Jobs> {
   const restores = mayRestore(mysql);
-  if (!mysql.spec.backup && !restores)
-    return mysql.spec.sleep ? { ...NONE, image: await ownImage?.(signal) } : NONE;
+  if (!mysql.spec.backup && !restores) return { ...NONE, image: await ownImage?.(signal) };
   const { namespace, name } = mysql.metadata;
   // the labels that the Jobs of the operator and those of its CronJobs have in common
   const ours = { [LABEL.instance]: name, [LABEL.managedBy]: FIELD_MANAGER };
