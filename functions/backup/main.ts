@@ -2,12 +2,12 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { check } from '../../src/backup/full/check.ts';
 import { upload } from '../../src/backup/full/upload.ts';
-import { failureOf, formatOutcome, isExpected } from '../../src/backup/job/failure.ts';
+import { failureOf, formatTerminationMessage, isExpected } from '../../src/backup/job/failure.ts';
 import type { Job } from '../../src/backup/job/job.ts';
 import { passedProxy } from '../../src/backup/job/proxy.ts';
 import { readSettings, settingsHelp } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
-import type { FailureReason, Outcome } from '../../src/backup/status/outcome.ts';
+import type { FailureReason, TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
@@ -26,7 +26,7 @@ ${settingsHelp()}
 
 Exit code: 0 done, 1 failed, 2 wrong usage. The outcome is written to TERMINATION_LOG, as JSON.`;
 
-const COMMANDS: Readonly<Record<string, (job: Job) => Promise<Outcome | undefined>>> = {
+const COMMANDS: Readonly<Record<string, (job: Job) => Promise<TerminationMessage | undefined>>> = {
   check,
   upload: (job) => upload(job),
   fetch: fetchBackup,
@@ -52,10 +52,10 @@ async function main(): Promise<void> {
   const { env } = process;
   const clock = () => new Date();
   const say = (text: string) => console.log(`${clock().toISOString().replace(/\.\d+/, '')} ${text}`);
-  const end = (outcome: Outcome | undefined, code: number): never => {
+  const end = (outcome: TerminationMessage | undefined, code: number): never => {
     const log = env.TERMINATION_LOG || '/dev/termination-log';
     // the kubelet has made it; there is none when a person runs this
-    if (outcome && existsSync(log)) writeFileSync(log, formatOutcome(outcome));
+    if (outcome && existsSync(log)) writeFileSync(log, formatTerminationMessage(outcome));
     // open connections would keep the process alive
     process.exit(code);
   };

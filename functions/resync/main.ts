@@ -57,7 +57,7 @@ async function main(): Promise<void> {
       post,
       postToArchive:
         config.archiveSink &&
-        poster({ sink: config.archiveSink, type: RESYNC, from: 'resync', clock, tries: 1, patience: 10_000 }),
+        poster({ sink: config.archiveSink, type: RESYNC, from: 'resync', clock, tries: 1, timeout: 10_000 }),
       onUndelivered: (ref, why) => log.warn({ cluster: refKey(ref), why }, 'event not delivered'),
     },
     AbortSignal.timeout(config.deadline),

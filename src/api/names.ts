@@ -82,7 +82,7 @@ export const ANNOTATION = {
   restored: 'mysql.example.com/restored',
   /** On the pods of backup Jobs: a digest of the store and the key that they were made for. */
   place: 'mysql.example.com/place',
-  /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/record.ts). */
+  /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/archiver-status.ts). */
   archived: 'mysql.example.com/archived',
   /** On the pods, by an elected primary that moves the role labels (src/mysql/scripts/route.sh): its name, and the time. */
   routedBy: 'mysql.example.com/routed-by',

@@ -15,8 +15,8 @@ import { jobOwnerFrom } from './observe/job-owner.ts';
 import { ownImageFrom } from './observe/own-image.ts';
 import { askProgress, type Progress } from './observe/progress.ts';
 import { Recent } from './observe/recent.ts';
-import type { Pass } from './pass.ts';
 import { reconcile } from './reconcile.ts';
+import type { ReconcileResult } from './result.ts';
 import { findMissed } from './resync/missed.ts';
 
 export interface FunctionOptions {
@@ -31,7 +31,7 @@ export interface FunctionOptions {
   /** The same for doorbells. */
   readonly doorbell?: AskDoorbell;
   /** Called after every pass, to show it. */
-  readonly onPass?: (ref: MysqlRef, pass: Pass) => void;
+  readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
 
 const CLASSES = ['ABCDEFGHIJKLMNOPQRSTUVWXYZ', 'abcdefghijklmnopqrstuvwxyz', '0123456789'];
@@ -52,7 +52,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     log,
     clock = () => new Date(),
     host,
-    onPass,
+    onReconcile,
     progress = askProgress,
     doorbell = askDoorbell,
   } = options;
@@ -60,7 +60,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     image,
     namespace,
     instance,
-    nudgeUrl,
+    notifyUrl,
     archiveUrl,
     memberRouting,
     jobProxy,
@@ -68,7 +68,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     clusterDomain,
   } = config;
   const settings = {
-    nudgeUrl,
+    notifyUrl,
     archiveUrl,
     memberRouting,
     jobProxy,
@@ -89,7 +89,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     doorbell,
     recent: new Recent(),
   };
-  const stayUp = keepAlive(nudgeUrl, clock);
+  const stayUp = keepAlive(notifyUrl, clock);
   const server: RunningServer = await startServer({
     ...config,
     log,
@@ -97,11 +97,12 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     jobOwner: jobOwnerFrom(cluster),
     adapterNamespace: namespace,
     reconcile: async (ref, signal) => {
-      if (ref.name === MISSED) return findMissed(cluster, (one) => server.hint(one, 'missed event'), signal);
-      const pass = await reconcile(ref, ports, signal);
-      if (pass.hasTimeout) stayUp();
-      onPass?.(ref, pass);
-      return pass;
+      if (ref.name === MISSED)
+        return findMissed(cluster, (one) => server.enqueue(one, 'missed event'), signal);
+      const result = await reconcile(ref, ports, signal);
+      if (result.hasTimeout) stayUp();
+      onReconcile?.(ref, result);
+      return result;
     },
   });
   return server;

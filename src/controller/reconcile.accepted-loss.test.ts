@@ -8,9 +8,9 @@ import { groupName } from './desired/secret.ts';
 
 const LOST = [1, 2];
 
-async function passes(stage: Stage, count: number): Promise<void> {
-  for (let pass = 0; pass < count; pass += 1) {
-    await stage.pass();
+async function reconciles(stage: Stage, count: number): Promise<void> {
+  for (let round = 0; round < count; round += 1) {
+    await stage.reconcile();
     stage.advance(500);
   }
 }
@@ -39,16 +39,16 @@ async function afterTheLoss(spec: object = {}): Promise<Stage> {
   const stage = await aStage();
   Object.assign(stage.ports.settings, { memberRouting: true });
   stage.apply();
-  await stage.settled();
+  await stage.converged();
   const { model } = stage.cluster;
   write(stage, 0);
   model.kill(stage.server(0));
   for (const ordinal of LOST) model.hang(stage.server(ordinal));
   stage.advance(30_000);
   stage.apply(spec);
-  await passes(stage, 3);
+  await reconciles(stage, 3);
   annotate(stage, { [ANNOTATION.acceptDataLoss]: 'db-1,db-2' });
-  await passes(stage, 5);
+  await reconciles(stage, 5);
   assert.ok(write(stage, 0));
   return stage;
 }
@@ -58,8 +58,8 @@ function heal(stage: Stage): void {
 }
 
 async function assertKeptOut(stage: Stage, state = 'Errant'): Promise<void> {
-  const pass = await stage.settled();
-  assert.equal(pass.state, state, pass.message);
+  const result = await stage.converged();
+  assert.equal(result.state, state, result.message);
   assert.deepEqual([roles(stage), marked(stage)], ['primary,-,-', LOST]);
   assert.deepEqual(
     LOST.map((ordinal) => stage.server(ordinal).state),
@@ -73,13 +73,13 @@ describe('members that were given up and have kept their group', () => {
     await using stage = await afterTheLoss();
     assert.deepEqual(routers(stage), ['db-0']);
     heal(stage);
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(roles(stage), 'primary,-,-');
     await assertKeptOut(stage);
     annotate(stage, { [ANNOTATION.rebuild]: 'db-2' });
-    assert.match((await stage.settled()).message, /^db-1 was declared lost/);
+    assert.match((await stage.converged()).message, /^db-1 was declared lost/);
     annotate(stage, { [ANNOTATION.rebuild]: 'db-1' });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual([marked(stage), routers(stage)], [[], ['db-0', 'db-1', 'db-2']]);
   });
 
@@ -87,7 +87,7 @@ describe('members that were given up and have kept their group', () => {
     await using stage = await afterTheLoss();
     stage.cluster.model.kill(stage.server(0));
     heal(stage);
-    await stage.pass();
+    await stage.reconcile();
     assert.match(roles(stage), /,-,-$/);
     await assertKeptOut(stage);
   });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { deleteObject, runNow } from '../../test/support/hands.ts';
-import { aSettledStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
-import { archive as bringLog } from '../backup/archiver/pass.ts';
+import { archive as bringLog } from '../backup/archiver/run.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
-import { withoutMarks } from '../mysql/history.ts';
+import { withoutMarkers } from '../mysql/timeline.ts';
 
 const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
 const store = { bucket: 'backups', credentialsSecret: 's3' };
@@ -25,30 +25,30 @@ const protection = (stage: Stage) =>
 
 describe('a Mysql with backups', () => {
   test('has its CronJobs, is not written again, and loses them with spec.backup', async () => {
-    await using stage = withImage(await aSettledStage());
+    await using stage = withImage(await aConvergedStage());
     stage.apply({ backup });
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(cronJobs(stage), [
       { name: 'db-backup', suspend: false },
       { name: 'db-verify', suspend: true },
     ]);
     assert.equal(protection(stage).reason, 'FirstBackup');
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(stage.requests.filter(isWrite), []);
 
     stage.apply({ size: 0, backup });
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(
       cronJobs(stage).map(({ suspend }) => suspend),
       [true, true],
     );
     stage.apply();
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(cronJobs(stage), []);
     assert.equal(protection(stage).reason, 'NotConfigured');
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(
       stage.requests.filter(({ path }) => path.includes('cronjobs')),
       [],
@@ -57,20 +57,20 @@ describe('a Mysql with backups', () => {
   });
 
   test('serves all the same when the operator does not know its own image', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     Object.assign(stage.ports, { ownImage: async () => undefined });
     stage.apply({ backup });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.match(protection(stage).message, /set OPERATOR_IMAGE/);
   });
 });
 
 /** Makes passes, half a second apart. */
 async function until(stage: Stage, isSo: () => boolean): Promise<void> {
-  for (let passes = 0; !isSo(); passes += 1) {
-    assert.ok(passes < 100, JSON.stringify(stage.live('Mysql').status));
+  for (let reconciles = 0; !isSo(); reconciles += 1) {
+    assert.ok(reconciles < 100, JSON.stringify(stage.live('Mysql').status));
     stage.advance(500);
-    await stage.pass();
+    await stage.reconcile();
   }
 }
 
@@ -84,7 +84,7 @@ function keepKeys({ cluster }: Stage): void {
 
 /** The archive function brings to the bucket what the group has written. */
 async function archive({ cluster, ports: { cluster: client, clock } }: Stage): Promise<void> {
-  const ports = { ...archiveOn(cluster), cluster: client, clock, nudge: async () => undefined };
+  const ports = { ...archiveOn(cluster), cluster: client, clock, notify: async () => undefined };
   assert.equal((await bringLog(REF, ports, signal())).state, 'Archived');
 }
 
@@ -104,7 +104,7 @@ describe('a backup that cannot wait for the schedule', () => {
     await using stage = withImage(await aStage());
     keepKeys(stage);
     stage.apply({ backup });
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual([protection(stage).reason, jobs(stage)], ['FirstBackup', []]);
     await archive(stage);
     await until(stage, () => protection(stage).status === 'True');
@@ -113,13 +113,13 @@ describe('a backup that cannot wait for the schedule', () => {
     losesLog(stage);
     stage.advance(10_000);
     await archive(stage);
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(protection(stage).reason, 'Gap');
     await until(stage, () => protection(stage).status === 'True');
     assert.equal(jobs(stage).length, 2);
-    await stage.settled();
+    await stage.converged();
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(stage.requests.filter(isWrite), []);
   });
 
@@ -127,7 +127,7 @@ describe('a backup that cannot wait for the schedule', () => {
     const stage = withImage(await aStage());
     keepKeys(stage);
     stage.apply(spec);
-    await stage.settled();
+    await stage.converged();
     await archive(stage);
     await until(stage, () => protection(stage).status === 'True');
     return stage;
@@ -138,7 +138,7 @@ describe('a backup that cannot wait for the schedule', () => {
     test(`follows an upgrade of ${size} to another series, and the Mysql is not protected until then`, async () => {
       await using stage = await aProtected({ size, backup, image: 'mysql:8.4.2' });
       stage.apply({ size, backup, image: 'mysql:8.4.3' });
-      await stage.settled();
+      await stage.converged();
       assert.deepEqual([protection(stage).reason, jobs(stage).length], ['Fresh', 1]);
 
       stage.apply({ size, backup, image: 'mysql:9.7.4' });
@@ -149,7 +149,7 @@ describe('a backup that cannot wait for the schedule', () => {
         assert.equal(protection(stage).reason, isDone ? 'Fresh' : 'VersionChanged');
         return isDone;
       });
-      await stage.settled();
+      await stage.converged();
       assert.equal(jobs(stage).length, 2);
     });
 
@@ -159,12 +159,12 @@ describe('a backup that cannot wait for the schedule', () => {
     stage.advance(5_000);
     for (let done = 0; done < count; done += 1) assert.ok(stage.cluster.model.write(stage.server(0), GROUP));
     let isCalled = false;
-    const nudge = async () => {
+    const notify = async () => {
       isCalled = true;
       return undefined;
     };
-    await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, nudge }, signal());
-    await stage.settled();
+    await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, notify }, signal());
+    await stage.converged();
     return isCalled;
   }
 
@@ -192,13 +192,13 @@ describe('a backup that cannot wait for the schedule', () => {
       await using stage = await aProtected({ backup: { store } });
       const { name } = last(stage);
       assert.equal(await logs(stage, 1), false);
-      const shelf = stage.cluster.buckets.find(store.bucket) ?? assert.fail();
-      await shelf.remove(
-        (await shelf.names()).find((key) => key.includes(`${name}/${object}`)) ?? assert.fail(),
+      const storage = stage.cluster.buckets.find(store.bucket) ?? assert.fail();
+      await storage.remove(
+        (await storage.names()).find((key) => key.includes(`${name}/${object}`)) ?? assert.fail(),
       );
       const { cluster, clock } = stage.ports;
-      const nudge = async () => void (await stage.pass());
-      await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, nudge }, signal());
+      const notify = async () => void (await stage.reconcile());
+      await bringLog(REF, { ...archiveOn(stage.cluster), cluster, clock, notify }, signal());
       await until(stage, () => {
         const isDone = last(stage).name !== name;
         assert.equal(protection(stage).reason, isDone ? 'Fresh' : 'BackupMissing');
@@ -221,20 +221,20 @@ describe('a backup that cannot wait for the schedule', () => {
     await using stage = withImage(await aStage());
     keepKeys(stage);
     stage.apply({ backup });
-    await stage.settled();
+    await stage.converged();
     await archive(stage);
     await until(stage, () => protection(stage).status === 'True');
-    await stage.settled();
+    await stage.converged();
     const before = jobs(stage);
 
     stage.apply({ backup: { ...backup, store: { ...store, prefix: 'elsewhere' } } });
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual([protection(stage).status, protection(stage).reason], ['False', 'FirstBackup']);
     await until(stage, () => protection(stage).status === 'True');
     assert.equal(jobs(stage).length, before.length + 1);
-    await stage.settled();
+    await stage.converged();
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(stage.requests.filter(isWrite), []);
   });
 
@@ -242,7 +242,7 @@ describe('a backup that cannot wait for the schedule', () => {
     await using stage = withImage(await aStage());
     keepKeys(stage);
     stage.apply({ backup });
-    await stage.settled();
+    await stage.converged();
     stage.advance(120_000);
     await until(stage, () => protection(stage).status === 'True');
     assert.equal(jobs(stage).length, 1);
@@ -254,18 +254,18 @@ describe('clients that write all the time', () => {
     const stage = withImage(await aStage());
     keepKeys(stage);
     stage.apply({ backup });
-    await stage.settled();
+    await stage.converged();
     const write = () => stage.cluster.model.write(stage.server(0), GROUP);
     const minute = async () => {
       stage.advance(50_000);
       await archive(stage);
       stage.advance(10_000);
       assert.ok(write());
-      await stage.pass();
+      await stage.reconcile();
     };
     await archive(stage);
     await until(stage, () => protection(stage).status === 'True');
-    await stage.settled();
+    await stage.converged();
     return { stage, minute };
   }
 
@@ -286,10 +286,10 @@ describe('clients that write all the time', () => {
     await using _ = stage;
     await minute();
     stage.apply({ backup, size: 0 });
-    await stage.pass();
+    await stage.reconcile();
     assert.match(stage.live('Mysql').status.conditions[0].message, /^Waiting until the last writes/);
     await minute();
-    assert.equal((await stage.settled()).state, 'Hibernated');
+    assert.equal((await stage.converged()).state, 'Hibernated');
   });
 });
 
@@ -301,7 +301,7 @@ describe('a Mysql that is to be restored', () => {
     Object.assign(ports, { progress: async (address: string) => cluster.jobs.percentAt(address) });
     keepKeys(stage);
     stage.apply({ backup: { store } });
-    await stage.settled();
+    await stage.converged();
     assert.ok(cluster.model.write(stage.server(0), GROUP));
     runNow(cluster, { ...REF, name: 'db-backup' }, 'now');
     await until(stage, () => protection(stage).status === 'True');
@@ -320,8 +320,8 @@ describe('a Mysql that is to be restored', () => {
   test('has one volume and one Job, no member before the Job has ended, and then the data on all members', async () => {
     await using stage = await afterTheLoss();
     stage.apply({ restore: { store } });
-    await stage.pass();
-    await stage.pass();
+    await stage.reconcile();
+    await stage.reconcile();
     assert.deepEqual(
       stage.objects().filter((object) => /^(PersistentVolumeClaim|StatefulSet)/.test(object)),
       ['PersistentVolumeClaim data-db-0'],
@@ -332,24 +332,24 @@ describe('a Mysql that is to be restored', () => {
     assert.equal(ready().reason, 'Restoring');
     await until(stage, () => /: \d\d % downloaded/.test(ready().message));
 
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     const { annotations } = stage.live('PersistentVolumeClaim', 'data-db-0').metadata;
     assert.ok(annotations[ANNOTATION.restored]);
     const events = api.list(api.kindOf('v1', 'Event'), REF.namespace);
-    const told = events.filter(({ reason }) => reason === 'Restored').map(({ message }) => message);
+    const reported = events.filter(({ reason }) => reason === 'Restored').map(({ message }) => message);
     assert.match(
-      told.join('\n'),
+      reported.join('\n'),
       /^Restored backup .*, and the binary log up to its last commit, of 2026-.*Z\.$/,
     );
     for (const ordinal of [0, 1, 2])
-      assert.equal(formatGtidSet(withoutMarks(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);
+      assert.equal(formatGtidSet(withoutMarkers(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);
   });
 });
 
 test('the first backup waits for the second in which it counts for the archive, and needs no event then', async () => {
-  await using stage = withImage(await aSettledStage());
+  await using stage = withImage(await aConvergedStage());
   stage.apply({ backup });
-  await stage.settled();
+  await stage.converged();
   const { api } = stage.cluster;
   const jobs = () => api.list(api.kindOf('batch/v1', 'Job'), REF.namespace).length;
   // as the archiver notes it: rounded up, and a second more
@@ -364,8 +364,8 @@ test('the first backup waits for the second in which it counts for the archive, 
     { metadata },
     { manager: 'test' },
   );
-  assert.deepEqual([(await stage.pass()).again, jobs()], [true, 0]);
+  assert.deepEqual([(await stage.reconcile()).again, jobs()], [true, 0]);
   stage.advance(1_000);
-  await stage.pass();
+  await stage.reconcile();
   assert.equal(jobs(), 1);
 });

@@ -1,7 +1,7 @@
 /** Writes that the API server refuses, and functions that die, run out of time or run twice at once. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { reconcile } from './reconcile.ts';
 
 describe('a write that is refused for good', () => {
@@ -16,8 +16,8 @@ describe('a write that is refused for good', () => {
     await using stage = await aStage();
     refusing(stage, () => 'exceeded quota: budgets');
     stage.apply();
-    const pass = await stage.settled();
-    assert.deepEqual([pass.state, pass.failure?.name], ['Healthy', 'Permanent']);
+    const result = await stage.converged();
+    assert.deepEqual([result.state, result.failure?.name], ['Healthy', 'Permanent']);
     const [ready, , , degraded] = stage.live('Mysql').status.conditions;
     assert.deepEqual([ready.status, ready.reason], ['False', 'Healthy']);
     assert.match(degraded.message, /exceeded quota: budgets/);
@@ -27,7 +27,7 @@ describe('a write that is refused for good', () => {
   });
 
   test('does not wake the function again and again when each refusal has another request id', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     let requests = 0;
     refusing(stage, () => {
       requests += 1;
@@ -35,27 +35,28 @@ describe('a write that is refused for good', () => {
     });
     const { api } = stage.cluster;
     api.delete(api.kindOf('policy/v1', 'PodDisruptionBudget'), REF.namespace, 'db');
-    assert.ok((await stage.pass()).writes > 0);
-    for (let passes = 0; passes < 3; passes += 1) assert.equal((await stage.pass()).writes, 0);
+    assert.ok((await stage.reconcile()).writes > 0);
+    for (let reconciles = 0; reconciles < 3; reconciles += 1)
+      assert.equal((await stage.reconcile()).writes, 0);
     assert.equal(requests, 4);
   });
 
   test('is no longer in the status once it is allowed', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     refusing(stage, () => 'not today');
     const { api } = stage.cluster;
     api.delete(api.kindOf('policy/v1', 'PodDisruptionBudget'), REF.namespace, 'db');
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(stage.live('Mysql').status.conditions[0].status, 'False');
     stage.intercept = undefined;
-    await stage.settled();
+    await stage.converged();
     assert.equal(stage.live('Mysql').status.conditions[0].status, 'True');
   });
 });
 
 describe('a cluster ends as it should after', () => {
   async function undisturbed(): Promise<string[]> {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     return stage.objects();
   }
 
@@ -73,12 +74,12 @@ describe('a cluster ends as it should after', () => {
         dead ||= writes === death;
         return dead ? 'drop' : undefined;
       };
-      for (let passes = 0; passes < 100 && !dead && (await stage.pass()).again; passes += 1)
+      for (let reconciles = 0; reconciles < 100 && !dead && (await stage.reconcile()).again; reconciles += 1)
         stage.advance(500);
       reached = dead;
       stage.intercept = undefined;
       stage.cluster.settle();
-      assert.equal((await stage.settled()).state, 'Healthy', `write ${death}`);
+      assert.equal((await stage.converged()).state, 'Healthy', `write ${death}`);
       assert.deepEqual(stage.objects(), expected, `write ${death}`);
       assert.deepEqual(stage.cluster.model.violations, []);
     }
@@ -89,10 +90,10 @@ describe('a cluster ends as it should after', () => {
     await using stage = await aStage();
     stage.apply();
     for (let rounds = 0; rounds < 30; rounds += 1) {
-      await Promise.all([stage.pass(), stage.pass()]);
+      await Promise.all([stage.reconcile(), stage.reconcile()]);
       stage.advance(500);
     }
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual(stage.objects(), await undisturbed());
     assert.deepEqual(stage.cluster.model.violations, []);
   });
@@ -105,9 +106,9 @@ describe('a cluster ends as it should after', () => {
       if (isWrite(sent) && sent.path.endsWith('/services/db-nodes')) over.abort();
       return undefined;
     };
-    const pass = await reconcile(REF, stage.ports, over.signal);
-    assert.equal(pass.failure?.name, 'Retryable');
+    const result = await reconcile(REF, stage.ports, over.signal);
+    assert.equal(result.failure?.name, 'Retryable');
     stage.intercept = undefined;
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
   });
 });

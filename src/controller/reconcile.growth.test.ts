@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
-import { aSettledStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { LABEL } from '../api/names.ts';
 
@@ -21,101 +21,101 @@ function assertServesAlone(stage: Stage): void {
 async function failToGrow(stage: Stage): Promise<void> {
   fail(stage, WORDS);
   stage.apply({ size: 3 });
-  const { state, message } = await stage.settled();
+  const { state, message } = await stage.converged();
   assert.equal(state, 'ScalingUp');
   assert.match(String(message), /db-0 keeps serving alone.*Unable to bind to the port/);
 }
 
 async function untilItStops(stage: Stage): Promise<void> {
-  for (let passes = 0; passes < 10 && stage.server(0).view; passes += 1) await stage.pass();
+  for (let reconciles = 0; reconciles < 10 && stage.server(0).view; reconciles += 1) await stage.reconcile();
   assert.equal(stage.server(0).view, undefined);
 }
 
 test('it serves again with the words of mysqld, also after a crash, and nothing more is written', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   await failToGrow(stage);
   assertServesAlone(stage);
   stage.cluster.model.kill(stage.server(0));
-  assert.match(String((await stage.settled()).message), /Unable to bind/);
+  assert.match(String((await stage.converged()).message), /Unable to bind/);
   assertServesAlone(stage);
   stage.requests.length = 0;
-  await stage.pass();
+  await stage.reconcile();
   assert.deepEqual(stage.requests.filter(isWrite), []);
 });
 
 test('size 1 undoes it', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   await failToGrow(stage);
   stage.apply({ size: 1 });
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   assertServesAlone(stage);
   assert.equal(record(stage).growth, undefined);
 });
 
 test('size 1 undoes it also when the member has just stopped serving', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.apply({ size: 3 });
   await untilItStops(stage);
   stage.apply({ size: 1 });
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   assertServesAlone(stage);
 });
 
 test('the pauses between attempts double up to an hour, and it grows once the cause is gone', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   await failToGrow(stage);
   for (const minutes of [5, 10, 20, 40, 60, 60]) {
     const { life } = stage.server(0);
     stage.advance((minutes - 1) * MINUTE);
-    await stage.settled();
+    await stage.converged();
     assert.equal(stage.server(0).life, life, 'it has served all the time');
     stage.advance(MINUTE);
-    await stage.settled();
+    await stage.converged();
     assert.equal(stage.server(0).life, life + 1, 'one attempt');
     assertServesAlone(stage);
   }
   fail(stage);
   stage.advance(60 * MINUTE);
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   assert.equal(stage.cluster.model.lostWrites(REF.namespace, REF.name), '');
 });
 
 test('a change of the spec tries at once, and the group never goes back to standalone', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   await failToGrow(stage);
   fail(stage);
   stage.apply({ size: 2 });
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   stage.apply({ size: 1 });
-  await stage.settled();
+  await stage.converged();
   fail(stage, WORDS);
   stage.cluster.model.kill(stage.server(0));
-  assert.match(String((await stage.settled()).message), /cannot be bootstrapped.*Unable to bind/);
+  assert.match(String((await stage.converged()).message), /cannot be bootstrapped.*Unable to bind/);
 });
 
 test('a start that kills mysqld each time leaves no words, and is given up too', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   const { model, members } = stage.cluster;
   const bootstrap = members.bootstrap.bind(members);
   members.bootstrap = async (member, access, data) =>
     data.standalone ? bootstrap(member, access, data) : model.kill(stage.server(0));
   stage.apply({ size: 3 });
-  assert.match(String((await stage.settled()).message), /keeps serving alone.*did not start within 30 s/);
+  assert.match(String((await stage.converged()).message), /keeps serving alone.*did not start within 30 s/);
   assertServesAlone(stage);
 });
 
 test('a member that cannot be made read-only is not asked for ever', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.cluster.members.leave = async () => undefined;
   stage.apply({ size: 3 });
-  assert.match(String((await stage.settled()).message), /keeps serving alone.*read-only within 30 s/);
+  assert.match(String((await stage.converged()).message), /keeps serving alone.*read-only within 30 s/);
   assertServesAlone(stage);
 });
 
 test('a reconciler that was away during the attempt makes the next one at once', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.apply({ size: 3 });
   await untilItStops(stage);
   stage.advance(5 * MINUTE);
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { pino } from 'pino';
 import { deleteObject, editObject, runNow } from '../../test/support/hands.ts';
-import { aSettledStage, aStage, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
 import { record } from '../dev/fakes/kubernetes/controllers/record.ts';
@@ -37,16 +37,16 @@ function run({ cluster }: Stage, kind: string, job: string): void {
 
 /** One event, and then only the looks that the function asks for before it scales to zero. */
 async function oneEvent(stage: Stage): Promise<void> {
-  for (let seconds = 0; (await stage.pass()).again && seconds < 25; seconds += 5) stage.advance(5_000);
+  for (let seconds = 0; (await stage.reconcile()).again && seconds < 25; seconds += 5) stage.advance(5_000);
 }
 
 /** Gives the reasons of all conditions on the way. */
 async function until(stage: Stage, reason: string): Promise<Set<string>> {
   const seen = new Set<string>();
-  for (let passes = 0; !seen.has(reason); passes += 1) {
-    assert.ok(passes < 100, JSON.stringify(statusOf(stage)));
+  for (let reconciles = 0; !seen.has(reason); reconciles += 1) {
+    assert.ok(reconciles < 100, JSON.stringify(statusOf(stage)));
     stage.advance(500);
-    await stage.pass();
+    await stage.reconcile();
     for (const condition of statusOf(stage).conditions ?? []) seen.add(condition.reason);
   }
   return seen;
@@ -57,11 +57,11 @@ async function backedUp(): Promise<Stage> {
   Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
   create(stage, 'Secret', 's3', { stringData: { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' } });
   stage.apply({ size: 1, backup: { store } });
-  await stage.settled();
+  await stage.converged();
   assert.ok(stage.cluster.model.write(stage.server(0), GROUP));
   run(stage, 'backup', 'first');
   await until(stage, 'Fresh');
-  await stage.settled();
+  await stage.converged();
   return stage;
 }
 
@@ -88,12 +88,12 @@ describe('a Job that cannot run', () => {
       const retry = `${events(stage, 'FailedCreate')[0]?.message}`.replace('mine-', 'mine-x7k2p');
       stage.advance(1_000);
       warn(stage, named(stage, 'Job', 'mine'), 'FailedCreate', `(combined from similar events): ${retry}`);
-      const { writes, again } = await stage.pass();
+      const { writes, again } = await stage.reconcile();
       assert.deepEqual([writes, again], [0, false]);
 
       allowPods(stage, 9);
       stage.advance(10_000);
-      await stage.pass();
+      await stage.reconcile();
       assert.doesNotMatch(JSON.stringify(statusOf(stage)), /pendingJobs|quota/);
       assert.equal(events(stage, 'JobPending').length, 1);
     });
@@ -102,17 +102,17 @@ describe('a Job that cannot run', () => {
   test('says after a usual wait, without another event, why its volume is missing', async () => {
     await using stage = await backedUp();
     stage.apply({ size: 1, backup: { store, storage: { storageClassName: 'missing' } } });
-    await stage.settled();
+    await stage.converged();
     run(stage, 'backup', 'mine');
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(pending(stage), '');
     await oneEvent(stage);
     assert.match(pending(stage), /has no node: .*unbound immediate/);
     warn(stage, named(stage, 'Pod', 'mine'), 'FailedBinding', 'exceeded quota');
-    await stage.pass();
+    await stage.reconcile();
     assert.match(pending(stage), /has no node: exceeded quota/);
     warn(stage, named(stage, 'PersistentVolumeClaim', 'mine'), 'ProvisioningFailed', 'no such class');
-    await stage.pass();
+    await stage.reconcile();
     assert.match(pending(stage), /has no node: PersistentVolumeClaim mine-\w+-data: no such class/);
   });
 
@@ -141,8 +141,8 @@ describe('a Job that cannot run', () => {
 
 test('a running restore outlives an upgrade of the operator, and other resources', async () => {
   await using stage = await restoring({});
-  await stage.pass();
-  await stage.pass();
+  await stage.reconcile();
+  await stage.reconcile();
   const uid = uidOf(named(stage, 'Job', 'db-restore'));
   const metadata = { annotations: { [ANNOTATION.generation]: null } };
   editObject(stage.cluster, 'batch/v1', 'Job', { ...REF, name: 'db-restore' }, { metadata });
@@ -175,19 +175,19 @@ describe('FullOutage', () => {
     await until(stage, 'Starting');
     stage.cluster.model.hang(stage.server(0));
     stage.advance(300_000);
-    assert.equal((await stage.pass()).state, 'FullOutage');
+    assert.equal((await stage.reconcile()).state, 'FullOutage');
     assert.equal(events(stage, 'FullOutage')[0]?.type, 'Warning');
     stage.advance(31_000);
-    assert.match((await stage.pass()).message, /will not come back/);
+    assert.match((await stage.reconcile()).message, /will not come back/);
   });
 
   test('is said at once when a resumed member cannot start', async () => {
-    await using stage = await aSettledStage({ size: 1 });
+    await using stage = await aConvergedStage({ size: 1 });
     stage.apply({ size: 0 });
-    await stage.settled();
+    await stage.converged();
     stage.apply({ size: 1, image: 'missing:8.4' });
-    await stage.pass();
-    assert.equal((await stage.pass()).state, 'FullOutage');
+    await stage.reconcile();
+    assert.equal((await stage.reconcile()).state, 'FullOutage');
   });
 });
 
@@ -201,14 +201,14 @@ test('an event of a Job or its pod leads to the Mysql, whatever the Job is calle
       host: '127.0.0.1',
       log: pino({ enabled: false }),
       concurrency: 1,
-      lookAgainAfter: 500,
-      mostLooks: 0,
+      requeueAfter: 500,
+      maxRequeues: 0,
     },
-    ...{ replyBudget: 30_000, passDeadline: 30_000, drainDeadline: 30_000 },
+    ...{ replyBudget: 30_000, reconcileDeadline: 30_000, drainDeadline: 30_000 },
     jobOwner: jobOwnerFrom(stage.ports.cluster),
     reconcile: ({ name }) => {
       woken.push(name);
-      return stage.pass();
+      return stage.reconcile();
     },
   });
   try {
@@ -242,7 +242,7 @@ test('Jobs get the image of the function, also when a proxy comes first in its p
 
 test('simulated servers skip spec.initSql', async () => {
   for (const size of [1, 3]) {
-    await using stage = await aSettledStage({ size, initSql: { configMap: 'schema' } });
-    assert.deepEqual([(await stage.pass()).state, statusOf(stage).initSql], ['Healthy', 'Skipped']);
+    await using stage = await aConvergedStage({ size, initSql: { configMap: 'schema' } });
+    assert.deepEqual([(await stage.reconcile()).state, statusOf(stage).initSql], ['Healthy', 'Skipped']);
   }
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { editObject } from '../../test/support/hands.ts';
-import { aSettledStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { at, type JsonObject, textAt } from '../dev/fakes/kubernetes/index.ts';
 
 const KINDS = {
@@ -18,9 +18,9 @@ const objects = ({ cluster: { api } }: Stage): JsonObject[] =>
 const uids = (stage: Stage) => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
 
 async function rests(stage: Stage): Promise<void> {
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   stage.requests.length = 0;
-  await stage.pass();
+  await stage.reconcile();
   assert.deepEqual(stage.requests.filter(isWrite), []);
 }
 
@@ -67,7 +67,7 @@ test('spec.commonMetadata is on each object from its creation on, follows change
 });
 
 test('Argo CD is told to keep the passwords and the CA, also those of an earlier release', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   const kept = {
     'argocd.argoproj.io/compare-options': 'IgnoreExtraneous',
     'argocd.argoproj.io/sync-options': 'Prune=false,Delete=false',
@@ -82,7 +82,7 @@ test('Argo CD is told to keep the passwords and the CA, also those of an earlier
 });
 
 test('spec.services exposes a Service, and takes that back', async () => {
-  await using stage = await aSettledStage();
+  await using stage = await aConvergedStage();
   const exposed = { type: 'LoadBalancer' as const, loadBalancerSourceRanges: ['192.0.2.0/24'] };
   stage.apply({
     services: {
@@ -109,7 +109,7 @@ test('spec.services exposes a Service, and takes that back', async () => {
 });
 
 test('sidecars, variables, mounts and the exporter reach the members by a rolling update', async () => {
-  await using stage = await aSettledStage();
+  await using stage = await aConvergedStage();
   assert.equal(stage.live('Secret', 'db-credentials').data['metrics-password'], undefined);
   const mount = { name: 'logs', mountPath: '/logs' };
   stage.apply({
@@ -138,7 +138,7 @@ test('sidecars, variables, mounts and the exporter reach the members by a rollin
 });
 
 test("other defaults of the installer's restart no member", async () => {
-  await using stage = await aSettledStage({ metrics: {} });
+  await using stage = await aConvergedStage({ metrics: {} });
   const pods = uids(stage);
   Object.assign(stage.ports.settings, {
     podDefaults: { platformIds: true, exporterImage: 'mirror/exporter:2' },

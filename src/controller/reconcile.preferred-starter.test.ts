@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
-import { aSettledStage, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, type Stage } from '../../test/support/stage.ts';
 
 const SPEC = { size: 2, primary: 1 };
 
 /** The primaries, in their order, until it is Healthy. */
 async function primaries(stage: Stage): Promise<string[]> {
   const seen = new Set<string>();
-  for (let passes = 0; passes < 200; passes += 1) {
-    const { state, again } = await stage.pass();
+  for (let reconciles = 0; reconciles < 200; reconciles += 1) {
+    const { state, again } = await stage.reconcile();
     seen.add(stage.live('Mysql').status.primary);
     if (state === 'Healthy' && !again) return [...seen].filter(Boolean);
     stage.advance(500);
@@ -23,23 +23,23 @@ function killAll(stage: Stage): void {
 }
 
 test('after hibernation, also when spec.primary comes with the new size', async () => {
-  await using stage = await aSettledStage({ size: 2 });
+  await using stage = await aConvergedStage({ size: 2 });
   for (const primary of [1, 0]) {
     stage.apply({ size: 0 });
-    await stage.settled();
+    await stage.converged();
     stage.apply({ size: 2, primary });
     assert.deepEqual(await primaries(stage), [`db-${primary}`]);
   }
 });
 
 test('after a full outage', async () => {
-  await using stage = await aSettledStage(SPEC);
+  await using stage = await aConvergedStage(SPEC);
   killAll(stage);
   assert.deepEqual(await primaries(stage), ['db-1']);
 });
 
 test('not when it lacks a transaction', async () => {
-  await using stage = await aSettledStage(SPEC);
+  await using stage = await aConvergedStage(SPEC);
   stage.cluster.model.write(stage.server(1), GROUP_NAME);
   killAll(stage);
   stage.cluster.model.writeErrant(stage.server(0));
@@ -47,30 +47,30 @@ test('not when it lacks a transaction', async () => {
 });
 
 test('not in place of a member that has been told to bootstrap', async () => {
-  await using stage = await aSettledStage({ size: 2, primary: 0 });
-  const told = new Set<string>();
+  await using stage = await aConvergedStage({ size: 2, primary: 0 });
+  const reported = new Set<string>();
   // the start runs, and no report shows it yet
-  stage.cluster.members.bootstrap = async ({ name }) => void told.add(name);
+  stage.cluster.members.bootstrap = async ({ name }) => void reported.add(name);
   for (const primary of [0, 1]) {
     stage.apply({ size: 2, primary });
     killAll(stage);
-    for (let passes = 0; passes < 20; passes += 1) {
-      await stage.pass();
+    for (let reconciles = 0; reconciles < 20; reconciles += 1) {
+      await stage.reconcile();
       stage.advance(1_000);
     }
   }
-  assert.deepEqual([...told], ['db-0']);
+  assert.deepEqual([...reported], ['db-0']);
 });
 
 test('the same holds when the member that bootstrapped last is chosen again with the same transactions', async () => {
-  await using stage = await aSettledStage({ size: 2, primary: 0 });
+  await using stage = await aConvergedStage({ size: 2, primary: 0 });
   killAll(stage);
-  await stage.settled();
+  await stage.converged();
   killAll(stage);
   const records: unknown[] = [];
   stage.cluster.members.bootstrap = async () => void records.push(stage.live('Mysql').status.bootstrap.done);
-  for (let passes = 0; passes < 20 && records.length === 0; passes += 1) {
-    await stage.pass();
+  for (let reconciles = 0; reconciles < 20 && records.length === 0; reconciles += 1) {
+    await stage.reconcile();
     stage.advance(1_000);
   }
   assert.deepEqual(records, [undefined]);

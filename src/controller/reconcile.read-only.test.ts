@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
-import { aSettledStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { conditionOf } from '../api/mysql.ts';
 
 const servers = (stage: Stage) => stage.cluster.model.clusterOf(REF.namespace, REF.name);
@@ -10,10 +10,10 @@ const writes = (stage: Stage) =>
 
 for (const size of [1, 3]) {
   test(`spec.readOnly holds at every moment of a crash and a rollout, with ${size} members`, async () => {
-    await using stage = await aSettledStage({ size });
+    await using stage = await aConvergedStage({ size });
     const staysFenced = async () => {
-      for (let passes = 0; passes < 200; passes += 1) {
-        const { state, again } = await stage.pass();
+      for (let reconciles = 0; reconciles < 200; reconciles += 1) {
+        const { state, again } = await stage.reconcile();
         assert.ok(!writes(stage));
         if (state === 'ReadOnly' && !again) return;
         stage.advance(500);
@@ -33,29 +33,29 @@ for (const size of [1, 3]) {
       ['True', 'ReadOnly'],
     );
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(stage.requests.filter(isWrite), []);
 
     stage.apply({ ...fenced, image: 'mysql:9.7', readOnly: false });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.ok(writes(stage));
   });
 }
 
 test('a Mysql that is created with spec.readOnly never takes a write', async () => {
-  await using stage = await aSettledStage({ size: 0 });
+  await using stage = await aConvergedStage({ size: 0 });
   stage.apply({ readOnly: true });
-  for (let passes = 0; passes < 60; passes += 1) {
-    await stage.pass();
+  for (let reconciles = 0; reconciles < 60; reconciles += 1) {
+    await stage.reconcile();
     assert.ok(!writes(stage));
     stage.advance(500);
   }
-  assert.equal((await stage.settled()).state, 'ReadOnly');
+  assert.equal((await stage.converged()).state, 'ReadOnly');
 });
 
 test('a server without member actions refuses it, and says which version it needs', async () => {
-  await using stage = await aSettledStage({ image: 'mysql:8.0.25' });
+  await using stage = await aConvergedStage({ image: 'mysql:8.0.25' });
   stage.apply({ image: 'mysql:8.0.25', readOnly: true });
-  assert.equal((await stage.settled()).state, 'Fencing');
+  assert.equal((await stage.converged()).state, 'Fencing');
   assert.match(String(conditionOf(stage.live('Mysql').status, 'Degraded')?.message), /needs MySQL 8.0.26/);
 });

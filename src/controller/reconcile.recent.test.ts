@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { LABEL } from '../api/names.ts';
 import { Recent } from './observe/recent.ts';
 import { reconcile } from './reconcile.ts';
@@ -10,30 +10,30 @@ function processOf(stage: Stage) {
   const ports = { ...stage.ports, recent: new Recent() };
   return async () => {
     stage.requests.length = 0;
-    const pass = await reconcile(REF, ports, signal());
+    const result = await reconcile(REF, ports, signal());
     stage.cluster.settle();
     const reads = stage.requests.filter((sent) => !isWrite(sent)).length;
-    return { ...pass, reads };
+    return { ...result, reads };
   };
 }
 
 /** The primary's server was killed, and one pass has seen it. */
 async function aFailover() {
-  const stage = await aSettledStage();
-  const pass = processOf(stage);
+  const stage = await aConvergedStage();
+  const reconcile = processOf(stage);
   stage.cluster.model.kill(stage.server(0));
-  assert.equal((await pass()).reads, 9);
-  return { stage, pass };
+  assert.equal((await reconcile()).reads, 9);
+  return { stage, reconcile };
 }
 
 describe('passes that follow a change', () => {
   test('read only the Mysql and its pods, and move the labels', async () => {
-    const { stage, pass } = await aFailover();
+    const { stage, reconcile } = await aFailover();
     await using _ = stage;
-    assert.equal((await pass()).reads, 2);
+    assert.equal((await reconcile()).reads, 2);
     // the group elects after 6.5 s
     stage.advance(7_000);
-    assert.equal((await pass()).reads, 2);
+    assert.equal((await reconcile()).reads, 2);
     const primaries = [0, 1, 2].filter(
       (ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.labels[LABEL.role] === 'primary',
     );
@@ -42,23 +42,23 @@ describe('passes that follow a change', () => {
   });
 
   test('read everything when the spec has changed', async () => {
-    const { stage, pass } = await aFailover();
+    const { stage, reconcile } = await aFailover();
     await using _ = stage;
     stage.apply({ config: { max_connections: '500' } });
-    const { reads, writes } = await pass();
+    const { reads, writes } = await reconcile();
     assert.equal(reads, 9);
     assert.ok(writes > 0);
-    assert.equal((await pass()).reads, 9, 'what was read is no longer so');
+    assert.equal((await reconcile()).reads, 9, 'what was read is no longer so');
   });
 
   test('read everything before they do more than that', async () => {
-    const { stage, pass } = await aFailover();
+    const { stage, reconcile } = await aFailover();
     await using _ = stage;
     stage.advance(3_000);
     // all members are down: a group is to be started, by a member that is recorded first
     for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
-    await pass();
-    const { reads } = await pass();
+    await reconcile();
+    const { reads } = await reconcile();
     assert.ok(reads >= 2 + 9, `${reads} reads`);
     assert.ok(
       [0, 1, 2].some((ordinal) => stage.server(ordinal).view),
@@ -67,30 +67,30 @@ describe('passes that follow a change', () => {
   });
 
   test('read everything when another process has written the status', async () => {
-    const { stage, pass } = await aFailover();
+    const { stage, reconcile } = await aFailover();
     await using _ = stage;
     const another = processOf(stage);
     stage.advance(7_000);
     assert.ok((await another()).writes > 0);
-    assert.equal((await pass()).reads, 9);
+    assert.equal((await reconcile()).reads, 9);
   });
 
   test('end with one that has read everything: no event tells of a Service that is gone', async () => {
-    const { stage, pass } = await aFailover();
+    const { stage, reconcile } = await aFailover();
     await using _ = stage;
     stage.advance(7_000);
-    let last = await pass();
+    let last = await reconcile();
     const { api } = stage.cluster;
     api.delete(api.kindOf('v1', 'Service'), REF.namespace, 'db-read');
-    for (; last.again; last = await pass()) stage.advance(500);
+    for (; last.again; last = await reconcile()) stage.advance(500);
     assert.equal(last.state, 'Healthy');
     assert.ok(stage.live('Service', 'db-read'));
   });
 
   test('read everything once the Mysql is at rest, as nothing is kept of it', async () => {
-    await using stage = await aSettledStage();
-    const pass = processOf(stage);
-    assert.equal((await pass()).reads, 9);
-    assert.equal((await pass()).reads, 9);
+    await using stage = await aConvergedStage();
+    const reconcile = processOf(stage);
+    assert.equal((await reconcile()).reads, 9);
+    assert.equal((await reconcile()).reads, 9);
   });
 });

@@ -1,14 +1,14 @@
 /** People change a settled cluster by hand, or its spec: what the next passes write. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { LABEL } from '../api/names.ts';
 
 /** The writes after a person's change, until there is nothing more to do. */
 async function writesAfter(stage: Stage, change: () => void): Promise<string[]> {
   stage.requests.length = 0;
   change();
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   return stage.requests
     .filter(isWrite)
     .map(({ path }) => path)
@@ -18,7 +18,7 @@ async function writesAfter(stage: Stage, change: () => void): Promise<string[]> 
 
 describe('a change by hand', () => {
   test('that deletes objects is undone with one write for each', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const writes = await writesAfter(stage, () => {
       api.delete(api.kindOf('v1', 'Service'), REF.namespace, 'db-read');
@@ -29,7 +29,7 @@ describe('a change by hand', () => {
   });
 
   test('of a selector is undone with one write', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const writes = await writesAfter(stage, () => {
       api.patch(api.kindOf('v1', 'Service'), REF.namespace, 'db', 'merge', {
@@ -41,16 +41,16 @@ describe('a change by hand', () => {
   });
 
   test('is followed by another look after it was undone', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     api.delete(api.kindOf('v1', 'Service'), REF.namespace, 'db-read');
-    const pass = await stage.pass();
-    assert.deepEqual([pass.state, pass.writes, pass.again], ['Healthy', 1, true]);
-    assert.equal((await stage.pass()).again, false);
+    const result = await stage.reconcile();
+    assert.deepEqual([result.state, result.writes, result.again], ['Healthy', 1, true]);
+    assert.equal((await stage.reconcile()).again, false);
   });
 
   test('that removes the label of a role is undone with one write', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const writes = await writesAfter(stage, () => {
       api.patch(api.kindOf('v1', 'Pod'), REF.namespace, 'db-0', 'merge', {
@@ -63,7 +63,7 @@ describe('a change by hand', () => {
 
   test('that puts the wrong members behind a Service is undone with one write for each', async () => {
     // The primary is behind the Service for reads, and a secondary behind the one for writes.
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const label = (pod: string, labels: Record<string, string>) =>
       api.patch(api.kindOf('v1', 'Pod'), REF.namespace, pod, 'merge', { metadata: { labels } });
@@ -77,7 +77,7 @@ describe('a change by hand', () => {
   });
 
   test('that removes keys of the Secret is undone, and the other keys keep their values', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const kind = api.kindOf('v1', 'Secret');
     for (const key of ['root-password', 'replication-password', 'root-password']) {
@@ -94,7 +94,7 @@ describe('a change by hand', () => {
   });
 
   test('that only adds something stays, and is no reason to write', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const writes = await writesAfter(stage, () => {
       api.patch(api.kindOf('v1', 'Service'), REF.namespace, 'db', 'strategic', {
@@ -109,15 +109,15 @@ describe('a change by hand', () => {
 
 describe('a changed spec', () => {
   test('that asks for nothing new costs one status write, and no further look', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.apply({ primary: 0 });
-    const pass = await stage.pass();
-    assert.deepEqual([pass.state, pass.writes, pass.again], ['Healthy', 1, false]);
+    const result = await stage.reconcile();
+    assert.deepEqual([result.state, result.writes, result.again], ['Healthy', 1, false]);
     assert.equal(stage.live('Mysql').status.observedGeneration, 2);
   });
 
   test('with larger storage grows every volume', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const writes = await writesAfter(stage, () => stage.apply({ storage: { size: '20Gi' } }));
     assert.deepEqual(
       writes,
@@ -128,11 +128,11 @@ describe('a changed spec', () => {
   });
 
   test('that raises the size and lowers it again soon ends where it was', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.apply({ size: 5 });
-    await stage.pass();
+    await stage.reconcile();
     stage.apply({ size: 3 });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual(stage.live('Mysql').status.nodes, ['db-0', 'db-1', 'db-2']);
     assert.equal(stage.live('Pod', 'db-3'), undefined);
   });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 
 /** `published`: what each member's agent says. */
 async function aRoutedStage(published: Record<string, string | undefined> = {}) {
@@ -19,7 +19,7 @@ const AGENT = 'db.mysql-agent';
 const roleIn = ({ cluster: { api } }: Stage) =>
   api.find(api.kindOf('rbac.authorization.k8s.io/v1', 'Role'), REF.namespace, AGENT);
 async function routingOf(stage: Stage) {
-  await stage.settled();
+  await stage.converged();
   return stage.live('Mysql').status.routing;
 }
 
@@ -29,13 +29,13 @@ describe('member routing', () => {
     stage.apply({ size: 1 });
     assert.deepEqual([await routingOf(stage), roleIn(stage)], [undefined, undefined]);
     stage.apply({ size: 2 });
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(roleIn(stage)?.rules, [
       { apiGroups: [''], resources: ['pods'], resourceNames: ['db-0', 'db-1'], verbs: ['get', 'patch'] },
       { apiGroups: ['example.com'], resources: ['mysqls'], resourceNames: ['db'], verbs: ['get'] },
     ]);
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual([stage.requests.length, stage.requests.filter(isWrite)], [13, []]);
   });
 
@@ -73,19 +73,19 @@ describe('member routing', () => {
     await using stage = await aRoutedStage();
     stage.cluster.applyYaml(`{ apiVersion: v1, kind: ServiceAccount, metadata: { name: ${AGENT} } }`);
     stage.apply();
-    assert.equal((await stage.settled()).state, 'NameConflict');
+    assert.equal((await stage.converged()).state, 'NameConflict');
     assert.equal(stage.live('Secret', AGENT), undefined);
   });
 });
 
 test('the pass that orders a switchover also moves the labels, those of the new primary first', async () => {
-  await using stage = await aSettledStage();
+  await using stage = await aConvergedStage();
   const { members } = stage.cluster;
   const setPrimary = members.setPrimary.bind(members);
   // a real server answers when it is done
   members.setPrimary = (...args) => setPrimary(...args).then(() => stage.advance(1_000));
   stage.apply({ primary: 2 });
-  await stage.pass();
+  await stage.reconcile();
   assert.deepEqual(
     stage.requests.filter(isWrite).flatMap(({ path }) => /pods\/(db-\d)/.exec(path)?.[1] ?? []),
     ['db-2', 'db-0'],

@@ -6,12 +6,12 @@ import { condition, until, write } from '../../test/support/protected.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { ANNOTATION, API_VERSION, KIND, LABEL, refKey } from '../api/names.ts';
-import { archive } from '../backup/archiver/pass.ts';
-import { recordOn } from '../backup/status/record.ts';
+import { archive } from '../backup/archiver/run.ts';
+import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 import { issue } from './issuer.ts';
-import { doubtAbout } from './resync/settled.ts';
+import { doubtAbout } from './resync/converged.ts';
 import { Summaries } from './resync/summary.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
@@ -30,14 +30,14 @@ async function awake(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   const stage = await aStage();
   Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
   stage.apply({ sleep, ...spec });
-  await stage.settled();
+  await stage.converged();
   return stage;
 }
 
 /** Lets the idle time pass. */
 async function rest(stage: Stage) {
   stage.advance(MINUTE);
-  return (await stage.settled()).state;
+  return (await stage.converged()).state;
 }
 
 async function asleep(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
@@ -66,7 +66,7 @@ for (const size of [1, 3])
     assert.equal(doubtOf(stage), undefined);
     stage.apply({ size, sleep });
     stage.requests.length = 0;
-    assert.equal((await stage.pass()).state, 'Asleep', 'a nudge without a client wakes nothing');
+    assert.equal((await stage.reconcile()).state, 'Asleep', 'a nudge without a client wakes nothing');
     assert.deepEqual(stage.requests.filter(isWrite), []);
     assert.equal(stage.live('Mysql').metadata.generation, 1);
 
@@ -92,17 +92,17 @@ for (const size of [1, 3])
   });
 
 test('a client that comes at any step of falling asleep is served, and keeps its connection', async () => {
-  for (const passes of [0, 1, 2, 3, 4, 21, 22, 23, 24, 25]) {
+  for (const reconciles of [0, 1, 2, 3, 4, 21, 22, 23, 24, 25]) {
     await using stage = await awake();
     stage.advance(MINUTE);
-    for (let pass = 0; pass < passes; pass += 1) {
-      await stage.pass();
+    for (let round = 0; round < reconciles; round += 1) {
+      await stage.reconcile();
       stage.advance(500);
     }
     const client = connect(stage);
     await until(stage, () => client.state !== 'held');
-    assert.equal((await stage.settled()).state, 'Healthy');
-    assert.ok(client.server?.believesWritable, `after ${passes} passes`);
+    assert.equal((await stage.converged()).state, 'Healthy');
+    assert.ok(client.server?.believesWritable, `after ${reconciles} passes`);
     assert.deepEqual([isRouted(stage), keptAwakeBy(stage)], [[false, false], ['user app']]);
   }
 });
@@ -111,13 +111,13 @@ test('a client that a slow kube-proxy still sends to a member calls the sleep of
   await using stage = await awake();
   stage.advance(MINUTE);
   await until(stage, () => isRouted(stage)[0]);
-  for (let pass = 0; pass < 16; pass += 1) {
-    await stage.pass();
+  for (let round = 0; round < 16; round += 1) {
+    await stage.reconcile();
     stage.advance(500);
   }
   const client = connect(stage, 'app', 'db-nodes');
   assert.deepEqual([replicas(stage), client.state], [3, 'served']);
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
   assert.ok(client.server?.answers);
 });
 
@@ -131,7 +131,7 @@ test('a reader of a secondary and a short login keep it awake and are named; an 
   stage.advance(MINUTE - 1_000);
   connect(stage, 'cron').close();
   stage.advance(MINUTE - 1_000);
-  assert.deepEqual([(await stage.settled()).state, keptAwakeBy(stage)], ['Healthy', ['user cron']]);
+  assert.deepEqual([(await stage.converged()).state, keptAwakeBy(stage)], ['Healthy', ['user cron']]);
   assert.equal(await rest(stage), 'Asleep');
 });
 
@@ -153,7 +153,7 @@ test('a bad image that is set during sleep disturbs one member, and clients are 
   await using stage = await asleep();
   stage.apply({ sleep, image: 'bad:8.4' });
   const client = connect(stage);
-  await stage.settled();
+  await stage.converged();
   assert.ok(client.server?.believesWritable);
   assert.equal(stage.live('Mysql').status.nodes.length, 2);
 });
@@ -167,7 +167,7 @@ test('when a member cannot start, clients get an error and the status names it a
   assert.equal(client.state, 'failed');
   assert.match(condition(stage, 'Ready')?.message ?? '', /db-1/);
   stage.cluster.model.hang(stage.server(1), false);
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
 });
 
 describe('a sleeping Mysql', () => {
@@ -185,7 +185,7 @@ describe('a sleeping Mysql', () => {
     test(`wakes for ${cause}`, async () => {
       await using stage = await asleep();
       act(stage);
-      assert.equal((await stage.settled()).state, 'Healthy');
+      assert.equal((await stage.converged()).state, 'Healthy');
       assert.deepEqual([replicas(stage), isRouted(stage)], [3, [false, false]]);
       assert.equal(stage.live('Mysql').metadata.annotations?.[ANNOTATION.wake], undefined);
       assert.ok(!eventsOf(stage).includes('Warning FullOutage'));
@@ -194,7 +194,7 @@ describe('a sleeping Mysql', () => {
   test('wakes when spec.sleep is removed, and nothing of it is left', async () => {
     await using stage = await asleep();
     stage.apply();
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual(
       stage.objects().filter((name) => /doorbell|awake/.test(name)),
       [],
@@ -205,7 +205,7 @@ describe('a sleeping Mysql', () => {
   test('serves with an invalid spec, and says so then', async () => {
     await using stage = await asleep();
     stage.apply({ sleep, config: { server_id: '7' } });
-    assert.equal((await stage.settled()).state, 'Invalid');
+    assert.equal((await stage.converged()).state, 'Invalid');
     assert.equal(connect(stage).state, 'served');
   });
 
@@ -213,20 +213,20 @@ describe('a sleeping Mysql', () => {
     await using stage = await asleep();
     stage.apply({ sleep, paused: true });
     connect(stage);
-    assert.match((await stage.settled()).message, /no connection wakes it/);
+    assert.match((await stage.converged()).message, /no connection wakes it/);
     assert.equal(replicas(stage), 0);
   });
 
   test('hibernates without a start, and remembers its members', async () => {
     await using stage = await asleep();
     stage.apply({ sleep, size: 0 });
-    assert.match((await stage.settled()).message, /the data of 3 members is kept/);
+    assert.match((await stage.converged()).message, /the data of 3 members is kept/);
     assert.deepEqual(
       stage.objects().filter((name) => name.startsWith('Pod ')),
       [],
     );
     stage.apply({ sleep });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.equal(stage.live('StatefulSet').metadata.annotations[ANNOTATION.members], undefined);
   });
 });
@@ -236,7 +236,7 @@ test('a pause while it falls asleep gives the clients their members back', async
   stage.advance(MINUTE);
   await until(stage, () => isRouted(stage)[0]);
   stage.apply({ sleep, paused: true });
-  assert.equal((await stage.settled()).state, 'Paused');
+  assert.equal((await stage.converged()).state, 'Paused');
   assert.equal(connect(stage).state, 'served');
 });
 
@@ -251,7 +251,7 @@ test('with backups, it stops only once its last write is archived, and after 100
     sleep,
     backup: { store: { bucket: 'backups', credentialsSecret: 's3' }, schedule: '0 3 * * *' },
   });
-  await stage.settled();
+  await stage.converged();
   assert.deepEqual(
     [await rest(stage), keptAwakeBy(stage)],
     ['Healthy', ['Protected is False (FirstBackup)']],
@@ -263,7 +263,7 @@ test('with backups, it stops only once its last write is archived, and after 100
         ...archiveOn(stage.cluster),
         cluster: stage.ports.cluster,
         clock: stage.ports.clock,
-        nudge: async () => undefined,
+        notify: async () => undefined,
       } as never,
       signal(),
     );
@@ -277,8 +277,8 @@ test('with backups, it stops only once its last write is archived, and after 100
   );
   assert.equal(replicas(stage), 3);
   await bringLog();
-  assert.equal((await stage.settled()).state, 'Asleep');
-  assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, executed);
+  assert.equal((await stage.converged()).state, 'Asleep');
+  assert.equal(archiverStatusOn(stage.live('CronJob', 'db-backup'))?.gtids, executed);
   assert.equal((await bringLog()).failure, undefined);
 
   const last = () => stage.live('Mysql').status.backup.lastSuccessfulBackup.name;
@@ -289,7 +289,7 @@ test('with backups, it stops only once its last write is archived, and after 100
   const before = last();
   for (let days = 0; days < 100; days += 10) {
     stage.advance(10 * DAY);
-    assert.equal((await stage.settled()).state, 'Asleep');
+    assert.equal((await stage.converged()).state, 'Asleep');
   }
   assert.deepEqual(
     [condition(stage, 'Protected')?.status, last(), doubtOf(stage)],
@@ -322,8 +322,8 @@ test('after an ignored user has called a sleep off, it falls asleep without anot
   stage.advance(MINUTE);
   await until(stage, () => isRouted(stage)[0]);
   connect(stage, 'monitor');
-  await stage.pass();
-  await stage.pass();
-  assert.partialDeepStrictEqual(await stage.pass(), { state: 'Healthy', again: true });
-  assert.equal((await stage.settled()).state, 'Asleep');
+  await stage.reconcile();
+  await stage.reconcile();
+  assert.partialDeepStrictEqual(await stage.reconcile(), { state: 'Healthy', again: true });
+  assert.equal((await stage.converged()).state, 'Asleep');
 });

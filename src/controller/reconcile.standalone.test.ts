@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
-import { aSettledStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { conditionOf } from '../api/mysql.ts';
 
 const isStandalone = (stage: Stage) => stage.server(0).view?.standalone === true;
@@ -10,15 +10,15 @@ const memory = (limit: string) => ({ resources: { limits: { memory: limit } } })
 
 async function after(stage: Stage, spec: Parameters<Stage['apply']>[0]) {
   stage.apply(spec);
-  return stage.settled();
+  return stage.converged();
 }
 async function crash(stage: Stage) {
   stage.cluster.model.kill(stage.server(0));
-  return stage.settled();
+  return stage.converged();
 }
 
 test('one member stays standalone across a crash, a rollout and hibernation', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   assert.ok(writes(stage));
   await crash(stage);
   await after(stage, { size: 1, ...memory('2Gi') });
@@ -28,12 +28,12 @@ test('one member stays standalone across a crash, a rollout and hibernation', as
 });
 
 test('it grows without a lost write or a reported outage, and then keeps its group', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.apply({ size: 3 });
   const states = [];
   while (states.length < 200 && states.at(-1) !== 'Healthy') {
     writes(stage);
-    states.push((await stage.pass()).state);
+    states.push((await stage.reconcile()).state);
     const servers = stage.cluster.model.clusterOf(REF.namespace, REF.name);
     assert.ok(servers.filter(({ state }) => state === 'RECOVERING').length <= 1, 'one clone at a time');
     stage.advance(500);
@@ -47,32 +47,32 @@ test('it grows without a lost write or a reported outage, and then keeps its gro
 });
 
 test('a table without a key is named, and the member serves on until it has one', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.server(0).keylessTables = ['shop.shelf'];
   await after(stage, { size: 3 });
   assert.match(String((await crash(stage)).message), /keeps serving alone.*shop\.shelf \(no primary key\)/);
   assert.equal(conditionOf(stage.live('Mysql').status, 'Available')?.status, 'True');
   assert.equal(stage.live('StatefulSet').spec.replicas, 1);
   stage.requests.length = 0;
-  await stage.pass();
+  await stage.reconcile();
   assert.deepEqual(stage.requests.filter(isWrite), []);
   stage.server(0).keylessTables = [];
-  assert.equal((await stage.settled()).state, 'Healthy');
+  assert.equal((await stage.converged()).state, 'Healthy');
 });
 
 test('no group starts before the tables are known', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.server(0).keylessTables = undefined;
   stage.apply({ size: 3 });
-  for (let pass = 0; pass < 10; pass += 1) await stage.pass();
+  for (let round = 0; round < 10; round += 1) await stage.reconcile();
   assert.ok(isStandalone(stage));
 });
 
 test('a growth that is taken back in time leaves it standalone', async () => {
-  await using stage = await aSettledStage({ size: 1 });
+  await using stage = await aConvergedStage({ size: 1 });
   stage.apply({ size: 3 });
-  for (let pass = 0; pass < 10 && stage.live('Mysql').status.bootstrap.standalone; pass += 1)
-    await stage.pass();
+  for (let round = 0; round < 10 && stage.live('Mysql').status.bootstrap.standalone; round += 1)
+    await stage.reconcile();
   assert.equal(stage.live('Mysql').status.bootstrap.standalone, undefined);
   await after(stage, { size: 1 });
   await crash(stage);
@@ -80,12 +80,12 @@ test('a growth that is taken back in time leaves it standalone', async () => {
 });
 
 test('a server that cannot be cloned runs a group, as it could not grow otherwise', async () => {
-  await using stage = await aSettledStage({ size: 1, image: 'mysql:5.7' });
+  await using stage = await aConvergedStage({ size: 1, image: 'mysql:5.7' });
   assert.ok(writes(stage) && !isStandalone(stage));
 });
 
 test('512Mi are enough until it grows', async () => {
-  await using stage = await aSettledStage({ size: 1, ...memory('512Mi') });
+  await using stage = await aConvergedStage({ size: 1, ...memory('512Mi') });
   assert.ok(writes(stage));
   assert.match(String((await after(stage, { size: 1, ...memory('500Mi') })).message), /at least 512Mi/);
   assert.match(String((await after(stage, { size: 3, ...memory('512Mi') })).message), /at least 1Gi/);

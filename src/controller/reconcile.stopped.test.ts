@@ -4,7 +4,7 @@ import { editObject } from '../../test/support/hands.ts';
 import { aProtectedStage, bringLog, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, KIND } from '../api/names.ts';
-import { recordOn } from '../backup/status/record.ts';
+import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
@@ -40,13 +40,13 @@ describe('hibernation', () => {
       stage.apply({ size: 0, backup: archived });
       await until(stage, () => !write(stage));
       const last = executed(stage);
-      await stage.pass();
+      await stage.reconcile();
       assert.match(said(stage, 'Ready'), /are archived/);
       assert.equal(condition(stage, 'Available')?.reason, 'ReadOnly');
       assert.ok(!stage.server(0).volume.fenced, 'a fence would promote a standby that waits for one');
       await bringLog(stage);
-      assert.equal((await stage.settled()).state, 'Hibernated');
-      assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, last);
+      assert.equal((await stage.converged()).state, 'Hibernated');
+      assert.equal(archiverStatusOn(stage.live('CronJob', 'db-backup'))?.gtids, last);
       assert.equal(protection(stage), 'True Fresh');
 
       stage.advance(DAY);
@@ -63,15 +63,15 @@ describe('hibernation', () => {
     write(stage);
     stage.apply({ size: 0, backup: archived });
     const began = stage.ports.clock().getTime();
-    assert.equal((await stage.pass()).hasTimeout, true);
+    assert.equal((await stage.reconcile()).hasTimeout, true);
     await until(stage, () => stage.live('StatefulSet').spec.replicas === 0, 5_000);
     assert.ok(stage.ports.clock().getTime() - began <= 2 * MINUTE + 5_000);
-    await stage.settled();
+    await stage.converged();
     assert.equal(protection(stage), 'False WritesMissing');
     assert.match(said(stage), /^The writes after 2026-\S+ are only on the volumes/);
     stage.advance(DAY);
     stage.requests.length = 0;
-    await stage.pass();
+    await stage.reconcile();
     assert.deepEqual(stage.requests.filter(isWrite), []);
 
     stage.apply({ backup: archived });
@@ -80,7 +80,7 @@ describe('hibernation', () => {
       return condition(stage, 'Ready')?.reason === 'Healthy';
     });
     assert.equal(await bringLog(stage), true);
-    await stage.settled();
+    await stage.converged();
     assert.equal(protection(stage), 'True Fresh');
   });
 
@@ -90,7 +90,7 @@ describe('hibernation', () => {
     stage.apply({ size: 0, backup: archived });
     await awaitsArchive(stage);
     stage.apply({ backup: archived });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
   });
 
@@ -99,7 +99,7 @@ describe('hibernation', () => {
     stage.apply({ size: 0, backup: archived });
     await until(stage, () => !write(stage));
     stage.apply({ size: 0, backup: archived, paused: true });
-    assert.equal((await stage.settled()).state, 'Paused');
+    assert.equal((await stage.converged()).state, 'Paused');
     assert.deepEqual([write(stage), stage.live('Mysql').status.shutdown], [true, undefined]);
   });
 
@@ -109,7 +109,7 @@ describe('hibernation', () => {
     stage.apply({ size: 0, backup: archived });
     await awaitsArchive(stage);
     stage.apply({ backup: archived, readOnly: true });
-    assert.equal((await stage.settled()).state, 'ReadOnly');
+    assert.equal((await stage.converged()).state, 'ReadOnly');
     assert.equal(write(stage), false);
   });
 
@@ -121,7 +121,7 @@ describe('hibernation', () => {
       await using stage = await aProtectedStage({ backup: nightly });
       if (writes) write(stage);
       stage.apply({ size: 0, backup: nightly });
-      assert.equal((await stage.settled()).state, 'Hibernated');
+      assert.equal((await stage.converged()).state, 'Hibernated');
       assert.equal(protection(stage), expected);
     });
 
@@ -136,9 +136,9 @@ describe('hibernation', () => {
   test('by an earlier release is Unknown', async () => {
     await using stage = await aProtectedStage({ backup: archived });
     stage.apply({ size: 0, backup: archived });
-    await stage.settled();
+    await stage.converged();
     forgetShutdown(stage);
-    await stage.settled();
+    await stage.converged();
     assert.equal(protection(stage), 'Unknown NotCompared');
     assert.match(said(stage), /has the writes up to 2026-/);
   });
@@ -154,17 +154,17 @@ describe('while no member answers', () => {
     write(stage);
     await until(stage, () => protection(stage) === 'False ArchiveLate', MINUTE);
     silence(stage);
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(protection(stage), 'False ArchiveLate');
   });
 
   test('Protected becomes Unknown after some minutes', async () => {
     await using stage = await aProtectedStage({ backup: archived });
     silence(stage);
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(protection(stage), 'True Fresh');
     stage.advance(5 * MINUTE);
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(protection(stage), 'Unknown NotCompared');
   });
 });
@@ -178,17 +178,17 @@ describe('sleep', () => {
       const last = executed(stage);
       if (backup.continuous) await bringLog(stage);
       await reaches(stage, 'Asleep', 5_000);
-      await stage.settled();
+      await stage.converged();
       assert.deepEqual([protection(stage), isSuspended(stage)], ['True Fresh', false]);
 
       stage.advance(26 * MINUTE);
       await until(stage, () => lastBackup(stage).name !== name, 2_000);
       assert.equal(lastBackup(stage).gtidExecuted, last);
       await reaches(stage, 'Asleep', 5_000);
-      await stage.settled();
+      await stage.converged();
       assert.equal(isSuspended(stage), true);
       stage.advance(10 * DAY);
-      assert.deepEqual([(await stage.settled()).state, protection(stage)], ['Asleep', 'True Fresh']);
+      assert.deepEqual([(await stage.converged()).state, protection(stage)], ['Asleep', 'True Fresh']);
     });
 
   test('is broken for a backup that the schedule has missed', async () => {
@@ -196,11 +196,11 @@ describe('sleep', () => {
     const { name } = lastBackup(stage);
     write(stage);
     await reaches(stage, 'Asleep', 5_000);
-    await stage.settled();
+    await stage.converged();
     const cronJob = { ...REF, name: 'db-backup' };
     editObject(stage.cluster, 'batch/v1', 'CronJob', cronJob, { spec: { suspend: true } });
     stage.advance(3 * HOUR);
-    await stage.pass();
+    await stage.reconcile();
     await until(stage, () => {
       if (lastBackup(stage).name !== name) return true;
       assert.equal(protection(stage), 'False BackupLate');
@@ -216,10 +216,10 @@ describe('sleep', () => {
       assert.ok(round < 30);
       await bringLog(stage);
       write(stage);
-      await stage.pass();
+      await stage.reconcile();
       stage.advance(2_000);
     }
-    assert.equal(recordOn(stage.live('CronJob', 'db-backup'))?.gtids, formatGtidSet(volume.executed));
+    assert.equal(archiverStatusOn(stage.live('CronJob', 'db-backup'))?.gtids, formatGtidSet(volume.executed));
   });
 
   test('holds a client that comes while the primary is read-only until it is writable', async () => {
@@ -239,13 +239,13 @@ describe('sleep', () => {
     editObject(stage.cluster, API_VERSION, KIND, REF, {
       metadata: { annotations: { [ANNOTATION.wake]: 'true' } },
     });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.equal(stage.live('Mysql').metadata.annotations?.[ANNOTATION.wake], undefined);
     stage.advance(50_000);
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.match(stage.live('Mysql').status.sleep.keptAwakeBy.join(), /wake request/);
     stage.advance(11_000);
-    assert.equal((await stage.settled()).state, 'Asleep');
+    assert.equal((await stage.converged()).state, 'Asleep');
   });
 });
 
@@ -253,10 +253,10 @@ test('with neither a schedule nor the archive, writes are missing an hour after 
   const backup = { store: STORE, continuous: false };
   await using stage = await aProtectedStage({ size: 1, backup });
   stage.advance(2 * HOUR);
-  await stage.settled();
+  await stage.converged();
   assert.equal(protection(stage), 'True Fresh');
   write(stage);
-  await stage.settled();
+  await stage.converged();
   assert.equal(protection(stage), 'False WritesMissing');
   stage.apply({ size: 1, backup, sleep });
   await reaches(stage, 'Asleep', 5_000);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { deleteObject } from '../../test/support/hands.ts';
-import { aSettledStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { API_VERSION, LABEL } from '../api/names.ts';
 import type { MemberReport, Members } from '../mysql/members.ts';
 import { groupName } from './desired/secret.ts';
@@ -9,7 +9,7 @@ import { reconcile } from './reconcile.ts';
 
 describe('a new Mysql', () => {
   test('becomes a cluster, and then nothing is written any more', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     assert.deepEqual(stage.objects(), [
       'ConfigMap db-config',
       'PersistentVolumeClaim data-db-0',
@@ -29,8 +29,8 @@ describe('a new Mysql', () => {
     const { resourceVersion } = stage.live('Mysql').metadata;
     for (let hour = 0; hour < 5; hour += 1) {
       stage.advance(3_600_000);
-      const pass = await stage.pass();
-      assert.deepEqual([pass.state, pass.writes, pass.again], ['Healthy', 0, false]);
+      const result = await stage.reconcile();
+      assert.deepEqual([result.state, result.writes, result.again], ['Healthy', 0, false]);
     }
     assert.equal(stage.requests.length, 5 * 9);
     assert.equal(stage.live('Mysql').metadata.resourceVersion, resourceVersion);
@@ -38,7 +38,7 @@ describe('a new Mysql', () => {
 
   for (const size of [1, 2, 5]) {
     test(`of size ${size} becomes a cluster too`, async () => {
-      await using stage = await aSettledStage({ size });
+      await using stage = await aConvergedStage({ size });
       assert.equal(stage.live('Mysql').status.nodes.length, size);
       assert.equal(stage.live('Pod', 'db-0').metadata.labels[LABEL.role], 'primary');
     });
@@ -52,26 +52,26 @@ describe('a new Mysql', () => {
       tolerations: [{ key: 'db', operator: 'Exists', effect: '' }],
       affinity: { nodeAffinity: {}, podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [] } },
     };
-    await using stage = await aSettledStage({ podTemplate });
-    await stage.pass();
+    await using stage = await aConvergedStage({ podTemplate });
+    await stage.reconcile();
     assert.ok(!stage.requests.some(isWrite));
   });
 
   test('of the oldest MySQL version becomes a cluster too', async () => {
-    await using stage = await aSettledStage({ image: 'mysql:5.7' });
+    await using stage = await aConvergedStage({ image: 'mysql:5.7' });
     assert.equal(stage.live('Mysql').status.nodes.length, 3);
   });
 
   test('has its bootstrap recorded before any member is told to start a group', async () => {
     await using stage = await aStage();
     stage.apply();
-    for (let passes = 0; passes < 20 && !stage.live('Mysql').status?.bootstrap; passes += 1) {
-      assert.ok((await stage.pass()).again);
+    for (let reconciles = 0; reconciles < 20 && !stage.live('Mysql').status?.bootstrap; reconciles += 1) {
+      assert.ok((await stage.reconcile()).again);
       stage.advance(500);
     }
     assert.equal(stage.live('Mysql').status.bootstrap.member, 'db-0');
     assert.ok([0, 1, 2].every((ordinal) => stage.server(ordinal).state === 'OFFLINE'));
-    await stage.pass();
+    await stage.reconcile();
     assert.equal(stage.server(0).role, 'PRIMARY');
   });
 
@@ -79,9 +79,9 @@ describe('a new Mysql', () => {
     await using stage = await aStage();
     stage.apply();
     stage.intercept = ({ path }) => (path.endsWith('/status') ? { status: 503 } : undefined);
-    for (let passes = 0; passes < 10; passes += 1) {
-      const pass = await stage.pass();
-      assert.equal(pass.failure?.name, 'Retryable');
+    for (let reconciles = 0; reconciles < 10; reconciles += 1) {
+      const result = await stage.reconcile();
+      assert.equal(result.failure?.name, 'Retryable');
       stage.advance(500);
     }
     assert.ok([0, 1, 2].every((ordinal) => stage.server(ordinal).state === 'OFFLINE'));
@@ -91,9 +91,9 @@ describe('a new Mysql', () => {
 describe('a Mysql that is gone', () => {
   test('needs nothing but one request', async () => {
     await using stage = await aStage();
-    const pass = await stage.pass();
+    const result = await stage.reconcile();
     assert.deepEqual(
-      [pass.state, pass.writes, pass.again, pass.uid, pass.failure],
+      [result.state, result.writes, result.again, result.uid, result.failure],
       ['Gone', 0, false, undefined, undefined],
     );
     assert.equal(stage.requests.length, 1);
@@ -105,13 +105,13 @@ describe('a Mysql that is gone', () => {
   };
 
   test('leaves its volumes and passwords to the next Mysql of the same name', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { data } = stage.live('Secret', 'db-credentials');
     const { data: certificate } = stage.live('Secret', 'db-certificate');
     const groupName = 'cccccccc-cccc-4ccc-8ccc-cccccccccccc';
     assert.ok(stage.cluster.model.write(stage.server(0), groupName));
     remove(stage);
-    assert.equal((await stage.pass()).writes, 0);
+    assert.equal((await stage.reconcile()).writes, 0);
     assert.deepEqual(stage.objects(), [
       'PersistentVolumeClaim data-db-0',
       'PersistentVolumeClaim data-db-1',
@@ -120,23 +120,23 @@ describe('a Mysql that is gone', () => {
       'Secret db-credentials',
     ]);
     stage.apply();
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.deepEqual(stage.live('Secret', 'db-credentials').data, data);
     assert.deepEqual(stage.live('Secret', 'db-certificate').data, certificate);
     assert.match(stage.live('Mysql').status.bootstrap.executed, new RegExp(groupName));
   });
 
   test('leaves nothing when that is asked for', async () => {
-    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    await using stage = await aConvergedStage({ storage: { whenDeleted: 'Delete' } });
     remove(stage);
     assert.deepEqual(stage.objects(), []);
   });
 
   test('leaves what was asked for last', async () => {
-    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    await using stage = await aConvergedStage({ storage: { whenDeleted: 'Delete' } });
     const { data } = stage.live('Secret', 'db-credentials');
     stage.apply({ storage: { whenDeleted: 'Retain' } });
-    await stage.settled();
+    await stage.converged();
     remove(stage);
     assert.deepEqual(stage.live('Secret', 'db-credentials').data, data);
   });
@@ -146,11 +146,11 @@ describe('a Mysql that is gone', () => {
     ['Retain', 'Delete', 0],
   ] as const) {
     test(`leaves ${left} objects when whenDeleted changed from ${first} to ${last} in hibernation`, async () => {
-      await using stage = await aSettledStage({ storage: { whenDeleted: first } });
+      await using stage = await aConvergedStage({ storage: { whenDeleted: first } });
       stage.apply({ size: 0, storage: { whenDeleted: first } });
-      assert.equal((await stage.settled()).state, 'Hibernated');
+      assert.equal((await stage.converged()).state, 'Hibernated');
       stage.apply({ size: 0, storage: { whenDeleted: last } });
-      await stage.settled();
+      await stage.converged();
       remove(stage);
       assert.equal(stage.objects().length, left);
     });
@@ -163,10 +163,10 @@ describe('an upgrade that leaves out a series', () => {
   const versions = (stage: Stage) => [0, 1, 2].map((ordinal) => stage.server(ordinal).version);
 
   test('touches no member, and the way that the status names leads there', async () => {
-    await using stage = await aSettledStage({ image: 'mysql:8.0.36' });
+    await using stage = await aConvergedStage({ image: 'mysql:8.0.36' });
     const before = [template(stage), uids(stage)];
     stage.apply({ image: 'mysql:9.1' });
-    assert.equal((await stage.settled()).state, 'Invalid');
+    assert.equal((await stage.converged()).state, 'Invalid');
     assert.deepEqual([template(stage), uids(stage)], before);
     const { nodes, primary, conditions } = stage.live('Mysql').status;
     assert.deepEqual([nodes.length, primary], [3, 'db-0']);
@@ -177,32 +177,32 @@ describe('an upgrade that leaves out a series', () => {
       ['mysql:9.1', '9.1.0'],
     ] as const) {
       stage.apply({ image });
-      assert.equal((await stage.settled()).state, 'Healthy');
+      assert.equal((await stage.converged()).state, 'Healthy');
       assert.deepEqual(versions(stage), [version, version, version]);
     }
   });
 
   test('stops at its first member when the tag does not tell the version; the old image heals it', async () => {
-    await using stage = await aSettledStage({ image: 'mysql:8.0.36' });
+    await using stage = await aConvergedStage({ image: 'mysql:8.0.36' });
     stage.apply({ image: 'mysql:newest' });
-    const { state, message } = await stage.settled();
+    const { state, message } = await stage.converged();
     assert.equal(state, 'WaitingForPods');
     assert.match(message, /db-2 does not start: its volume holds data of MySQL 8\.0\.36, which/);
     assert.equal(stage.live('Mysql').status.nodes.length, 2);
     stage.apply({ image: 'mysql:8.0.36' });
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
   });
 });
 
 describe('a StatefulSet that is deleted with --cascade=orphan', () => {
   test('is created again around its members, without an outage', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const uids = () => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
     const before = uids();
     api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name, { propagation: 'Orphan' });
     for (let state = ''; state !== 'Healthy'; ) {
-      ({ state } = await stage.pass());
+      ({ state } = await stage.reconcile());
       assert.equal(stage.live('Mysql').status.primary, 'db-0', state);
       stage.cluster.settle();
     }
@@ -215,9 +215,9 @@ describe('a larger storage size', () => {
     await using stage = await aStage();
     const storage = { storageClassName: 'missing' };
     stage.apply({ storage });
-    await stage.settled();
+    await stage.converged();
     stage.apply({ storage: { ...storage, size: '20Gi' } });
-    assert.equal((await stage.settled()).failure, undefined);
+    assert.equal((await stage.converged()).failure, undefined);
     const { conditions } = stage.live('Mysql').status;
     assert.match(conditions[0].message, /unbound/);
     assert.equal(conditions[3].reason, 'AsExpected');
@@ -226,9 +226,9 @@ describe('a larger storage size', () => {
 
 describe('a service account that the spec no longer names', () => {
   test('is removed from the pods', async () => {
-    await using stage = await aSettledStage({ podTemplate: { serviceAccountName: 'special' } });
+    await using stage = await aConvergedStage({ podTemplate: { serviceAccountName: 'special' } });
     stage.apply({ podTemplate: {} });
-    await stage.settled();
+    await stage.converged();
     const { spec } = stage.live('StatefulSet').spec.template;
     assert.deepEqual([spec.serviceAccountName, spec.serviceAccount], [undefined, undefined]);
   });
@@ -236,35 +236,35 @@ describe('a service account that the spec no longer names', () => {
 
 describe('a Mysql that is deleted and applied again at once', () => {
   test('gets its StatefulSet when the old pods have ended, as their names are taken until then', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     deleteObject(stage.cluster, API_VERSION, 'Mysql', REF);
     stage.apply();
-    const waiting = await stage.pass();
+    const waiting = await stage.reconcile();
     assert.match(
       waiting.message,
       /^Waiting for the pods of the deleted Mysql of this name to end: db-0, db-1 and db-2\.$/,
     );
     assert.equal(waiting.again, true);
     assert.equal(stage.live('StatefulSet'), undefined);
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
   });
 });
 
 describe('a StatefulSet that is deleted by hand', () => {
   test('takes no data with it, even if volumes are deleted with the Mysql', async () => {
-    await using stage = await aSettledStage({ storage: { whenDeleted: 'Delete' } });
+    await using stage = await aConvergedStage({ storage: { whenDeleted: 'Delete' } });
     assert.ok(stage.cluster.model.write(stage.server(0), 'cccccccc-cccc-4ccc-8ccc-cccccccccccc'));
     const { api } = stage.cluster;
     api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name);
     stage.cluster.settle();
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.match(stage.live('Mysql').status.bootstrap.executed, /cccccccc/);
   });
 });
 
 describe('a group of one that is halted by a member that died while it joined', () => {
   test('is started anew with every acknowledged write', async () => {
-    await using stage = await aSettledStage({ size: 2 });
+    await using stage = await aConvergedStage({ size: 2 });
     const { model } = stage.cluster;
     const write = () => model.write(stage.server(0), groupName(REF.namespace, REF.name));
     model.leave(stage.server(1));
@@ -273,7 +273,7 @@ describe('a group of one that is halted by a member that died while it joined', 
     model.killWhileJoining(stage.server(1));
     assert.equal(write(), false);
     stage.advance(model.times.unreachableMajority + model.times.start);
-    assert.equal((await stage.settled()).state, 'Healthy');
+    assert.equal((await stage.converged()).state, 'Healthy');
     assert.equal(write(), true);
     assert.equal(model.lostWrites(REF.namespace, REF.name), '');
     assert.deepEqual(model.violations, []);
@@ -289,13 +289,13 @@ describe('a pass', () => {
       if (isWrite(sent) && sent.path.endsWith('/services/db-read')) return { status: 500 };
       return undefined;
     };
-    assert.equal((await stage.pass()).failure?.name, 'Retryable');
+    assert.equal((await stage.reconcile()).failure?.name, 'Retryable');
   });
 
   test('fails and writes nothing when the Mysql cannot be read', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.intercept = ({ path }) => (path.endsWith('/pods') ? { status: 503 } : undefined);
-    await assert.rejects(stage.pass(), { name: 'Retryable' });
+    await assert.rejects(stage.reconcile(), { name: 'Retryable' });
     assert.ok(!stage.requests.some(isWrite));
   });
 
@@ -307,13 +307,13 @@ describe('a pass', () => {
       spec: { ports: [{ port: 80 }] },
     });
     stage.apply();
-    assert.equal((await stage.settled()).state, 'NameConflict');
+    assert.equal((await stage.converged()).state, 'NameConflict');
     assert.deepEqual(stage.live('Service'), foreign);
     assert.ok(stage.live('Service', 'db-read'));
   });
 
   test('asks the members again before it reports an outage, when they contradict each other', async () => {
-    await using stage = await aSettledStage({ size: 2 });
+    await using stage = await aConvergedStage({ size: 2 });
     const { members } = stage.ports;
     let last: readonly MemberReport[] = [];
     const asking = (change: (now: readonly MemberReport[]) => readonly MemberReport[]): Members => ({
@@ -329,13 +329,13 @@ describe('a pass', () => {
         return [...change(last)];
       },
     });
-    const pass = (by: Members) => reconcile(REF, { ...stage.ports, members: by }, signal());
-    await pass(asking((now) => now));
+    const reconcileOnce = (by: Members) => reconcile(REF, { ...stage.ports, members: by }, signal());
+    await reconcileOnce(asking((now) => now));
     const [oldView] = last;
     stage.apply({ size: 3 });
-    await stage.settled();
+    await stage.converged();
     let asked = 0;
-    const { state, writes } = await pass(
+    const { state, writes } = await reconcileOnce(
       asking((now) => {
         asked += 1;
         // db-0 was asked before db-2 joined, db-1 after it, and db-2 when it was just about to

@@ -1,7 +1,7 @@
 /** Passes over a Mysql whose members show the certificate of the user. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 import { issue } from './issuer.ts';
 
 async function userSecret({ cluster: { api } }: Stage): Promise<string> {
@@ -13,7 +13,7 @@ async function userSecret({ cluster: { api } }: Stage): Promise<string> {
 }
 const shown = (stage: Stage): string =>
   Buffer.from(stage.live('Secret', 'db-certificate').data['tls.crt'], 'base64').toString();
-const told = ({ cluster: { api } }: Stage): readonly unknown[] =>
+const reported = ({ cluster: { api } }: Stage): readonly unknown[] =>
   api
     .list(api.kindOf('v1', 'Event'), REF.namespace)
     .filter(({ reason }) => reason === 'Certificate')
@@ -21,27 +21,27 @@ const told = ({ cluster: { api } }: Stage): readonly unknown[] =>
 
 describe('spec.tlsSecret', () => {
   test('names a Secret that is not there yet: the members go on with theirs, and a warning is told once', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const before = shown(stage);
     stage.apply({ tlsSecret: 'mine' });
-    assert.equal((await stage.settled()).state, 'Healthy');
-    await stage.settled();
+    assert.equal((await stage.converged()).state, 'Healthy');
+    await stage.converged();
     const { tls, conditions } = stage.live('Mysql').status;
     const warning =
       'spec.tlsSecret: the Secret mine does not exist. Until that is fixed, the members present the certificate in db-certificate.';
     assert.equal(tls.warning, warning);
     assert.equal(conditions.find(({ type }: { type: string }) => type === 'Ready').status, 'True');
-    assert.deepEqual(told(stage), [warning]);
+    assert.deepEqual(reported(stage), [warning]);
     assert.equal(shown(stage), before);
   });
 
   test('changes what the members show, and restarts none of them', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const pods = () => [0, 1, 2].map((ordinal) => stage.live('Pod', `db-${ordinal}`).metadata.uid);
     const before = pods();
     const certificate = await userSecret(stage);
     stage.apply({ tlsSecret: 'mine' });
-    await stage.settled();
+    await stage.converged();
     assert.equal(shown(stage), certificate);
     assert.deepEqual(stage.live('Mysql').status.tls, { notAfter: '2026-04-01T00:00:00Z' });
     assert.deepEqual(pods(), before);

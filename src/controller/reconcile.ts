@@ -8,7 +8,7 @@ import type { MysqlRef } from '../api/names.ts';
 import type { Failure } from '../errors.ts';
 import { apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
-import type { Verdict } from './decide/verdict.ts';
+import type { Decision } from './decide/decision.ts';
 import { isPremature } from './desired/backup-now.ts';
 import type { DesiredSettings } from './desired/settings.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
@@ -16,22 +16,22 @@ import { awaitsJobs } from './facts/pending-jobs.ts';
 import { isClientWaiting } from './facts/sleep.ts';
 import { membersHaveNews } from './observe/news.ts';
 import { observe, type Sources } from './observe/observe.ts';
-import type { Pass } from './pass.ts';
-import { report, type Told } from './report/report.ts';
+import { type ReportResult, report } from './report/report.ts';
+import type { ReconcileResult } from './result.ts';
 
 export interface Ports extends Sources {
   readonly settings: DesiredSettings;
 }
 
 /** Throws Retryable or Permanent when it could not even look; failures after that are in the Pass. */
-export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Pass> {
-  let seen = await look(ref, ports, signal);
+export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
+  let seen = await decideOnce(ref, ports, signal);
   // While a group changes its view, the members' answers contradict each other. Look once more before reporting, or each election shows up
   // as QuorumLost.
-  if (seen?.verdict.unsure) seen = await look(ref, ports, signal);
+  if (seen?.decision.unsure) seen = await decideOnce(ref, ports, signal);
   // Whatever does more than follow the members must rest on objects that were read now.
   if (seen?.facts.observed.isPartlyRemembered && !onlyFollows(seen)) {
-    seen = await look(ref, { ...ports, recent: undefined }, signal);
+    seen = await decideOnce(ref, { ...ports, recent: undefined }, signal);
   }
   if (!seen) {
     return {
@@ -43,36 +43,38 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       failure: undefined,
     };
   }
-  const { facts, verdict } = seen;
-  const applied = await apply(verdict, facts.observed, ports, signal);
+  const { facts, decision } = seen;
+  const applied = await apply(decision, facts.observed, ports, signal);
   const relabelled = await followNewPrimary(seen, ports, signal);
-  const told = await report(facts, verdict, applied.failures, ports.cluster, signal);
-  const isUnderWay = verdict.transitional || applied.writes > 0;
-  remember(seen, told, isUnderWay || told.writes > 0, ports);
+  const reported = await report(facts, decision, applied.failures, ports.cluster, signal);
+  const isUnderWay = decision.transitional || applied.writes > 0;
+  remember(seen, reported, isUnderWay || reported.writes > 0, ports);
   const hasTimeout =
-    verdict.shutdown !== undefined && ['Hibernating', 'FallingAsleep'].includes(verdict.state);
+    decision.shutdown !== undefined && ['Hibernating', 'FallingAsleep'].includes(decision.state);
   // members tell nothing of a timeout, nor of the archive
-  const canPeek = verdict.transitional && !hasTimeout && applied.writes === 0 && waitsForMembers(facts);
+  const canPeek = decision.transitional && !hasTimeout && applied.writes === 0 && waitsForMembers(facts);
   return {
-    state: verdict.state,
-    message: verdict.message,
+    state: decision.state,
+    message: decision.message,
     uid: facts.observed.mysql.metadata.uid,
-    writes: applied.writes + relabelled + told.writes,
+    writes: applied.writes + relabelled + reported.writes,
     // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
     again:
       isUnderWay ||
       facts.tables.isUndecided ||
       awaitsJobs(facts.observed) ||
       // no event tells when a doorbell has stopped ringing
-      (['Healthy', 'ReadOnly'].includes(verdict.state) &&
+      (['Healthy', 'ReadOnly'].includes(decision.state) &&
         facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
       facts.observed.isPartlyRemembered ||
       // the backup that is due follows from the status
-      (told.writes > 0 && ['VersionChanged', 'BackupOutdated'].includes(facts.protection.reason)) ||
+      (reported.writes > 0 && ['VersionChanged', 'BackupOutdated'].includes(facts.protection.reason)) ||
       isPremature(facts.observed.dueBackup, facts.at),
-    failure: worst([...applied.failures, ...told.failures]),
+    failure: worst([...applied.failures, ...reported.failures]),
     // while a pod is awaited, its event comes sooner than a look
-    ...(isClientWaiting(facts) && (canPeek || applied.writes + told.writes > 0) ? { isUrgent: true } : {}),
+    ...(isClientWaiting(facts) && (canPeek || applied.writes + reported.writes > 0)
+      ? { isUrgent: true }
+      : {}),
     ...(hasTimeout ? { hasTimeout } : {}),
     ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
   };
@@ -80,22 +82,22 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
 
 /** Clients cannot write until the labels have moved, so that does not wait for the status and the next pass. That pass repeats what fails here. */
 async function followNewPrimary(
-  { facts, verdict }: Seen,
+  { facts, decision }: Seen,
   ports: Ports,
   signal: AbortSignal,
 ): Promise<number> {
   const { access, sleepNote } = facts.observed;
   const order = sleepNote ? 'bootstrap' : 'setPrimary';
-  if (!access || !verdict.actions.some((action) => action.do === order)) return 0;
+  if (!access || !decision.actions.some((action) => action.do === order)) return 0;
   const reports = await ports.members.report(
-    facts.standings.flatMap(({ member }) => member ?? []),
+    facts.memberViews.flatMap(({ member }) => member ?? []),
     access,
     signal,
   );
   const after = factsOf({ ...facts.observed, reports });
   if (!after.primary) return 0;
   const actions = decide(after, ports.settings).actions.filter((action) => action.do === 'relabel');
-  return (await apply({ ...verdict, actions }, after.observed, ports, signal)).writes;
+  return (await apply({ ...decision, actions }, after.observed, ports, signal)).writes;
 }
 
 /** Nothing else is awaited: every pod has its address, and the StatefulSet is as it should be. */
@@ -104,16 +106,16 @@ const waitsForMembers = ({ members, awaitsController }: Facts): boolean =>
 
 interface Seen {
   readonly facts: Facts;
-  readonly verdict: Verdict;
+  readonly decision: Decision;
 }
 
 /** Only labels are moved, and members told to join: the objects around them are as they should be. */
-const onlyFollows = ({ facts, verdict }: Seen): boolean =>
+const onlyFollows = ({ facts, decision }: Seen): boolean =>
   !facts.awaitsController &&
-  verdict.actions.every((action) => action.do === 'relabel' || action.do === 'join');
+  decision.actions.every((action) => action.do === 'relabel' || action.do === 'join');
 
 /** Keeps what the next passes may rest on. Nothing is kept of a Mysql at rest: the resync wakes the function for thousands of them. */
-function remember(seen: Seen, { mysql }: Told, moreToCome: boolean, { recent }: Ports): void {
+function remember(seen: Seen, { mysql }: ReportResult, moreToCome: boolean, { recent }: Ports): void {
   const { observed } = seen.facts;
   if (!onlyFollows(seen)) return recent?.forget(mysql.metadata.uid);
   if (!observed.isPartlyRemembered && moreToCome) return recent?.keep(observed, mysql);
@@ -121,11 +123,11 @@ function remember(seen: Seen, { mysql }: Told, moreToCome: boolean, { recent }: 
   if (!moreToCome) recent?.soonForget(observed);
 }
 
-async function look(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Seen | undefined> {
+async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Seen | undefined> {
   const observed = await observe(ref, ports, signal);
   if (!observed) return undefined;
   const facts = factsOf(observed);
-  return { facts, verdict: decide(facts, ports.settings) };
+  return { facts, decision: decide(facts, ports.settings) };
 }
 
 /** Retryable before Permanent: as long as anything may still succeed, the sender is asked to try again. */

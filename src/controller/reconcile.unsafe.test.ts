@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { primaryOf } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
-import { archive, type Ports } from '../backup/archiver/pass.ts';
+import { archive, type Ports } from '../backup/archiver/run.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract } from '../mysql/gtid.ts';
 
@@ -30,10 +30,10 @@ function bring(stage: Stage, gtid: string, lost?: string) {
     const isIn = () => contains(log.result().added, parseGtidSet(gtid));
     return { ...log, result: () => ({ ...log.result(), ...(isIn() && { unsafe }) }) };
   };
-  const nudge = async () => lost ?? void (await stage.pass());
+  const notify = async () => lost ?? void (await stage.reconcile());
   return archive(
     REF,
-    { ...ports, read, nudge, cluster: stage.ports.cluster, clock: stage.ports.clock },
+    { ...ports, read, notify, cluster: stage.ports.cluster, clock: stage.ports.clock },
     signal(),
   );
 }
@@ -58,11 +58,11 @@ test('the Mysql is not Protected until one more backup has it, and then nothing 
   const { api } = stage.cluster;
   assert.ok(api.list(api.kindOf('v1', 'Event')).some(({ reason }) => reason === 'BackupOutdated'));
   await untilBackedUp(stage, gtid);
-  await stage.settled();
+  await stage.converged();
   assert.deepEqual([protection(stage)?.reason, jobs(stage)], ['Fresh', 2]);
   await bring(stage, gtid);
   stage.requests.length = 0;
-  await stage.pass();
+  await stage.reconcile();
   await bring(stage, gtid);
   assert.deepEqual(stage.requests.filter(isWrite), []);
 });
@@ -95,7 +95,7 @@ test('a growth follows', async () => {
   await using stage = await aProtectedStage({ size: 1, backup });
   const gtid = convert(stage);
   stage.apply({ size: 3, backup });
-  await stage.settled();
+  await stage.converged();
   await bring(stage, gtid);
   await untilBackedUp(stage, gtid);
 });
@@ -114,7 +114,7 @@ test('hibernation follows: it says what to keep, and the backup is taken when it
   await using stage = await aProtectedStage({ size: 1, backup });
   const gtid = convert(stage);
   stage.apply({ size: 0, backup });
-  await stage.pass();
+  await stage.reconcile();
   await bring(stage, gtid);
   await until(stage, () => condition(stage, 'Ready')?.reason === 'Hibernated', 2_000);
   assert.equal(protection(stage)?.reason, 'BackupOutdated');
@@ -127,7 +127,7 @@ test('sleep follows: it waits for the backup', async () => {
   await using stage = await aProtectedStage({ size: 1, backup, sleep: { afterIdle: '1m' } });
   const gtid = convert(stage);
   stage.advance(120_000);
-  await stage.pass();
+  await stage.reconcile();
   await bring(stage, gtid);
   await untilBackedUp(stage, gtid);
   await until(stage, () => condition(stage, 'Ready')?.reason === 'Asleep', 2_000);

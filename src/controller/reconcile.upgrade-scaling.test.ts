@@ -2,26 +2,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../test/contract/group.ts';
-import { aSettledStage, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
 
 const [OLD, NEW] = ['mysql:8.0.40', 'mysql:8.4.3'];
 const servers = ({ cluster }: Stage) => cluster.model.clusterOf(REF.namespace, REF.name);
 
 async function withPurgedLogs(size: number): Promise<Stage> {
-  const stage = await aSettledStage({ size, image: OLD });
+  const stage = await aConvergedStage({ size, image: OLD });
   assert.ok(stage.cluster.model.write(stage.server(0), GROUP_NAME));
   for (const server of servers(stage)) stage.cluster.model.purge(server);
   return stage;
 }
 
 async function endsWith(stage: Stage, size: number, each: () => void = () => undefined): Promise<void> {
-  let pass = await stage.pass();
-  for (let passes = 0; passes < 600 && (pass.again || pass.state !== 'Healthy'); passes += 1) {
+  let result = await stage.reconcile();
+  for (
+    let reconciles = 0;
+    reconciles < 600 && (result.again || result.state !== 'Healthy');
+    reconciles += 1
+  ) {
     each();
     stage.advance(500);
-    pass = await stage.pass();
+    result = await stage.reconcile();
   }
-  assert.equal(pass.state, 'Healthy', pass.message);
+  assert.equal(result.state, 'Healthy', result.message);
   assert.deepEqual(
     servers(stage).map(({ version, state }) => `${version} ${state}`),
     Array.from({ length: size }, () => '8.4.3 ONLINE'),
@@ -56,7 +60,7 @@ test('members that are about to be removed are not upgraded', async () => {
 test('a group of one is upgraded and grows onto the volumes that it has kept', async () => {
   await using stage = await withPurgedLogs(3);
   stage.apply({ size: 1, image: OLD });
-  await stage.settled();
+  await stage.converged();
   stage.cluster.model.write(stage.server(0), GROUP_NAME);
   stage.cluster.model.purge(stage.server(0));
   stage.apply({ size: 3, image: NEW });
@@ -70,8 +74,8 @@ for (const [from, to] of [
   test(`${from} members are upgraded although the StatefulSet has ${to} already`, async () => {
     await using stage = await withPurgedLogs(from);
     stage.apply({ size: to, image: OLD });
-    for (let passes = 0; passes < 50 && stage.live('StatefulSet').spec.replicas < to; passes += 1)
-      await stage.pass();
+    for (let reconciles = 0; reconciles < 50 && stage.live('StatefulSet').spec.replicas < to; reconciles += 1)
+      await stage.reconcile();
     assert.equal(stage.live('StatefulSet').spec.replicas, to);
     stage.apply({ size: to, image: NEW });
     await endsWith(stage, to, () => {

@@ -24,11 +24,15 @@ interface Volume {
 }
 
 /** Two members. A third volume is that of a member that was scaled down. */
-function look(volumes: readonly Volume[], storage: MysqlSpec['storage'] = {}, told?: MysqlStatus['storage']) {
+function decideOnce(
+  volumes: readonly Volume[],
+  storage: MysqlSpec['storage'] = {},
+  reported?: MysqlStatus['storage'],
+) {
   const base = aCluster({ size: 2, storage: { size: '10Gi', ...storage } })
     .online()
     .claims(volumes.length)
-    .status(told ? { storage: told } : {})
+    .status(reported ? { storage: reported } : {})
     .observed();
   const volume = (ordinal: number) => {
     const { request = 10, capacity = request, measured = capacity, ...rest } = volumes[ordinal] ?? {};
@@ -51,13 +55,13 @@ function look(volumes: readonly Volume[], storage: MysqlSpec['storage'] = {}, to
         : report;
     }),
   });
-  const verdict = decide(facts, settings);
-  const status = statusOf(facts, verdict, []);
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
   return {
-    verdict,
+    decision,
     status: status.storage,
     sizes: JSON.stringify(changes(facts.observed, facts.membership, settings)).match(/\d+Gi/g) ?? [],
-    events: announcements(facts, verdict, status).filter(({ reason }) => reason === 'Storage'),
+    events: announcements(facts, decision, status).filter(({ reason }) => reason === 'Storage'),
   };
 }
 
@@ -65,13 +69,13 @@ describe('volumes', () => {
   const growing = { maxSize: '100Gi' };
 
   test('all grow by half when one is nearly full, up to maxSize', () => {
-    assert.deepEqual(look([{ used: 75 }, {}], growing).sizes, []);
-    assert.deepEqual(look([{ used: 80 }, {}], growing).sizes, ['15Gi', '15Gi']);
-    assert.deepEqual(look([{ used: 80 }, {}], { maxSize: '12Gi' }).sizes, ['12Gi', '12Gi']);
+    assert.deepEqual(decideOnce([{ used: 75 }, {}], growing).sizes, []);
+    assert.deepEqual(decideOnce([{ used: 80 }, {}], growing).sizes, ['15Gi', '15Gi']);
+    assert.deepEqual(decideOnce([{ used: 80 }, {}], { maxSize: '12Gi' }).sizes, ['12Gi', '12Gi']);
   });
 
   test('do not grow without maxSize, even after one was expanded by hand', () => {
-    assert.deepEqual(look([{ used: 95 }, { request: 50 }]).sizes, []);
+    assert.deepEqual(decideOnce([{ used: 95 }, { request: 50 }]).sizes, []);
   });
 
   test('do not grow while an expansion is pending, unless no pod runs on that claim', () => {
@@ -79,17 +83,20 @@ describe('volumes', () => {
       { used: 90, request: 15 },
       { request: 15, capacity: 10 },
     ];
-    assert.deepEqual(look([full, pending], growing).sizes, []);
-    assert.equal(look([full, full, pending], growing).sizes[0], '23Gi');
+    assert.deepEqual(decideOnce([full, pending], growing).sizes, []);
+    assert.equal(decideOnce([full, full, pending], growing).sizes[0], '23Gi');
   });
 
   test('do not grow twice for one measurement', () => {
-    assert.deepEqual(look([{ used: 90, request: 15, measured: 10 }, { request: 15 }], growing).sizes, []);
+    assert.deepEqual(
+      decideOnce([{ used: 90, request: 15, measured: 10 }, { request: 15 }], growing).sizes,
+      [],
+    );
   });
 
   test('that have grown set the size for new members, the scratch volume and the share', () => {
-    assert.deepEqual(look([{ request: 15 }, {}], growing).sizes, ['15Gi']);
-    const { status: storage = {} } = look([{ request: 15 }, {}], growing);
+    assert.deepEqual(decideOnce([{ request: 15 }, {}], growing).sizes, ['15Gi']);
+    const { status: storage = {} } = decideOnce([{ request: 15 }, {}], growing);
     const { children } = aCluster({ storage: growing, backup: { store: { bucket: 'b' } } })
       .status({ storage })
       .observed();
@@ -98,23 +105,26 @@ describe('volumes', () => {
   });
 
   test('with settings that cannot be make the spec Invalid', () => {
-    assert.match(look([], { maxSize: '5Gi' }).verdict.message, /maxSize must be at least spec.storage.size/);
-    assert.match(look([], { binlogPercent: 0 }).verdict.message, /binlogPercent must be .* 1 to 80/);
+    assert.match(
+      decideOnce([], { maxSize: '5Gi' }).decision.message,
+      /maxSize must be at least spec.storage.size/,
+    );
+    assert.match(decideOnce([], { binlogPercent: 0 }).decision.message, /binlogPercent must be .* 1 to 80/);
   });
 });
 
 describe('status.storage', () => {
   test('warns once, with the cause and the way out, and stays while the agent says nothing', () => {
-    const { status, events } = look([{ used: 50 }, { used: 85, held: 'archive' }]);
+    const { status, events } = decideOnce([{ used: 50 }, { used: 85, held: 'archive' }]);
     assert.match(events[0]?.note ?? '', /db-1 is 85% full.*not archived yet.*Raise spec.storage.size/);
-    const next = look([{}, {}], {}, status);
+    const next = decideOnce([{}, {}], {}, status);
     assert.deepEqual([next.status, next.events], [status, []]);
-    assert.equal(look([{}, { used: 75 }], {}, status).status?.warning, undefined);
+    assert.equal(decideOnce([{}, { used: 75 }], {}, status).status?.warning, undefined);
   });
 
   test('tells a failed expansion at once, a stuck one after ten minutes, and forgets a finished one', () => {
     const after = (seconds: number, status: PersistentVolumeClaimStatus) =>
-      look([{ request: 20, capacity: 10, status }], {}, { expandingSince: secondsAgo(seconds) }).status
+      decideOnce([{ request: 20, capacity: 10, status }], {}, { expandingSince: secondsAgo(seconds) }).status
         ?.warning ?? '';
     const is = (type: string) => ({ conditions: [{ type, status: 'True' }] });
     assert.match(after(1, is('ControllerResizeError')), /data-db-0 to 20Gi has failed/);
@@ -122,6 +132,6 @@ describe('status.storage', () => {
     assert.equal(after(60, is('FileSystemResizePending')), '');
     assert.match(after(700, is('FileSystemResizePending')), /delete its pod/);
     assert.match(after(700, {}), /has not finished/);
-    assert.equal(look([{}], {}, { expandingSince: secondsAgo(700) }).status, undefined);
+    assert.equal(decideOnce([{}], {}, { expandingSince: secondsAgo(700) }).status, undefined);
   });
 });

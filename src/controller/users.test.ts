@@ -1,7 +1,7 @@
 /** spec.databases and spec.users, from the Mysql to the Secret that an application reads, on modelled members. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import type { WantedUsers } from '../mysql/members.ts';
@@ -9,15 +9,15 @@ import type { WantedUsers } from '../mysql/members.ts';
 const app = { name: 'app', owner: ['shop'] };
 
 /** What the primary was told, each time. */
-function ordersOf(stage: Stage): WantedUsers[] {
-  const orders: WantedUsers[] = [];
+function commandsOf(stage: Stage): WantedUsers[] {
+  const commands: WantedUsers[] = [];
   const { members } = stage.ports;
   const setUsers = members.setUsers.bind(members);
   members.setUsers = async (primary, access, wanted, signal) => {
-    orders.push(wanted);
+    commands.push(wanted);
     await setUsers(primary, access, wanted, signal);
   };
-  return orders;
+  return commands;
 }
 
 /** The values of a Secret, decoded. */
@@ -41,7 +41,7 @@ describe('a user of the spec', () => {
   test('has a Secret with all that an application needs, before the first member serves', async () => {
     await using stage = await aStage();
     stage.apply({ users: [app] });
-    for (let passes = 0; passes < 2; passes += 1) await stage.pass();
+    for (let reconciles = 0; reconciles < 2; reconciles += 1) await stage.reconcile();
     const { password, 'ca.crt': authority, ...rest } = secret(stage, 'db-app');
     assert.equal(authority, secret(stage, 'db-certificate')['ca.crt']);
     assert.match(password ?? '', /^password-/);
@@ -62,15 +62,15 @@ describe('a user of the spec', () => {
 
   test('is set once on the primary, and then costs no write', async () => {
     await using stage = await aStage();
-    const orders = ordersOf(stage);
+    const commands = commandsOf(stage);
     stage.apply({ databases: [{ name: 'shop' }], users: [app] });
-    await stage.settled();
+    await stage.converged();
     stage.requests.length = 0;
-    const pass = await stage.pass();
-    assert.deepEqual([pass.state, pass.writes, pass.again], ['Healthy', 0, false]);
+    const result = await stage.reconcile();
+    assert.deepEqual([result.state, result.writes, result.again], ['Healthy', 0, false]);
     assert.deepEqual(stage.requests.filter(isWrite), []);
-    assert.equal(orders.length, 1);
-    const [{ databases, users } = assert.fail()] = orders;
+    assert.equal(commands.length, 1);
+    const [{ databases, users } = assert.fail()] = commands;
     assert.deepEqual(databases, [{ name: 'shop', absent: false }]);
     assert.deepEqual(
       users.map(({ name, password, grants }) => [name, password, grants.map(({ on }) => on)]),
@@ -79,10 +79,10 @@ describe('a user of the spec', () => {
   });
 
   test('gets a new password when its own is taken out of the Secret of the Mysql', async () => {
-    await using stage = await aSettledStage({ users: [app] });
+    await using stage = await aConvergedStage({ users: [app] });
     const { password: old } = secret(stage, 'db-app');
     setKey(stage, 'db-credentials', 'password.app', null);
-    await stage.settled();
+    await stage.converged();
     const { password, uri } = secret(stage, 'db-app');
     assert.notEqual(password, old);
     assert.equal(password, secret(stage, 'db-credentials')['password.app']);
@@ -90,38 +90,38 @@ describe('a user of the spec', () => {
   });
 
   test('is told its new password only when the server takes it', async () => {
-    await using stage = await aSettledStage({ users: [app] });
+    await using stage = await aConvergedStage({ users: [app] });
     const before = secret(stage, 'db-app');
     const { members } = stage.ports;
     const setUsers = members.setUsers.bind(members);
     members.setUsers = async () => undefined;
     setKey(stage, 'db-credentials', 'password.app', 'new');
-    for (let passes = 0; passes < 3; passes += 1) await stage.pass();
+    for (let reconciles = 0; reconciles < 3; reconciles += 1) await stage.reconcile();
     assert.deepEqual(secret(stage, 'db-app'), before);
     members.setUsers = setUsers;
-    await stage.settled();
+    await stage.converged();
     assert.equal(secret(stage, 'db-app').password, 'new');
   });
 
   test('whose Secret was edited or deleted gets it back', async () => {
-    await using stage = await aSettledStage({ users: [app] });
+    await using stage = await aConvergedStage({ users: [app] });
     const before = secret(stage, 'db-app');
     setKey(stage, 'db-app', 'host', 'elsewhere');
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(secret(stage, 'db-app'), before);
     const { api } = stage.cluster;
     api.delete(api.kindOf('v1', 'Secret'), REF.namespace, 'db-app');
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(secret(stage, 'db-app'), before);
   });
 
   test('that was taken out of the spec keeps its password for when it comes back', async () => {
-    await using stage = await aSettledStage({ users: [app] });
+    await using stage = await aConvergedStage({ users: [app] });
     const { password } = secret(stage, 'db-app');
     stage.apply({ users: [{ name: 'other' }] });
-    await stage.settled();
+    await stage.converged();
     stage.apply({ users: [app] });
-    await stage.settled();
+    await stage.converged();
     assert.equal(secret(stage, 'db-app').password, password);
   });
 
@@ -130,14 +130,14 @@ describe('a user of the spec', () => {
     const { api } = stage.cluster;
     const foreign = api.create(api.kindOf('v1', 'Secret'), REF.namespace, { metadata: { name: 'db-app' } });
     stage.apply({ users: [app, { name: 'other' }] });
-    await stage.settled();
+    await stage.converged();
     assert.deepEqual(stage.live('Secret', 'db-app'), foreign);
     assert.ok(secret(stage, 'db-other').password);
     assert.match(degraded(stage)?.message ?? '', /^spec\.users\[app\]: .*db-app.*another name$/);
   });
 
   test('is refused when another one has the same Secret', async () => {
-    await using stage = await aSettledStage({ users: [{ name: 'a_b' }, { name: 'a-b' }] });
+    await using stage = await aConvergedStage({ users: [{ name: 'a_b' }, { name: 'a-b' }] });
     assert.match(degraded(stage)?.message ?? '', /^spec\.users\[a-b\]: .*belongs to a_b/);
     assert.equal(secret(stage, 'db-a-b').username, 'a_b');
   });
@@ -147,30 +147,30 @@ test('five hundred users have their Secrets after a few passes, and then cost no
   await using stage = await aStage();
   const users = Array.from({ length: 500 }, (_, at) => ({ name: `u${at}` }));
   stage.apply({ users });
-  await stage.settled();
+  await stage.converged();
   assert.equal(secret(stage, 'db-u499').username, 'u499');
-  assert.equal((await stage.pass()).writes, 0);
+  assert.equal((await stage.reconcile()).writes, 0);
 });
 
 test('a database is not dropped while a user still names it', async () => {
   await using stage = await aStage();
-  const orders = ordersOf(stage);
+  const commands = commandsOf(stage);
   const databases = [{ name: 'shop', ensure: 'absent' as const }];
   stage.apply({ databases, users: [app] });
-  await stage.settled();
-  assert.deepEqual(orders.at(-1)?.databases, []);
+  await stage.converged();
+  assert.deepEqual(commands.at(-1)?.databases, []);
   assert.match(degraded(stage)?.message ?? '', /^spec\.databases\[shop\]: it is not dropped/);
   stage.apply({ databases, users: [{ name: 'app', ensure: 'absent' }] });
-  await stage.settled();
-  assert.deepEqual(orders.at(-1)?.databases, [{ name: 'shop', absent: true }]);
+  await stage.converged();
+  assert.deepEqual(commands.at(-1)?.databases, [{ name: 'shop', absent: true }]);
   assert.equal(degraded(stage)?.status, 'False');
 });
 
 test('a server that knows no attributes of accounts is told of, with the way out', async () => {
   await using stage = await aStage();
   stage.apply({ image: 'mysql:8.0.20', users: [app] });
-  for (let passes = 0; passes < 100; passes += 1) {
-    await stage.pass();
+  for (let reconciles = 0; reconciles < 100; reconciles += 1) {
+    await stage.reconcile();
     stage.advance(500);
   }
   assert.match(degraded(stage)?.message ?? '', /8\.0\.21 or later.*by SQL/);

@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 
 export interface BellOptions {
   readonly greets: () => Promise<boolean>;
-  readonly nudge: () => Promise<unknown>;
+  readonly notify: () => Promise<unknown>;
   /** Milliseconds that it rings on after the last client came. */
   readonly timeout: number;
   readonly log: (message: string) => void;
@@ -41,13 +41,13 @@ export class Bell {
   }
 
   async #ringOn(): Promise<void> {
-    const { greets, nudge, log } = this.#options;
+    const { greets, notify, log } = this.#options;
     const began = performance.now();
     log('a client waits: asking the operator to wake the database');
-    for (let [nudgeAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; await pause(DIAL_EVERY)) {
-      if (performance.now() >= nudgeAt) {
-        void nudge();
-        [nudgeAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
+    for (let [notifyAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; await pause(DIAL_EVERY)) {
+      if (performance.now() >= notifyAt) {
+        void notify();
+        [notifyAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
       }
       if (await greets()) return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
     }

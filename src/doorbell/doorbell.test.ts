@@ -20,7 +20,7 @@ async function portOf(server: Server): Promise<number> {
 
 /** A primary that greets and echoes once it is `up`, and a function that refuses the first nudge. */
 async function aDoorbell(settings: Partial<Settings> = {}) {
-  const world = { up: false, dials: 0, nudges: [] as IncomingHttpHeaders[] };
+  const world = { up: false, dials: 0, notifications: [] as IncomingHttpHeaders[] };
   const primary = createServer((socket) => {
     world.dials += 1;
     socket.on('error', () => undefined);
@@ -29,15 +29,15 @@ async function aDoorbell(settings: Partial<Settings> = {}) {
     socket.pipe(socket);
   });
   const operator = createHttpServer(({ method, headers }, response) => {
-    if (method === 'POST') world.nudges.push(headers);
-    response.writeHead(world.nudges.length === 1 ? 503 : 204).end();
+    if (method === 'POST') world.notifications.push(headers);
+    response.writeHead(world.notifications.length === 1 ? 503 : 204).end();
   });
-  const nudgeUrl = `http://${host}:${await portOf(operator)}/`;
+  const notifyUrl = `http://${host}:${await portOf(operator)}/`;
   const doorbell = await startDoorbell(
     {
       mysql: 'shop/db',
       primary: { host, port: await portOf(primary) },
-      nudgeUrl,
+      notifyUrl,
       host,
       sqlPort: 0,
       statusPort: 0,
@@ -60,8 +60,8 @@ async function aDoorbell(settings: Partial<Settings> = {}) {
 test('it holds clients in silence, repeats a lost nudge, and then relays every byte', async () => {
   await using it = await aDoorbell();
   const clients = Array.from({ length: 20 }, it.dial);
-  await eventually('it nudges again', 30, async () => it.nudges.length >= 2);
-  const { 'ce-type': type, 'ce-subject': subject } = it.nudges[0] ?? {};
+  await eventually('it nudges again', 30, async () => it.notifications.length >= 2);
+  const { 'ce-type': type, 'ce-subject': subject } = it.notifications[0] ?? {};
   assert.partialDeepStrictEqual(concernOf({ type, subject } as never), {
     ref: { namespace: 'shop', name: 'db' },
   });
@@ -91,9 +91,13 @@ test('it holds clients in silence, repeats a lost nudge, and then relays every b
 test('it rings on for a client that has given up', async () => {
   await using it = await aDoorbell();
   const client = it.dial();
-  await eventually('it nudges', 30, async () => it.nudges.length >= 1);
+  await eventually('it nudges', 30, async () => it.notifications.length >= 1);
   client.destroy();
-  await eventually('it nudges again', 30, async () => it.doorbell.clients === 0 && it.nudges.length >= 2);
+  await eventually(
+    'it nudges again',
+    30,
+    async () => it.doorbell.clients === 0 && it.notifications.length >= 2,
+  );
 });
 
 test('a TCP probe, and whatever speaks first, do not ring', async () => {
@@ -103,7 +107,7 @@ test('a TCP probe, and whatever speaks first, do not ring', async () => {
   other.write('GET / HTTP/1.1\r\n\r\n');
   await once(other.resume(), 'close');
   await eventually('it has dialled for both', 30, async () => it.dials >= 2 && it.doorbell.clients === 0);
-  assert.deepEqual([it.nudges, (await it.ask())?.ringing], [[], false]);
+  assert.deepEqual([it.notifications, (await it.ask())?.ringing], [[], false]);
 });
 
 test('a driver shows the error after the timeout, and beyond the limit', async () => {
@@ -126,7 +130,7 @@ test('its check tells whom it reaches', async () => {
   });
   it.up = true;
   await eventually('the primary too', 30, async () => (await it.ask(true))?.reachesPrimary ?? false);
-  assert.deepEqual(it.nudges, []);
+  assert.deepEqual(it.notifications, []);
 });
 
 test('without its settings, it names the missing one', () => {

@@ -4,7 +4,7 @@ import { createServer as createHttpServer } from 'node:http';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import type { DoorbellAnswer } from '../api/sleep.ts';
 import { Bell } from './bell.ts';
-import { nudge, reachesFunction } from './function.ts';
+import { notify, reachesFunction } from './function.ts';
 import { hold, refuse } from './hold.ts';
 import { Primary } from './primary.ts';
 import type { Settings } from './settings.ts';
@@ -22,7 +22,7 @@ export interface Doorbell extends AsyncDisposable {
 export async function startDoorbell(settings: Settings, log: (message: string) => void): Promise<Doorbell> {
   const { mysql, host, timeout = TIMEOUT, mostHeld = MOST_HELD } = settings;
   const primary = new Primary(settings.primary);
-  const bell = new Bell({ greets: () => primary.greets(), nudge: () => nudge(settings), timeout, log });
+  const bell = new Bell({ greets: () => primary.greets(), notify: () => notify(settings), timeout, log });
   const [namespace, name] = mysql.split('/');
   const clients = new Set<Socket>();
   let held = 0;

@@ -1,26 +1,26 @@
 /** Requests to the function. Without the CloudEvents SDK, which would add a third to this program's memory. */
 import { randomUUID } from 'node:crypto';
 import { type OutgoingHttpHeaders, request } from 'node:http';
-import { NUDGE } from '../runtime/event/concern.ts';
+import { NOTIFICATION } from '../runtime/event/concern.ts';
 import type { Settings } from './settings.ts';
 
 /** Milliseconds: enough for a cold start. */
-const NUDGE_TIMEOUT = 10_000;
+const NOTIFY_TIMEOUT = 10_000;
 /** Milliseconds. It is the function that asks, so it runs. */
 const CHECK_TIMEOUT = 1_000;
 
-export const nudge = ({ nudgeUrl, mysql }: Settings): Promise<boolean> =>
-  succeeds(nudgeUrl, 'POST', NUDGE_TIMEOUT, {
+export const notify = ({ notifyUrl, mysql }: Settings): Promise<boolean> =>
+  succeeds(notifyUrl, 'POST', NOTIFY_TIMEOUT, {
     'ce-specversion': '1.0',
-    'ce-type': NUDGE,
+    'ce-type': NOTIFICATION,
     'ce-source': `/mysql/${mysql}/doorbell`,
     'ce-id': randomUUID(),
     'ce-subject': mysql,
   });
 
 /** No nudge: its answer would wait for the reconcile that asks. */
-export const reachesFunction = ({ nudgeUrl }: Settings): Promise<boolean> =>
-  succeeds(new URL('/healthz', nudgeUrl).href, 'GET', CHECK_TIMEOUT);
+export const reachesFunction = ({ notifyUrl }: Settings): Promise<boolean> =>
+  succeeds(new URL('/healthz', notifyUrl).href, 'GET', CHECK_TIMEOUT);
 
 const succeeds = (
   url: string,

@@ -11,7 +11,7 @@ export interface Settings {
   readonly mysql: string;
   /** The Service that leads to the primary, or to nobody. */
   readonly primary: Address;
-  readonly nudgeUrl: string;
+  readonly notifyUrl: string;
   /** Undefined: all addresses. */
   readonly host?: string | undefined;
   readonly sqlPort: number;
@@ -32,7 +32,7 @@ export function settingsFrom(env: NodeJS.ProcessEnv): Settings {
   return {
     mysql: required('DATABASE'),
     primary: { host: hostname, port: Number(port) },
-    nudgeUrl: required('NUDGE_URL'),
+    notifyUrl: required('NUDGE_URL'),
     host: env.LISTEN_HOST,
     sqlPort: Number(env.SQL_PORT ?? SQL_PORT),
     statusPort: Number(env.STATUS_PORT ?? DOORBELL_PORT),

@@ -209,9 +209,9 @@ test('a create fails Retryable when the object exists, and overwrites nothing', 
 describe('the status of a Mysql', () => {
   test('is applied to exactly the version that was read, and the spec stays as it is', async () => {
     const mysql = await aMysql();
-    const told = await client.applyStatus(identityOf('Mysql', mysql), status, signal);
-    assert.deepEqual(told.status?.nodes, ['a']);
-    assert.equal(told.metadata.generation, mysql.metadata.generation);
+    const reported = await client.applyStatus(identityOf('Mysql', mysql), status, signal);
+    assert.deepEqual(reported.status?.nodes, ['a']);
+    assert.equal(reported.metadata.generation, mysql.metadata.generation);
     await assert.rejects(
       client.applyStatus(identityOf('Mysql', mysql), { ...status, nodes: [] }, signal),
       Retryable,

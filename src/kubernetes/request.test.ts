@@ -173,9 +173,9 @@ test('the first pass shares two connections, and later there may be more', async
   server.on('connection', () => {
     connections += 1;
   });
-  const pass = () => Promise.all(Array.from({ length: 8 }, () => send(get)));
-  await pass();
+  const reconcile = () => Promise.all(Array.from({ length: 8 }, () => send(get)));
+  await reconcile();
   assert.equal(connections, 2);
-  await pass();
+  await reconcile();
   assert.ok(connections > 2);
 });

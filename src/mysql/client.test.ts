@@ -22,7 +22,7 @@ const memberAt = (ordinal: number): Member => ({
 
 /** With time for a busy machine: an order returns once it is carried out. */
 const membersAt = (portOf: (member: Member) => number) =>
-  new MysqlMembers({ portOf, deadline: 20_000, patience: 20_000 });
+  new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
 
 /** Orders, and no questions. */
 const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
@@ -44,7 +44,7 @@ async function join(
   await using second = await start(seed, stacks[1]);
   const members = membersAt(({ ordinal }) => [first, second][ordinal]?.port ?? 0);
   await members.join(memberAt(0), ACCESS, [memberAt(1)], signal);
-  return first.told.filter(isOfInterest).map((statement) => statement.replace(`:${second.port}`, ':SQL'));
+  return first.reported.filter(isOfInterest).map((statement) => statement.replace(`:${second.port}`, ':SQL'));
 }
 
 const MASTER =
@@ -82,8 +82,11 @@ describe('a member that joins', () => {
   });
 
   test('speaks over SQL again once its group was started anew', async () => {
-    const told = await join('8.4.3', '8.4.3', ['XCOM', 'MYSQL']);
-    assert.ok(told.includes("SET GLOBAL group_replication_communication_stack = 'MYSQL'"), told.join('\n'));
+    const reported = await join('8.4.3', '8.4.3', ['XCOM', 'MYSQL']);
+    assert.ok(
+      reported.includes("SET GLOBAL group_replication_communication_stack = 'MYSQL'"),
+      reported.join('\n'),
+    );
   });
 });
 
@@ -95,7 +98,7 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '' }, signal);
   assert.deepEqual(
-    server.told.filter((one) => /communication_stack =|local_address/.test(one)),
+    server.reported.filter((one) => /communication_stack =|local_address/.test(one)),
     [
       "SET GLOBAL group_replication_communication_stack = 'MYSQL'",
       `SET GLOBAL group_replication_local_address = '127.0.0.1:${server.port}'`,
@@ -110,8 +113,10 @@ test('a member in ERROR is stopped, then begins a history and starts the group; 
   });
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
-  const told = server.told.filter((one) => /read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one));
-  assert.deepEqual(told, [
+  const reported = server.reported.filter((one) =>
+    /read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one),
+  );
+  assert.deepEqual(reported, [
     'STOP GROUP_REPLICATION',
     'SET GLOBAL super_read_only = OFF',
     "SET SESSION gtid_next = 'abc:1'",

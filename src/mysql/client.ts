@@ -34,11 +34,11 @@ export interface MysqlMembersOptions {
   /** Milliseconds for connecting and for each report. */
   readonly deadline?: number;
   /** Milliseconds that a pass waits for a long statement. After that the statement runs on alone, and the next report shows its result. */
-  readonly patience?: number;
+  readonly timeout?: number;
 }
 
 const DEADLINE = 1_000;
-const PATIENCE = 1_500;
+const TIMEOUT = 1_500;
 /** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
 const LONGEST = 180_000;
 /** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
@@ -47,26 +47,26 @@ const START = 'START GROUP_REPLICATION';
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 const ACCOUNTS_LIMIT = 8 * 1024 * 1024;
 
-type Order = Exclude<keyof Members, 'report'>;
+type Command = Exclude<keyof Members, 'report'>;
 
 export class MysqlMembers implements Members {
   readonly #portOf: (member: Member) => number;
   readonly #xcomPortOf: (member: Member) => number;
   readonly #deadline: number;
-  readonly #patience: number;
+  readonly #timeout: number;
   /** Orders under way, by the member's address. They may outlast the pass that gave them, and no member gets a second one. */
-  readonly #underWay = new Map<string, Order>();
+  readonly #underWay = new Map<string, Command>();
 
   constructor({
     portOf = () => SQL_PORT,
     xcomPortOf = () => GROUP_PORT_57,
     deadline = DEADLINE,
-    patience = PATIENCE,
+    timeout = TIMEOUT,
   }: MysqlMembersOptions = {}) {
     this.#portOf = portOf;
     this.#xcomPortOf = xcomPortOf;
     this.#deadline = deadline;
-    this.#patience = patience;
+    this.#timeout = timeout;
   }
 
   report(members: readonly Member[], access: Access, signal: AbortSignal): Promise<MemberReport[]> {
@@ -82,7 +82,7 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history, standalone, readOnly = false, logins = [] }: BeginningData,
+    { expected, history: timeline, standalone, readOnly = false, logins = [] }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
     const kind = standalone ? 'standalone' : 'group';
@@ -102,7 +102,7 @@ export class MysqlMembers implements Members {
             password && admits({ ...this.#target(member, access), user, password }),
         ),
       );
-      if (history) await mark(session, history);
+      if (timeline) await mark(session, timeline);
       await fenceBeforeStart(session, readOnly);
       if (standalone) return startStandalone(session, readOnly && session.dialect.hasMemberActions);
       const stack = newestStack(session.dialect);
@@ -135,7 +135,7 @@ export class MysqlMembers implements Members {
   }
 
   rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void> {
-    return this.#order('rebuild', member, access, signal, async (session) => {
+    return this.#command('rebuild', member, access, signal, async (session) => {
       const { server, dialect } = session;
       if (!dialect.clone || !dialect.forgetTransactions) {
         throw new Permanent(
@@ -164,14 +164,14 @@ export class MysqlMembers implements Members {
   }
 
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void> {
-    return this.#order('leave', member, access, signal, async (session) => {
+    return this.#command('leave', member, access, signal, async (session) => {
       if (await isStandalone(session)) await stopStandalone(session);
       await session.server.query('STOP GROUP_REPLICATION');
     });
   }
 
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void> {
-    return this.#order('setPrimary', via, access, signal, async (session) => {
+    return this.#command('setPrimary', via, access, signal, async (session) => {
       const { server, dialect } = session;
       if (!dialect.setPrimary) {
         throw new Permanent(
@@ -184,11 +184,13 @@ export class MysqlMembers implements Members {
   }
 
   setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void> {
-    return this.#order('setReadOnly', primary, access, signal, (session) => fencePrimary(session, readOnly));
+    return this.#command('setReadOnly', primary, access, signal, (session) =>
+      fencePrimary(session, readOnly),
+    );
   }
 
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void> {
-    return this.#order('setUsers', primary, access, signal, (session) =>
+    return this.#command('setUsers', primary, access, signal, (session) =>
       setUsers(session, wanted, (user, password) =>
         admits({ ...this.#target(primary, access), user, password }),
       ),
@@ -233,14 +235,14 @@ export class MysqlMembers implements Members {
 
   /** An order to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
   #start(
-    order: Order,
+    command: Command,
     kind: StartKind,
     member: Member,
     access: Access,
     signal: AbortSignal,
     work: (session: Session) => Promise<void>,
   ): Promise<void> {
-    return this.#order(order, member, access, signal, async (session) => {
+    return this.#command(command, member, access, signal, async (session) => {
       if (await hasStarted(session)) return;
       await session.server.query(`SET SESSION lock_wait_timeout = ${LOCK_TIMEOUT}`);
       await notingFailure(session, kind, hasStarted, () => work(session));
@@ -252,8 +254,8 @@ export class MysqlMembers implements Members {
    * connection; the server finishes the current statement even when this process ends. A member that still works on one order gets no
    * second one.
    */
-  async #order(
-    order: Order,
+  async #command(
+    command: Command,
     member: Member,
     access: Access,
     signal: AbortSignal,
@@ -262,13 +264,13 @@ export class MysqlMembers implements Members {
     signal.throwIfAborted();
     const target = {
       ...this.#target(member, access),
-      ...(order === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
+      ...(command === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
     };
     const key = `${target.host} ${target.port}`;
     const earlier = this.#underWay.get(key);
-    if (earlier === order) return;
+    if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
-    this.#underWay.set(key, order);
+    this.#underWay.set(key, command);
     const done = inSession(target, LONGEST, undefined, async (session) => {
       // passwords are escaped with backslashes, and a sql_mode in spec.config may make those plain characters
       await session.server.query("SET SESSION sql_mode = ''");
@@ -277,11 +279,11 @@ export class MysqlMembers implements Members {
     // after the pass has stopped waiting, a failed start shows in the next report, and any other order is given again
     done.catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;
-    const patience = new Promise<void>((resolve) => {
-      timer = setTimeout(resolve, this.#patience);
+    const timeout = new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, this.#timeout);
     });
     try {
-      await Promise.race([done, patience]);
+      await Promise.race([done, timeout]);
     } catch (error) {
       throw toFailure(member.name, error);
     } finally {
@@ -322,10 +324,10 @@ const executedOn = async ({ server }: Session): Promise<string> =>
  * Begins a history. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the mark is the
  * only transaction before those of the group.
  */
-async function mark({ server }: Session, history: string): Promise<void> {
+async function mark({ server }: Session, timeline: string): Promise<void> {
   await server.query('SET GLOBAL super_read_only = OFF');
   try {
-    await server.query(`SET SESSION gtid_next = ${server.escape(`${history}:1`)}`);
+    await server.query(`SET SESSION gtid_next = ${server.escape(`${timeline}:1`)}`);
     await server.query('BEGIN');
     await server.query('COMMIT');
     await server.query("SET SESSION gtid_next = 'AUTOMATIC'");

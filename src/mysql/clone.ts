@@ -2,8 +2,8 @@
 
 import { isFollowerGroup } from './follower.ts';
 import { parseGtidSet, subtract } from './gtid.ts';
-import { withoutMarks } from './history.ts';
 import { rows, type Session } from './session.ts';
+import { withoutMarkers } from './timeline.ts';
 
 export interface LastClone {
   readonly running: boolean;
@@ -42,7 +42,7 @@ export async function lastClone({ server, dialect }: Session): Promise<LastClone
  * at the time, which the joiner would refuse.
  */
 export function cloneThreshold(joiner: string, group: string, groupName: string): number {
-  const missing = withoutMarks(subtract(parseGtidSet(group), parseGtidSet(joiner)));
+  const missing = withoutMarkers(subtract(parseGtidSet(group), parseGtidSet(joiner)));
   // a follower never was standalone, and its transactions have the GTIDs of its source
   const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
   return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;

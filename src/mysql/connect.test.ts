@@ -7,7 +7,7 @@ import { scriptedServer } from '../../test/support/scripted-server.ts';
 import { issue } from '../controller/issuer.ts';
 import { connect, type Target } from './connect.ts';
 
-const wish = { name: 'db', hosts: ['db'], authority: undefined };
+const request = { name: 'db', hosts: ['db'], authority: undefined };
 const targetAt = (port: number, certificates: Target['certificates']): Target => ({
   name: 'db-0',
   host: '127.0.0.1',
@@ -20,7 +20,7 @@ const targetAt = (port: number, certificates: Target['certificates']): Target =>
 
 describe('the operator logs in', () => {
   test('to a server that shows a certificate of the Secret, and to no other one', async () => {
-    const stranger = await issue({ ...wish, now: new Date() });
+    const stranger = await issue({ ...request, now: new Date() });
     await using member = await scriptedServer('9.7.4');
     await using other = await scriptedServer('9.7.4', undefined, [], stranger);
     (await connect(targetAt(member.port, CERTIFICATES))).destroy();
@@ -31,7 +31,7 @@ describe('the operator logs in', () => {
   });
 
   test('to a server whose certificate has expired', async () => {
-    const expired = await issue({ ...wish, now: new Date('2020-01-01') });
+    const expired = await issue({ ...request, now: new Date('2020-01-01') });
     const { fingerprint256 } = new X509Certificate(expired.certificate);
     await using member = await scriptedServer('9.7.4', undefined, [], expired);
     (await connect(targetAt(member.port, [...CERTIFICATES, fingerprint256]))).destroy();
@@ -39,7 +39,7 @@ describe('the operator logs in', () => {
   });
 
   test('to a server that is too old to show it', async () => {
-    const own = await issue({ ...wish, now: new Date() });
+    const own = await issue({ ...request, now: new Date() });
     await using member = await scriptedServer('5.7.44', undefined, [], own);
     (await connect(targetAt(member.port, undefined))).destroy();
     assert.deepEqual(member.users, ['operator']);

@@ -11,7 +11,7 @@ const ACCESS = { operator: login, replication: login, groupName: GROUP_NAME, cer
 const MEMBER = { name: 'db-0', ordinal: 0, address: '127.0.0.1', host: 'db-0.db-nodes' };
 const { signal } = new AbortController();
 const membersAt = (port: number) =>
-  new MysqlMembers({ portOf: () => port, deadline: 20_000, patience: 20_000 });
+  new MysqlMembers({ portOf: () => port, deadline: 20_000, timeout: 20_000 });
 
 async function reportWith(note: string, persisted: readonly string[] = []) {
   await using server = await scriptedServer('8.4.3', (statement) => {
@@ -48,7 +48,7 @@ test('a member is not made writable while its group is starting', async () => {
   );
   await membersAt(server.port).bootstrap(MEMBER, ACCESS, { expected: '', standalone: true }, signal);
   assert.deepEqual(
-    server.told.filter((one) => one.startsWith('SET GLOBAL')),
+    server.reported.filter((one) => one.startsWith('SET GLOBAL')),
     [],
   );
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aCluster, type ClusterBuilder, MARK, uuidOf } from '../../test/support/cluster.ts';
+import { aCluster, type ClusterBuilder, MARKER, uuidOf } from '../../test/support/cluster.ts';
 import { quorateGroup } from './group.ts';
 
 const groupOf = (cluster: ClusterBuilder, preferred?: string) =>
@@ -29,7 +29,7 @@ describe('a group', () => {
 
   test('is the one on the newer timeline, however small', () => {
     const cluster = aCluster().inView('old:2', [1, 2], { primary: 1 });
-    assert.equal(groupOf(cluster.inView('new:1', [0], { primary: 0, executed: MARK }))?.viewId, 'new:1');
+    assert.equal(groupOf(cluster.inView('new:1', [0], { primary: 0, executed: MARKER }))?.viewId, 'new:1');
   });
 
   test('is not half of four members', () => {

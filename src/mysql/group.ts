@@ -3,8 +3,8 @@
  * believes for seconds that it is the writable primary, and the survivor of a lost majority says ONLINE while writes hang.
  */
 import { parseGtidSet } from './gtid.ts';
-import { historyOf, UNMARKED } from './history.ts';
 import type { MemberAnswer, MemberReport, Peer } from './members.ts';
+import { timelineOf, UNMARKED } from './timeline.ts';
 
 /** A view in which more than half of the members answered and agree. */
 export interface Group {
@@ -28,9 +28,9 @@ export const inSomeGroup = (answer: MemberAnswer): boolean =>
   answer.viewId !== undefined && answer.state !== 'OFFLINE' && answer.state !== 'ERROR';
 
 /** The newest timeline that one of these members is on. */
-export const newestHistory = (answers: readonly MemberAnswer[]): string =>
+export const newestTimeline = (answers: readonly MemberAnswer[]): string =>
   answers
-    .map(({ executed }) => historyOf(parseGtidSet(executed)))
+    .map(({ executed }) => timelineOf(parseGtidSet(executed)))
     .sort()
     .at(-1) ?? UNMARKED;
 
@@ -53,8 +53,8 @@ export function quorateGroup(
     .map(([viewId, reporters]) => toGroup(viewId, reporters))
     .filter((group) => group.reporters.length * 2 > group.peers.length);
   if (quorate.length < 2) return quorate[0];
-  const newest = newestHistory(quorate.flatMap(({ reporters }) => reporters));
-  const current = quorate.filter(({ reporters }) => newestHistory(reporters) === newest);
+  const newest = newestTimeline(quorate.flatMap(({ reporters }) => reporters));
+  const current = quorate.filter(({ reporters }) => newestTimeline(reporters) === newest);
   const rank = (group: Group) =>
     group.peers.length * 2 + (group.reporters.some((reporter) => reporter.name === preferred) ? 1 : 0);
   return current.reduce<Group | undefined>(

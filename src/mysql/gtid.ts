@@ -26,20 +26,20 @@ export function parseGtidSet(text: string): GtidSet {
       throw new SyntaxError(`not a GTID set: "${part}" does not end with an interval`);
     }
     let source = uuid;
-    for (const piece of rest) {
-      const interval = INTERVAL.exec(piece);
+    for (const segment of rest) {
+      const interval = INTERVAL.exec(segment);
       if (interval) {
         const first = Number(interval[1]);
         const last = Number(interval[2] ?? interval[1]);
         if (first < 1 || last < first)
-          throw new SyntaxError(`not a GTID set: interval "${piece}" of ${source}`);
+          throw new SyntaxError(`not a GTID set: interval "${segment}" of ${source}`);
         const list = found.get(source) ?? [];
         list.push([first, last]);
         found.set(source, list);
-      } else if (TAG.test(piece)) {
-        source = `${uuid}:${piece}`;
+      } else if (TAG.test(segment)) {
+        source = `${uuid}:${segment}`;
       } else {
-        throw new SyntaxError(`not a GTID set: "${piece}" of ${source} is neither an interval nor a tag`);
+        throw new SyntaxError(`not a GTID set: "${segment}" of ${source} is neither an interval nor a tag`);
       }
     }
   }

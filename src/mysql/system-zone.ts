@@ -23,8 +23,10 @@ async function offsetsAt({ server }: Session, times: readonly number[]): Promise
     return `TO_SECONDS(CONVERT_TZ('${utc}', '+00:00', 'SYSTEM'))`;
   });
   const [row] = await rows(server, `SELECT JSON_ARRAY(${clocks}) AS clocks LIMIT 1`);
-  const told = jsonIn<number[]>(row?.clocks) ?? [];
-  return Object.fromEntries(told.map((clock, index) => [times[index], clock - EPOCH - Number(times[index])]));
+  const reported = jsonIn<number[]>(row?.clocks) ?? [];
+  return Object.fromEntries(
+    reported.map((clock, index) => [times[index], clock - EPOCH - Number(times[index])]),
+  );
 }
 
 /** Enough to tell zones apart, and cheap. The samples drift through the seasons. */

@@ -323,11 +323,11 @@ describe('the version of the server', () => {
   };
 
   test('is read from what mysqld prints, without the words of its builder', () => {
-    const told = (version: string) =>
+    const reported = (version: string) =>
       versionFrom(`echo "/usr/sbin/mysqld  Ver ${version} for Linux on x86_64 (GPL)"`);
-    assert.equal(told('8.4.3'), '8.4.3');
-    assert.equal(told('8.0.36-28.1'), '8.0.36');
-    assert.equal(told('5.7.44-log'), '5.7.44');
+    assert.equal(reported('8.4.3'), '8.4.3');
+    assert.equal(reported('8.0.36-28.1'), '8.0.36');
+    assert.equal(reported('5.7.44-log'), '5.7.44');
   });
 
   test('is missing in an image without a mysqld that runs, and the log says so', () => {

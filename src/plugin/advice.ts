@@ -19,7 +19,7 @@ function whyAway({ name: pod, state, message = '' }: MemberStatus, cluster: stri
     : `kubectl logs ${pod} -c mysqld`;
 }
 
-const lookAtMember: Advice = ({ status }, name) => {
+const inspectMember: Advice = ({ status }, name) => {
   const away = status?.members?.find(({ message }) => message !== undefined);
   return away && whyAway(away, name);
 };
@@ -67,11 +67,11 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       : `kubectl mysql connect ${name}`;
   },
   StorageDegraded: (_, name) => `kubectl describe pvc -l ${LABEL.cluster}=${name}`,
-  FullOutage: lookAtMember,
+  FullOutage: inspectMember,
   // their node may be gone, and with it their logs
   QuorumLost: (_, name) => `kubectl get pods -l ${LABEL.cluster}=${name} -o wide`,
-  WaitingForPods: lookAtMember,
-  Joining: lookAtMember,
+  WaitingForPods: inspectMember,
+  Joining: inspectMember,
 };
 
 export function adviceFor(mysql: Mysql): string {

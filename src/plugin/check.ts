@@ -8,7 +8,7 @@ import type { Paint } from './text.ts';
 const NAMESPACE = 'mysql-operator';
 const RESYNC = 'mysql-operator-resync';
 /** Seconds: an image may have to be pulled first. */
-const PATIENCE = 120;
+const TIMEOUT = 120;
 
 interface Conditioned {
   readonly status?: {
@@ -76,7 +76,7 @@ async function wake(kubectl: Kubectl): Promise<string> {
   const started = performance.now();
   await kubectl.text(['create', '-f', '-', there], { input: JSON.stringify(job) });
   try {
-    while (performance.now() - started < PATIENCE * 1_000) {
+    while (performance.now() - started < TIMEOUT * 1_000) {
       const { status } = await kubectl.json<Job>('get', 'job', name, there);
       if (status?.succeeded)
         return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the Job was made`;
@@ -87,7 +87,7 @@ async function wake(kubectl: Kubectl): Promise<string> {
       await pause(1_000);
     }
     throw new Trouble(
-      `the Job ${name} did not end within ${PATIENCE} s: ${kubectl.typed(`kubectl describe job ${name}`, NAMESPACE)}`,
+      `the Job ${name} did not end within ${TIMEOUT} s: ${kubectl.typed(`kubectl describe job ${name}`, NAMESPACE)}`,
     );
   } finally {
     await kubectl.text(['delete', 'job', name, there, '--wait=false']).catch(() => undefined);

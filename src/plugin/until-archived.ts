@@ -4,7 +4,7 @@ import type { Live } from '../api/live.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName } from '../api/names.ts';
 import { millisOf } from '../api/timestamp.ts';
-import { recordOn } from '../backup/status/record.ts';
+import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import type { Kubectl } from './kubectl.ts';
 import { waitFor } from './wait.ts';
 
@@ -31,7 +31,7 @@ export async function untilArchived(kubectl: Kubectl, source: Mysql, at: string 
     read: () => kubectl.json<Live<CronJob>>('get', 'cronjob', backupName(name)),
     seconds: (2 * ARRIVES_WITHIN) / 1_000,
     isDone: (cronJob) => {
-      const { last = '', at: wholeAt } = recordOn(cronJob) ?? {};
+      const { last = '', at: wholeAt } = archiverStatusOn(cronJob) ?? {};
       const isThere = Math.max(millisOf(last), millisOf(wholeAt)) > moment;
       return isThere || Date.now() >= end ? { isThere, last } : undefined;
     },

@@ -15,15 +15,15 @@ describe('the configuration of the function', () => {
     const config = readConfig({}, undefined);
     assert.equal(config.port, 8_080);
     assert.equal(config.replyBudget, 2_000);
-    assert.equal(config.passDeadline, 20_000);
+    assert.equal(config.reconcileDeadline, 20_000);
     assert.equal(config.concurrency, 16);
     assert.equal(config.kubeconfig, undefined);
   });
 
   test('lets the members post to the function’s own Knative Service and namespace', () => {
-    assert.equal(readConfig({ K_SERVICE: 'ours' }, 'db').nudgeUrl, 'http://ours.db.svc/');
+    assert.equal(readConfig({ K_SERVICE: 'ours' }, 'db').notifyUrl, 'http://ours.db.svc/');
     assert.equal(
-      readConfig({ K_SERVICE: 'ours', NUDGE_URL: 'http://10.0.0.1:80/' }, 'db').nudgeUrl,
+      readConfig({ K_SERVICE: 'ours', NUDGE_URL: 'http://10.0.0.1:80/' }, 'db').notifyUrl,
       'http://10.0.0.1:80/',
     );
   });

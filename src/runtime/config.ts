@@ -7,18 +7,18 @@ interface ServingConfig extends ApiAccess {
   readonly port: number;
   readonly logLevel: string;
   readonly replyBudget: number;
-  readonly passDeadline: number;
+  readonly reconcileDeadline: number;
   readonly drainDeadline: number;
   readonly concurrency: number;
   readonly reservedWorkers: number;
-  readonly lookAgainAfter: number;
-  readonly mostLooks: number;
+  readonly requeueAfter: number;
+  readonly maxRequeues: number;
   readonly instance: string;
 }
 
 export interface Config extends ServingConfig {
   /** Where members post their nudges. Each cluster's ConfigMap has it. */
-  readonly nudgeUrl: string;
+  readonly notifyUrl: string;
   /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
   readonly archiveUrl: string;
   /** The operator's own image, which the backup Jobs run; undefined: it is read from the pod of this process. */
@@ -35,7 +35,7 @@ export interface Config extends ServingConfig {
 
 export interface ArchiveConfig extends ServingConfig {
   /** The address of the reconcile function. */
-  readonly nudgeUrl: URL;
+  readonly notifyUrl: URL;
   readonly policy: StorePolicy;
 }
 
@@ -157,7 +157,7 @@ export function readConfig(env: Environment, namespace: string | undefined): Con
   const service = env.K_SERVICE || OPERATOR;
   return {
     ...serving(env, FUNCTION_NUMBERS, service),
-    nudgeUrl: functionUrl(env, 'NUDGE_URL', service, namespace),
+    notifyUrl: functionUrl(env, 'NUDGE_URL', service, namespace),
     archiveUrl: functionUrl(env, 'ARCHIVE_URL', service + ARCHIVE, namespace),
     image: env.OPERATOR_IMAGE || undefined,
     namespace: namespace || OPERATOR,
@@ -185,10 +185,10 @@ function jobProxy(env: Environment): Pick<Config, 'jobProxy'> {
 /** Throws InvalidConfig. `namespace`: as above. */
 export function readArchiveConfig(env: Environment, namespace: string | undefined): ArchiveConfig {
   const service = env.K_SERVICE || OPERATOR + ARCHIVE;
-  const nudgeUrl = functionUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
+  const notifyUrl = functionUrl(env, 'NUDGE_URL', service.replace(new RegExp(`${ARCHIVE}$`), ''), namespace);
   return {
     ...serving(env, ARCHIVE_NUMBERS, service),
-    nudgeUrl: new URL(nudgeUrl),
+    notifyUrl: new URL(notifyUrl),
     policy: readStorePolicy(env),
   };
 }
@@ -245,12 +245,12 @@ function serving(
     port: number('PORT'),
     logLevel: logLevel(env),
     replyBudget: number('REPLY_BUDGET_MS'),
-    passDeadline: number('PASS_DEADLINE_MS'),
+    reconcileDeadline: number('PASS_DEADLINE_MS'),
     drainDeadline: number('DRAIN_DEADLINE_MS'),
     concurrency: number('CONCURRENCY'),
     reservedWorkers: number('RESERVED_WORKERS'),
-    lookAgainAfter: number('LOOK_AGAIN_MS'),
-    mostLooks: number('MOST_LOOKS'),
+    requeueAfter: number('LOOK_AGAIN_MS'),
+    maxRequeues: number('MOST_LOOKS'),
     instance: env.HOSTNAME || instance,
   };
 }

@@ -28,7 +28,7 @@ export class Sample {
     const body = { apiVersion: API_VERSION, kind: KIND, metadata: { name: NAME }, spec };
     await this.#ask({ method: 'POST', path: MYSQLS, body });
     await this.healthy();
-    const { port } = await this.#start.told('client');
+    const { port } = await this.#start.reported('client');
     for (const name of names) {
       const { data } = await this.#ask<Secret>({ method: 'GET', path: `${CORE}/secrets/${NAME}-${name}` });
       const value = (key: string): string => Buffer.from(data?.[key] ?? '', 'base64').toString();
@@ -108,7 +108,7 @@ export class Sample {
   }
 
   async #ask<T>(request: Request): Promise<T> {
-    const { kubeconfig } = await this.#start.told('kubeconfig');
+    const { kubeconfig } = await this.#start.reported('kubeconfig');
     this.#send ??= sender(await kubeconfigCredentials(String(kubeconfig)));
     return (await this.#send(request, AbortSignal.timeout(TIMEOUT * 1_000))) as T;
   }

@@ -3,10 +3,10 @@
  * takes until the new Mysql is Healthy.
  */
 import { setTimeout as pause } from 'node:timers/promises';
+import type { E2eTest } from '../e2e/support/e2e.ts';
 import { eventually } from '../e2e/support/kubectl.ts';
 import { s3In } from '../e2e/support/s3.ts';
 import { realMysql } from '../e2e/support/samples.ts';
-import type { Story } from '../e2e/support/story.ts';
 import { onNode } from '../e2e/support/tools.ts';
 import { workloadOn } from '../e2e/support/workload.ts';
 
@@ -35,7 +35,7 @@ export interface BackupCost {
 }
 
 export async function costOfBackup(
-  at: Story,
+  at: E2eTest,
   gigabytes: number,
   tell: (text: string) => void,
 ): Promise<BackupCost> {
@@ -112,7 +112,11 @@ interface Seen {
 }
 
 /** Follows the pod of a Job to its end. The function deletes the pod of a backup as soon as it is told, so the Job has the last word. */
-async function watched(at: Story, kind: string, tell: (text: string) => void): Promise<BackupCost['backup']> {
+async function watched(
+  at: E2eTest,
+  kind: string,
+  tell: (text: string) => void,
+): Promise<BackupCost['backup']> {
   const seen = new Map<string, Seen>();
   return eventually(`the ${kind} has ended`, 3_600, async () => {
     const selector = `mysql.example.com/job=${kind}`;

@@ -79,7 +79,7 @@ async function measure(mysqls: number, speed: number): Promise<object> {
   const killed = new Map(refs.map((ref) => [refKey(ref), primaryOf(cluster, ref)]));
   for (const primary of killed.values()) if (primary) cluster.model.kill(primary);
   const kind = cluster.api.kindOf(API_VERSION, KIND);
-  const told = await waitFor('told their new primary', (ref) => {
+  const reported = await waitFor('told their new primary', (ref) => {
     const { status } = cluster.api.get(kind, ref.namespace, ref.name) as unknown as Mysql;
     const primary = primaryOf(cluster, ref)?.pod;
     return (
@@ -95,7 +95,7 @@ async function measure(mysqls: number, speed: number): Promise<object> {
   const tenths = (value: number): number => Math.round(value * 10) / 10;
   return {
     mysqls,
-    primarySeconds: tenths((told - began) / 1_000),
+    primarySeconds: tenths((reported - began) / 1_000),
     healthySeconds: tenths((healthy - began) / 1_000),
     requests: requests - before.requests,
     cpuSeconds: tenths(cpuSeconds - before.cpuSeconds),

@@ -112,7 +112,7 @@ async function madeAndDisturbed(stub: Stub, count: number): Promise<void> {
   await using server = await start('function', stub);
   await firstAnswer(server, subjectOf(0));
   for (let index = 0; index < count; index += 1) {
-    for (let pass = 0; pass < 3; pass += 1) await server.post(subjectOf(index));
+    for (let round = 0; round < 3; round += 1) await server.post(subjectOf(index));
     const [namespace = '', name = ''] = subjectOf(index).split('/');
     await stub.tell({ do: 'disturb', namespace, name });
   }
@@ -256,7 +256,7 @@ function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): 
     },
     ...Object.entries(requests).map(([what, asked]) => ({
       what: `requests, ${what}`,
-      value: `${asked.requests} (${asked.writes} writes) in ${asked.passes} passes`,
+      value: `${asked.requests} (${asked.writes} writes) in ${asked.reconciles} passes`,
     })),
     ...resync.map((run) => ({
       what: `resync of ${run.mysqls} settled`,

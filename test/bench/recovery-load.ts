@@ -4,7 +4,7 @@ import { copyFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { ANNOTATION } from '../../src/api/names.ts';
-import { parseRecord } from '../../src/backup/status/record.ts';
+import { parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../src/mysql/gtid.ts';
 import type { ArchiveFunction } from '../mysqld/archive-function.ts';
@@ -56,7 +56,7 @@ export async function write(archiver: ArchiveFunction, transactions: number, sec
   const archived = (): GtidSet => {
     const cronJob = cluster.api.find(cluster.api.kindOf('batch/v1', 'CronJob'), 'default', 'db0-backup');
     return parseGtidSet(
-      parseRecord(textAt(cronJob, 'metadata', 'annotations', ANNOTATION.archived))?.gtids ?? '',
+      parseArchiverStatus(textAt(cronJob, 'metadata', 'annotations', ANNOTATION.archived))?.gtids ?? '',
     );
   };
   const batches: { at: number; executed: GtidSet }[] = [];

@@ -1,10 +1,10 @@
 /** Counts the requests to the API server for one pass, for a new Mysql and for a failover. */
 import { refKey } from '../../src/api/names.ts';
-import { nudge } from '../integration/function/server.ts';
+import { notify } from '../integration/function/server.ts';
 import { aWorld, mysqlYaml } from '../integration/function/world.ts';
 
 export interface Asked {
-  readonly passes: number;
+  readonly reconciles: number;
   readonly requests: number;
   readonly writes: number;
 }
@@ -18,16 +18,16 @@ export interface RequestCounts {
 export async function countRequests(): Promise<RequestCounts> {
   await using world = await aWorld();
   const key = refKey({ namespace: 'default', name: 'bench' });
-  const since = () => ({ passes: world.passes.length, requests: world.requests.length });
+  const since = () => ({ reconciles: world.reconciles.length, requests: world.requests.length });
   const asked = (from: ReturnType<typeof since>): Asked => ({
-    passes: world.passes.length - from.passes,
+    reconciles: world.reconciles.length - from.reconciles,
     requests: world.requests.length - from.requests,
     writes: world.requests.slice(from.requests).filter(({ method }) => method !== 'GET').length,
   });
   const settle = async () => {
     for (;;) {
-      await world.post(nudge(key));
-      const last = world.passes.at(-1)?.pass;
+      await world.post(notify(key));
+      const last = world.reconciles.at(-1)?.result;
       if (last?.state === 'Healthy' && last.writes === 0 && !last.again) return;
     }
   };
@@ -37,7 +37,7 @@ export async function countRequests(): Promise<RequestCounts> {
   const create = asked(fresh);
 
   const quiet = since();
-  await world.post(nudge(key));
+  await world.post(notify(key));
   const noop = asked(quiet);
 
   const before = since();
@@ -45,7 +45,7 @@ export async function countRequests(): Promise<RequestCounts> {
     .clusterOf('default', 'bench')
     .find((server) => server.role === 'PRIMARY');
   if (primary) world.cluster.model.kill(primary);
-  await world.post(nudge(key));
+  await world.post(notify(key));
   await settle();
   return { noop, create, failover: asked(before) };
 }

@@ -1,10 +1,10 @@
 /** How long a client waits for a sleeping Mysql while the function is at zero, where that time goes, and what the Mysql costs at rest. */
 import { ANNOTATION } from '../../src/api/names.ts';
 import { sleepersOn, untilState } from '../e2e/faults/sleepers.ts';
+import type { E2eTest } from '../e2e/support/e2e.ts';
 import { kubectl, kubectlLines } from '../e2e/support/kubectl.ts';
 import { NAMESPACE } from '../e2e/support/names.ts';
 import { asleep, atZero, ready, staysAsleep } from '../e2e/support/operator.ts';
-import type { Story } from '../e2e/support/story.ts';
 import { spreadOf } from '../support/spread.ts';
 
 const SIZES = { one: 1, three: 3 };
@@ -12,7 +12,7 @@ const SIZES = { one: 1, three: 3 };
 /** Seconds from the connect until: the first pod exists, all have an address, one is labelled primary, and the client has its row. */
 type Way = Record<'created' | 'running' | 'labelled' | 'row', number>;
 
-export async function costOfSleep(at: Story, rounds: number, tell: (text: string) => void) {
+export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: string) => void) {
   await setWindow('6s');
   const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
   const ways = new Map<string, Way[]>();
@@ -89,7 +89,7 @@ async function setWindow(window: string): Promise<void> {
 }
 
 /** The operator's own last write of falling asleep. It spares each round the idle time. */
-async function stopAll(at: Story): Promise<void> {
+async function stopAll(at: E2eTest): Promise<void> {
   await Promise.all(
     Object.entries(SIZES).map(async ([name, members]) => {
       const note = { phase: 'Asleep', since: new Date().toISOString(), generation: 1, members };
@@ -104,7 +104,7 @@ async function stopAll(at: Story): Promise<void> {
 }
 
 /** By pod, as the kubelets tell it. */
-async function workingSets({ namespace, list }: Story): Promise<Record<string, number>> {
+async function workingSets({ namespace, list }: E2eTest): Promise<Record<string, number>> {
   const sets: Record<string, number> = {};
   for (const node of new Set((await list('pod', 'app=mysql')).map(({ spec }) => spec.nodeName))) {
     const { pods } = JSON.parse(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/stats/summary`));

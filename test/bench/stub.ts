@@ -9,7 +9,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type Store } from '../../src/dev/fakes/kubernetes/index.ts';
-import { addSettled } from '../support/many.ts';
+import { addConverged } from '../support/many.ts';
 
 export type Command =
   /** Creates hibernated Mysqls `n-0/b-0`, `n-1/b-1`, … in 100 namespaces. A pass over one of them needs no member. */
@@ -102,7 +102,7 @@ async function main(account: string): Promise<void> {
         }
         return true;
       case 'settled':
-        addSettled(cluster.api, command.count);
+        addConverged(cluster.api, command.count);
         return true;
       case 'disturb':
         cluster.api.delete(

@@ -1,7 +1,7 @@
 /** Each tool that injects faults runs at its smallest size. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { noJudge } from '../linearizability/judge.ts';
+import { noChecker } from '../linearizability/checker.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { lastLineOf } from '../support/npm.ts';
 
@@ -18,6 +18,6 @@ test('npm run soak reports', async () => {
   assert.deepEqual({ mysqls, violations }, { mysqls: 1, violations: [] });
 });
 
-test('npm run register counts its violations', { skip: noMysqld || noJudge }, async () => {
+test('npm run register counts its violations', { skip: noMysqld || noChecker }, async () => {
   assert.match(await lastLineOf('register', '--rounds 1'), /^1 rounds, [1-9]\d* operations .* 0 violations$/);
 });

@@ -85,7 +85,14 @@ const aMysql: JsonObject = {
 };
 
 /** The changes that were made while the requests of the real adapter were captured, event by event. */
-async function theCapturedStory({ cluster, api, mysql, pod, merge, forwarder }: ReturnType<typeof aSource>) {
+async function theCapturedScenario({
+  cluster,
+  api,
+  mysql,
+  pod,
+  merge,
+  forwarder,
+}: ReturnType<typeof aSource>) {
   api.create(mysql, 'default', aMysql);
   merge(mysql, 'fx', { spec: { size: 2 } });
   merge(mysql, 'fx', { status: { nodes: ['fx-0'] } }, 'status');
@@ -105,7 +112,7 @@ async function theCapturedStory({ cluster, api, mysql, pod, merge, forwarder }: 
   await forwarder.idle();
 }
 
-const STORY = [
+const SCENARIO = [
   ...['add', 'spec-update', 'status-update', 'finalizer-add', 'delete-with-finalizer', 'delete'].map(
     (step) => `mysql-${step}`,
   ),
@@ -133,19 +140,19 @@ function comparable({ headers, body, ...request }: Received, bodyOf: (text: stri
 
 describe('the captured story', () => {
   test('has a fixture for every step, and no other', () => {
-    const names = ['reference', 'resource'].flatMap((mode) => STORY.map((step) => `${mode}-${step}.json`));
+    const names = ['reference', 'resource'].flatMap((mode) => SCENARIO.map((step) => `${mode}-${step}.json`));
     assert.deepEqual(readdirSync(FOLDER).sort(), names.sort());
   });
 
   test('is repeated in Reference mode, header by header and byte by byte', async () => {
     await using sink = await aSink(204);
     const source = aSource(sink.url);
-    await theCapturedStory(source);
+    await theCapturedScenario(source);
     await source.forwarder.stop();
     const byKind = (kind: string) => sink.received.filter(({ headers }) => headers['Ce-Kind'] === kind);
     assert.deepEqual(
       [...byKind('Mysql'), ...byKind('Pod')].map((request) => comparable(request, (body) => body)),
-      STORY.map((step) => comparable(captured('reference', step), (body) => body)),
+      SCENARIO.map((step) => comparable(captured('reference', step), (body) => body)),
     );
   });
 
@@ -153,9 +160,9 @@ describe('the captured story', () => {
     // The body has the managedFields too, and its keys are in the same order.
     await using sink = await aSink(204);
     const source = aSource(sink.url, { mode: 'Resource' });
-    await theCapturedStory(source);
+    await theCapturedScenario(source);
     await source.forwarder.stop();
-    const steps = STORY.filter((step) => step.startsWith('mysql'));
+    const steps = SCENARIO.filter((step) => step.startsWith('mysql'));
     const keys = (body: string) => {
       const object = JSON.parse(body) as {
         metadata: Record<string, unknown>;

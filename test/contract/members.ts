@@ -6,8 +6,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
 import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
-import { historyOf, newHistory } from '../../src/mysql/history.ts';
 import type { Member, MemberAnswer, MemberReport, WantedUsers } from '../../src/mysql/members.ts';
+import { newTimeline, timelineOf } from '../../src/mysql/timeline.ts';
 import { GROUP_NAME, type Group } from './group.ts';
 
 const { signal } = new AbortController();
@@ -94,20 +94,20 @@ export function membersKeepTheContract(
   test('a history begins with one mark, however often it is ordered, and every member gets it', async () => {
     await using group = await makeGroup();
     const [a, b] = group.all;
-    const history = newHistory(new Date(), EMPTY, 'a');
-    await group.members.bootstrap(a, group.access, { expected: '', history }, signal);
+    const timeline = newTimeline(new Date(), EMPTY, 'a');
+    await group.members.bootstrap(a, group.access, { expected: '', history: timeline }, signal);
     await online(group, a);
     await group.members.leave(a, group.access, signal);
     const { executed } = await group.until('it has left', 60, async () => {
-      const told = await answer(group, a);
-      return told.state === 'OFFLINE' && told.superReadOnly && told;
+      const reported = await answer(group, a);
+      return reported.state === 'OFFLINE' && reported.superReadOnly && reported;
     });
-    assert.equal(historyOf(parseGtidSet(executed)), history);
-    await group.members.bootstrap(a, group.access, { expected: executed, history }, signal);
+    assert.equal(timelineOf(parseGtidSet(executed)), timeline);
+    await group.members.bootstrap(a, group.access, { expected: executed, history: timeline }, signal);
     await online(group, a);
     await join(group, b, [a]);
     for (const member of [a, b])
-      assert.equal(historyOf(parseGtidSet((await answer(group, member)).executed)), history);
+      assert.equal(timelineOf(parseGtidSet((await answer(group, member)).executed)), timeline);
   });
 
   test('join makes a read-only secondary with all data, and a second order changes nothing', async () => {
@@ -124,8 +124,10 @@ export function membersKeepTheContract(
       [viewId, ...peers.map(({ uuid, state, role }) => `${uuid} ${state} ${role}`).sort()].join();
     // the members hear of the last change at different times
     const reports = await group.until('all see the same and have the same', 30, async () => {
-      const told = await answers(group);
-      return new Set(told.map(view)).size === 1 && told.every((one) => has(one, acknowledged)) && told;
+      const reported = await answers(group);
+      return (
+        new Set(reported.map(view)).size === 1 && reported.every((one) => has(one, acknowledged)) && reported
+      );
     });
     assert.deepEqual(reports.map(shape), [
       ['ONLINE', 'PRIMARY', 'writable'],
@@ -262,9 +264,9 @@ export function membersKeepTheContract(
     await group.resume(a);
     assert.equal(await group.write(a), false);
     await group.until('it has found out', 60, async () => {
-      const told = await answerOrFalse(group, a);
-      if (!told) return false;
-      return told.superReadOnly && (told.state === 'ERROR' || told.role === 'SECONDARY');
+      const reported = await answerOrFalse(group, a);
+      if (!reported) return false;
+      return reported.superReadOnly && (reported.state === 'ERROR' || reported.role === 'SECONDARY');
     });
     await join(group, a, [b, c]);
     const after = await answer(group, a);
@@ -317,14 +319,19 @@ export function membersKeepTheContract(
     await three(group);
     await Promise.all([group.pause(b), group.pause(c)]);
     const { executed } = await group.until('it gives up', 60, async () => {
-      const told = await answer(group, a);
-      return told.state === 'ERROR' && told.superReadOnly && told;
+      const reported = await answer(group, a);
+      return reported.state === 'ERROR' && reported.superReadOnly && reported;
     });
-    const history = newHistory(new Date(), parseGtidSet(executed), 'a');
+    const timeline = newTimeline(new Date(), parseGtidSet(executed), 'a');
     const readOnly = !lacks('member actions', '8.0.26');
-    await group.members.bootstrap(a, group.access, { expected: executed, history, readOnly }, signal);
+    await group.members.bootstrap(
+      a,
+      group.access,
+      { expected: executed, history: timeline, readOnly },
+      signal,
+    );
     const after = await online(group, a);
-    assert.equal(historyOf(parseGtidSet(after.executed)), history);
+    assert.equal(timelineOf(parseGtidSet(after.executed)), timeline);
     assert.equal(await group.write(a), !readOnly);
   });
 
@@ -342,8 +349,8 @@ export function membersKeepTheContract(
     assert.deepEqual([...shape(halted), halted.peers], ['ONLINE', 'PRIMARY', 'writable', before.peers]);
     assert.equal(await group.write(a), false);
     const anew = await group.until('it is started anew', 60, async () => {
-      const told = await answerOrFalse(group, a);
-      return told && told.state === 'OFFLINE' && told;
+      const reported = await answerOrFalse(group, a);
+      return reported && reported.state === 'OFFLINE' && reported;
     });
     assert.equal(anew.executed, before.executed);
     await group.members.bootstrap(a, group.access, { expected: anew.executed }, signal);
@@ -419,8 +426,8 @@ export function membersKeepTheContract(
 
     await rebuild();
     await group.until('it has the data of the donor', 120, async () => {
-      const told = await answerOrFalse(group, b);
-      return told && told.clonedAt !== undefined && !told.halfCloned;
+      const reported = await answerOrFalse(group, b);
+      return reported && reported.clonedAt !== undefined && !reported.halfCloned;
     });
     await join(group, b, [a]);
   });
@@ -434,8 +441,8 @@ const answer = (group: Group, member: Member): Promise<MemberAnswer> =>
   group.until(`${member.name} answers`, 30, () => answerOrFalse(group, member));
 
 async function answerOrFalse(group: Group, member: Member): Promise<MemberAnswer | false> {
-  const told = await report(group, member);
-  return told.answered && told;
+  const reported = await report(group, member);
+  return reported.answered && reported;
 }
 
 const answers = (group: Group): Promise<MemberAnswer[]> =>
@@ -452,26 +459,27 @@ const has = ({ executed }: MemberAnswer, set: string): boolean =>
 
 const online = (group: Group, member: Member): Promise<MemberAnswer> =>
   group.until(`${member.name} is ONLINE`, 120, async () => {
-    const told = await answerOrFalse(group, member);
-    return told && told.state === 'ONLINE' && told;
+    const reported = await answerOrFalse(group, member);
+    return reported && reported.state === 'ONLINE' && reported;
   });
 
 async function bootstrap(group: Group): Promise<void> {
   const [a] = group.all;
   await group.members.bootstrap(a, group.access, { expected: '' }, signal);
   await group.until('it takes writes', 30, async () => {
-    const told = await answerOrFalse(group, a);
-    return told && told.state === 'ONLINE' && !told.superReadOnly;
+    const reported = await answerOrFalse(group, a);
+    return reported && reported.state === 'ONLINE' && !reported.superReadOnly;
   });
 }
 
 async function join(group: Group, member: Member, seeds: readonly Member[]): Promise<void> {
   // as passes do, repeat the order until the member is ONLINE
   await group.until(`${member.name} is ONLINE`, 120, async () => {
-    const told = await answerOrFalse(group, member);
-    if (!told) return false;
-    if (told.state === 'ONLINE') return true;
-    if (told.state !== 'RECOVERING') await retryable(group.members.join(member, group.access, seeds, signal));
+    const reported = await answerOrFalse(group, member);
+    if (!reported) return false;
+    if (reported.state === 'ONLINE') return true;
+    if (reported.state !== 'RECOVERING')
+      await retryable(group.members.join(member, group.access, seeds, signal));
     return false;
   });
 }

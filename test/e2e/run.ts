@@ -93,12 +93,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     console.error('--retries has no effect: each test runs once');
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const names = values.only.split(',');
-  const isByStory = values.suite === 'mysql' && values.only !== '*';
+  const isByTest = values.suite === 'mysql' && values.only !== '*';
   const files = names.flatMap((name) => {
-    const found = globSync(`test/e2e/${FOLDERS[values.suite]}/${isByStory ? '*' : name}.test.ts`, {
+    const found = globSync(`test/e2e/${FOLDERS[values.suite]}/${isByTest ? '*' : name}.test.ts`, {
       cwd: root,
     })
-      .filter((file) => !isByStory || hasStory(file, name))
+      .filter((file) => !isByTest || hasTest(file, name))
       .sort();
     if (values.suite === 'cluster' && ['*', 'contract'].includes(name)) found.push(...ANYWHERE);
     if (found.length === 0) throw new Misused(`--only: there are no tests called ${name}`);
@@ -128,7 +128,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   if (process.env.KUBECONFIG) process.env.CONTRACT_KUBECONFIG = process.env.KUBECONFIG;
   let tally: Tally;
   try {
-    const pattern = isByStory ? `^(${names.join('|')})` : undefined;
+    const pattern = isByTest ? `^(${names.join('|')})` : undefined;
     // one file after the other: they disturb the operator that they share
     tally = await runFiles({ files: [...new Set(files)], concurrency: 1, pattern, isVerbose: true });
   } finally {
@@ -139,7 +139,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
 }
 
 /** Whether the name of a story there begins so. The end of a name may be computed, as in create-3. */
-const hasStory = (file: string, begin: string): boolean =>
+const hasTest = (file: string, begin: string): boolean =>
   Array.from(
     readFileSync(join(root, file), 'utf8').matchAll(/\bstory\(\s*['`]([^'`$]+)/g),
     ([, name = '']) => name,

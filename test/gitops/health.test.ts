@@ -38,7 +38,7 @@ test('a Mysql is healthy to kstatus and to Argo CD only while its present spec i
   ] as const) {
     versions.length = 0;
     stage.apply(spec);
-    await stage.settled();
+    await stage.converged();
     const isReady = ({ metadata, status }: Mysql) =>
       status?.observedGeneration === metadata.generation && conditionOf(status, 'Ready')?.status === 'True';
     const expected = versions.map((one, index) =>

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { parseOutcome } from '../../src/backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { freePorts } from '../mysqld/pod.ts';
 import { BackupBench } from '../support/backup-job.ts';
 import { eventually } from '../support/eventually.ts';
@@ -32,7 +32,7 @@ function start(
   return { child, ended };
 }
 
-const outcomeOf = (bench: BackupBench) => parseOutcome(bench.read('termination-log'));
+const outcomeOf = (bench: BackupBench) => parseTerminationMessage(bench.read('termination-log'));
 
 test('a backup ends with its outcome, and a restore tells how far it is', async () => {
   await using bench = await BackupBench.create();
@@ -78,7 +78,7 @@ test('a signal ends a backup at once, and leaves no upload behind', async () => 
     bench.read('termination-log'),
     /"BackupFailed","message":"the command upload was ended by SIGTERM"/,
   );
-  assert.deepEqual(await bench.fake.shelf.names(), []);
+  assert.deepEqual(await bench.fake.storage.names(), []);
 });
 
 test('a store that refuses is known within seconds, by name and with the way out', async () => {

@@ -60,15 +60,15 @@ describe('the installed tarball', () => {
     child.stdout.on('data', (chunk) => {
       output += chunk;
     });
-    const hint = (pattern: RegExp): Promise<string> =>
+    const enqueue = (pattern: RegExp): Promise<string> =>
       eventually(`${pattern}`, 60, async () => pattern.exec(output)?.[1] ?? false);
-    assert.match(await (await fetch(await hint(/See it live +(\S+)/))).text(), /<title>/);
-    assert.ok(existsSync(resolve(cwd, await hint(/kubectl apply -f (\S+)/))));
-    const resync = await hint(/Look at everything +(.+)/);
+    assert.match(await (await fetch(await enqueue(/See it live +(\S+)/))).text(), /<title>/);
+    assert.ok(existsSync(resolve(cwd, await enqueue(/kubectl apply -f (\S+)/))));
+    const resync = await enqueue(/Look at everything +(.+)/);
     assert.match(await runIn(cwd, 'sh', '-c', `PATH=$PATH:node_modules/.bin; ${resync}`), /resync ended/);
     child.kill('SIGTERM');
     assert.deepEqual(await once(child, 'exit'), [0, null]);
-    assert.equal(existsSync(await hint(/KUBECONFIG=(\S+)/)), false);
+    assert.equal(existsSync(await enqueue(/KUBECONFIG=(\S+)/)), false);
   });
 
   test('without its own Node, runs on Node 24, and tells an older one what it needs', async () => {

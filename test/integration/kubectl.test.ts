@@ -19,7 +19,7 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
   const folder = mkdtempSync(join(tmpdir(), 'kubectl-'));
   before(async () => {
     endpoint = await anEndpoint();
-    await told('apply', '-f', manifest('mysql', MYSQL));
+    await reported('apply', '-f', manifest('mysql', MYSQL));
   });
   after(async () => {
     rmSync(folder, { recursive: true });
@@ -44,7 +44,7 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
     return file;
   };
   /** What it printed. */
-  async function told(...args: string[]): Promise<string> {
+  async function reported(...args: string[]): Promise<string> {
     const { code, output } = await endpoint.kubectl(...args);
     assert.equal(code, 0, `kubectl ${args.join(' ')}: ${output}`);
     return output;
@@ -60,35 +60,35 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       { name: 'one', port: 1 },
       { name: 'two', port: 2 },
     ];
-    const apply = (object: object) => told('apply', '-f', manifest('service', object));
+    const apply = (object: object) => reported('apply', '-f', manifest('service', object));
     assert.match(await apply(service(both, { a: '1', b: '2' })), /service\/front created/);
     assert.match(await apply(service(both, { a: '1', b: '2' })), /service\/front unchanged/);
-    await told('label', 'service', 'front', 'theirs=3');
+    await reported('label', 'service', 'front', 'theirs=3');
     assert.match(await apply(service(both.slice(1), { a: '1' })), /service\/front configured/);
     const path = '{.spec.ports[*].name} {.metadata.labels}';
     assert.equal(
-      await told('get', 'service', 'front', '-o', `jsonpath=${path}`),
+      await reported('get', 'service', 'front', '-o', `jsonpath=${path}`),
       'two {"a":"1","theirs":"3"}',
     );
   });
 
   test('creates objects by itself', async () => {
-    await told('create', 'secret', 'generic', 'made', '--from-literal=a=b', '--from-literal=empty=');
+    await reported('create', 'secret', 'generic', 'made', '--from-literal=a=b', '--from-literal=empty=');
     assert.equal(
-      await told('get', 'secret', 'made', '-o', 'jsonpath={.type} {.data}'),
+      await reported('get', 'secret', 'made', '-o', 'jsonpath={.type} {.data}'),
       'Opaque {"a":"Yg==","empty":""}',
     );
-    await told('create', 'configmap', 'made', '--from-literal=a=b');
-    assert.equal(await told('get', 'configmap', 'made', '-o', 'jsonpath={.data}'), '{"a":"b"}');
-    await told('create', 'service', 'clusterip', 'made', '--tcp=80:http');
+    await reported('create', 'configmap', 'made', '--from-literal=a=b');
+    assert.equal(await reported('get', 'configmap', 'made', '-o', 'jsonpath={.data}'), '{"a":"b"}');
+    await reported('create', 'service', 'clusterip', 'made', '--tcp=80:http');
     const port = '{.spec.ports[0].port} {.spec.ports[0].targetPort} {.spec.selector.app}';
-    assert.equal(await told('get', 'service', 'made', '-o', `jsonpath=${port}`), '80 http made');
-    await told('create', 'quota', 'made', '--hard=pods=100');
-    assert.equal(await told('get', 'quota', 'made', '-o', 'jsonpath={.spec.hard}'), '{"pods":"100"}');
-    await told('create', 'poddisruptionbudget', 'made', '--selector=a=b', '--min-available=50%');
+    assert.equal(await reported('get', 'service', 'made', '-o', `jsonpath=${port}`), '80 http made');
+    await reported('create', 'quota', 'made', '--hard=pods=100');
+    assert.equal(await reported('get', 'quota', 'made', '-o', 'jsonpath={.spec.hard}'), '{"pods":"100"}');
+    await reported('create', 'poddisruptionbudget', 'made', '--selector=a=b', '--min-available=50%');
     const budget = '{.spec.minAvailable} {.spec.selector}';
     assert.equal(
-      await told('get', 'pdb', 'made', '-o', `jsonpath=${budget}`),
+      await reported('get', 'pdb', 'made', '-o', `jsonpath=${budget}`),
       '50% {"matchLabels":{"a":"b"}}',
     );
   });
@@ -138,10 +138,10 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       metadata: { name: 'nightly' },
       spec: { schedule: '0 0 1 1 *', suspend: true, jobTemplate: { spec } },
     };
-    await told('apply', '-f', manifest('nightly', cronJob));
-    assert.match(await told('create', 'job', 'now', '--from=cronjob/nightly'), /job\.batch\/now created/);
+    await reported('apply', '-f', manifest('nightly', cronJob));
+    assert.match(await reported('create', 'job', 'now', '--from=cronjob/nightly'), /job\.batch\/now created/);
     const path = (at: string) => `jsonpath={${at}}`;
-    const planned = await told(
+    const planned = await reported(
       'get',
       'cronjob',
       'nightly',
@@ -149,13 +149,19 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       path('.spec.jobTemplate.spec.template.spec'),
     );
     assert.deepEqual(
-      JSON.parse(await told('get', 'job', 'now', '-o', path('.spec.template.spec'))),
+      JSON.parse(await reported('get', 'job', 'now', '-o', path('.spec.template.spec'))),
       JSON.parse(planned),
     );
-    assert.equal(await told('get', 'job', 'now', '-o', path('.metadata.ownerReferences[0].name')), 'nightly');
-    assert.match(await told('get', 'jobs'), /^NAME +STATUS +COMPLETIONS +DURATION +AGE\nnow +Running +0\/1 /);
+    assert.equal(
+      await reported('get', 'job', 'now', '-o', path('.metadata.ownerReferences[0].name')),
+      'nightly',
+    );
     assert.match(
-      await told('get', 'cronjobs'),
+      await reported('get', 'jobs'),
+      /^NAME +STATUS +COMPLETIONS +DURATION +AGE\nnow +Running +0\/1 /,
+    );
+    assert.match(
+      await reported('get', 'cronjobs'),
       /^NAME +SCHEDULE +TIMEZONE +SUSPEND +ACTIVE +LAST SCHEDULE +AGE\nnightly +0 0 1 1 \* +<none> +True +0 +<none> /,
     );
   });
@@ -170,36 +176,39 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       });
     const apply = ['apply', '--server-side', '-f'];
     assert.match(
-      await told(...apply, file('1'), '--field-manager=theirs'),
+      await reported(...apply, file('1'), '--field-manager=theirs'),
       /configmap\/shared serverside-applied/,
     );
     assert.match(
       await refused(...apply, file('2'), '--field-manager=ours'),
       /Apply failed with 1 conflict: conflict with "theirs": \.data\.key/,
     );
-    await told(...apply, file('2'), '--field-manager=ours', '--force-conflicts');
+    await reported(...apply, file('2'), '--field-manager=ours', '--force-conflicts');
     const managers = '{.metadata.managedFields[*].manager}';
     assert.equal(
-      await told('get', 'cm', 'shared', '-o', `jsonpath=${managers}`, '--show-managed-fields'),
+      await reported('get', 'cm', 'shared', '-o', `jsonpath=${managers}`, '--show-managed-fields'),
       'ours',
     );
   });
 
   test('moves from client-side to server-side apply without a conflict', async () => {
     const file = manifest('moved', { ...MYSQL, metadata: { name: 'moved' } });
-    await told('apply', '-f', file);
+    await reported('apply', '-f', file);
     assert.match(
-      await told('apply', '--server-side', '-f', file),
+      await reported('apply', '--server-side', '-f', file),
       /mysql\.example\.com\/moved serverside-applied/,
     );
-    await told('delete', 'mysql', 'moved');
+    await reported('delete', 'mysql', 'moved');
   });
 
   test('shows what an apply would change, and changes nothing', async () => {
     const larger = manifest('larger', { ...MYSQL, spec: { ...MYSQL.spec, size: 5 } });
     assert.match(await refused('diff', '-f', larger), /^-\s+size: 3\n^\+\s+size: 5/m);
-    assert.match(await told('apply', '--dry-run=server', '-f', larger), /db configured \(server dry run\)/);
-    assert.equal(await told('get', 'mysql', 'db', '-o', 'jsonpath={.spec.size}'), '3');
+    assert.match(
+      await reported('apply', '--dry-run=server', '-f', larger),
+      /db configured \(server dry run\)/,
+    );
+    assert.equal(await reported('get', 'mysql', 'db', '-o', 'jsonpath={.spec.size}'), '3');
   });
 
   test('finds a misspelled field before anything is written', async () => {
@@ -210,18 +219,21 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
 
   test('lists by name, short name, category, label and field, with the columns of the kind', async () => {
     assert.match(
-      await told('get', 'mysql'),
+      await reported('get', 'mysql'),
       /^NAME +SIZE +READY +PRIMARY +STATE +PROTECTED +SECRET +AGE\ndb +3 +/,
     );
     assert.match(
-      await told('get', 'mysqls.example.com', '-o', 'wide'),
+      await reported('get', 'mysqls.example.com', '-o', 'wide'),
       /^NAME +SIZE .* IMAGE +AGE\ndb .*mysql:8\.4/,
     );
-    assert.match(await told('get', 'all'), /mysql\.example\.com\/db/);
-    assert.match(await told('get', 'mysql', '-l', 'tier=data', '-o', 'name'), /^mysql\.example\.com\/db\n$/);
-    assert.match(await told('get', 'mysql', '-l', 'tier!=data'), /^No resources found/);
-    assert.match(await told('get', 'mysql', '--field-selector=metadata.name=db', '--no-headers'), /^db /);
-    assert.match(await told('api-resources', '--api-group=example.com'), /mysqls .* true +Mysql/);
+    assert.match(await reported('get', 'all'), /mysql\.example\.com\/db/);
+    assert.match(
+      await reported('get', 'mysql', '-l', 'tier=data', '-o', 'name'),
+      /^mysql\.example\.com\/db\n$/,
+    );
+    assert.match(await reported('get', 'mysql', '-l', 'tier!=data'), /^No resources found/);
+    assert.match(await reported('get', 'mysql', '--field-selector=metadata.name=db', '--no-headers'), /^db /);
+    assert.match(await reported('api-resources', '--api-group=example.com'), /mysqls .* true +Mysql/);
   });
 
   test('prints a line for each change while it watches', async () => {
@@ -237,8 +249,8 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
         if (sizes.includes(`${name} ${size}`)) continue;
         sizes.push(`${name} ${size}`);
         if (sizes.length === 1)
-          await told('apply', '-f', manifest('watched', { ...MYSQL, metadata: { name: 'watched' } }));
-        if (sizes.length === 2) await told('scale', 'mysql', 'watched', '--replicas=1');
+          await reported('apply', '-f', manifest('watched', { ...MYSQL, metadata: { name: 'watched' } }));
+        if (sizes.length === 2) await reported('scale', 'mysql', 'watched', '--replicas=1');
         if (sizes.length === 3) break;
       }
     } finally {
@@ -246,37 +258,37 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       await ended;
     }
     assert.deepEqual(sizes, ['db 3', 'watched 3', 'watched 1']);
-    await told('delete', 'mysql', 'watched');
+    await reported('delete', 'mysql', 'watched');
   });
 
   test('describes, edits, labels, patches and scales', async () => {
     assert.match(
-      await told('describe', 'mysql', 'db'),
+      await reported('describe', 'mysql', 'db'),
       /Kind: +Mysql[\s\S]*Image: +mysql:8\.4[\s\S]*Events:/,
     );
     process.env.KUBE_EDITOR = 'sed -i s/tier:.data/tier:\\ other/';
-    assert.match(await told('edit', 'mysql', 'db'), /mysql\.example\.com\/db edited/);
-    await told('annotate', 'mysql', 'db', 'note=x');
-    await told('patch', 'mysql', 'db', '--type=merge', '-p', '{"spec":{"primary":1}}');
-    await told('scale', 'mysql', 'db', '--replicas=5', '--current-replicas=3');
+    assert.match(await reported('edit', 'mysql', 'db'), /mysql\.example\.com\/db edited/);
+    await reported('annotate', 'mysql', 'db', 'note=x');
+    await reported('patch', 'mysql', 'db', '--type=merge', '-p', '{"spec":{"primary":1}}');
+    await reported('scale', 'mysql', 'db', '--replicas=5', '--current-replicas=3');
     assert.match(
       await refused('scale', 'mysql', 'db', '--replicas=1', '--current-replicas=3'),
       /Expected replicas to be 3, was 5/,
     );
     const path = '{.metadata.labels.tier} {.metadata.annotations.note} {.spec.primary} {.spec.size}';
-    assert.equal(await told('get', 'mysql', 'db', '-o', `jsonpath=${path}`), 'other x 1 5');
+    assert.equal(await reported('get', 'mysql', 'db', '-o', `jsonpath=${path}`), 'other x 1 5');
   });
 
   test('waits for a condition, and until an object is deleted', async () => {
     const name = 'waited';
-    await told(
+    await reported(
       'apply',
       '-f',
       manifest(name, { ...MYSQL, metadata: { name, finalizers: ['example.com/hold'] } }),
     );
     const status = { conditions: [condition('Ready', 'True')] };
-    const ready = told('wait', '--for=condition=Ready', `mysql/${name}`, '--timeout=20s');
-    await told(
+    const ready = reported('wait', '--for=condition=Ready', `mysql/${name}`, '--timeout=20s');
+    await reported(
       'patch',
       'mysql',
       name,
@@ -286,9 +298,9 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
       JSON.stringify({ status }),
     );
     assert.match(await ready, /waited condition met/);
-    await told('delete', 'mysql', name, '--wait=false');
-    const gone = told('wait', '--for=delete', `mysql/${name}`, '--timeout=20s');
-    await told(
+    await reported('delete', 'mysql', name, '--wait=false');
+    const gone = reported('wait', '--for=delete', `mysql/${name}`, '--timeout=20s');
+    await reported(
       'patch',
       'mysql',
       name,
@@ -309,22 +321,25 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
   });
 
   test('explains fields down to their types', async () => {
-    assert.match(await told('explain', 'mysql.spec.storage.size'), /FIELD: size[\s\S]*DESCRIPTION:\n {4}\S/);
-    assert.match(await told('explain', 'mysql', '--recursive'), /storageClassName\t<string>/);
+    assert.match(
+      await reported('explain', 'mysql.spec.storage.size'),
+      /FIELD: size[\s\S]*DESCRIPTION:\n {4}\S/,
+    );
+    assert.match(await reported('explain', 'mysql', '--recursive'), /storageClassName\t<string>/);
   });
 
   test('deletes by file and by label, and waits until the objects are gone', async () => {
-    await told(
+    await reported(
       'apply',
       '-f',
       manifest('gone', { ...MYSQL, metadata: { name: 'gone', labels: { go: 'now' } } }),
     );
     assert.match(
-      await told('delete', 'mysql', 'gone', '--dry-run=server'),
+      await reported('delete', 'mysql', 'gone', '--dry-run=server'),
       /"gone" deleted \(server dry run\)/,
     );
-    assert.match(await told('delete', 'mysql', '-l', 'go=now'), /"gone" deleted/);
-    assert.match(await told('delete', '-f', join(folder, 'service.json')), /"front" deleted/);
+    assert.match(await reported('delete', 'mysql', '-l', 'go=now'), /"gone" deleted/);
+    assert.match(await reported('delete', '-f', join(folder, 'service.json')), /"front" deleted/);
     assert.match(await refused('get', 'mysql/gone', 'service/front'), /not found[\s\S]*not found/);
   });
 });

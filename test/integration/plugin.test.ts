@@ -11,15 +11,15 @@ import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { ANNOTATION, API_VERSION } from '../../src/api/names.ts';
-import { archive } from '../../src/backup/archiver/pass.ts';
-import { formatRecord } from '../../src/backup/status/record.ts';
+import { archive } from '../../src/backup/archiver/run.ts';
+import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
 import { requiresKubectl } from '../support/requires.ts';
-import { aSettledStage, REF, type Stage, signal } from '../support/stage.ts';
+import { aConvergedStage, REF, type Stage, signal } from '../support/stage.ts';
 
 const run = promisify(execFile);
 const root = new URL('../..', import.meta.url).pathname;
@@ -32,7 +32,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
   let answer: (path: string) => Interception | undefined = () => undefined;
   before(async () => {
     await run(process.execPath, [join(root, 'src/tools/build/plugin.ts')]);
-    stage = await aSettledStage({ users: [{ name: 'app' }] });
+    stage = await aConvergedStage({ users: [{ name: 'app' }] });
     api = await serveApi(stage.cluster.api, { intercept: ({ path }) => answer(path) });
   });
   after(async () => {
@@ -214,8 +214,8 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
       JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
     );
     stage.apply({ backup: { store: { bucket: 'backups', credentialsSecret: 's3' } } });
-    await stage.settled();
-    await archive(REF, { ...archiveOn(cluster), ...ports, nudge: async () => undefined }, signal());
+    await stage.converged();
+    await archive(REF, { ...archiveOn(cluster), ...ports, notify: async () => undefined }, signal());
     const conditionsOf = (name: string): Readonly<Record<string, string>> =>
       Object.fromEntries(
         (stage.live('Mysql', name)?.status?.conditions ?? []).map(
@@ -223,8 +223,8 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
         ),
       );
     const until = async (name: string, condition: string, wanted: string) => {
-      for (let passes = 0; conditionsOf(name)[condition] !== wanted; passes += 1) {
-        assert.ok(passes < 200, JSON.stringify(conditionsOf(name)));
+      for (let reconciles = 0; conditionsOf(name)[condition] !== wanted; reconciles += 1) {
+        assert.ok(reconciles < 200, JSON.stringify(conditionsOf(name)));
         stage.advance(500);
         await reconcile({ ...REF, name }, ports, signal());
         cluster.settle();
@@ -239,7 +239,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     await Promise.race([asked(looks), restored]);
     assert.equal(stage.live('Mysql', 'copy'), undefined);
     const now = new Date(Date.now() + 60_000).toISOString();
-    const record = formatRecord({ history: '', since: '', last: now, gtids: '', at: now });
+    const record = formatArchiverStatus({ history: '', since: '', last: now, gtids: '', at: now });
     const annotations = { [ANNOTATION.archived]: record };
     editObject(cluster, 'batch/v1', 'CronJob', { ...REF, name: 'db-backup' }, { metadata: { annotations } });
     await Promise.race([asked(/mysqls\/copy$/), restored]);
@@ -255,7 +255,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     const { model } = stage.cluster;
     for (const ordinal of [0, 1, 2]) model.kill(stage.server(ordinal));
     model.hang(stage.server(1));
-    await stage.settled();
+    await stage.converged();
     const { output } = await mysql('status', 'db');
     assert.match(output, /^db {2}FullOutage/);
     const [, cause = ''] = output.split('\n');
@@ -264,34 +264,34 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     assert.match(output, /^db-1 .*Unanswering +8\.4\.0$/m);
     assert.match(output, /Next: {2}kubectl logs db-1 -c mysqld\n$/);
     model.hang(stage.server(1), false);
-    await stage.settled();
+    await stage.converged();
   });
 
   test('names the danger of a command behind it, and the namespace before that', async () => {
     const { model } = stage.cluster;
     model.writeErrant(stage.server(2));
     model.kill(stage.server(2));
-    await stage.settled();
+    await stage.converged();
     const { output } = await mysql('status', 'db', '-n', 'default');
     assert.match(output, /rebuild=db-2 -n default {4}# first save what only db-2 has: this erases it\n$/);
   });
 
   test('says who keeps a Mysql awake, and wakes one that sleeps before it connects', async () => {
-    await using sleeper = await aSettledStage();
+    await using sleeper = await aConvergedStage();
     Object.assign(sleeper.ports, { ownImage: async () => 'operator:1' });
     sleeper.apply({ sleep: { afterIdle: '1m' } });
-    await sleeper.settled();
+    await sleeper.converged();
     const own = await serveApi(sleeper.cluster.api);
     try {
       const plugin = (...args: string[]) => mysql(...args, 'db', '--kubeconfig', own.kubeconfig);
       sleeper.cluster.clients.connect(REF, 'app').close();
-      await sleeper.settled();
+      await sleeper.converged();
       assert.match((await plugin('status')).output, /Kept awake by: user app/);
       sleeper.advance(60_000);
-      await sleeper.settled();
+      await sleeper.converged();
       assert.match((await plugin('status')).output, /^db {2}Asleep$/m);
       const connecting = plugin('connect');
-      await eventually('it is awake', 60, async () => (await sleeper.settled()).state === 'Healthy');
+      await eventually('it is awake', 60, async () => (await sleeper.converged()).state === 'Healthy');
       assert.match((await connecting).output, /db is asleep: waking it.*connected to db-0/s);
     } finally {
       await own.close();

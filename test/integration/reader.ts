@@ -11,7 +11,7 @@ import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { at, conditionOf, nameOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Embedded } from '../../src/dev/local/embedded.ts';
-import { NUDGE } from '../../src/runtime/event/concern.ts';
+import { NOTIFICATION } from '../../src/runtime/event/concern.ts';
 import { poster } from '../../src/runtime/event/post.ts';
 import type { Section } from '../support/pages.ts';
 
@@ -113,7 +113,7 @@ export async function aReader(
       mysqls().some((mysql) => nameOf(mysql) === shop.name && conditionOf(mysql, 'Ready')?.reason === state),
     );
   /** As the resync does within minutes. */
-  const nudge = poster({ sink: new URL(sink), type: NUDGE, from: 'test', clock: () => new Date() });
+  const notify = poster({ sink: new URL(sink), type: NOTIFICATION, from: 'test', clock: () => new Date() });
 
   /** The manifests that the reader has at hand. */
   const manifests = new Map([[shop.name, SHOP]]);
@@ -153,7 +153,7 @@ export async function aReader(
     }
     if (!trouble) return;
     trouble.ends?.({ cluster, shop, server });
-    await nudge(shop, AbortSignal.timeout(DEADLINE));
+    await notify(shop, AbortSignal.timeout(DEADLINE));
     await reaches(trouble.leadsTo ?? 'Healthy');
   };
 }

@@ -329,28 +329,28 @@ describe('the release', { skip: withoutKubectl }, () => {
       const api = await serveApi(cluster.api);
       const stop = cluster.run();
       const env = { ...process.env, KUBECONFIG: api.kubeconfig };
-      const told = async (program: string, ...args: readonly string[]) =>
+      const reported = async (program: string, ...args: readonly string[]) =>
         (await run(program, args, { env })).stdout;
-      const helm = (...args: readonly string[]) => told(HELM, ...args, '--namespace', 'mysql-operator');
+      const helm = (...args: readonly string[]) => reported(HELM, ...args, '--namespace', 'mysql-operator');
       try {
         const strangers = join(work, 'strangers.json');
         writeFileSync(strangers, STRANGERS.map((crd) => JSON.stringify(crd)).join(''));
-        await told('kubectl', 'apply', '--filename', strangers);
+        await reported('kubectl', 'apply', '--filename', strangers);
         await assert.rejects(
-          told(HELM, 'install', 'x', chart),
+          reported(HELM, 'install', 'x', chart),
           /add --namespace mysql-operator --create-namespace/,
         );
         const notes = await helm('install', 'x', chart, '--create-namespace');
         // the command in the notes, as a person copies it
         const [command = ''] = /kubectl apply.+<<END\n[\s\S]+?\nEND\n/.exec(notes) ?? [];
-        assert.match(await told('sh', '-c', command), /mysql-sample created/);
+        assert.match(await reported('sh', '-c', command), /mysql-sample created/);
         assert.match(await helm('uninstall', 'x'), /kept[\s\S]+mysqls\.example\.com/);
         assert.equal(
-          await told('kubectl', 'get', 'mysql,cronjob', '--output=name'),
+          await reported('kubectl', 'get', 'mysql,cronjob', '--output=name'),
           'mysql.example.com/mysql-sample\n',
         );
         await helm('install', 'x', chart);
-        assert.match(await told('kubectl', 'get', 'mysql', '--output=name'), /mysql-sample/);
+        assert.match(await reported('kubectl', 'get', 'mysql', '--output=name'), /mysql-sample/);
       } finally {
         stop();
         await api.close();

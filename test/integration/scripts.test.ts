@@ -214,14 +214,14 @@ describe('init.sh, which makes the data directory', () => {
     using pod = aPod();
     mkdirSync(join(pod.env.VOLUME, 'data', 'mysql'), { recursive: true });
     data(join(pod.env.VOLUME, 'data'));
-    const told = join(pod.folder, 'termination-log');
-    writeFileSync(told, '');
-    Object.assign(pod.env, { MYSQLD_VERSION: server, TERMINATION_LOG: told });
+    const reported = join(pod.folder, 'termination-log');
+    writeFileSync(reported, '');
+    Object.assign(pod.env, { MYSQLD_VERSION: server, TERMINATION_LOG: reported });
     try {
       await pod.bash('init.sh');
       return undefined;
     } catch {
-      return readFileSync(told, 'utf8');
+      return readFileSync(reported, 'utf8');
     }
   };
   /** The header of mysql.ibd, as measured with 8.0.15, 8.0.31 and 9.7.4. */
@@ -318,15 +318,15 @@ describe('run.sh, which runs the server', () => {
       child.kill('SIGTERM');
       await ended;
     });
-    const told = () => (existsSync(starts) ? readFileSync(starts, 'utf8').trim().split('\n') : []);
-    for (const end = Date.now() + 20_000; told().length < 2 && Date.now() < end; ) await pause(50);
-    assert.deepEqual(told(), ['init file: SHUTDOWN;, clones: no', 'init file: its own, clones: yes']);
+    const reported = () => (existsSync(starts) ? readFileSync(starts, 'utf8').trim().split('\n') : []);
+    for (const end = Date.now() + 20_000; reported().length < 2 && Date.now() < end; ) await pause(50);
+    assert.deepEqual(reported(), ['init file: SHUTDOWN;, clones: no', 'init file: its own, clones: yes']);
   });
 });
 
 describe('stop.sh, which the kubelet runs before it ends a member', () => {
   /** What the server of this version is told. Its client answers each question with a server_uuid. */
-  const told = async (version: string, state: string): Promise<string[]> => {
+  const reported = async (version: string, state: string): Promise<string[]> => {
     using pod = aPod();
     const [MYSQL, said] = [join(pod.folder, 'mysql'), join(pod.folder, 'said')];
     writeFileSync(MYSQL, `#!/bin/bash\necho "\${!#}" >>'${said}'; echo ${'a'.repeat(36)}\n`);
@@ -338,17 +338,17 @@ describe('stop.sh, which the kubelet runs before it ends a member', () => {
   };
 
   test('makes another member the primary: by an order, or by leaving the group where there is no such order', async () => {
-    const [first, , order] = await told('8.4.3', 'ONLINE PRIMARY 0 3');
+    const [first, , order] = await reported('8.4.3', 'ONLINE PRIMARY 0 3');
     assert.equal(first, 'SET GLOBAL event_scheduler = OFF');
     assert.equal(order, `SELECT group_replication_set_as_primary('${'a'.repeat(36)}', 10)`);
-    assert.deepEqual(await told('5.7.44', 'ONLINE PRIMARY 0 3'), ['STOP GROUP_REPLICATION']);
-    assert.deepEqual(await told('8.0.12', 'ONLINE PRIMARY 0 2'), ['STOP GROUP_REPLICATION']);
+    assert.deepEqual(await reported('5.7.44', 'ONLINE PRIMARY 0 3'), ['STOP GROUP_REPLICATION']);
+    assert.deepEqual(await reported('8.0.12', 'ONLINE PRIMARY 0 2'), ['STOP GROUP_REPLICATION']);
   });
 
   test('asks nothing of a secondary, nor of an old primary that is alone', async () => {
-    assert.deepEqual(await told('8.4.3', 'ONLINE SECONDARY 0 3'), []);
-    assert.deepEqual(await told('5.7.44', 'ONLINE SECONDARY 0 3'), []);
-    assert.deepEqual(await told('5.7.44', 'ONLINE PRIMARY 0 1'), []);
+    assert.deepEqual(await reported('8.4.3', 'ONLINE SECONDARY 0 3'), []);
+    assert.deepEqual(await reported('5.7.44', 'ONLINE SECONDARY 0 3'), []);
+    assert.deepEqual(await reported('5.7.44', 'ONLINE PRIMARY 0 1'), []);
   });
 });
 

@@ -11,7 +11,7 @@ const options: SoakOptions = {
   minutes: 0.1,
   mysqls: 6,
   seed: 1,
-  patience: 60,
+  timeout: 60,
   rest: 1,
   progress: () => undefined,
 };
@@ -30,7 +30,7 @@ test('a soak of a few Mysqls for a few seconds ends with all of them at rest', {
 test('a soak reports a function that is gone, and every Mysql that does not come to rest', {
   timeout: 180_000,
 }, async () => {
-  const report = await soak({ ...options, mysqls: 3, patience: 3, onMade: (process) => process.kill() });
+  const report = await soak({ ...options, mysqls: 3, timeout: 3, onMade: (process) => process.kill() });
   assert.equal(report.ok, false);
   assert.ok(report.missed.some((line) => /the function's process ended with SIGKILL/.test(line)));
   assert.ok(report.missed.some((line) => /^soak-\d\/m-\d after ".*", 3 s: its state is/.test(line)));

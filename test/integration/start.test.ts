@@ -184,26 +184,26 @@ describe('a person with kubectl', async () => {
   }, async () => {
     const run = start('--port', '0', '--speed', '10', '--no-sample');
     const [, file = ''] = await run.until(/KUBECONFIG=(\S+)/);
-    const told = async (...args: string[]) => {
+    const reported = async (...args: string[]) => {
       const { stdout, stderr } = await kubectl(file, ...args);
       return stdout + stderr;
     };
     try {
-      await told('apply', '-f', 'crds/samples/mysql-sample.yaml');
-      await told('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
+      await reported('apply', '-f', 'crds/samples/mysql-sample.yaml');
+      await reported('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
       assert.match(
-        await told('get', 'mysql'),
+        await reported('get', 'mysql'),
         /NAME\s+SIZE\s+READY\s+PRIMARY\s+STATE\s+PROTECTED\s+SECRET\s+AGE\nmysql-sample\s+3\s+True\s+mysql-sample-0\s+Healthy/,
       );
-      assert.match(await told('apply', '-f', 'crds/samples/mysql-sample.yaml'), /unchanged/);
+      assert.match(await reported('apply', '-f', 'crds/samples/mysql-sample.yaml'), /unchanged/);
       assert.match(
-        await told('apply', '--server-side', '--force-conflicts', '-f', 'crds/samples/mysql-sample.yaml'),
+        await reported('apply', '--server-side', '--force-conflicts', '-f', 'crds/samples/mysql-sample.yaml'),
         /serverside-applied/,
       );
-      assert.match(await told('get', 'pods', '-o', 'wide'), /mysql-sample-2\s+1\/1\s+Running/);
-      assert.match(await told('describe', 'mysql', 'mysql-sample'), /Normal\s+Healthy/);
-      assert.match(await told('events'), /Healthy/);
-      await told(
+      assert.match(await reported('get', 'pods', '-o', 'wide'), /mysql-sample-2\s+1\/1\s+Running/);
+      assert.match(await reported('describe', 'mysql', 'mysql-sample'), /Normal\s+Healthy/);
+      assert.match(await reported('events'), /Healthy/);
+      await reported(
         'patch',
         'mysql',
         'mysql-sample',
@@ -211,21 +211,23 @@ describe('a person with kubectl', async () => {
         '-p',
         '{"spec":{"config":{"max_connections":"99"}}}',
       );
-      assert.match(await told('edit', 'mysql', 'mysql-sample'), /edited/);
+      assert.match(await reported('edit', 'mysql', 'mysql-sample'), /edited/);
       assert.match(
-        await told('get', 'mysql', 'mysql-sample', '-o', 'jsonpath={.spec.config}'),
+        await reported('get', 'mysql', 'mysql-sample', '-o', 'jsonpath={.spec.config}'),
         /max_user_connections/,
       );
-      await told('scale', 'mysql', 'mysql-sample', '--replicas=5');
-      await told('wait', '--for=jsonpath={.status.replicas}=5', 'mysql/mysql-sample', '--timeout=50s');
-      await told('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
-      const primary = (await told('get', 'mysql', 'mysql-sample', '-o', 'jsonpath={.status.primary}')).trim();
-      await told('delete', 'pod', primary);
-      await told('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
-      await told('delete', 'mysql', 'mysql-sample');
-      assert.match(await told('get', 'sts,svc,cm,pdb'), /No resources found/);
+      await reported('scale', 'mysql', 'mysql-sample', '--replicas=5');
+      await reported('wait', '--for=jsonpath={.status.replicas}=5', 'mysql/mysql-sample', '--timeout=50s');
+      await reported('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
+      const primary = (
+        await reported('get', 'mysql', 'mysql-sample', '-o', 'jsonpath={.status.primary}')
+      ).trim();
+      await reported('delete', 'pod', primary);
+      await reported('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
+      await reported('delete', 'mysql', 'mysql-sample');
+      assert.match(await reported('get', 'sts,svc,cm,pdb'), /No resources found/);
       assert.match(
-        await told('get', 'pvc,secret', '-o', 'name'),
+        await reported('get', 'pvc,secret', '-o', 'name'),
         /persistentvolumeclaim\/data-mysql-sample-0[\s\S]*secret\/mysql-sample-credentials/,
       );
     } finally {

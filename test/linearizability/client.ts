@@ -35,7 +35,7 @@ export interface ClientOptions {
 }
 
 /** Milliseconds that a client waits for one statement. Then it gives up the connection. */
-const PATIENCE = 3_000;
+const TIMEOUT = 3_000;
 /** The most milliseconds between two operations, and those after one that failed. */
 const LEISURE = 40;
 const RETRY = 100;
@@ -122,7 +122,7 @@ export class Client {
 
   async #query<T extends RowDataPacket[] | ResultSetHeader>(sql: string): Promise<T> {
     if (!this.#session) throw new Error('not connected');
-    const [answer] = await this.#session.server.query<T>({ sql, timeout: PATIENCE });
+    const [answer] = await this.#session.server.query<T>({ sql, timeout: TIMEOUT });
     return answer;
   }
 }

@@ -42,10 +42,10 @@ export async function realCluster(tell: (news: string) => void): Promise<RealClu
   const healthy = async () => {
     const since = performance.now();
     await eventually('all members are ONLINE', 300, async () => {
-      const { begun, told } = awake.last;
-      return begun > since && told.startsWith('Healthy');
+      const { begun, reported } = awake.last;
+      return begun > since && reported.startsWith('Healthy');
     }).catch((cause: unknown) => {
-      throw new Error(`the cluster does not heal. ${awake.last.told}`, { cause });
+      throw new Error(`the cluster does not heal. ${awake.last.reported}`, { cause });
     });
   };
   await healthy();

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Ports } from '../../src/controller/reconcile.ts';
 import type { Operator } from '../mysqld/operator.ts';
-import { type Around, interceptCluster, interceptMembers } from '../simulation/plans/calls.ts';
+import { type Around, interceptCluster, interceptMembers } from '../simulation/scenarios/calls.ts';
 
 /** What happens to the process at one of its next writes or orders. */
 export interface Blow {
@@ -21,7 +21,7 @@ export class AwakeFunction {
   readonly #tell: (news: string) => void;
   #blow: Blow | undefined;
   /** What the last pass told, and when it began. */
-  last = { begun: 0, told: 'nothing yet' };
+  last = { begun: 0, reported: 'nothing yet' };
 
   constructor(operator: Operator, tell: (news: string) => void) {
     this.#operator = operator;
@@ -66,7 +66,7 @@ export class AwakeFunction {
       cluster: interceptCluster(cluster, around),
       members: interceptMembers(members, around),
     };
-    const passes = async () => {
+    const reconciles = async () => {
       let gone = false;
       void struck.promise.then(() => {
         gone = true;
@@ -74,14 +74,14 @@ export class AwakeFunction {
       while (!signal.aborted && !gone) {
         const begun = performance.now();
         // a pass that fails is repeated, as the event would be sent again
-        const pass = await this.#operator.pass(ports).catch(String);
-        const told = typeof pass === 'string' ? pass : `${pass.state}: ${pass.message}`;
-        if (told !== this.last.told) this.#tell(told);
-        this.last = { begun, told };
+        const result = await this.#operator.reconcile(ports).catch(String);
+        const reported = typeof result === 'string' ? result : `${result.state}: ${result.message}`;
+        if (reported !== this.last.reported) this.#tell(reported);
+        this.last = { begun, reported };
         await pause(BETWEEN);
       }
     };
-    await Promise.race([passes(), struck.promise]);
+    await Promise.race([reconciles(), struck.promise]);
   }
 }
 

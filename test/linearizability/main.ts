@@ -1,7 +1,7 @@
 /** `npm run register`: faults under load on real servers, and a judge who was not made here. */
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { noMysqld } from '../mysqld/installation.ts';
-import { noJudge } from './judge.ts';
+import { noChecker } from './checker.ts';
 import type { Outcome } from './run.ts';
 import { EVIDENCE, runs } from './runs.ts';
 
@@ -35,7 +35,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   const rounds = wholeNumber('rounds', values.rounds);
   const seed = wholeNumber('seed', values.seed);
   const atOnce = Math.min(rounds, wholeNumber('at-once', values['at-once']));
-  for (const reason of [noMysqld, noJudge]) if (reason) throw new Misused(reason);
+  for (const reason of [noMysqld, noChecker]) if (reason) throw new Misused(reason);
   const over = new AbortController();
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.once(name, () => over.abort());
   const outcomes = await runs({

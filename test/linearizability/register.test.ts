@@ -7,13 +7,13 @@ import { noMysqld } from '../mysqld/installation.ts';
 import { guards } from '../simulation/mutants/guards.ts';
 import { Copy } from '../simulation/mutants/mutate.ts';
 import { eventually } from '../support/eventually.ts';
+import { aChecker, noChecker } from './checker.ts';
 import { Clients, create } from './clients.ts';
 import { realCluster } from './cluster.ts';
 import { resolved } from './history.ts';
-import { aJudge, noJudge } from './judge.ts';
 import { runs } from './runs.ts';
 
-describe('registers behind the primary’s Service', { skip: noMysqld || noJudge }, () => {
+describe('registers behind the primary’s Service', { skip: noMysqld || noChecker }, () => {
   test('are linearizable while members and the function fail', async ({ signal }) => {
     // these seeds give every kind of fault within a minute or two
     const outcomes = await runs({ rounds: 20, seed: 629, atOnce: 3, signal });
@@ -59,5 +59,5 @@ async function violatedByOutage(makeCluster: typeof realCluster): Promise<number
   await Promise.all(pods.map((pod) => pod.signal('SIGKILL')));
   await clients.stop();
   await clients.readAll(1);
-  return (await aJudge()).violated(resolved(operations));
+  return (await aChecker()).violated(resolved(operations));
 }

@@ -4,15 +4,15 @@ import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../support/eventually.ts';
 import { Random } from '../support/random.ts';
+import type { Checker } from './checker.ts';
 import { TABLE } from './client.ts';
 import { Clients, create } from './clients.ts';
 import { type RealCluster, realCluster } from './cluster.ts';
 import { describeFault, faultsOf, takesMemberAway } from './faults.ts';
 import { contradictions, resolved } from './history.ts';
-import type { Judge } from './judge.ts';
 
 export interface RunOptions {
-  readonly judge: Judge;
+  readonly checker: Checker;
   readonly rounds: number;
   /** Gives the faults of each round and the operations of each client. When they meet depends on the servers. */
   readonly seed: number;
@@ -40,7 +40,7 @@ export interface Outcome {
 const RECOVERY = 300;
 
 export async function run({
-  judge,
+  checker,
   rounds,
   seed,
   evidence,
@@ -92,7 +92,7 @@ export async function run({
     tell('reading all registers once more');
     await clients.readAll(rounds);
   }
-  for (const register of await judge.violated(resolved(operations), evidence))
+  for (const register of await checker.violated(resolved(operations), evidence))
     violations.push(`register ${register}: no single order explains what the clients saw`);
   violations.push(...contradictions(sights));
   if (violations.length + stuck.length > 0) {

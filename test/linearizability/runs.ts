@@ -1,7 +1,7 @@
 /** Many rounds, on several clusters one after the other or side by side. */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { aJudge } from './judge.ts';
+import { aChecker } from './checker.ts';
 import { type Outcome, run } from './run.ts';
 
 export interface RunsOptions {
@@ -29,7 +29,7 @@ export async function runs({
   log,
   signal,
 }: RunsOptions): Promise<Outcome[]> {
-  const judge = await aJudge();
+  const checker = await aChecker();
   const clusters = Math.max(atOnce, Math.ceil(rounds / MOST));
   const waiting = Array.from({ length: clusters }, (_, index) => ({
     seed: seed + index,
@@ -41,7 +41,7 @@ export async function runs({
       const { seed: own } = next;
       const outcome = await run({
         ...next,
-        judge,
+        checker,
         signal,
         evidence: join(EVIDENCE, `seed-${own}`),
         log: (line) => log?.(`seed ${own}  ${line}`),

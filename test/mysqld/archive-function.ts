@@ -158,7 +158,7 @@ export class ArchiveFunction implements AsyncDisposable {
       const url = `http://127.0.0.1:${port}/`;
       await eventually('the function listens', 30, async () => (await fetch(url)).ok);
       await work(async (index) => {
-        const headers = nudgeFor(this.#namespaceOf(index), mysqlName(index));
+        const headers = notifyFor(this.#namespaceOf(index), mysqlName(index));
         return (await fetch(url, { method: 'POST', headers })).status;
       }, url);
       const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
@@ -175,7 +175,7 @@ export class ArchiveFunction implements AsyncDisposable {
   }
 }
 
-const nudgeFor = (namespace: string, name: string): Record<string, string> => ({
+const notifyFor = (namespace: string, name: string): Record<string, string> => ({
   'ce-specversion': '1.0',
   'ce-id': '1',
   'ce-source': 'test',

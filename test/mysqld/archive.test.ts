@@ -53,8 +53,8 @@ describe('the archive of a real group', { skip: noMysqld || without('clone', '8.
     for (let turn = 0; turn < 5; turn += 1) {
       await moreThan(writers, 20);
       archived.archive.stage.advance(MINUTE);
-      const second = archived.archive.pass().catch(() => undefined);
-      await archived.archive.pass().catch(() => undefined);
+      const second = archived.archive.reconcile().catch(() => undefined);
+      await archived.archive.reconcile().catch(() => undefined);
       await second;
       await archived.bring();
     }
@@ -66,7 +66,7 @@ describe('the archive of a real group', { skip: noMysqld || without('clone', '8.
     {
       await using writers = writersOn(old);
       await moreThan(writers, 20);
-      await archived.archive.pass();
+      await archived.archive.reconcile();
       await moreThan(writers, 5);
       await old.kill();
     }
@@ -104,18 +104,18 @@ describe('the archive of a real group', { skip: noMysqld || without('clone', '8.
 
   test('catches up when the bucket has refused for an hour', async () => {
     const primary = await archived.primary();
-    const { at } = archived.archive.record ?? assert.fail();
+    const { at } = archived.archive.archiverStatus ?? assert.fail();
     archived.archive.secret('s3', { AWS_ACCESS_KEY_ID: 'key', AWS_SECRET_ACCESS_KEY: 'another one' });
     for (let times = 0; times < 6; times += 1) {
       await primary.sql("INSERT INTO app.t (v) VALUES ('refused')");
       archived.archive.stage.advance(10 * MINUTE);
-      assert.equal((await archived.archive.pass()).failure?.name, 'Permanent');
+      assert.equal((await archived.archive.reconcile()).failure?.name, 'Permanent');
     }
-    assert.equal(archived.archive.record?.failed?.reason, 'StoreRefused');
-    assert.equal(archived.archive.record?.at, at);
+    assert.equal(archived.archive.archiverStatus?.failed?.reason, 'StoreRefused');
+    assert.equal(archived.archive.archiverStatus?.at, at);
     archived.archive.allow();
     await archived.bring();
-    assert.equal(archived.archive.record?.failed, undefined);
+    assert.equal(archived.archive.archiverStatus?.failed, undefined);
   });
 
   test('had no gap in all that time, and makes the same data when it is replayed', async () => {

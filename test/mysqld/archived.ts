@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { Mysql } from '../../src/api/mysql.ts';
 import { readFrom } from '../../src/backup/archiver/function.ts';
-import type { Ports } from '../../src/backup/archiver/pass.ts';
-import { fromStored } from '../../src/backup/repository/piece.ts';
+import type { Ports } from '../../src/backup/archiver/run.ts';
+import { fromStored } from '../../src/backup/repository/chunk.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../src/mysql/gtid.ts';
 import type { Member } from '../../src/mysql/members.ts';
 import { ArchiveStage } from '../support/archive-stage.ts';
@@ -118,18 +118,18 @@ export class Archived implements AsyncDisposable {
   /** What was acknowledged before a pass is in the bucket after it. */
   async bring(): Promise<void> {
     const acknowledged = await executedOn(await this.primary());
-    const { state, message } = await this.archive.pass();
+    const { state, message } = await this.archive.reconcile();
     assert.equal(state, 'Archived', message);
     assert.ok(contains(this.have, acknowledged));
   }
 
   get have(): GtidSet {
-    return parseGtidSet(this.archive.record?.gtids ?? '');
+    return parseGtidSet(this.archive.archiverStatus?.gtids ?? '');
   }
 
   /** The beginning of the line of pieces that the archive goes on with. */
   get since(): string {
-    return this.archive.record?.since ?? assert.fail('there is no record');
+    return this.archive.archiverStatus?.since ?? assert.fail('there is no record');
   }
 
   primary(): Promise<Pod> {
@@ -146,14 +146,14 @@ export class Archived implements AsyncDisposable {
     const primary = await this.primary();
     await this.bring();
     const files: string[] = [];
-    const line = (await this.archive.pieces()).filter(({ since }) => since === this.since);
+    const line = (await this.archive.segments()).filter(({ since }) => since === this.since);
     // before 8.3, the views of the new group took GTIDs
     await empty.sql(`SET GLOBAL gtid_purged = '${line[0]?.before}'`);
-    for (const piece of line) {
-      if (piece.added === '') continue;
-      const stored = this.archive.store.get(this.archive.log.key(piece), signal);
-      const file = join(this.machine.folder, piece.name);
-      await pipeline(fromStored(stored, { key: '', ...piece }, undefined), createWriteStream(file));
+    for (const segment of line) {
+      if (segment.added === '') continue;
+      const stored = this.archive.store.get(this.archive.log.key(segment), signal);
+      const file = join(this.machine.folder, segment.name);
+      await pipeline(fromStored(stored, { key: '', ...segment }, undefined), createWriteStream(file));
       files.push(file);
     }
     await replay(empty, files, this.have);

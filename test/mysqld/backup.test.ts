@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { parseOutcome } from '../../src/backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { backupJob, verifyJob } from '../../src/controller/desired/backup.ts';
 import { restoreJob } from '../../src/controller/desired/restore.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
@@ -83,13 +83,15 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
         assert.deepEqual(await donorsOf(second), [group[0].port]);
       })(),
     ]);
-    const made = parseOutcome(backedUp);
+    const made = parseTerminationMessage(backedUp);
     assert.ok(made && 'backup' in made);
     // what is written later does not belong to it
     await group[0].sql('DELETE FROM app.orders', 'DROP TABLE app.packed');
 
     const { spec: weekly } = verifyJob(mysql, backup, IMAGE);
-    const tried = parseOutcome(await runJob(await volumeOn(old, 0), weekly?.jobTemplate.spec, bucket.env));
+    const tried = parseTerminationMessage(
+      await runJob(await volumeOn(old, 0), weekly?.jobTemplate.spec, bucket.env),
+    );
     const { name, time } = made.backup;
     assert.deepEqual(tried, { verified: { name, time } });
 

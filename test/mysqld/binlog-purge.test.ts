@@ -55,27 +55,27 @@ describe('binary logs', {
   let archiveUrl: string;
   /** While it is set, calls wait. Failures would make the agents back off. */
   let stall: PromiseWithResolvers<void> | undefined;
-  let passes: Promise<unknown> = Promise.resolve();
+  let reconciles: Promise<unknown> = Promise.resolve();
 
   /** One pass at a time, as in the function. */
-  function pass(): Promise<boolean> {
-    const next = passes
+  function reconcile(): Promise<boolean> {
+    const next = reconciles
       .then(async () => {
         await stall?.promise;
         archived.archive.stage.advance(5_000);
-        return (await archived.archive.pass()).state === 'Archived';
+        return (await archived.archive.reconcile()).state === 'Archived';
       })
       .catch(() => false);
-    passes = next;
+    reconciles = next;
     return next;
   }
   async function stallArchiver(): Promise<void> {
-    await eventually('all is archived', 60, pass);
+    await eventually('all is archived', 60, reconcile);
     const begun = Promise.withResolvers<void>();
-    passes = passes.then(() => {
+    reconciles = reconciles.then(() => {
       stall = begun;
     });
-    await passes;
+    await reconciles;
   }
   async function mount(key: string, text: string): Promise<void> {
     for (const { folder } of archived.pods) {
@@ -109,7 +109,9 @@ describe('binary logs', {
       pod.start('run.sh', QUICK);
     });
     [primary, secondary] = [archived.pod(0), archived.pod(1)];
-    const server = createServer(async (_, response) => response.writeHead((await pass()) ? 204 : 503).end());
+    const server = createServer(async (_, response) =>
+      response.writeHead((await reconcile()) ? 204 : 503).end(),
+    );
     await once(server.listen(0, '127.0.0.1'), 'listening');
     cleanup.defer(() => server.close().closeAllConnections());
     archiveUrl = `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
@@ -136,7 +138,7 @@ describe('binary logs', {
     }
     stall?.resolve();
     for (const pod of archived.pods) await withinShare(pod);
-    await eventually('all is archived', 60, pass);
+    await eventually('all is archived', 60, reconcile);
     assert.equal(archived.since, since);
     assert.equal((await usageOf(primary))?.bytes, CLAIM);
   });
@@ -157,10 +159,10 @@ describe('binary logs', {
     const jobs = () => api.list(api.kindOf('batch/v1', 'Job')).length;
     const earlier = jobs();
     stall?.resolve();
-    await eventually('the archive goes on', 60, pass);
+    await eventually('the archive goes on', 60, reconcile);
     await mount('archive-url', '');
     assert.ok(archived.since > since);
-    await archived.archive.stage.settled();
+    await archived.archive.stage.converged();
     assert.equal(jobs(), earlier + 1);
     assert.equal(archived.mysql().status?.backup?.continuousSince, archived.since);
     await eventually('usage falls', 60, async () => ((await usageOf(primary))?.usedPercent ?? 100) < 80);

@@ -145,9 +145,9 @@ describe('the log of a group', { skip: noMysqld }, () => {
   });
 
   test('tells the same of a transaction on every member: when it was committed, and by whom', async () => {
-    const told = await Promise.all([transactionsOf(pods[0]), transactionsOf(pods[1])]);
-    assert.deepEqual(told[0], told[1]);
-    assert.deepEqual(new Set(told[0].map(({ origin }) => origin)), new Set([1, 2]));
+    const reported = await Promise.all([transactionsOf(pods[0]), transactionsOf(pods[1])]);
+    assert.deepEqual(reported[0], reported[1]);
+    assert.deepEqual(new Set(reported[0].map(({ origin }) => origin)), new Set([1, 2]));
   });
 
   test('has changes of the view only before 8.3', async () => {

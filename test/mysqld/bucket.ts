@@ -11,7 +11,7 @@ import { sourcesIn } from '../../src/backup/archiver/sources.ts';
 import { Catalogue } from '../../src/backup/repository/catalogue.ts';
 import { keyFrom } from '../../src/backup/repository/encryption.ts';
 import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
-import { parseOutcome } from '../../src/backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { backupJob } from '../../src/controller/desired/backup.ts';
 import { restoreJob } from '../../src/controller/desired/restore.ts';
@@ -28,7 +28,7 @@ const KEY = 'the key of the backups';
 /** What the log does not tell, although it depends on this what a statement does. */
 export const CONFIG = { innodb_ft_min_token_size: '2', partial_revokes: 'ON' };
 
-export type Wish = NonNullable<MysqlSpec['restore']>;
+export type Requested = NonNullable<MysqlSpec['restore']>;
 
 /** A bucket, and what the Jobs and the archive of one cluster do with it. */
 export class Bucket implements AsyncDisposable {
@@ -67,15 +67,15 @@ export class Bucket implements AsyncDisposable {
   }
 
   /** The Job of a restore. */
-  job(wish: Wish): JobSpec {
-    const restore = { store: this.#store, ...wish };
+  job(request: Requested): JobSpec {
+    const restore = { store: this.#store, ...request };
     return restoreJob(aCluster({ restore }).observed().mysql, restore, IMAGE).spec ?? assert.fail('no Job');
   }
 
   /** Runs it. Resolves with its volume and with what it says of the data. */
-  async restore(wish: Wish): Promise<{ readonly pod: Pod; readonly message: string }> {
+  async restore(request: Requested): Promise<{ readonly pod: Pod; readonly message: string }> {
     const pod = await this.volume();
-    const outcome = parseOutcome(await runJob(pod, this.job(wish), this.fake.env));
+    const outcome = parseTerminationMessage(await runJob(pod, this.job(request), this.fake.env));
     assert.ok(outcome && 'restored' in outcome, pod.log);
     return { pod, message: outcome.restored.message };
   }
@@ -86,7 +86,7 @@ export class Bucket implements AsyncDisposable {
     const cluster = refOf(aCluster().observed().mysql);
     const store = storeFrom(this.fake.env);
     const read = readFrom(() => port);
-    const pass = async () => {
+    const reconcile = async () => {
       const ask = async () => sourcesIn([member], await membersOf(source).report([member], ACCESS, signal));
       const shipment: Shipment = {
         cluster,
@@ -103,7 +103,7 @@ export class Bucket implements AsyncDisposable {
       };
       assert.ok((await ship(shipment, signal)).isDone);
     };
-    await Promise.all(Array.from({ length: times }, pass));
+    await Promise.all(Array.from({ length: times }, reconcile));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -102,8 +102,8 @@ describe('a member that the group refuses every time', { skip: noMysqld }, () =>
 
     const asleep = () =>
       eventually('nothing is left to do', 120, async () => {
-        const pass = await operator.until('Joining');
-        return !pass.again && pass;
+        const result = await operator.until('Joining');
+        return !result.again && result;
       });
     const { message } = await asleep();
     assert.match(message, /default_table_encryption option value '1' different from the group '0'/);
@@ -133,8 +133,8 @@ describe('a member that cannot start a group', { skip: noMysqld }, () => {
     await (operator.labelled() ?? assert.fail('no primary')).sql('CREATE DATABASE app');
     await restartWith({ replica_preserve_commit_order: 'OFF' });
     const { message } = await eventually('nothing is left to do', 120, async () => {
-      const pass = await operator.until('FullOutage');
-      return !pass.again && pass;
+      const result = await operator.until('FullOutage');
+      return !result.again && result;
     });
     assert.match(
       message,

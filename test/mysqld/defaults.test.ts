@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
 import { newSecret } from '../../src/controller/desired/secret.ts';
-import { wishOf } from '../../src/controller/desired/users.ts';
+import { requestedUsers } from '../../src/controller/desired/users.ts';
 import type { Mount } from '../../src/dev/fakes/processes/mount.ts';
 import { eventually } from '../support/eventually.ts';
 import { aMysql } from '../support/settings.ts';
@@ -83,7 +83,7 @@ describe('a new member', { skip: noMysqld || without('attributes of accounts', '
   test('stops at the first error, and tells its line without the text of a Secret', async () => {
     const mysql = aMysql(SPEC);
     const { wanted } =
-      wishOf(
+      requestedUsers(
         mysql,
         newSecret(mysql, () => 'made'),
         () => false,

@@ -56,7 +56,7 @@ describe('the exporter of the page on metrics', {
   });
 
   async function kubectl(...args: string[]): Promise<string> {
-    const { kubeconfig } = await start.told('kubeconfig');
+    const { kubeconfig } = await start.reported('kubeconfig');
     return (await run('kubectl', ['--kubeconfig', String(kubeconfig), ...args])).stdout;
   }
   const get = async <T>(...args: string[]): Promise<T> =>

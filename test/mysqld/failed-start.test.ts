@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../src/api/mysql.ts';
 import { MysqlMembers } from '../../src/mysql/client.ts';
 import { EMPTY } from '../../src/mysql/gtid.ts';
-import { newHistory } from '../../src/mysql/history.ts';
+import { newTimeline } from '../../src/mysql/timeline.ts';
 import { eventually } from '../support/eventually.ts';
 import { signal } from '../support/stage.ts';
 import { ACCESS, answers, Machine, stateOf } from './group.ts';
@@ -18,9 +18,9 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
   let second: Pod;
   let operator: Operator;
   const write = () => first.sql('INSERT INTO app.t VALUES ()');
-  const told = (words: RegExp, seconds = 60, by = operator) =>
+  const reported = (words: RegExp, seconds = 60, by = operator) =>
     eventually(`the status says ${words}`, seconds, async () => {
-      await by.pass(by.ports());
+      await by.reconcile(by.ports());
       assert.match(String(conditionOf(by.status(), 'Ready')?.message), words);
       return true;
     });
@@ -40,16 +40,21 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
     await pod.sql(
       ...['ON_PERMISSIVE', 'OFF_PERMISSIVE', 'OFF'].map((mode) => `SET GLOBAL gtid_mode = ${mode}`),
     );
-    const members = () => new MysqlMembers({ portOf: () => pod.port, deadline: 5_000, patience: 0 });
-    const history = newHistory(new Date(), EMPTY, 'seed');
-    await members().bootstrap(pod.member, ACCESS, { expected: '', history, standalone: true }, signal());
+    const members = () => new MysqlMembers({ portOf: () => pod.port, deadline: 5_000, timeout: 0 });
+    const timeline = newTimeline(new Date(), EMPTY, 'seed');
+    await members().bootstrap(
+      pod.member,
+      ACCESS,
+      { expected: '', history: timeline, standalone: true },
+      signal(),
+    );
     await eventually('another process learns of it', 30, async () => {
       const [report] = await members().report([pod.member], ACCESS, signal());
       return report?.answered && /GTID_MODE = OFF/.test(report.trouble);
     });
     const own = operatorOf([pod]);
     own.apply();
-    await told(/standalone server cannot start: db-0 .*GTID_MODE = OFF/, 60, own);
+    await reported(/standalone server cannot start: db-0 .*GTID_MODE = OFF/, 60, own);
   });
 
   test('leaves a single member serving, and size 1 undoes the growth', async () => {
@@ -61,7 +66,7 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
       'SET GLOBAL replica_preserve_commit_order = OFF',
     );
     operator.apply({}, { size: 2 });
-    await told(/keeps serving alone.*preserve.commit.order/);
+    await reported(/keeps serving alone.*preserve.commit.order/);
     await operator.until('ScalingUp');
     assert.equal(operator.labelled(), first);
     await write();
@@ -76,7 +81,7 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
       first.sql(`SET GLOBAL group_replication_local_address = '127.0.0.1:${port}'`);
     await listenOn((await freePorts(1))[0]);
     operator.apply({}, { size: 2 });
-    await told(/keeps serving alone.*(Failed to establish|GCS)/, 150);
+    await reported(/keeps serving alone.*(Failed to establish|GCS)/, 150);
     await write();
     await listenOn(first.port);
     operator.apply({}, { size: 2, primary: 0 });
@@ -87,7 +92,7 @@ describe('a start that fails', { skip: noMysqld || without('stack MYSQL', '8.0.2
   test('of a member with a persisted variable quotes its log, and names RESET PERSIST', async () => {
     await second.sql("SET PERSIST binlog_format = 'MIXED'");
     await second.replace();
-    await told(/db-1 Binlog format should be ROW.*binlog_format.*RESET PERSIST/, 90);
+    await reported(/db-1 Binlog format should be ROW.*binlog_format.*RESET PERSIST/, 90);
     await second.sql('RESET PERSIST binlog_format');
     await second.replace();
     await operator.until('Healthy');

@@ -54,7 +54,7 @@ export class Machine implements AsyncDisposable {
     return new Machine(await podFolder(), image, access);
   }
 
-  async pod(ordinal: number, nudgeUrl?: string): Promise<Pod> {
+  async pod(ordinal: number, notifyUrl?: string): Promise<Pod> {
     const [port = assert.fail(), xcomPort = assert.fail()] = await freePorts(2);
     const pod = new Pod({
       folder: join(this.folder, `${this.#pods.length}`),
@@ -63,7 +63,7 @@ export class Machine implements AsyncDisposable {
       xcomPort,
       access: this.access,
       rootPassword: ROOT_PASSWORD,
-      ...(nudgeUrl ? { nudgeUrl } : {}),
+      ...(notifyUrl ? { notifyUrl } : {}),
     });
     pod.image = this.#image;
     this.#pods.push(pod);
@@ -71,18 +71,18 @@ export class Machine implements AsyncDisposable {
   }
 
   /** A pod whose data directory is made. */
-  async prepared(ordinal: number, nudgeUrl?: string): Promise<Pod> {
+  async prepared(ordinal: number, notifyUrl?: string): Promise<Pod> {
     // each process has a certificate of its own, which is not in the data
     const recipe = [this.#image, { ...this.access, certificates: [] }];
     this.#template ??= sharedTemplate(recipe, () => this.#makeTemplate());
-    const pod = await this.pod(ordinal, nudgeUrl);
+    const pod = await this.pod(ordinal, notifyUrl);
     await pod.prepare(await this.#template);
     return pod;
   }
 
   /** The same, and its server answers. */
-  async started(ordinal: number, nudgeUrl?: string): Promise<Pod> {
-    const pod = await this.prepared(ordinal, nudgeUrl);
+  async started(ordinal: number, notifyUrl?: string): Promise<Pod> {
+    const pod = await this.prepared(ordinal, notifyUrl);
     pod.start();
     await answers(pod);
     return pod;

@@ -44,15 +44,15 @@ const environmentOf = ({ env = [] }: Container, secrets: Environment): Environme
 /** The program `backup` as a process of its own. */
 async function ofOperator(pod: Pod, args: readonly string[], env: Environment): Promise<string> {
   const at = (name: string) => join(pod.folder, name);
-  const told = at('termination-log');
-  await writeFile(told, '');
+  const reported = at('termination-log');
+  await writeFile(reported, '');
   const all = {
     PATH: process.env.PATH,
     VOLUME: at('volume'),
     CREDENTIALS: at('credentials'),
     TRUST: at('tls'),
     BACKUP_KEYS: at('keys'),
-    TERMINATION_LOG: told,
+    TERMINATION_LOG: reported,
     PROGRESS_PORT: '0',
     PROGRESS_HOST: '127.0.0.1',
     ...env,
@@ -65,7 +65,7 @@ async function ofOperator(pod: Pod, args: readonly string[], env: Environment): 
     );
     pod.log += stdout + stderr;
   } catch (cause) {
-    throw new Error((await readFile(told, 'utf8')) || String(cause), { cause });
+    throw new Error((await readFile(reported, 'utf8')) || String(cause), { cause });
   }
-  return readFile(told, 'utf8');
+  return readFile(reported, 'utf8');
 }

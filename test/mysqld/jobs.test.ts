@@ -5,7 +5,7 @@ import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'n
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { count } from '../../src/mysql/gtid.ts';
-import { withoutMarks } from '../../src/mysql/history.ts';
+import { withoutMarkers } from '../../src/mysql/timeline.ts';
 import { eventually } from '../support/eventually.ts';
 import { Cgroup, noCgroup } from './cgroup.ts';
 import { clientsOf } from './clients.ts';
@@ -84,7 +84,7 @@ describe('a copy of a live group', { skip }, () => {
     /** Each client writes one row a transaction, so this differs from the number of transactions by a constant. */
     const rowsAndTransactions = async (pod: Pod): Promise<number> => {
       const [{ rows } = assert.fail()] = await pod.sql('SELECT COUNT(*) AS `rows` FROM app.t');
-      return count(withoutMarks(await executedOn(pod))) - Number(rows);
+      return count(withoutMarkers(await executedOn(pod))) - Number(rows);
     };
     const constant = await rowsAndTransactions(group[0]);
 

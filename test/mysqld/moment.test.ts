@@ -13,9 +13,9 @@ import { serveStore } from '../../src/dev/fakes/store/index.ts';
 import { sieve } from '../../src/mysql/binlog/sieve.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
 import { contains, EMPTY, formatGtidSet, has, parseGtidSet } from '../../src/mysql/gtid.ts';
-import { historyOf, newHistory, timeOf, withoutMarks } from '../../src/mysql/history.ts';
+import { newTimeline, timelineOf, timeOf, withoutMarkers } from '../../src/mysql/timeline.ts';
 import { eventually } from '../support/eventually.ts';
-import { Bucket, CONFIG, type Wish } from './bucket.ts';
+import { Bucket, CONFIG, type Requested } from './bucket.ts';
 import { clientsOf } from './clients.ts';
 import { executedOn } from './content.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
@@ -55,15 +55,20 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     const { initContainers = [] } = job.template.spec ?? {};
     await runJob(pod, { template: { spec: { containers: initContainers } } }, bucket.fake.env);
   }
-  async function fetched(wish: Wish): Promise<Pod> {
+  async function fetched(request: Requested): Promise<Pod> {
     const pod = await bucket.volume();
-    await prepare(pod, bucket.job(wish));
+    await prepare(pod, bucket.job(request));
     return pod;
   }
   /** Starts a group. `history`: that of new data. */
-  async function lead(pod: Pod, history?: string): Promise<void> {
+  async function lead(pod: Pod, timeline?: string): Promise<void> {
     const expected = formatGtidSet(await executedOn(pod));
-    await membersOf(pod).bootstrap(pod.member, ACCESS, { expected, ...(history && { history }) }, signal);
+    await membersOf(pod).bootstrap(
+      pod.member,
+      ACCESS,
+      { expected, ...(timeline && { history: timeline }) },
+      signal,
+    );
     await eventually('it takes writes', 60, async () => {
       const [state] = await pod.sql('SELECT @@super_read_only AS readonly');
       return state?.readonly === 0;
@@ -81,7 +86,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     source = await machine.prepared(0);
     await source.configure(CONFIG);
     await serving(source);
-    await lead(source, newHistory(new Date(), EMPTY, 'the first one'));
+    await lead(source, newTimeline(new Date(), EMPTY, 'the first one'));
     await source.sql(
       'CREATE DATABASE app',
       'CREATE TABLE app.t (id INT PRIMARY KEY, v BLOB)',
@@ -106,12 +111,12 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
       };
       await written(100);
       await bucket.backUp(source);
-      for (let piece = 0; piece < 3; piece += 1) {
+      for (let segment = 0; segment < 3; segment += 1) {
         await written(300);
         moments.push(Date.now());
         await written(300);
-        if (piece === 1) await source.sql('DROP TABLE app.gone');
-        await bucket.archive(source, piece + 1);
+        if (segment === 1) await source.sql('DROP TABLE app.gone');
+        await bucket.archive(source, segment + 1);
       }
       assert.equal(writers.error, '');
     }
@@ -153,9 +158,9 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await assertAsOf(pod, moment);
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);
     const [old, own] = [await executedOn(source), await executedOn(pod)];
-    assert.notEqual(historyOf(own), historyOf(old));
-    assert.ok(timeOf(historyOf(own)) > moment);
-    assert.ok(contains(old, withoutMarks(own)));
+    assert.notEqual(timelineOf(own), timelineOf(old));
+    assert.ok(timeOf(timelineOf(own)) > moment);
+    assert.ok(contains(old, withoutMarkers(own)));
     await machine.remove([pod]);
   });
 
@@ -314,12 +319,12 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await bucket.archive(pod);
 
     const old = microTimestamp(transactions.at(-1)?.committedAt ?? 0);
-    for (const [wish, expected] of [
+    for (const [request, expected] of [
       [{}, [1, 4, 5, 6, 7]],
       [{ targetTime: beforeLoss }, [1, 2]],
       [{ targetTime: old }, undefined],
     ] as const) {
-      const { pod: copy } = await bucket.restore(wish);
+      const { pod: copy } = await bucket.restore(request);
       await serving(copy);
       const tables = await copy.sql("SHOW TABLES FROM app LIKE 'own'");
       assert.deepEqual(tables.length > 0 ? await rowsOf(copy) : undefined, expected);

@@ -34,8 +34,8 @@ const strings = fc.oneof(
 const encodedLength = (name: string): number => name.replace(/\W/g, '@0000').length;
 
 /** `tag` makes it unique, in any collation. */
-function nameFrom(tag: string, wish: string, characters: number, bytes: number): string {
-  let name = `${tag}_${wish}`.slice(0, characters);
+function nameFrom(tag: string, request: string, characters: number, bytes: number): string {
+  let name = `${tag}_${request}`.slice(0, characters);
   while (encodedLength(name) > bytes) name = name.slice(0, -1);
   return name.replace(/\s$/, '_');
 }
@@ -49,16 +49,16 @@ export interface Database {
 export const databases = (tag: string): fc.Arbitrary<Database> =>
   fc
     .record({
-      wishes: fc.array(strings, { minLength: 24, maxLength: 24 }),
+      requests: fc.array(strings, { minLength: 24, maxLength: 24 }),
       values: fc.array(fc.string({ unit: 'grapheme', maxLength: 20 }), { minLength: 1, maxLength: 5 }),
       stored: fc.constantFrom('STORED', 'VIRTUAL'),
       format: fc.constantFrom('DYNAMIC', 'COMPRESSED'),
       parser: fc.constantFrom('', 'WITH PARSER ngram'),
     })
-    .map(({ wishes, values, stored, format, parser }) => {
+    .map(({ requests, values, stored, format, parser }) => {
       let used = 0;
       const name = (bytes = 320, characters = 64): string =>
-        id(nameFrom(`${tag}${used}`, wishes[used++] ?? '', characters, bytes));
+        id(nameFrom(`${tag}${used}`, requests[used++] ?? '', characters, bytes));
       // MySQL itself refuses some stored programs whose body has a name with both a backtick and multibyte characters
       const inBody = (bytes?: number): string => name(bytes).replaceAll('``', '"');
       const [database, table, renamed, parted, view] = [

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MysqlSpec, MysqlStatus } from '../../src/api/mysql.ts';
 import { API_VERSION, KIND, LABEL, podName } from '../../src/api/names.ts';
-import type { Pass } from '../../src/controller/pass.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import type { ReconcileResult } from '../../src/controller/result.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
@@ -28,9 +28,9 @@ export interface Operator {
   labelled(): Pod | undefined;
   /** What a new process of the function works with. */
   ports(): Ports;
-  pass(ports: Ports): Promise<Pass>;
+  reconcile(ports: Ports): Promise<ReconcileResult>;
   /** Runs passes until one reports this state and writes nothing. */
-  until(state: string): Promise<Pass>;
+  until(state: string): Promise<ReconcileResult>;
 }
 
 /** Where a pod is reached: `inside` by other members, `outside` by the function. */
@@ -54,7 +54,7 @@ export function operatorOf(
     ownImage: async () => 'operator:1',
     settings: someSettings(),
   });
-  const pass = async (with_: Ports): Promise<Pass> => {
+  const reconcileOnce = async (with_: Ports): Promise<ReconcileResult> => {
     const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
     cluster.settle();
     return done;
@@ -71,11 +71,11 @@ export function operatorOf(
         return object && textAt(object, 'metadata', 'labels', LABEL.role) === 'primary';
       }),
     ports,
-    pass,
+    reconcile: reconcileOnce,
     until: async (state) => {
-      let last: Pass | undefined;
+      let last: ReconcileResult | undefined;
       for (const end = performance.now() + 120_000; performance.now() < end; await pause(200)) {
-        last = await pass(own);
+        last = await reconcileOnce(own);
         if (last.state === state && last.writes === 0) return last;
       }
       throw new Error(`not ${state}, but ${last?.state}: ${last?.message}`);
@@ -94,17 +94,17 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
       deadline: 5_000,
     });
   // an order to join names other members, by the port that members know
-  const orders = through('inside');
+  const commands = through('inside');
   const reports = through('outside');
   return {
     report: (all, _, signal) => reports.report(all.map(real), ACCESS, signal),
-    bootstrap: (member, _, data, signal) => orders.bootstrap(real(member), ACCESS, data, signal),
-    join: (member, _, seeds, signal) => orders.join(real(member), ACCESS, seeds.map(real), signal),
-    rebuild: (member, _, donor, signal) => orders.rebuild(real(member), ACCESS, real(donor), signal),
-    leave: (member, _, signal) => orders.leave(real(member), ACCESS, signal),
-    setPrimary: (via, _, target, signal) => orders.setPrimary(real(via), ACCESS, target, signal),
+    bootstrap: (member, _, data, signal) => commands.bootstrap(real(member), ACCESS, data, signal),
+    join: (member, _, seeds, signal) => commands.join(real(member), ACCESS, seeds.map(real), signal),
+    rebuild: (member, _, donor, signal) => commands.rebuild(real(member), ACCESS, real(donor), signal),
+    leave: (member, _, signal) => commands.leave(real(member), ACCESS, signal),
+    setPrimary: (via, _, target, signal) => commands.setPrimary(real(via), ACCESS, target, signal),
     setReadOnly: (primary, _, readOnly, signal) =>
-      orders.setReadOnly(real(primary), ACCESS, readOnly, signal),
+      commands.setReadOnly(real(primary), ACCESS, readOnly, signal),
     // it also logs in as these users, as only clients from outside do
     setUsers: (primary, _, wanted, signal) => reports.setUsers(real(primary), ACCESS, wanted, signal),
   };

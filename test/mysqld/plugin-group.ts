@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
-import { type ExecOrder, type ExecRun, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
+import { type ExecRequest, type ExecRun, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../support/eventually.ts';
 import { type PluginRun, runPlugin } from '../support/plugin.ts';
-import { aSettledStage } from '../support/stage.ts';
+import { aConvergedStage } from '../support/stage.ts';
 import { ACCESS, Machine, membersOf, stateOf } from './group.ts';
 import { INSTALLED, MYSQLDUMP } from './installation.ts';
 import type { Pod } from './pod.ts';
@@ -35,7 +35,7 @@ export async function aPluginGroup(): Promise<PluginGroup> {
   await eventually('it is ONLINE', 90, async () => (await stateOf(secondary)) === 'ONLINE');
 
   const children: ChildProcess[] = [];
-  function exec({ pod, command: [program, ...args] }: ExecOrder): ExecRun {
+  function exec({ pod, command: [program, ...args] }: ExecRequest): ExecRun {
     const { folder } = pods.find(({ member }) => member.name === pod) ?? assert.fail(pod);
     const child = spawn(
       (program === 'mysql' ? INSTALLED?.mysql : MYSQLDUMP) ?? assert.fail(program),
@@ -52,7 +52,7 @@ export async function aPluginGroup(): Promise<PluginGroup> {
     };
   }
   const stage = stack.use(
-    await aSettledStage({
+    await aConvergedStage({
       size: 2,
       databases: [{ name: 'shop' }],
       users: [{ name: 'app', owner: ['shop'] }],

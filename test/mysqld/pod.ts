@@ -31,7 +31,7 @@ export interface PodOptions {
   readonly xcomPort: number;
   readonly access: Access;
   readonly rootPassword: string;
-  readonly nudgeUrl?: string;
+  readonly notifyUrl?: string;
 }
 
 export class Pod {
@@ -78,10 +78,10 @@ export class Pod {
 
   /** Creates the mounts. With `template`, the volume begins with a copy of that data directory instead of empty. */
   async prepare(template?: string): Promise<void> {
-    const { access, rootPassword, nudgeUrl = 'http://127.0.0.1:9/' } = this.#options;
+    const { access, rootPassword, notifyUrl = 'http://127.0.0.1:9/' } = this.#options;
     for (const name of ['config', 'credentials', 'tls', 'volume', 'run', 'tmp'])
       await mkdir(join(this.folder, name), { recursive: true });
-    await this.#mount({ ...readScripts(), 'nudge-url': nudgeUrl });
+    await this.#mount({ ...readScripts(), 'nudge-url': notifyUrl });
     await writeFile(join(this.folder, 'termination-log'), '');
     await this.configure({});
     await this.setSecret(access.operator.password, access.replication.password, rootPassword);
@@ -174,8 +174,8 @@ export class Pod {
 
   /** Runs the container of a Job to its end. Resolves with what the kubelet then reads as the reason; throws it when the script failed. */
   async finish(name: string, environment?: NodeJS.ProcessEnv): Promise<string> {
-    const told = join(this.folder, 'termination-log');
-    await writeFile(told, '');
+    const reported = join(this.folder, 'termination-log');
+    await writeFile(reported, '');
     this.start(name, environment);
     return this.finished();
   }

@@ -30,8 +30,12 @@ describe('after an upgrade of the operator', { skip: noMysqld || without('follow
     applyMysql(released.cluster, refOf(name), { size: 1, image: 'mysql', ...spec });
   const until = (name: string, state: string) =>
     eventually(state, 180, async () => {
-      const pass = released.passes.get(name);
-      assert.deepEqual([name, pass?.state, pass?.writes], [name, state, 0], JSON.stringify([name, pass]));
+      const result = released.reconciles.get(name);
+      assert.deepEqual(
+        [name, result?.state, result?.writes],
+        [name, state, 0],
+        JSON.stringify([name, result]),
+      );
     });
 
   async function sql(name: string, ...statements: string[]) {

@@ -1,7 +1,8 @@
 /** The embedded cluster with real servers, first under the reconciler of the released build and then under this one. */
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import type { Pass } from '../../src/controller/pass.ts';
+import type { MysqlRef } from '../../src/api/names.ts';
+import type { ReconcileResult } from '../../src/controller/result.ts';
 import { Buckets } from '../../src/dev/fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../src/dev/fakes/event-sources.ts';
@@ -17,7 +18,7 @@ export interface Released extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
   readonly servers: Servers;
   /** The running reconciler's last pass over each Mysql. */
-  readonly passes: ReadonlyMap<string, Pass>;
+  readonly reconciles: ReadonlyMap<string, ReconcileResult>;
   upgrade(): Promise<void>;
 }
 
@@ -41,10 +42,11 @@ export async function aReleasedOperator(mysqld: string): Promise<Released> {
   const servers = stack.use(await realServers(parseOptions(['--mysqld', mysqld]), buckets, show));
   if (!servers) throw new Error(`there is no mysqld in ${mysqld}`);
   const { cluster, api } = stack.use(await serveCluster({ buckets, processes: servers.processes }));
-  const passes = new Map<string, Pass>();
+  const reconciles = new Map<string, ReconcileResult>();
   const start = async (root: string, image: string, port: number) => {
     const build = await buildIn(root);
-    passes.clear();
+    reconciles.clear();
+    const onReconcile = ({ name }: MysqlRef, result: ReconcileResult) => void reconciles.set(name, result);
     return build.startFunction({
       config: build.readConfig({ PORT: `${port}`, OPERATOR_IMAGE: image }, undefined),
       cluster: build.clientOf(api.url),
@@ -53,21 +55,23 @@ export async function aReleasedOperator(mysqld: string): Promise<Released> {
       doorbell: servers.doorbell,
       log: show.log,
       host: '127.0.0.1',
-      onPass: ({ name }, pass) => void passes.set(name, pass),
+      onReconcile,
+      // the same callback, by its name in the released build
+      ...{ onPass: onReconcile },
     });
   };
   let running = await start(checkOut(RELEASED, join(ROOT, '.cache')), 'mysql-operator:released', 0);
   stack.defer(async () => void (await running.close()));
   const { port } = running;
   const sink = `http://127.0.0.1:${port}/`;
-  servers.connect(cluster.api, { [readConfig({}, undefined).nudgeUrl]: sink });
+  servers.connect(cluster.api, { [readConfig({}, undefined).notifyUrl]: sink });
   stack.defer(new EventSources(cluster, { source: api.url, sink }).run());
   stack.defer(cluster.run());
   const owned = stack.move();
   return {
     cluster,
     servers,
-    passes,
+    reconciles,
     async upgrade() {
       await running.close();
       running = await start(ROOT, 'mysql-operator:next', port);

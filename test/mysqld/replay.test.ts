@@ -6,7 +6,7 @@ import { after, before, describe, test } from 'node:test';
 import { verifyJob } from '../../src/controller/desired/backup.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
 import { EMPTY, formatGtidSet } from '../../src/mysql/gtid.ts';
-import { newHistory } from '../../src/mysql/history.ts';
+import { newTimeline } from '../../src/mysql/timeline.ts';
 import { aMysql } from '../support/settings.ts';
 import { Bucket } from './bucket.ts';
 import { executedOn } from './content.ts';
@@ -65,9 +65,14 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     source.start();
     await answers(source);
     const expected = formatGtidSet(await executedOn(source));
-    const history = newHistory(new Date(), EMPTY, 'the first one');
+    const timeline = newTimeline(new Date(), EMPTY, 'the first one');
     // a group takes no rows for a MEMORY table
-    await membersOf(source).bootstrap(source.member, ACCESS, { expected, history, standalone: true }, signal);
+    await membersOf(source).bootstrap(
+      source.member,
+      ACCESS,
+      { expected, history: timeline, standalone: true },
+      signal,
+    );
     await writable(source);
     await source.sql(
       'CREATE DATABASE app',

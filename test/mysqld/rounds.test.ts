@@ -9,7 +9,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
 import type { Mysql } from '../../src/api/mysql.ts';
 import { microsOf, microTimestamp } from '../../src/api/timestamp.ts';
-import { parseOutcome } from '../../src/backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { backupJob } from '../../src/controller/desired/backup.ts';
 import { restoreJob } from '../../src/controller/desired/restore.ts';
 import { eventually } from '../support/eventually.ts';
@@ -99,13 +99,13 @@ describe('any moment can be brought back', { skip: noMysqld || without('clone', 
       const killed = earliest();
       await old.kill();
       archived.catchUp();
-      if (random.fraction() < 0.5) await archived.archive.pass();
+      if (random.fraction() < 0.5) await archived.archive.reconcile();
       await writers.more(between(1, 200));
       const moment = between(begun, earliest());
       await eventually('the archive has gone past that moment', 60, async () => {
         archived.catchUp();
         await archived.bring();
-        return (microsOf(archived.archive.record?.last ?? '') ?? 0) > moment;
+        return (microsOf(archived.archive.archiverStatus?.last ?? '') ?? 0) > moment;
       });
       const [{ found, message }] = await Promise.all([rowsAt(archived, moment), comeBack(archived, old)]);
 
@@ -144,7 +144,9 @@ async function rowsAt(archived: Archived, moment: number) {
   const restore = { store: backup.store, ...REF, targetTime: microTimestamp(moment) };
   const mysql = { ...archived.mysql(), spec: { ...spec, restore } } as Mysql;
   const pod = await volumeOf(archived);
-  const outcome = parseOutcome(await runJob(pod, restoreJob(mysql, restore, IMAGE).spec, archived.env));
+  const outcome = parseTerminationMessage(
+    await runJob(pod, restoreJob(mysql, restore, IMAGE).spec, archived.env),
+  );
   assert.ok(outcome && 'restored' in outcome, pod.log);
   pod.start();
   await answers(pod);

@@ -30,13 +30,13 @@ describe('member routing', { skip }, () => {
   const requests: string[] = [];
   /** While this is a list, patches are refused and kept in it. */
   let withheld: { name: string; patch: JsonObject }[] | undefined;
-  let givenUp: readonly string[] = [];
+  let declaredLost: readonly string[] = [];
   const server = createServer({ key: PAIR.key, cert: PAIR.certificate }, async (request, response) => {
     const { method, url = '', headers } = request;
     if (headers.authorization !== 'Bearer the-token') return void response.writeHead(401).end();
     requests.push(`${method} ${url}`);
     const [, pod] = /\/pods\/([\w-]+)/.exec(url) ?? [];
-    const [rule] = agentRole(aMysql(), { replicas: 3 }, givenUp).rules ?? [];
+    const [rule] = agentRole(aMysql(), { replicas: 3 }, declaredLost).rules ?? [];
     if (pod && !rule?.resourceNames?.includes(pod)) return void response.writeHead(403).end();
     if (!withheld || method !== 'PATCH') return handlerFor(cluster.api)(request, response);
     if (!url.includes('dryRun'))
@@ -135,10 +135,10 @@ describe('member routing', { skip }, () => {
   });
 
   test('changes nothing from a primary that was given up', async () => {
-    givenUp = ['db-1', 'db-2'];
+    declaredLost = ['db-1', 'db-2'];
     requests.length = 0;
     await assert.rejects(pods[1].run('route.sh', 'claim'), { code: 1 });
-    givenUp = [];
+    declaredLost = [];
     assert.deepEqual(
       requests.filter((one) => !one.startsWith('GET')),
       [],

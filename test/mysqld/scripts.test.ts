@@ -96,10 +96,10 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
       assert.equal((await sqlAs(user, password, pod.port, ['SELECT 1'])).length, 1, user);
     const [{ executed } = assert.fail()] = await pod.sql('SELECT @@global.gtid_executed AS executed');
     assert.equal(executed, '');
-    const told = `${execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' })}${pod.log}`;
+    const reported = `${execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' })}${pod.log}`;
     const written = await filesIn(pod.data, /^binlog|\.log$|\.err$/);
     for (const { password } of [operator, replication]) {
-      assert.ok(!told.includes(password));
+      assert.ok(!reported.includes(password));
       for (const [name, content] of written) assert.ok(!content.includes(password), name);
     }
     await machine.remove([pod]);
@@ -340,8 +340,8 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await rebuilt;
     await answers(pod);
     const state = async () => {
-      const [told] = await members.report([pod.member], ACCESS, signal);
-      return told?.answered && [told.halfCloned, told.cloning, told.executed !== ''];
+      const [reported] = await members.report([pod.member], ACCESS, signal);
+      return reported?.answered && [reported.halfCloned, reported.cloning, reported.executed !== ''];
     };
     // its GTIDs are still there, although tables are gone
     assert.deepEqual(await state(), [true, false, true]);
@@ -356,16 +356,16 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     const pod = await machine.started(0);
     // the watch may have asked for the first time before the server listened
     const offline = await eventually('it has been looked at', 20, async () => {
-      const told = await probe(pod);
-      return told.stdout.startsWith('OFFLINE') && told;
+      const reported = await probe(pod);
+      return reported.stdout.startsWith('OFFLINE') && reported;
     });
     // a server outside a group lists itself or nobody
     assert.match(offline.stdout, /^OFFLINE -, 0 of [01] unreachable\n$/);
     assert.equal(offline.ready, false);
     await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, signal);
     const online = await eventually('it is ready', 20, async () => {
-      const told = await probe(pod);
-      return told.ready && told;
+      const reported = await probe(pod);
+      return reported.ready && reported;
     });
     assert.equal(online.stdout, 'ONLINE PRIMARY, 0 of 1 unreachable\n');
 
@@ -378,8 +378,8 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
 
     await pod.signal('SIGSTOP');
     const silent = await eventually('a server that hangs is not ready', 20, async () => {
-      const told = await probe(pod);
-      return !told.ready && told;
+      const reported = await probe(pod);
+      return !reported.ready && reported;
     });
     assert.match(silent.stdout, /^(DOWN|last seen)/);
     await pod.signal('SIGCONT');
@@ -463,9 +463,9 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await pause(3_000);
     status = 204;
     await eventually('it is told again', 20, async () => answers.at(-1) === 204);
-    const told = answers.length;
+    const reported = answers.length;
     await pause(12_000);
-    assert.equal(answers.length, told);
+    assert.equal(answers.length, reported);
     server.close();
     server.closeAllConnections();
     await machine.remove([pod]);

@@ -29,9 +29,9 @@ const CLAIM = 16 * 2 ** 20;
 describe('a member', { skip: noMysqld || without('current names of variables', '8.0.26') }, () => {
   let machine: Machine;
   let pod: Pod;
-  let nudges = 0;
+  let notifications = 0;
   const operator = createServer((_, response) => {
-    nudges += 1;
+    notifications += 1;
     response.end();
   });
   before(async () => {
@@ -110,10 +110,10 @@ describe('a member', { skip: noMysqld || without('current names of variables', '
       ],
       ['RESET PERSIST binlog_format', (all) => !all.persisted.binlog_format],
     ] satisfies [string, (all: NonNullable<MemberAnswer['settings']>) => boolean][]) {
-      const [earlier, count] = [(await answer()).agent?.settings, nudges];
+      const [earlier, count] = [(await answer()).agent?.settings, notifications];
       await pod.sql(statement);
       await answer(({ settings, agent }) => settings && holds(settings) && agent?.settings !== earlier);
-      await eventually('the operator is notified', 30, async () => nudges > count);
+      await eventually('the operator is notified', 30, async () => notifications > count);
     }
   });
 

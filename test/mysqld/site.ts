@@ -32,7 +32,7 @@ export class Site implements AsyncDisposable {
 
   static async create(...options: string[]): Promise<Site> {
     const start = new Start('--no-sample', ...options);
-    const kubeconfig = String((await start.told('kubeconfig')).kubeconfig);
+    const kubeconfig = String((await start.reported('kubeconfig')).kubeconfig);
     const send = sender(await kubeconfigCredentials(kubeconfig));
     return new Site(
       start,
@@ -130,7 +130,7 @@ export class Site implements AsyncDisposable {
 
   /** Of the Service. Known once the Mysql has been Ready. */
   async port(name: string): Promise<number> {
-    return Number((await this.#start.told('client', ({ client }) => client === `default/${name}`)).port);
+    return Number((await this.#start.reported('client', ({ client }) => client === `default/${name}`)).port);
   }
 
   /** As root, once; through the Service, or on the member at this port. */

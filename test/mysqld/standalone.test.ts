@@ -44,7 +44,7 @@ describe('a Mysql that is created with one member', { skip: noMysqld || without(
   test('keeps serving and names the table that prevents a group, also across a crash', async () => {
     const namesIt = () =>
       eventually('the table is named', 60, async () =>
-        /keeps serving alone.*shelf/.test(String((await operator.pass(operator.ports())).message)),
+        /keeps serving alone.*shelf/.test(String((await operator.reconcile(operator.ports())).message)),
       );
     operator.apply({}, { size: 2 });
     await namesIt();

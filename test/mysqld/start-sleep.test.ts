@@ -22,8 +22,8 @@ test('an idle Mysql falls asleep, and the first client gets its row', {
   const start = new Start('--file', file);
   try {
     await start.sql('shop', 'CREATE DATABASE app', 'CREATE TABLE app.t SELECT 7 AS id');
-    await start.told('state', ({ state }) => state === 'Asleep');
-    const { port, password } = await start.told('client');
+    await start.reported('state', ({ state }) => state === 'Asleep');
+    const { port, password } = await start.reported('client');
     const login = ['--no-defaults', '-h127.0.0.1', `-P${port}`, '-uroot', `-p${password}`];
     const { stdout } = await promisify(execFile)(INSTALLED?.mysql ?? '', [
       ...login,

@@ -41,7 +41,7 @@ export class Start {
   }
 
   /** The value that the first line with this key has. */
-  told(key: string, isIt: (line: Line) => boolean = () => true): Promise<Line> {
+  reported(key: string, isIt: (line: Line) => boolean = () => true): Promise<Line> {
     return eventually(`a line with ${key}`, 150, async () => {
       assert.equal(this.#child.exitCode, null, 'it has ended');
       return this.lines.find((line) => key in line && isIt(line)) ?? false;
@@ -49,13 +49,13 @@ export class Start {
   }
 
   async sql(mysql: string, ...statements: string[]): Promise<Record<string, unknown>[]> {
-    const { port, password } = await this.told('client', ({ client }) => client === `default/${mysql}`);
+    const { port, password } = await this.reported('client', ({ client }) => client === `default/${mysql}`);
     return eventually('an answer', 90, () => sqlAs('root', String(password), Number(port), statements));
   }
 
   /** Presses a button of the page. */
   async press(button: string): Promise<void> {
-    const { page } = await this.told('page');
+    const { page } = await this.reported('page');
     await eventually(`${button} is possible`, 120, async () => {
       const answer = await fetch(`${page}do/${button}`, { method: 'POST', body: 'default/mysql-sample' });
       return answer.ok;

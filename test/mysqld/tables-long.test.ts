@@ -38,8 +38,8 @@ describe('the comparison of tables', { skip: noMysqld || without('invisible colu
         'DROP TABLE shop.b',
       ];
       await using _ddl = await repeating(primary, ...ddl.flatMap((one) => [one, `DO SLEEP(${seconds})`]));
-      for (let passes = 0; passes < 100; passes++)
-        assert.notEqual((await operator.pass(ports)).state, 'TablesDiffer');
+      for (let reconciles = 0; reconciles < 100; reconciles++)
+        assert.notEqual((await operator.reconcile(ports)).state, 'TablesDiffer');
     }
   });
 

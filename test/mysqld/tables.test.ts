@@ -26,7 +26,7 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
   const rejection = (expected: RegExp, provoke?: () => Promise<void>) =>
     eventually('the condition', 60, async () => {
       await provoke?.();
-      await operator.pass(operator.ports());
+      await operator.reconcile(operator.ports());
       assert.match(conditionOf(operator.status(), 'WritesRejected')?.message ?? 'none', expected);
     });
   const incompatible = (count: number, text: string) =>
@@ -91,7 +91,7 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
     await reader.query('LOCK TABLES shop.copy READ');
     await primary.sql('DROP TABLE shop.copy');
     const digest = await scanned(primary, 'shop', 1);
-    const { state, again } = await operator.pass(operator.ports());
+    const { state, again } = await operator.reconcile(operator.ports());
     assert.deepEqual([state, again], ['Healthy', true]);
     reader.destroy();
     assert.equal(await scanned(secondary, 'shop', 1), digest);

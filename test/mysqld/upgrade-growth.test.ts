@@ -45,7 +45,7 @@ describe(`two members of ${OLD} whose logs are purged become three of ${NEW}`, {
       const healthy = (size: number) =>
         eventually(`${size} members are Healthy`, 240, async () => {
           await startPods();
-          const { again } = await operator.pass(ports);
+          const { again } = await operator.reconcile(ports);
           const ready = conditionOf(operator.status(), 'Ready');
           assert.match(String(ready?.message), new RegExp(`^${size} members are ONLINE`));
           return !again;
@@ -66,11 +66,11 @@ describe(`two members of ${OLD} whose logs are purged become three of ${NEW}`, {
 
       if (isScaled) {
         operator.apply({}, { size: 3, image: OLD });
-        assert.equal((await operator.pass(ports)).state, 'ScalingUp');
+        assert.equal((await operator.reconcile(ports)).state, 'ScalingUp');
       }
       operator.apply({}, { size: 3, image: NEW });
-      await operator.pass(ports);
-      await operator.pass(ports);
+      await operator.reconcile(ports);
+      await operator.reconcile(ports);
       await healthy(3);
       for (const pod of pods) {
         const [row] = await pod.sql('SELECT v, VERSION() AS version FROM app.t');

@@ -7,7 +7,7 @@ import { createConnection } from 'mysql2/promise';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { passwordKey } from '../../src/api/secrets.ts';
 import { newSecret } from '../../src/controller/desired/secret.ts';
-import { wishOf } from '../../src/controller/desired/users.ts';
+import { requestedUsers } from '../../src/controller/desired/users.ts';
 import type { Refused } from '../../src/mysql/members.ts';
 import { eventually } from '../support/eventually.ts';
 import { aMysql } from '../support/settings.ts';
@@ -42,17 +42,19 @@ describe('databases and users of the spec', {
       passwordKey(user),
       Buffer.from(password).toString('base64'),
     ]);
-    const wish = wishOf(
+    const request = requestedUsers(
       mysql,
       { ...secret, data: { ...secret.data, ...Object.fromEntries(own) } },
       () => false,
     );
-    assert.ok(wish);
+    assert.ok(request);
     const members = membersOf(pod);
-    await members.setUsers(pod.member, ACCESS, wish.wanted, signal());
+    await members.setUsers(pod.member, ACCESS, request.wanted, signal());
     return eventually('the order is carried out', 60, async () => {
       const [report] = await members.report([pod.member], ACCESS, signal());
-      return report?.answered === true && report.users?.digest === wish.wanted.digest && report.users.refused;
+      return (
+        report?.answered === true && report.users?.digest === request.wanted.digest && report.users.refused
+      );
     });
   }
 

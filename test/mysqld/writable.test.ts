@@ -129,9 +129,12 @@ describe('writes', { skip, concurrency: 2 }, () => {
     let primary: Pod;
     let secondary: Pod;
     let session: Session;
-    let nudges = 0;
+    let notifications = 0;
     before(async () => {
-      const operator = createServer((_, response) => response.end(String(++nudges))).listen(0, '127.0.0.1');
+      const operator = createServer((_, response) => response.end(String(++notifications))).listen(
+        0,
+        '127.0.0.1',
+      );
       await once(cleanup.use(operator), 'listening');
       const machine = cleanup.use(await Machine.create());
       primary = await machine.prepared(0, `http://127.0.0.1:${(operator.address() as AddressInfo).port}/`);
@@ -150,11 +153,11 @@ describe('writes', { skip, concurrency: 2 }, () => {
       ['GlobalReadLock', 'FLUSH TABLES WITH READ LOCK', 'UNLOCK TABLES'],
     ] as const) {
       test(`are blocked by ${begin}, and the operator is woken at both ends`, async () => {
-        const after = async (statement: string, told: Blocker | 'none') => {
-          const before = nudges;
+        const after = async (statement: string, reported: Blocker | 'none') => {
+          const before = notifications;
           await session.server.query(statement);
-          await published(session, told);
-          await eventually('the operator is woken', 60, async () => nudges > before);
+          await published(session, reported);
+          await eventually('the operator is woken', 60, async () => notifications > before);
         };
         await after(begin, blocker);
         const write = blocker === 'GlobalReadLock' && primary.sql(INSERT);

@@ -30,7 +30,7 @@ function isAllowed(from: string, to: string): boolean {
 
 test('each import is in the table', () => {
   assert.ok(
-    ofSource.some(({ from, to }) => from === 'controller/reconcile.ts' && to === 'controller/pass.ts'),
+    ofSource.some(({ from, to }) => from === 'controller/reconcile.ts' && to === 'controller/result.ts'),
   );
   assert.deepEqual(
     ofSource.filter(({ from, to, isOwn }) => isOwn && !isAllowed(from, to)),

@@ -49,16 +49,16 @@ describe('the kustomization', () => {
 
 describe('the source, the resync and the members', () => {
   test('post to the address where the function is', () => {
-    assert.equal(readConfig({}, undefined).nudgeUrl, address);
+    assert.equal(readConfig({}, undefined).notifyUrl, address);
     assert.equal(
-      readConfig({ K_SERVICE: service.metadata.name }, service.metadata.namespace).nudgeUrl,
+      readConfig({ K_SERVICE: service.metadata.name }, service.metadata.namespace).notifyUrl,
       address,
     );
     const sink = (wanted: string) =>
       resyncContainer.env.find(({ name }: { name: string }) => name === wanted).value;
     assert.deepEqual([sink('K_SINK'), sink('ARCHIVE_SINK')], [address, addressOf(archive)]);
     assert.equal(readConfig({}, undefined).archiveUrl, addressOf(archive));
-    assert.equal(readArchiveConfig({}, undefined).nudgeUrl.href, address);
+    assert.equal(readArchiveConfig({}, undefined).notifyUrl.href, address);
     const { ref } = source.spec.sink;
     assert.deepEqual(
       [ref.kind, ref.name, ref.namespace],
@@ -77,7 +77,7 @@ describe('each function', () => {
       assert.equal(pod.containers[0].ports[0].containerPort, config.port);
       assert.ok(pod.timeoutSeconds * 1_000 > config.drainDeadline);
       assert.ok(pod.timeoutSeconds * 1_000 > config.replyBudget);
-      assert.ok(windowOf(metadata) * 1_000 > 10 * config.lookAgainAfter);
+      assert.ok(windowOf(metadata) * 1_000 > 10 * config.requeueAfter);
     });
 
   test('that archives stays up from one call of a busy primary to the next', () => {

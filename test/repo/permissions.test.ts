@@ -99,7 +99,7 @@ describe('the role of the function', () => {
   test('allows exactly what the function does in the life of a cluster', async () => {
     const { used, client } = aClient();
     const settings = {
-      nudgeUrl: 'http://function/',
+      notifyUrl: 'http://function/',
       archiveUrl: 'http://archive/',
       scripts: {},
       memberRouting: true,
@@ -107,7 +107,7 @@ describe('the role of the function', () => {
     };
     const signal = AbortSignal.timeout(60_000);
     const ports = { cluster: client, members: cluster.members, clock, issue: samePair, settings };
-    const pass = async (name: string) => {
+    const reconcileOnce = async (name: string) => {
       const ref = { namespace: 'default', name };
       const done = await reconcile(ref, { ...ports, ownImage: async () => 'operator:1' }, signal);
       cluster.settle();
@@ -115,7 +115,7 @@ describe('the role of the function', () => {
     };
     const converge = async (name = 'a') => {
       for (;;) {
-        const { state, again } = await pass(name);
+        const { state, again } = await reconcileOnce(name);
         if (state === 'Healthy' && !again) return;
         signal.throwIfAborted();
         await pause(5);
@@ -159,8 +159,8 @@ describe('the role of the function', () => {
     for (const host of ['nobody.default.svc', 'a.default.svc']) {
       const restore = `{ server: { host: ${host}, credentialsSecret: old } }`;
       cluster.applyYaml(mysqlYaml('c', `{ size: 1, image: "mysql:9.0", restore: ${restore} }`));
-      await pass('c');
-      await pass('c');
+      await reconcileOnce('c');
+      await reconcileOnce('c');
     }
     await converge('c');
     assert.deepEqual([...used].sort(), allowed('function-rbac.yaml'));
@@ -177,10 +177,10 @@ describe('the role of the archive function', () => {
   test('allows what a pass reads, and the record', async () => {
     await using bench = await ArchiveBench.create();
     // what the reconcile function sends when it is nudged is not asked here
-    bench.losesNudges = true;
+    bench.losesNotifications = true;
     const { requests } = bench.stage;
     requests.length = 0;
-    await bench.pass();
+    await bench.reconcile();
     await leadsIntoForeignFolder(
       'default',
       { bucket: 'b', prefix: 'prod' },
@@ -221,7 +221,7 @@ describe('the role of the source', () => {
 const page = readFileSync(new URL('../../docs/security.md', import.meta.url), 'utf8');
 
 test('docs/security.md tells every right, and no other', () => {
-  const told = Array.from(
+  const reported = Array.from(
     page.matchAll(/^\| `(mysql-operator[\w-]*)` \| `([\w/]+)`(?: of ([\w.]+))? \| ([\w, ]+) \|/gm),
     ([, role, resource, group = '', verbs = '']) =>
       verbs.split(', ').map((verb) => `${role} ${group}/${resource} ${verb}`),
@@ -236,17 +236,17 @@ test('docs/security.md tells every right, and no other', () => {
   const granted = Object.entries(files).flatMap(([suffix, file]) =>
     allowed(`${file}-rbac.yaml`).map((right) => `mysql-operator${suffix} ${right}`),
   );
-  assert.deepEqual(told.sort(), granted.sort());
+  assert.deepEqual(reported.sort(), granted.sort());
 });
 
 test('docs/security.md tells every port that a pod listens on, and those of the API server, the gateway and the store', () => {
   const [, table = ''] = page.split('\n## Network traffic\n');
-  const told = Array.from(table.matchAll(/^\|[^|]+\|[^|]+\| ([\d, ]+) \|/gm), ([, ports = '']) =>
+  const reported = Array.from(table.matchAll(/^\|[^|]+\|[^|]+\| ([\d, ]+) \|/gm), ([, ports = '']) =>
     ports.split(', ').map(Number),
   ).flat();
   const members =
     podTemplate(aMysql({ metrics: {} }), 'operator:1').spec?.containers.flatMap(({ ports = [] }) => ports) ??
     [];
   const listening = [...members.map(({ containerPort }) => containerPort), PROGRESS_PORT];
-  assert.deepEqual(new Set(told), new Set([...listening, 80, 443]));
+  assert.deepEqual(new Set(reported), new Set([...listening, 80, 443]));
 });

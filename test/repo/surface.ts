@@ -9,10 +9,10 @@ import { ANNOTATION, backupName, LABEL, restoreName, verifyName } from '../../sr
 import { CONDITIONS, EVENTS, STATES } from '../../src/api/reasons.ts';
 import { VERBS } from '../../src/plugin/verbs.ts';
 import { archiveVariables, functionVariables, resyncVariables } from '../../src/runtime/config.ts';
-import { NUDGE, RESYNC } from '../../src/runtime/event/concern.ts';
+import { NOTIFICATION, RESYNC } from '../../src/runtime/event/concern.ts';
 import { VALUES } from '../../src/tools/release/chart.ts';
 import { ROOT } from '../support/run-files.ts';
-import { aSettledStage } from '../support/stage.ts';
+import { aConvergedStage } from '../support/stage.ts';
 
 interface Schema {
   readonly properties?: Readonly<Record<string, Schema>>;
@@ -34,7 +34,7 @@ function flagsOf(script: string): readonly string[] {
 }
 
 export async function surface(): Promise<Readonly<Record<string, readonly string[]>>> {
-  await using stage = await aSettledStage({
+  await using stage = await aConvergedStage({
     size: 1,
     databases: [{ name: 'orders' }],
     users: [{ name: 'app', owner: ['orders'] }],
@@ -51,7 +51,7 @@ export async function surface(): Promise<Readonly<Record<string, readonly string
     'reasons of Events': Object.keys(EVENTS),
     labels: Object.values(LABEL),
     annotations: Object.values(ANNOTATION),
-    'event types': [NUDGE, RESYNC],
+    'event types': [NOTIFICATION, RESYNC],
     'objects of a Mysql': [
       ...stage.objects(),
       `CronJob ${backupName('db')}`,

@@ -9,10 +9,10 @@ import { refKey } from '../../src/api/names.ts';
 import { microTimestamp, timestamp } from '../../src/api/timestamp.ts';
 import type { Log } from '../../src/backup/archiver/log.ts';
 import { Catalogue } from '../../src/backup/repository/catalogue.ts';
+import { fromStored } from '../../src/backup/repository/chunk.ts';
 import type { Key } from '../../src/backup/repository/encryption.ts';
-import type { Piece } from '../../src/backup/repository/index-file.ts';
+import type { Segment } from '../../src/backup/repository/index-file.ts';
 import { newName } from '../../src/backup/repository/names.ts';
-import { fromStored } from '../../src/backup/repository/piece.ts';
 import { chainFrom } from '../../src/backup/restore/chain.ts';
 import { EVERYTHING } from '../../src/backup/restore/cutoff.ts';
 import { logOf } from '../../src/dev/fakes/archive.ts';
@@ -137,12 +137,12 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
   /** What a restore makes of that copy and the log that leads on from it. Fails when something in between is missing. */
   async restored({ executed, data, time }: Copy, key?: Key): Promise<Data> {
     const backup = { gtidExecuted: formatGtidSet(executed), time };
-    const { pieces, end } = chainFrom(backup, { pieces: await this.pieces() }, EVERYTHING);
+    const { segments, end } = chainFrom(backup, { segments: await this.segments() }, EVERYTHING);
     if (end.is === 'gap') assert.ok(end.isKnown, end.why);
     const restored = new Map(data);
     const isThere = (gtid: string) => contains(executed, parseGtidSet(gtid)) || restored.has(gtid);
-    for (const piece of pieces)
-      for (const [gtid, committedAt] of await this.#linesOf(piece, key))
+    for (const segment of segments)
+      for (const [gtid, committedAt] of await this.#linesOf(segment, key))
         if (!isThere(gtid)) restored.set(gtid, committedAt);
     return restored;
   }
@@ -152,9 +152,9 @@ export class ArchiveBench extends ArchiveStage implements AsyncDisposable {
     await this.stage[Symbol.asyncDispose]();
   }
 
-  async #linesOf(piece: Piece, key: Key | undefined): Promise<readonly (readonly [string, number])[]> {
-    const stored = this.store.get(this.log.key(piece), signal());
-    const lines = await text(fromStored(stored, { key: '', ...piece }, key));
+  async #linesOf(segment: Segment, key: Key | undefined): Promise<readonly (readonly [string, number])[]> {
+    const stored = this.store.get(this.log.key(segment), signal());
+    const lines = await text(fromStored(stored, { key: '', ...segment }, key));
     return lines
       .split('\n')
       .filter(Boolean)

@@ -2,13 +2,13 @@
 
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { ANNOTATION, backupName, refKey } from '../../src/api/names.ts';
-import { archive, type Ports } from '../../src/backup/archiver/pass.ts';
-import type { Piece } from '../../src/backup/repository/index-file.ts';
+import { archive, type Ports } from '../../src/backup/archiver/run.ts';
+import type { Segment } from '../../src/backup/repository/index-file.ts';
 import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
-import { type ArchiveRecord, parseRecord } from '../../src/backup/status/record.ts';
+import { type ArchiverStatus, parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import type { Store } from '../../src/backup/store/store.ts';
-import type { Pass } from '../../src/runtime/server/pass.ts';
+import type { ReconcileResult } from '../../src/runtime/server/result.ts';
 import { REF, type Stage, signal } from './stage.ts';
 
 type StoreEnv = Readonly<Record<string, string>>;
@@ -16,9 +16,9 @@ type StoreEnv = Readonly<Record<string, string>>;
 export class ArchiveStage {
   readonly stage: Stage;
   /** Mysqls for which the reconcile function was nudged. */
-  readonly nudged: string[] = [];
+  readonly notified: string[] = [];
   /** No nudge arrives. */
-  losesNudges = false;
+  losesNotifications = false;
   readonly #env: StoreEnv;
   readonly #logs: Pick<Ports, 'members' | 'read'>;
 
@@ -39,7 +39,7 @@ export class ArchiveStage {
       backup: { store: { bucket, endpoint, credentialsSecret: 's3' }, ...backup },
       ...spec,
     });
-    await this.stage.settled();
+    await this.stage.converged();
   }
 
   /** Gives the archive function credentials that the store takes. */
@@ -55,22 +55,22 @@ export class ArchiveStage {
     );
   }
 
-  pass(): Promise<Pass> {
+  reconcile(): Promise<ReconcileResult> {
     const { cluster, clock } = this.stage.ports;
-    const nudge = async () => {
-      this.nudged.push(refKey(REF));
-      if (!this.losesNudges) await this.stage.pass();
+    const notify = async () => {
+      this.notified.push(refKey(REF));
+      if (!this.losesNotifications) await this.stage.reconcile();
       return undefined;
     };
     const env = { STORE_RETRY_SECONDS: '0' };
-    return archive(REF, { cluster, clock, env, nudge, ...this.#logs }, signal());
+    return archive(REF, { cluster, clock, env, notify, ...this.#logs }, signal());
   }
 
-  get record(): ArchiveRecord | undefined {
+  get archiverStatus(): ArchiverStatus | undefined {
     const { api } = this.stage.cluster;
     const cronJob = api.find(api.kindOf('batch/v1', 'CronJob'), REF.namespace, backupName(REF.name));
     const { annotations = {} } = (cronJob?.metadata ?? {}) as { annotations?: Record<string, string> };
-    return parseRecord(annotations[ANNOTATION.archived]);
+    return parseArchiverStatus(annotations[ANNOTATION.archived]);
   }
 
   get store(): Store {
@@ -82,7 +82,7 @@ export class ArchiveStage {
   }
 
   /** All pieces of the history that the record tells of. */
-  pieces(): Promise<readonly Piece[]> {
-    return Array.fromAsync(this.log.pieces(this.record?.history ?? '', new Date(0), signal()));
+  segments(): Promise<readonly Segment[]> {
+    return Array.fromAsync(this.log.segments(this.archiverStatus?.history ?? '', new Date(0), signal()));
   }
 }

@@ -12,9 +12,9 @@ import {
   selectorLabels,
 } from '../../src/api/names.ts';
 import { timestamp } from '../../src/api/timestamp.ts';
-import { type ArchiveRecord, formatRecord } from '../../src/backup/status/record.ts';
+import { type ArchiverStatus, formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { decide } from '../../src/controller/decide/decide.ts';
-import type { Verdict } from '../../src/controller/decide/verdict.ts';
+import type { Decision } from '../../src/controller/decide/decision.ts';
 import { type BuildInput, type Children, owned } from '../../src/controller/desired/owned.ts';
 import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
@@ -36,8 +36,8 @@ export const NOW = new Date('2026-01-02T03:04:05.678Z');
 export const secondsAgo = (seconds: number): string => timestamp(new Date(NOW.getTime() - seconds * 1_000));
 
 /** A history, and the transaction that marks it. */
-export const HISTORY = '019b7cb1-1200-7aaa-8aaa-aaaaaaaaaaaa';
-export const MARK = `${HISTORY}:1`;
+export const TIMELINE = '019b7cb1-1200-7aaa-8aaa-aaaaaaaaaaaa';
+export const MARKER = `${TIMELINE}:1`;
 
 /** Transactions of the group: `gtids('1-10')`. */
 export const gtids = (intervals: string): string => `${GROUP}:${intervals}`;
@@ -93,7 +93,7 @@ export class ClusterBuilder {
   };
   #dueBackup: SeenBackup | undefined;
   #creationTrouble: string | undefined;
-  readonly #givenUp = new Map<number, string>();
+  readonly #declaredLost = new Map<number, string>();
   #claims: { count: number; made: string } | undefined;
 
   constructor(spec: Partial<MysqlSpec>) {
@@ -227,8 +227,10 @@ export class ClusterBuilder {
   }
 
   /** The status tells who was chosen to start the group, and which history that member is to begin; '': none. */
-  bootstrapped(member = 0, executed = '', history = HISTORY): this {
-    return this.status({ bootstrap: { ...record(member, executed), ...(history ? { history } : {}) } });
+  bootstrapped(member = 0, executed = '', timeline = TIMELINE): this {
+    return this.status({
+      bootstrap: { ...record(member, executed), ...(timeline ? { history: timeline } : {}) },
+    });
   }
 
   status(status: MysqlStatus): this {
@@ -270,12 +272,12 @@ export class ClusterBuilder {
   }
 
   /** What the archive function has noted. */
-  archived(record: ArchiveRecord): this {
+  archived(record: ArchiverStatus): this {
     return this.child('backupJob', ({ metadata, ...job }) => ({
       ...job,
       metadata: {
         ...metadata,
-        annotations: { ...metadata.annotations, [ANNOTATION.archived]: formatRecord(record) },
+        annotations: { ...metadata.annotations, [ANNOTATION.archived]: formatArchiverStatus(record) },
       },
     }));
   }
@@ -297,8 +299,8 @@ export class ClusterBuilder {
   }
 
   /** Noted on its volume so many seconds ago. */
-  givenUp(ordinal: number, seconds = 60): this {
-    this.#givenUp.set(ordinal, secondsAgo(seconds));
+  declaredLost(ordinal: number, seconds = 60): this {
+    this.#declaredLost.set(ordinal, secondsAgo(seconds));
     return this;
   }
 
@@ -307,7 +309,7 @@ export class ClusterBuilder {
     const mysql = this.#mysql;
     const replicas = this.#replicas ?? 0;
     const noted = this.#noted === undefined ? {} : { noted: this.#noted };
-    const made = settledChildren({
+    const made = convergedChildren({
       mysql,
       membership: { replicas, ...noted },
       settings,
@@ -338,8 +340,8 @@ export class ClusterBuilder {
           resourceVersion: '2',
           creationTimestamp: claims.made,
           labels: selectorLabels(NAME),
-          annotations: this.#givenUp.has(ordinal)
-            ? { [ANNOTATION.givenUp]: this.#givenUp.get(ordinal) ?? '' }
+          annotations: this.#declaredLost.has(ordinal)
+            ? { [ANNOTATION.givenUp]: this.#declaredLost.get(ordinal) ?? '' }
             : {},
         },
         spec: { resources: { requests: { storage: '10Gi' } } },
@@ -364,9 +366,9 @@ export class ClusterBuilder {
     };
   }
 
-  decide(): { readonly facts: Facts; readonly verdict: Verdict } {
+  decide(): { readonly facts: Facts; readonly decision: Decision } {
     const facts = factsOf(this.observed());
-    return { facts, verdict: decide(facts, settings) };
+    return { facts, decision: decide(facts, settings) };
   }
 
   #draft(ordinal: number): MemberDraft {
@@ -379,9 +381,9 @@ export class ClusterBuilder {
 export const aCluster = (spec: Partial<MysqlSpec> = {}): ClusterBuilder => new ClusterBuilder(spec);
 
 /** What a new Mysql gets, as it stands in the cluster afterwards. */
-function settledChildren(wish: BuildInput): Children {
+function convergedChildren(input: BuildInput): Children {
   const made = owned.map(([child, { kind, change }]) => {
-    const object = change(wish, undefined)?.object;
+    const object = change(input, undefined)?.object;
     if (!object) return [child, undefined];
     const identity = { uid: `${kind}-${object.metadata.name}-uid`, resourceVersion: '3', generation: 1 };
     return [child, { ...object, metadata: { ...object.metadata, ...identity } }];

@@ -1,7 +1,7 @@
 /** Test data: pods of backup Jobs that have ended. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { ANNOTATION, LABEL } from '../../src/api/names.ts';
-import type { Outcome } from '../../src/backup/status/outcome.ts';
+import type { TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import type { Live } from '../../src/kubernetes/cluster.ts';
 import { secondsAgo } from './cluster.ts';
 
@@ -9,7 +9,7 @@ interface Ended {
   readonly job: 'backup' | 'verify' | 'restore';
   /** Seconds ago. */
   readonly ended: number;
-  readonly outcome?: Outcome;
+  readonly outcome?: TerminationMessage;
   readonly message?: string;
   readonly exitCode?: number;
   readonly reason?: string;

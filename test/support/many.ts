@@ -7,7 +7,7 @@ const AT = '2026-01-01T00:00:00Z';
 /** As large as environment, volumes and tolerations of a real pod. */
 const FILLER = { containers: [{ name: 'mysqld', command: ['bash', '-c', 'x'.repeat(2_000)] }] };
 
-export function addSettled(api: Api, count: number): void {
+export function addConverged(api: Api, count: number): void {
   for (let index = 0; index < count; index += 1) addOne(api, `m${index}`);
 }
 

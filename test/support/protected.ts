@@ -1,7 +1,7 @@
 /** A stage whose Mysql has backups, and what clients and the archiver do on it. */
 import assert from 'node:assert/strict';
 import { conditionOf, isArchived, type MysqlSpec } from '../../src/api/mysql.ts';
-import { archive } from '../../src/backup/archiver/pass.ts';
+import { archive } from '../../src/backup/archiver/run.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { primaryOf } from './hands.ts';
 import { aStage, REF, type Stage, signal } from './stage.ts';
@@ -19,21 +19,21 @@ export const write = ({ cluster }: Stage) =>
 /** One run of the archiver. Resolves with whether it has called the reconciler. */
 export async function bringLog({ cluster, ports }: Stage) {
   let isCalled = false;
-  const nudge = async () => {
+  const notify = async () => {
     isCalled = true;
     return undefined;
   };
-  await archive(REF, { ...archiveOn(cluster), cluster: ports.cluster, clock: ports.clock, nudge }, signal());
+  await archive(REF, { ...archiveOn(cluster), cluster: ports.cluster, clock: ports.clock, notify }, signal());
   return isCalled;
 }
 
 /** Reconciles every `step` milliseconds. Resolves with the states on the way. */
 export async function until(stage: Stage, isSo: () => unknown, step = 500) {
   const states = new Set<string>();
-  for (let passes = 0; !isSo(); passes += 1) {
-    assert.ok(passes < 600, JSON.stringify(stage.live('Mysql').status));
+  for (let reconciles = 0; !isSo(); reconciles += 1) {
+    assert.ok(reconciles < 600, JSON.stringify(stage.live('Mysql').status));
     await stage.cluster.jobs.rested();
-    states.add((await stage.pass()).state);
+    states.add((await stage.reconcile()).state);
     stage.advance(step);
   }
   return [...states];
@@ -47,7 +47,7 @@ export async function aProtectedStage(spec: Partial<MysqlSpec>) {
     JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
   );
   stage.apply(spec);
-  await stage.settled();
+  await stage.converged();
   if (isArchived(stage.live('Mysql'))) await bringLog(stage);
   await until(stage, () => condition(stage, 'Protected')?.status === 'True', 2_000);
   return stage;

@@ -10,7 +10,7 @@ import { PAIR } from './pair.ts';
 export interface ScriptedServer extends AsyncDisposable {
   readonly port: number;
   /** All statements, in order. */
-  readonly told: readonly string[];
+  readonly reported: readonly string[];
   /** Who has tried to log in. */
   readonly users: readonly string[];
 }
@@ -25,12 +25,12 @@ export async function scriptedServer(
   pair = PAIR,
 ): Promise<ScriptedServer> {
   const secureContext = createSecureContext({ cert: pair.certificate, key: pair.key });
-  const told: string[] = [];
+  const reported: string[] = [];
   const users: string[] = [];
   const reply = (statement: string): Buffer[] => {
     if (statement === 'SELECT @@version AS version, @@server_uuid AS uuid')
       return table({ version, uuid: SCRIPTED_UUID });
-    told.push(statement);
+    reported.push(statement);
     return statement.startsWith('SELECT ') ? table(answer(statement)) : [OK];
   };
   const sockets = new Set<Socket>();
@@ -64,7 +64,7 @@ export async function scriptedServer(
   await once(server, 'listening');
   return {
     port: (server.address() as AddressInfo).port,
-    told,
+    reported,
     users,
     [Symbol.asyncDispose]: async () => {
       const closed = once(server.close(), 'close');

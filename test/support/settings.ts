@@ -12,7 +12,7 @@ export const aMysql = (spec: Partial<MysqlSpec> = {}): Mysql => ({
 
 /** Every password is different: `password-1`, `password-2`, … or with the values of `next`. */
 export const someSettings = (next: () => unknown = counter()): DesiredSettings => ({
-  nudgeUrl: 'http://operator.system.svc.cluster.local/',
+  notifyUrl: 'http://operator.system.svc.cluster.local/',
   archiveUrl: 'http://operator-archive.system.svc.cluster.local/',
   scripts: { 'run.sh': '#!/bin/bash\n' },
   newPassword: () => `password-${next()}`,

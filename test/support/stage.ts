@@ -5,8 +5,8 @@
 
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/names.ts';
-import type { Pass } from '../../src/controller/pass.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import type { ReconcileResult } from '../../src/controller/result.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
@@ -35,9 +35,9 @@ export interface Stage extends AsyncDisposable {
   /** Moves the time, and lets everything happen that is due by then. */
   advance(milliseconds: number): void;
   /** One pass, and then all that follows from it in the cluster. */
-  pass(): Promise<Pass>;
+  reconcile(): Promise<ReconcileResult>;
   /** Makes passes, half a second apart, until one finds nothing to do; returns that one. */
-  settled(): Promise<Pass>;
+  converged(): Promise<ReconcileResult>;
   server(ordinal: number): Server;
   /** A live object as it is stored. Only assertions read it. */
   // biome-ignore lint/suspicious/noExplicitAny: of any kind
@@ -98,15 +98,15 @@ export async function aStage(): Promise<Stage> {
       now += milliseconds;
       cluster.settle();
     },
-    async pass() {
-      const pass = await reconcile(REF, ports, signal());
+    async reconcile() {
+      const result = await reconcile(REF, ports, signal());
       cluster.settle();
-      return pass;
+      return result;
     },
-    async settled() {
-      for (let passes = 0; passes < 200; passes += 1) {
-        const pass = await stage.pass();
-        if (!pass.again && pass.writes === 0) return pass;
+    async converged() {
+      for (let reconciles = 0; reconciles < 200; reconciles += 1) {
+        const result = await stage.reconcile();
+        if (!result.again && result.writes === 0) return result;
         stage.advance(500);
       }
       throw new Error('it does not settle');
@@ -127,10 +127,10 @@ export async function aStage(): Promise<Stage> {
 export const isWrite = ({ method }: Sent): boolean => method !== 'GET';
 
 /** A stage whose Mysql is settled. The requests until then are not recorded. */
-export async function aSettledStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
+export async function aConvergedStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   const stage = await aStage();
   stage.apply(spec);
-  await stage.settled();
+  await stage.converged();
   stage.requests.length = 0;
   return stage;
 }

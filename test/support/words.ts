@@ -1,21 +1,22 @@
 /** A verdict in few words, so that tests read as what is done: `steps(verdict)` gives `['leave db-1']`. */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Action } from '../../src/controller/actions/action.ts';
-import type { Verdict } from '../../src/controller/decide/verdict.ts';
+import type { Decision } from '../../src/controller/decide/decision.ts';
 
 /** The steps of a verdict beside those that keep objects and labels in shape: `leave db-1`, `delete Pod/db-2`. */
-export const steps = (verdict: Verdict): readonly string[] =>
-  verdict.actions.filter((action) => !isWrite(action)).map(inWords);
+export const steps = (decision: Decision): readonly string[] =>
+  decision.actions.filter((action) => !isWrite(action)).map(inWords);
 
 /** What is written: `apply Service/db`, `relabel db-1`. */
-export const writes = (verdict: Verdict): readonly string[] => verdict.actions.filter(isWrite).map(inWords);
+export const writes = (decision: Decision): readonly string[] =>
+  decision.actions.filter(isWrite).map(inWords);
 
 const isWrite = (action: Action): boolean =>
   ['apply', 'create', 'relabel', 'patchMetadata'].includes(action.do);
 
 /** The StatefulSet as it is written, when it is. */
-export function writtenSet(verdict: Verdict): StatefulSet | undefined {
-  const found = verdict.actions.find((action) => action.do === 'apply' && action.kind === 'StatefulSet');
+export function writtenSet(decision: Decision): StatefulSet | undefined {
+  const found = decision.actions.find((action) => action.do === 'apply' && action.kind === 'StatefulSet');
   return found?.do === 'apply' ? (found.object as StatefulSet) : undefined;
 }
 

@@ -8,16 +8,16 @@ const MINUTE = 60_000;
 
 /** What a chance may bring, `much` of it. */
 const EVENTS = {
-  writes: async (story, much) => story.write(much + 1),
-  pass: (story) => story.pass(),
-  'two functions': async (story, much) => {
+  writes: async (scenario, much) => scenario.write(much + 1),
+  reconcile: (scenario) => scenario.reconcile(),
+  'two functions': async (scenario, much) => {
     let reads = 0;
-    story.bench.onRead = () => {
+    scenario.bench.onRead = () => {
       reads += 1;
-      if (reads === much) story.write(1);
+      if (reads === much) scenario.write(1);
     };
-    await Promise.allSettled([story.pass(), story.pass()]);
-    story.bench.onRead = () => undefined;
+    await Promise.allSettled([scenario.reconcile(), scenario.reconcile()]);
+    scenario.bench.onRead = () => undefined;
   },
   'cut off from the bucket': async ({ bench }, much) => {
     let requests = 0;
@@ -26,7 +26,7 @@ const EVENTS = {
       return requests > much;
     };
     bench.fake.fail(much % 2 === 0 ? 'cut' : 'lost', { when, times: 1 + (much % 3) });
-    await bench.pass().catch(() => undefined);
+    await bench.reconcile().catch(() => undefined);
     bench.fake.heal();
   },
   purge: async ({ bench }, much) => {
@@ -37,18 +37,18 @@ const EVENTS = {
     const server = bench.servers[much % 3];
     if (server?.role === 'SECONDARY') server.lags = !server.lags;
   },
-  'clock set back': async (story, much) => {
-    story.bench.stage.advance(-much * MINUTE);
-    story.write(1);
-    await story.pass();
-    story.bench.stage.advance(much * MINUTE);
+  'clock set back': async (scenario, much) => {
+    scenario.bench.stage.advance(-much * MINUTE);
+    scenario.write(1);
+    await scenario.reconcile();
+    scenario.bench.stage.advance(much * MINUTE);
   },
-  snapshot: async (story) => story.takeSnapshot(),
-  'snapshot put back': async (story) => story.goBack(),
-  backup: (story) => story.backUp(),
-} as const satisfies Record<string, (story: Story, much: number) => Promise<unknown>>;
+  snapshot: async (scenario) => scenario.takeSnapshot(),
+  'snapshot put back': async (scenario) => scenario.goBack(),
+  backup: (scenario) => scenario.backUp(),
+} as const satisfies Record<string, (scenario: Scenario, much: number) => Promise<unknown>>;
 
-class Story {
+class Scenario {
   readonly bench: ArchiveBench;
   /** All that the data ever were. */
   readonly #states = new Set<string>();
@@ -70,8 +70,8 @@ class Story {
     }
   }
 
-  async pass(): Promise<string> {
-    const { state } = await this.bench.pass();
+  async reconcile(): Promise<string> {
+    const { state } = await this.bench.reconcile();
     if (state === 'Archived') this.#isUnnoticed = false;
     return state;
   }
@@ -110,12 +110,12 @@ class Story {
     for (let minute = 0; minute < 3; minute += 1) {
       bench.stage.advance(MINUTE);
       this.write(1);
-      assert.equal(await this.pass(), 'Archived');
+      assert.equal(await this.reconcile(), 'Archived');
       await this.backUp();
     }
     this.write(1);
-    assert.equal(await this.pass(), 'Archived');
-    const { since } = bench.record ?? assert.fail();
+    assert.equal(await this.reconcile(), 'Archived');
+    const { since } = bench.archiverStatus ?? assert.fail();
     for (const backup of this.#backups) {
       const restored = textOf({ data: await bench.restored(backup) });
       if (backup.time >= since) assert.equal(restored, textOf(bench.copy()));
@@ -132,12 +132,12 @@ test('a restore brings back all that the archive promises, and never data that n
   await fc.assert(
     fc.asyncProperty(events, async (all) => {
       await using bench = await ArchiveBench.create();
-      const story = new Story(bench);
+      const scenario = new Scenario(bench);
       for (const [name, much] of all) {
         bench.stage.advance(MINUTE);
-        await EVENTS[name](story, much);
+        await EVENTS[name](scenario, much);
       }
-      await story.assertRestorable();
+      await scenario.assertRestorable();
     }),
     { numRuns: Number(process.env.STORIES ?? 15) },
   );

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serveStore } from '../../dev/fakes/store/index.ts';
-import { UNMARKED } from '../../mysql/history.ts';
+import { UNMARKED } from '../../mysql/timeline.ts';
 import { readStorePolicy } from '../../runtime/config.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
@@ -110,7 +110,7 @@ test('a Mysql neither sees nor prunes the objects of one whose prefix begins lik
   for (const key of keys) await store.put(key, Buffer.of(1), signal);
   const ref = { namespace: 'shop', name: 'db' };
   const [backups, log] = [new Catalogue(store, ref), new LogCatalogue(store, ref)];
-  assert.deepEqual([await backups.runs(signal), await log.histories(signal)], [[], []]);
+  assert.deepEqual([await backups.runs(signal), await log.timelines(signal)], [[], []]);
   await prune(backups, log, '1d', new Date('2100-01-01'), signal);
   await log.prune(new Date('2100-01-01'), signal);
   assert.deepEqual(

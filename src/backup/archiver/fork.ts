@@ -9,7 +9,7 @@ import { Purged } from '../../mysql/binlog/dump.ts';
 import { hasViewChange } from '../../mysql/binlog/events.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import { archivedBy, type Piece } from '../repository/index-file.ts';
+import { archivedBy, type Segment } from '../repository/index-file.ts';
 import type { Log, ReadLog } from './log.ts';
 import type { Sources } from './sources.ts';
 
@@ -23,19 +23,19 @@ const ENOUGH = 4_096;
  * were asked. Throws what keeps all members from telling.
  */
 export async function hasForked(
-  piece: Piece,
+  segment: Segment,
   { known, members }: Sources,
   ask: () => Promise<Sources | undefined>,
   read: ReadLog,
   signal: AbortSignal,
 ): Promise<boolean> {
-  const archived = archivedBy(piece);
+  const archived = archivedBy(segment);
   if (!contains(known, archived)) {
     const now = await ask();
     if (!now) throw new Retryable('the group is no longer available to read the binary log from');
     if (!contains(now.known, archived)) return true;
   }
-  const { end, server } = piece;
+  const { end, server } = segment;
   if (!end || compareVersions(server, SAME_TIMES) < 0) return false;
   // when no member has it in its log any more, nobody can tell, and lost transactions were young ones
   const committedAt = await timeOf(end.gtid, members, read, signal);
@@ -51,9 +51,9 @@ export async function newestOf(
   { members }: Sources,
   read: ReadLog,
   signal: AbortSignal,
-): Promise<Piece['end']> {
+): Promise<Segment['end']> {
   const ends = [...transactions].flatMap(([source, ranges]) => ranges.map(([, last]) => `${source}:${last}`));
-  let newest: Piece['end'];
+  let newest: Segment['end'];
   for (const gtid of ends.slice(-CANDIDATES)) {
     const committedAt = await timeOf(gtid, members, read, signal);
     if (committedAt !== undefined && committedAt > (newest?.committedAt ?? ''))

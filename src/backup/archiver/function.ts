@@ -5,10 +5,10 @@ import { Dump } from '../../mysql/binlog/dump.ts';
 import { placeOf } from '../../mysql/connect.ts';
 import type { Member } from '../../mysql/members.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';
-import { NUDGE } from '../../runtime/event/concern.ts';
+import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';
 import { type RunningServer, startServer } from '../../runtime/server/start.ts';
-import { archive, type Ports } from './pass.ts';
+import { archive, type Ports } from './run.ts';
 
 export interface ArchiveOptions extends Pick<Ports, 'cluster' | 'members' | 'clock' | 'env' | 'open'> {
   readonly config: ArchiveConfig;
@@ -32,19 +32,19 @@ export const readFrom =
 
 export function startArchive({ read = readFrom(), ...options }: ArchiveOptions): Promise<RunningServer> {
   const { config, log, host, clock } = options;
-  const nudge = poster({
-    sink: config.nudgeUrl,
-    type: NUDGE,
+  const notify = poster({
+    sink: config.notifyUrl,
+    type: NOTIFICATION,
     from: 'archive',
     clock,
     tries: 1,
-    patience: 4_000,
+    timeout: 4_000,
   });
   return startServer({
     ...config,
     promise: 'finished',
     log,
     ...(host ? { host } : {}),
-    reconcile: (ref, signal) => archive(ref, { ...options, read, nudge, policy: config.policy }, signal),
+    reconcile: (ref, signal) => archive(ref, { ...options, read, notify, policy: config.policy }, signal),
   });
 }

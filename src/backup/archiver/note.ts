@@ -4,25 +4,25 @@ import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
+import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { outgrownFrom, restoreVolume } from '../status/growth.ts';
-import type { ArchiveRecord } from '../status/record.ts';
 import { unsafeSince } from '../status/unsafe.ts';
 import type { Shipped } from './ship.ts';
 
-const NEVER: ArchiveRecord = { history: '', since: '', last: '', gtids: '', at: '' };
+const NEVER: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
 
 /** `began`, `now`: of the pass. */
-export function recordAfter(
-  { point: { history, since, last, have, unsafe }, isDone }: Shipped,
-  before: ArchiveRecord | undefined,
+export function statusAfter(
+  { point: { history: timeline, since, last, have, unsafe }, isDone }: Shipped,
+  before: ArchiverStatus | undefined,
   began: Date,
   now: Date,
-): ArchiveRecord {
+): ArchiverStatus {
   const at = isDone ? timestamp(began) : (before?.at ?? '');
   const foundAt =
     before?.unsafe && before.unsafe.gtid === unsafe?.gtid ? before.unsafe.foundAt : now.toISOString();
   return {
-    history,
+    history: timeline,
     since,
     last,
     gtids: formatGtidSet(have),
@@ -31,19 +31,19 @@ export function recordAfter(
   };
 }
 
-export function recordOfFailure(
+export function statusOfFailure(
   { message }: Failure,
   isRefused: boolean,
-  before: ArchiveRecord | undefined,
+  before: ArchiverStatus | undefined,
   now: Date,
-): ArchiveRecord {
+): ArchiverStatus {
   const reason = isRefused ? 'StoreRefused' : 'ArchiveFailed';
   const at = before?.failed?.reason === reason ? before.failed.at : timestamp(now);
   return { ...NEVER, ...before, failed: { reason, message, at } };
 }
 
 /** Whether it is worth a write. That everything was brought once more is nothing new. */
-export const isNews = (after: ArchiveRecord, before: ArchiveRecord | undefined): boolean =>
+export const isNews = (after: ArchiverStatus, before: ArchiverStatus | undefined): boolean =>
   JSON.stringify({ ...after, at: '' }) !== JSON.stringify({ ...before, at: '' });
 
 /**
@@ -51,20 +51,21 @@ export const isNews = (after: ArchiveRecord, before: ArchiveRecord | undefined):
  * event may be lost. So is that it has caught up. A failure that may pass by itself is no reason: when it lasts, the watch of the primary tells.
  */
 export const concernsStatus = (
-  after: ArchiveRecord,
-  before: ArchiveRecord | undefined,
-  told: MysqlStatus | undefined,
+  after: ArchiverStatus,
+  before: ArchiverStatus | undefined,
+  reported: MysqlStatus | undefined,
   failure: Failure | undefined,
 ): boolean =>
-  millisOf(after.since) !== millisOf(told?.backup?.continuousSince) ||
-  (told?.backup?.behindSince !== undefined && millisOf(after.at) >= millisOf(told.backup.behindSince)) ||
+  millisOf(after.since) !== millisOf(reported?.backup?.continuousSince) ||
+  (reported?.backup?.behindSince !== undefined &&
+    millisOf(after.at) >= millisOf(reported.backup.behindSince)) ||
   (failure
     ? failure.name === 'Permanent' && before?.failed?.reason !== after.failed?.reason
     : before?.failed !== undefined);
 
 /** The same for a missing backup, and a log that has grown too large. It is told until the status shows the answer. */
-export function concernsRestore(record: ArchiveRecord, mysql: Mysql, now: Date): boolean {
-  const { recovery, missingBackup } = record;
+export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
+  const { recovery, missingBackup } = archiverStatus;
   const isProtected = conditionOf(mysql.status, 'Protected')?.status === 'True';
   if (!recovery) return isProtected && missingBackup !== undefined;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
@@ -73,14 +74,14 @@ export function concernsRestore(record: ArchiveRecord, mysql: Mysql, now: Date):
 
 /** Whether the status has yet to show that the last backup lacks an unsafe transaction. Any other trouble hides it, so then it is told only once. */
 export function concernsBackup(
-  after: ArchiveRecord,
-  before: ArchiveRecord | undefined,
-  told: MysqlStatus | undefined,
+  after: ArchiverStatus,
+  before: ArchiverStatus | undefined,
+  reported: MysqlStatus | undefined,
 ): boolean {
-  const good = told?.backup?.lastSuccessfulBackup;
+  const good = reported?.backup?.lastSuccessfulBackup;
   const unsafe = good && unsafeSince(good, after);
   return (
     unsafe !== undefined &&
-    (unsafe.gtid !== before?.unsafe?.gtid || conditionOf(told, 'Protected')?.status === 'True')
+    (unsafe.gtid !== before?.unsafe?.gtid || conditionOf(reported, 'Protected')?.status === 'True')
   );
 }

@@ -3,9 +3,9 @@
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
-import { historyOf } from '../../mysql/history.ts';
+import { timelineOf } from '../../mysql/timeline.ts';
 import type { Catalogue } from '../repository/catalogue.ts';
-import { archivedBy, type Piece } from '../repository/index-file.ts';
+import { archivedBy, type Segment } from '../repository/index-file.ts';
 import type { LogCatalogue } from '../repository/log-catalogue.ts';
 import { begunAt } from '../repository/log-names.ts';
 import { hasForked } from './fork.ts';
@@ -21,7 +21,7 @@ export interface Point {
   /** The last commit that is archived. */
   readonly last: string;
   /** The last archived transaction of this line that is unsafe to replay. */
-  readonly unsafe?: Piece['unsafe'];
+  readonly unsafe?: Segment['unsafe'];
   /** Name of the newest piece in the folder. */
   readonly newest: string | undefined;
   /** A line begins here: nothing of it is in the bucket yet. */
@@ -50,27 +50,27 @@ export async function* pointsIn(
 ): AsyncGenerator<Point> {
   const { executed, common } = sources;
   const now = clock();
-  const history = historyOf(executed);
-  const piece = await log.newest(history, around, signal);
-  const isLost = piece !== undefined && (await hasForked(piece, sources, ask, read, signal));
-  const fresh = { history, newest: piece?.name, isNew: true };
-  if (piece && !isLost)
+  const timeline = timelineOf(executed);
+  const segment = await log.newest(timeline, around, signal);
+  const isLost = segment !== undefined && (await hasForked(segment, sources, ask, read, signal));
+  const fresh = { history: timeline, newest: segment?.name, isNew: true };
+  if (segment && !isLost)
     yield {
       ...fresh,
-      since: piece.since,
-      have: archivedBy(piece),
-      last: piece.last,
-      unsafe: piece.unsafe,
+      since: segment.since,
+      have: archivedBy(segment),
+      last: segment.last,
+      unsafe: segment.unsafe,
       isNew: false,
     };
-  const backup = await newestBackup(backups, history, signal);
+  const backup = await newestBackup(backups, timeline, signal);
   if (backup && !isLost && contains(executed, backup.have))
     yield { ...fresh, since: timestamp(backup.time), have: backup.have, last: timestamp(backup.time) };
   // later than all that is there, also when the clock has gone back: no earlier backup may seem to lead on from here
   const latest = Math.max(
     now.getTime(),
     backup?.time.getTime() ?? 0,
-    ...(piece ? [begunAt(piece.name), Date.parse(piece.since)] : []),
+    ...(segment ? [begunAt(segment.name), Date.parse(segment.since)] : []),
   );
   const since = timestamp(new Date(latest + BACKUP_AHEAD));
   yield { ...fresh, since, have: common, last: since };
@@ -83,13 +83,13 @@ const BACKUP_AHEAD = 1_999;
 const NEWEST_RUNS = 2_000;
 
 /** Undefined when there is none of this history. */
-async function newestBackup(backups: Catalogue, history: string, signal: AbortSignal) {
+async function newestBackup(backups: Catalogue, timeline: string, signal: AbortSignal) {
   const run = (await backups.runs(signal, NEWEST_RUNS)).findLast(({ complete }) => complete);
   if (!run) return undefined;
   try {
     const { gtidExecuted, time } = await backups.manifestOf(run, signal);
     const have = parseGtidSet(gtidExecuted);
-    return historyOf(have) === history ? { have, time: new Date(time) } : undefined;
+    return timelineOf(have) === timeline ? { have, time: new Date(time) } : undefined;
   } catch (error) {
     // a damaged backup is of no use to anybody
     if (error instanceof Permanent || error instanceof SyntaxError) return undefined;

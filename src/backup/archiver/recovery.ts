@@ -2,12 +2,12 @@
 import { Permanent } from '../../errors.ts';
 import type { Catalogue } from '../repository/catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import type { ArchiveRecord } from '../status/record.ts';
+import type { ArchiverStatus } from '../status/archiver-status.ts';
 import { StoreError } from '../store/store.ts';
 import type { Known } from './points.ts';
 import type { Shipped } from './ship.ts';
 
-export type Restorable = Pick<ArchiveRecord, 'recovery' | 'missingBackup'>;
+export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
 
 /** Indexes that are read to begin the count: a day of steady writes. Only a backup of an earlier release can have more behind it. */
 const MOST_COUNTED = 2_000;
@@ -29,10 +29,10 @@ export async function recoveryAfter(
     if (!manifest) return { missingBackup: backup };
     if (counted) return counted;
     const { server, dataBytes, time } = manifest;
-    let [logBytes, pieces] = [0, 0];
-    for await (const { rawBytes, last } of log.pieces(point.history, new Date(time), signal)) {
+    let [logBytes, segments] = [0, 0];
+    for await (const { rawBytes, last } of log.segments(point.history, new Date(time), signal)) {
       if (Date.parse(last) >= Date.parse(time)) logBytes += rawBytes;
-      if (++pieces === MOST_COUNTED) break;
+      if (++segments === MOST_COUNTED) break;
     }
     return { recovery: { backup, server: server.slice(0, 100), dataBytes, logBytes } };
   } catch (error) {

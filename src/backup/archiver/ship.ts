@@ -5,10 +5,10 @@ import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
+import { Meter, toStored } from '../repository/chunk.ts';
 import type { Key } from '../repository/encryption.ts';
-import type { Piece } from '../repository/index-file.ts';
-import { newPieceName } from '../repository/log-names.ts';
-import { Meter, toStored } from '../repository/piece.ts';
+import type { Segment } from '../repository/index-file.ts';
+import { newSegmentName } from '../repository/log-names.ts';
 import type { Store } from '../store/store.ts';
 import { newestOf } from './fork.ts';
 import type { Log } from './log.ts';
@@ -29,13 +29,13 @@ export interface Shipped {
   readonly point: Point;
   /** All that the group had executed is in the bucket. */
   readonly isDone: boolean;
-  readonly pieces: number;
+  readonly segments: number;
   /** Of those, uncompressed. */
   readonly bytes: number;
 }
 
 /** Bytes of log in one piece: as much as a member keeps in one file, which it reads from its start each time. A transaction is never cut. */
-const PIECE = 128 * 1024 * 1024;
+const SEGMENT = 128 * 1024 * 1024;
 /** Milliseconds after which no new piece is begun: other clusters want their turn. */
 const TURN = 30_000;
 
@@ -63,18 +63,18 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
   const end = clock().getTime() + TURN;
   const failures: Error[] = [];
   let point = start;
-  let pieces = 0;
+  let segments = 0;
   let bytes = 0;
   const isDone = () => !point.isNew && contains(point.have, sources.executed);
   for (const source of sources.members) {
     // one that lags has nothing new
     const hasNews = () => point.isNew || !contains(point.have, source.executed);
     try {
-      for (let isEnd = false; !isEnd && !isDone() && hasNews(); pieces += 1) {
-        if (clock().getTime() > end) return { point, isDone: false, pieces, bytes };
-        const piece = await shipPiece(point, source, shipment, signal);
-        ({ point, isEnd } = piece);
-        bytes += piece.bytes;
+      for (let isEnd = false; !isEnd && !isDone() && hasNews(); segments += 1) {
+        if (clock().getTime() > end) return { point, isDone: false, segments, bytes };
+        const segment = await shipSegment(point, source, shipment, signal);
+        ({ point, isEnd } = segment);
+        bytes += segment.bytes;
       }
     } catch (error) {
       signal.throwIfAborted();
@@ -82,7 +82,7 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
       // another member may do better
       failures.push(error);
     }
-    if (isDone()) return { point, isDone: true, pieces, bytes };
+    if (isDone()) return { point, isDone: true, segments, bytes };
   }
   const worst = failures.find((error) => !(error instanceof Purged));
   if (worst) throw worst;
@@ -90,20 +90,20 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
   throw new Retryable('the members that have the newest transactions have deleted logs before them');
 }
 
-async function shipPiece(
+async function shipSegment(
   point: Point,
   { member, version }: Source,
   { cluster, log, store, key, sources, read, clock }: Shipment,
   signal: AbortSignal,
 ): Promise<{ readonly point: Point; readonly isEnd: boolean; readonly bytes: number }> {
-  const { history, since, have } = point;
-  const name = newPieceName(clock(), point.newest);
+  const { history: timeline, since, have } = point;
+  const name = newSegmentName(clock(), point.newest);
   const encryption = key && { encryption: { key: key.fingerprint } };
-  const source = read(member, have, PIECE, signal);
+  const source = read(member, have, SEGMENT, signal);
   const content = point.isNew ? source.chunks() : withNews(source, member.name);
   const meter = new Meter();
   await store.upload(
-    log.key({ history, name, ...encryption }),
+    log.key({ history: timeline, name, ...encryption }),
     meter.through(toStored(content, key)),
     signal,
   );
@@ -114,11 +114,11 @@ async function shipPiece(
   const end = own
     ? { gtid: own.gtid, committedAt: microTimestamp(own.committedAt) }
     : await newestOf(have, sources, read, signal);
-  const piece: Piece = {
+  const segment: Segment = {
     format: 1,
     name,
     cluster: refKey(cluster),
-    history,
+    history: timeline,
     server: server || version,
     before: formatGtidSet(have),
     added: formatGtidSet(added),
@@ -131,8 +131,13 @@ async function shipPiece(
     ...meter.result(),
     ...encryption,
   };
-  await log.complete(piece, signal);
-  const next = { have: union(have, added), last: later(point.last, piece.last), newest: name, isNew: false };
+  await log.complete(segment, signal);
+  const next = {
+    have: union(have, added),
+    last: later(point.last, segment.last),
+    newest: name,
+    isNew: false,
+  };
   return { point: { ...point, ...next, unsafe }, isEnd, bytes };
 }
 

@@ -8,16 +8,16 @@ import { ANNOTATION, backupName } from '../../api/names.ts';
 
 test('the bucket keeps the last one through later segments and a lost record, without the name of its table', async () => {
   await using bench = await ArchiveBench.create();
-  await bench.pass();
+  await bench.reconcile();
   bench.convert();
   const gtid = bench.convert();
-  await bench.pass();
-  const { unsafe } = bench.record ?? assert.fail();
+  await bench.reconcile();
+  const { unsafe } = bench.archiverStatus ?? assert.fail();
   assert.equal(unsafe?.gtid, gtid);
   bench.stage.advance(60_000);
   bench.write();
-  await bench.pass();
-  assert.deepEqual(bench.record?.unsafe, unsafe);
+  await bench.reconcile();
+  assert.deepEqual(bench.archiverStatus?.unsafe, unsafe);
 
   const annotations = { [ANNOTATION.archived]: null };
   editObject(
@@ -27,21 +27,21 @@ test('the bucket keeps the last one through later segments and a lost record, wi
     { ...REF, name: backupName(REF.name) },
     { metadata: { annotations } },
   );
-  assert.equal(bench.record, undefined);
-  await bench.pass();
-  assert.equal((await bench.pieces()).at(-1)?.unsafe?.gtid, gtid);
-  assert.match(JSON.stringify(bench.record), new RegExp(`"gtid":"${gtid}"`));
-  assert.doesNotMatch(JSON.stringify(await bench.pieces()), /app\.t/);
+  assert.equal(bench.archiverStatus, undefined);
+  await bench.reconcile();
+  assert.equal((await bench.segments()).at(-1)?.unsafe?.gtid, gtid);
+  assert.match(JSON.stringify(bench.archiverStatus), new RegExp(`"gtid":"${gtid}"`));
+  assert.doesNotMatch(JSON.stringify(await bench.segments()), /app\.t/);
 });
 
 test('it is forgotten when the volumes go back to before it: no backup could ever have it', async () => {
   await using bench = await ArchiveBench.create();
-  await bench.pass();
+  await bench.reconcile();
   const snapshot = bench.copy();
   bench.convert();
-  await bench.pass();
-  assert.ok(bench.record?.unsafe);
+  await bench.reconcile();
+  assert.ok(bench.archiverStatus?.unsafe);
   bench.goBack(snapshot);
-  assert.equal((await bench.pass()).state, 'Archived');
-  assert.equal(bench.record?.unsafe, undefined);
+  assert.equal((await bench.reconcile()).state, 'Archived');
+  assert.equal(bench.archiverStatus?.unsafe, undefined);
 });

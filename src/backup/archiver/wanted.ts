@@ -13,7 +13,7 @@ import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { accessOf } from '../../mysql/access.ts';
 import type { Access, Member } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
-import { type ArchiveRecord, recordOn } from '../status/record.ts';
+import { type ArchiverStatus, archiverStatusOn } from '../status/archiver-status.ts';
 
 export interface Wanted {
   readonly mysql: Mysql;
@@ -25,7 +25,7 @@ export interface Wanted {
   /** It bears the record. Undefined: the operator has not made it yet. */
   readonly cronJob: Live<CronJob> | undefined;
   /** Undefined: no pass has ended yet. */
-  readonly record: ArchiveRecord | undefined;
+  readonly archiverStatus: ArchiverStatus | undefined;
 }
 
 /** Undefined when nobody wants the log: there is no such Mysql, it is being deleted, or it has no continuous backups. */
@@ -50,6 +50,6 @@ export async function readWanted(
     access: accessOf(secret, tls),
     members: own.flatMap((pod) => memberOf(mysql, pod) ?? []),
     cronJob,
-    record: recordOn(cronJob),
+    archiverStatus: archiverStatusOn(cronJob),
   };
 }

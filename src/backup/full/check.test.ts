@@ -25,7 +25,7 @@ describe('the check before a backup', () => {
     await using _ = bench;
     await check(job());
     assert.equal(bench.read('job/donors'), `db-0:${server.port}\n`);
-    assert.deepEqual(await bench.fake.shelf.names(), []);
+    assert.deepEqual(await bench.fake.storage.names(), []);
   });
 
   test('fails when no member serves, with what each one says', async () => {
@@ -79,7 +79,7 @@ describe('the check before a backup', () => {
     bench.write('keys/passphrase', 'under another name');
     await refused({}, /spec\.backup\.encryptionSecret names is missing, or has no value for "key"/);
     await refused({ BACKUP_KEYS: bench.path('none'), DONORS: '' }, /DONORS is not set/);
-    assert.deepEqual(server.told, []);
+    assert.deepEqual(server.reported, []);
   });
 
   test('takes a store that lets nobody delete', async () => {

@@ -40,15 +40,15 @@ async function tryStore({ settings: { cluster, place }, store, say, signal }: Jo
 }
 
 async function findDonors({ settings, say, signal }: Job): Promise<Choice> {
-  const { donors: names, patience } = settings;
+  const { donors: names, timeout } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
-  const end = performance.now() + patience * 1_000;
+  const end = performance.now() + timeout * 1_000;
   for (let said = ''; ; ) {
     const choice = chooseDonors(await askMembers(names, settings, signal));
     const { donors, wait, busy } = choice;
     if (!wait) return choice;
     if (performance.now() > end && !busy) {
-      if (donors.length === 0) throw new Retryable(`${wait}, and waiting for ${patience} s did not help`);
+      if (donors.length === 0) throw new Retryable(`${wait}, and waiting for ${timeout} s did not help`);
       say(`not waiting any longer: ${wait}`);
       return choice;
     }

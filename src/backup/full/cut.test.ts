@@ -10,11 +10,11 @@ test('pieces are as long as they may be, and together they are the stream, whate
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 20 }),
       fc.integer({ min: 1, max: 50 }),
       async (chunks, size) => {
-        const pieces: Buffer[] = [];
-        for await (const piece of cut(from(chunks), size)) pieces.push(await buffer(piece));
-        assert.deepEqual(Buffer.concat(pieces), Buffer.concat(chunks));
-        assert.ok(pieces.slice(0, -1).every((piece) => piece.length === size));
-        assert.ok((pieces.at(-1)?.length ?? 1) > 0 && (pieces.at(-1)?.length ?? 1) <= size);
+        const parts: Buffer[] = [];
+        for await (const chunk of cut(from(chunks), size)) parts.push(await buffer(chunk));
+        assert.deepEqual(Buffer.concat(parts), Buffer.concat(chunks));
+        assert.ok(parts.slice(0, -1).every((chunk) => chunk.length === size));
+        assert.ok((parts.at(-1)?.length ?? 1) > 0 && (parts.at(-1)?.length ?? 1) <= size);
       },
     ),
   );
@@ -29,8 +29,8 @@ test('whoever stops in the middle ends the stream', async () => {
       ended = true;
     }
   }
-  for await (const piece of cut(endless(), 10)) {
-    assert.equal(String(await buffer(piece)), 'moremoremo');
+  for await (const chunk of cut(endless(), 10)) {
+    assert.equal(String(await buffer(chunk)), 'moremoremo');
     break;
   }
   assert.ok(ended);

@@ -15,7 +15,7 @@ export async function* cut(
     }
     return true;
   };
-  async function* piece(): AsyncGenerator<Uint8Array> {
+  async function* chunk(): AsyncGenerator<Uint8Array> {
     for (let room = size; room > 0 && (await more()); ) {
       const part = (rest ?? EMPTY).subarray(0, room);
       rest = rest?.subarray(part.length);
@@ -24,7 +24,7 @@ export async function* cut(
     }
   }
   try {
-    while (await more()) yield piece();
+    while (await more()) yield chunk();
   } finally {
     await chunks.return?.();
   }

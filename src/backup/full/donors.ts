@@ -1,5 +1,5 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
-import { newestHistory } from '../../mysql/group.ts';
+import { newestTimeline } from '../../mysql/group.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 import type { ReplaySettings } from '../../mysql/replay-settings.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
@@ -44,8 +44,8 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
     return state === 'ONLINE' && agreeing.length * 2 > peers.length;
   });
   // members that were given up may have kept a group, on the timeline before
-  const current = newestHistory(quorate.map(({ answer }) => answer));
-  const online = quorate.filter(({ answer }) => newestHistory([answer]) === current);
+  const current = newestTimeline(quorate.map(({ answer }) => answer));
+  const online = quorate.filter(({ answer }) => newestTimeline([answer]) === current);
   if (online.length === 0)
     return { donors: [], wait: `no member is ONLINE in a group with quorum (${said(replies)})` };
 
@@ -63,7 +63,7 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   const donors = free
     .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
     .map(({ donor }) => donor);
-  const ahead = members.find(({ answer }) => newestHistory([answer]) > current);
+  const ahead = members.find(({ answer }) => newestTimeline([answer]) > current);
   if (ahead)
     return {
       donors,

@@ -7,27 +7,27 @@ import { type Facts, factOf, fixedIn, readFacts } from '../job/facts.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { duration, Progress, size } from '../job/progress.ts';
 import { Catalogue } from '../repository/catalogue.ts';
+import { Meter, toStored } from '../repository/chunk.ts';
 import { lengthOf } from '../repository/data-directory.ts';
 import { encryptingKey } from '../repository/encryption.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
-import type { Manifest, StoredPiece } from '../repository/manifest.ts';
-import { newName, pieceName } from '../repository/names.ts';
-import { Meter, toStored } from '../repository/piece.ts';
+import type { Manifest, StoredChunk } from '../repository/manifest.ts';
+import { chunkName, newName } from '../repository/names.ts';
 import { type Pruned, prune } from '../repository/prune.ts';
 import { tarOf } from '../repository/tar.ts';
 import { readBack } from '../restore/read-back.ts';
-import type { Outcome } from '../status/outcome.ts';
+import type { TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
 import { cut } from './cut.ts';
 
 /** Bytes of the tar stream in one object. */
-const PIECE = 1 << 30;
+const CHUNK_SIZE = 1 << 30;
 /** Milliseconds for removing what a run that failed has uploaded. */
 const CLEAN_UP = 30_000;
 /** Characters of a GTID set that `formatOutcome` never has to cut. */
 const LONGEST_SET = 2_048;
 
-export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
+export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<TerminationMessage> {
   const { settings, store, clock, say, signal } = job;
   const facts = await readFacts(join(settings.volume, SHARED.facts));
   const recorded = await recordedOn(settings.volume);
@@ -36,7 +36,7 @@ export async function upload(job: Job, pieceSize = PIECE): Promise<Outcome> {
   const name = newName(started);
   let manifest: Manifest;
   try {
-    const data = await uploadData(job, catalogue, name, pieceSize);
+    const data = await uploadData(job, catalogue, name, chunkSize);
     manifest = {
       format: 1,
       name,
@@ -97,17 +97,17 @@ async function uploadData(
   { settings, store, say, signal }: Job,
   catalogue: Catalogue,
   name: string,
-  pieceSize: number,
+  chunkSize: number,
 ): Promise<Uploaded> {
   const key = encryptingKey(settings.keys);
   const data = join(settings.volume, SHARED.copy);
   const { bytes: dataBytes, inTar } = await lengthOf(data);
   using progress = new Progress(inTar, say);
-  const objects: StoredPiece[] = [];
-  for await (const piece of cut(progress.through(tarOf(data)), pieceSize)) {
-    const object = pieceName(objects.length + 1, key !== undefined);
+  const objects: StoredChunk[] = [];
+  for await (const chunk of cut(progress.through(tarOf(data)), chunkSize)) {
+    const object = chunkName(objects.length + 1, key !== undefined);
     const meter = new Meter();
-    await store.upload(catalogue.key(name, object), meter.through(toStored(piece, key)), signal);
+    await store.upload(catalogue.key(name, object), meter.through(toStored(chunk, key)), signal);
     objects.push({ key: object, ...meter.result() });
   }
   const bytes = objects.reduce((sum, object) => sum + object.bytes, 0);

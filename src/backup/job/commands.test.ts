@@ -5,16 +5,16 @@ import { Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { BackupBench, FACTS } from '../../../test/support/backup-job.ts';
-import { aPiece, HISTORY } from '../../../test/support/log-piece.ts';
+import { aSegment, TIMELINE } from '../../../test/support/log-segment.ts';
 import { upload } from '../full/upload.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { fetchBackup } from '../restore/fetch.ts';
-import type { Outcome } from '../status/outcome.ts';
+import type { TerminationMessage } from '../status/termination-message.ts';
 
 /** Small pieces, so that a small backup has several. */
-const PIECE = 100_000;
+const CHUNK_SIZE = 100_000;
 const TABLE = randomBytes(250_000).toString('hex');
 
 async function benchWithData(): Promise<BackupBench> {
@@ -36,12 +36,12 @@ async function backups(bench: BackupBench): Promise<readonly Manifest[]> {
 async function backupOf(bench: BackupBench, day: string, env: Env = {}): Promise<BackupOutcome> {
   bench.tell({ STARTED: `${day}T03:00:00Z`, TIME: `${day}T03:00:41Z` });
   bench.now = new Date(`${day}T03:01:01Z`);
-  const outcome = await upload(bench.job(env), PIECE);
+  const outcome = await upload(bench.job(env), CHUNK_SIZE);
   assert.ok('backup' in outcome);
   return outcome;
 }
 type Env = Readonly<Record<string, string>>;
-type BackupOutcome = Extract<Outcome, { backup: unknown }>;
+type BackupOutcome = Extract<TerminationMessage, { backup: unknown }>;
 
 const days = (manifests: readonly Manifest[]) => manifests.map(({ time }) => time.slice(0, 10));
 
@@ -118,17 +118,17 @@ describe('a backup', () => {
 
   test('whose run ends at any request leaves nothing that passes for a backup, and no good one is lost', async () => {
     await using bench = await benchWithData();
-    const { shelf } = bench.fake;
-    bench.write('copy/shop/orders.ibd', TABLE.slice(0, 2 * PIECE));
+    const { storage } = bench.fake;
+    bench.write('copy/shop/orders.ibd', TABLE.slice(0, 2 * CHUNK_SIZE));
     for (const day of ['2026-12-12', '2026-12-13']) await backupOf(bench, day);
     const before = new Map<string, Buffer>();
-    for (const name of await shelf.names()) before.set(name, await buffer(shelf.read(name)));
+    for (const name of await storage.names()) before.set(name, await buffer(storage.read(name)));
 
     // From the nth request on the store hears nothing more, as from a killed process. The nth itself may still be carried out
     for (const fault of ['cut', 'lost'] as const) {
       for (let last = 1, ended = false; !ended; last += 1) {
-        for (const name of await shelf.names()) await shelf.remove(name);
-        for (const [name, content] of before) await shelf.write(name, Readable.from([content]));
+        for (const name of await storage.names()) await storage.remove(name);
+        for (const [name, content] of before) await storage.write(name, Readable.from([content]));
         let number = 0;
         const counts = () => {
           number += 1;
@@ -162,7 +162,7 @@ describe('a backup', () => {
         return number >= last;
       };
       bench.fake.fail('silent', { when, times: Number.POSITIVE_INFINITY });
-      await assert.rejects(upload(bench.job({}, ending.signal), PIECE), /ended by a signal/);
+      await assert.rejects(upload(bench.job({}, ending.signal), CHUNK_SIZE), /ended by a signal/);
       bench.fake.heal();
       assert.deepEqual(await backups(bench), []);
     }
@@ -180,7 +180,7 @@ describe('old backups', () => {
     assert.deepEqual(days(await backups(bench)), ['2026-12-13', '2026-12-14', '2026-12-15']);
     assert.equal(first, '2026-12-13T03:00:41Z');
     assert.equal(warning, undefined);
-    const names = await bench.fake.shelf.names();
+    const names = await bench.fake.storage.names();
     assert.deepEqual(
       names.filter((name) => !/202612(13|14|15)T/.test(name)),
       [],
@@ -191,17 +191,17 @@ describe('old backups', () => {
     await using bench = await benchWithData();
     const { store, settings, signal } = bench.job();
     const log = new LogCatalogue(store, settings.cluster);
-    const pieces = ['20261210T025900000Z-ab12', '20261210T030000000Z-ab12', '20261213T000000000Z-ab12'];
-    for (const name of pieces) {
-      await store.put(log.key(aPiece({ name })), Buffer.of(1), signal);
-      await log.complete(aPiece({ name }), signal);
+    const segments = ['20261210T025900000Z-ab12', '20261210T030000000Z-ab12', '20261213T000000000Z-ab12'];
+    for (const name of segments) {
+      await store.put(log.key(aSegment({ name })), Buffer.of(1), signal);
+      await log.complete(aSegment({ name }), signal);
     }
     const left = async () =>
-      (await Array.fromAsync(log.pieces(HISTORY, new Date(0), signal))).map(({ name }) => name);
+      (await Array.fromAsync(log.segments(TIMELINE, new Date(0), signal))).map(({ name }) => name);
     for (const day of ['10', '11', '12']) await backupOf(bench, `2026-12-${day}`);
-    assert.deepEqual(await left(), pieces);
+    assert.deepEqual(await left(), segments);
     await backupOf(bench, '2026-12-13', { KEEP: '2d' });
-    assert.deepEqual(await left(), pieces.slice(1));
+    assert.deepEqual(await left(), segments.slice(1));
   });
 
   test('stay without a policy, or when the store refuses to delete them, which is a warning', async () => {
@@ -225,17 +225,20 @@ describe('old backups', () => {
       /InsufficientStorage.*Make room in the store/,
     );
     assert.deepEqual(days(await backups(bench)), ['2026-12-11']);
-    assert.ok((await bench.fake.shelf.names()).every((name) => name.includes('/20261211T')));
+    assert.ok((await bench.fake.storage.names()).every((name) => name.includes('/20261211T')));
   });
 
   test('that are damaged do not count, and nobody deletes them', async () => {
     await using bench = await benchWithData();
     await backupOf(bench, '2026-12-10');
     const { backup } = await backupOf(bench, '2026-12-11');
-    await bench.fake.shelf.remove(`shop/db/backups/${backup.name}/data-00001.tar.zst`);
+    await bench.fake.storage.remove(`shop/db/backups/${backup.name}/data-00001.tar.zst`);
     const { warning } = await backupOf(bench, '2026-12-17', { KEEP: '1d' });
     assert.match(warning ?? '', new RegExp(`^an old backup stays: backup ${backup.name} is damaged`));
-    assert.equal((await bench.fake.shelf.names()).filter((name) => name.endsWith('manifest.json')).length, 3);
+    assert.equal(
+      (await bench.fake.storage.names()).filter((name) => name.endsWith('manifest.json')).length,
+      3,
+    );
   });
 });
 
@@ -246,8 +249,8 @@ test('what a killed run has left is removed when it is a day old', async () => {
   const run = async (hours: number) => {
     // the store has a clock of its own
     bench.now = new Date(Date.now() + hours * 3_600_000);
-    await upload(bench.job(), PIECE);
-    return bench.fake.shelf.names();
+    await upload(bench.job(), CHUNK_SIZE);
+    return bench.fake.storage.names();
   };
   await store.put(left, Buffer.from('half'), signal);
   // a killed process removes no parts either
@@ -351,7 +354,7 @@ describe('a restore', () => {
       /is damaged, in data-00002\.tar\.zst: .*spec\.restore\.backup$/,
     );
     await assert.rejects(fetchBackup(bench.job({ ADOPT: 'verify' })), /\. Make a new one$/);
-    await bench.fake.shelf.remove(key);
+    await bench.fake.storage.remove(key);
     await assert.rejects(
       fetchBackup(bench.job()),
       /is damaged: its objects have \d+ bytes together, not \d+/,

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { parseOutcome } from '../status/outcome.ts';
+import { parseTerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
-import { failureOf, formatOutcome } from './failure.ts';
+import { failureOf, formatTerminationMessage } from './failure.ts';
 
 test('only a store that refuses is blamed: somebody must change its settings', () => {
   const reasonOf = (error: unknown) => failureOf(error, 'BackupFailed').failed.reason;
@@ -17,9 +17,9 @@ test('an outcome fits into a termination message, however long its words are', (
   const words = fc.string({ unit: 'binary', maxLength: 10_000, size: 'max' });
   fc.assert(
     fc.property(words, (message) => {
-      const text = formatOutcome(failureOf(message, 'RestoreFailed'));
+      const text = formatTerminationMessage(failureOf(message, 'RestoreFailed'));
       assert.ok(Buffer.byteLength(text) <= 4_096);
-      const outcome = parseOutcome(text);
+      const outcome = parseTerminationMessage(text);
       assert.ok(outcome && 'failed' in outcome);
       assert.ok(outcome.failed.message === message || outcome.failed.message.endsWith('…'));
     }),

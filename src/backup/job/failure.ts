@@ -1,9 +1,9 @@
 /** How a run ended, in the form in which Kubernetes keeps it. */
 import { Permanent, Retryable } from '../../errors.ts';
-import type { FailureReason, Outcome } from '../status/outcome.ts';
+import type { FailureReason, TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
 
-type Failed = Extract<Outcome, { failed: unknown }>;
+type Failed = Extract<TerminationMessage, { failed: unknown }>;
 
 /** Kubernetes cuts longer messages. */
 const MOST_BYTES = 4_096;
@@ -19,7 +19,7 @@ export function failureOf(error: unknown, otherwise: FailureReason): Failed {
 }
 
 /** Still valid JSON when a message is too long. */
-export function formatOutcome(outcome: Outcome): string {
+export function formatTerminationMessage(outcome: TerminationMessage): string {
   for (let most = MOST_BYTES; ; most = Math.floor(most / 2)) {
     const text = JSON.stringify(outcome, (_key, value: unknown) =>
       typeof value === 'string' && value.length > most ? `${value.slice(0, most)}…` : value,

@@ -36,7 +36,7 @@ export interface Settings {
   readonly trust: string;
   readonly keys: string;
   /** Seconds that a backup waits for members. */
-  readonly patience: number;
+  readonly timeout: number;
   /** Where `fetch` tells its progress. */
   readonly progress: { readonly port: number; readonly host: string | undefined };
 }
@@ -74,7 +74,7 @@ export function readSettings(env: Environment): Settings {
     credentials: env.CREDENTIALS || '/etc/mysql-credentials',
     trust: env.TRUST || '/etc/mysql-trust',
     keys: env.BACKUP_KEYS || '/etc/backup-keys',
-    patience: number('PATIENCE_SECONDS', 600),
+    timeout: number('PATIENCE_SECONDS', 600),
     progress: { host: env.PROGRESS_HOST || undefined, port: number('PROGRESS_PORT', PROGRESS_PORT) },
   };
 }

@@ -1,21 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aPiece } from '../../../test/support/log-piece.ts';
-import { formatIndex, type Piece, parseIndex } from './index-file.ts';
+import { aSegment } from '../../../test/support/log-segment.ts';
+import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 
-const PIECE = aPiece({
+const SEGMENT = aSegment({
   end: { gtid: '3e11fa47-71ca-11e1-9e33-c80aa9429562:5', committedAt: '2026-12-18T05:21:59.000001Z' },
   encryption: { key: '0123456789abcdef' },
 });
-const { name } = PIECE;
+const { name } = SEGMENT;
 
 test('an index is read as it was written', () => {
-  for (const piece of [PIECE, aPiece({ added: '' })])
-    assert.deepEqual(parseIndex(name, formatIndex(piece)), piece);
+  for (const segment of [SEGMENT, aSegment({ added: '' })])
+    assert.deepEqual(parseIndex(name, formatIndex(segment)), segment);
 });
 
 test('a damaged index is an error that names the field', () => {
-  const wrong: Readonly<Partial<Record<keyof Piece, unknown>>> = {
+  const wrong: Readonly<Partial<Record<keyof Segment, unknown>>> = {
     format: 0,
     cluster: '',
     history: '../backups',
@@ -33,8 +33,8 @@ test('a damaged index is an error that names the field', () => {
   };
   for (const [field, value] of Object.entries(wrong))
     assert.throws(
-      () => parseIndex(name, JSON.stringify({ ...PIECE, [field]: value })),
+      () => parseIndex(name, JSON.stringify({ ...SEGMENT, [field]: value })),
       new RegExp(`^Permanent: the index of binlog segment ${name} is damaged: its field "${field}"`),
     );
-  assert.throws(() => parseIndex('another', formatIndex(PIECE)), /belongs to another binlog segment/);
+  assert.throws(() => parseIndex('another', formatIndex(SEGMENT)), /belongs to another binlog segment/);
 });

@@ -19,12 +19,12 @@ import {
   parserOf,
 } from './document.ts';
 
-export interface Piece {
+export interface Segment {
   readonly format: 1;
   readonly name: string;
   /** `namespace/name`. */
   readonly cluster: string;
-  /** The UUID that marks this line of data (src/mysql/history.ts). */
+  /** The UUID that marks this line of data (src/mysql/timeline.ts). */
   readonly history: string;
   /** Version of the server that gave the log. */
   readonly server: string;
@@ -60,10 +60,10 @@ export interface Piece {
 }
 
 /** What is in the bucket with this piece, or older than its line. */
-export const archivedBy = ({ before, added }: Pick<Piece, 'before' | 'added'>): GtidSet =>
+export const archivedBy = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
   union(parseGtidSet(before), parseGtidSet(added));
 
-export const formatIndex = (piece: Piece): string => `${JSON.stringify(piece, undefined, 2)}\n`;
+export const formatIndex = (segment: Segment): string => `${JSON.stringify(segment, undefined, 2)}\n`;
 
 const isMoment: Check = (value) => typeof value === 'string' && microsOf(value) !== undefined;
 const isSet: Check = (value) => typeof value === 'string' && isGtidSet(value);
@@ -73,7 +73,7 @@ const isUnsafe: Check = (value) =>
   value === undefined || (isEnd(value) && isRecord(value) && isFilled(value.kind));
 
 /** Called with the name of the piece beside which the text lies. Throws Permanent. */
-export const parseIndex = parserOf<Piece>('index', 'binlog segment', {
+export const parseIndex = parserOf<Segment>('index', 'binlog segment', {
   cluster: isFilled,
   history: matches(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),
   server: isVersion,

@@ -44,13 +44,16 @@ test('a Job sees any number of backups, and the archiver keeps only the newest',
 
 test('a store that always lists from the start is not asked for ever', async () => {
   const log = new LogCatalogue(listing([`a/${nameAt(at)}.json`]), CLUSTER);
-  await assert.rejects(log.histories(signal), /more than 10000 timelines/);
+  await assert.rejects(log.timelines(signal), /more than 10000 timelines/);
   await assert.rejects(log.prune(new Date(0), signal), /more than 10000 timelines/);
 });
 
 test('a pruning that reaches its limit leaves no index without its piece', async () => {
-  const pieces = Array.from({ length: 60_010 }, (_, index) => `a/${100_000 + index}`);
-  const names = ['a/0.binlog.zst', ...pieces.flatMap((piece) => [`${piece}.binlog.zst`, `${piece}.json`])];
+  const segments = Array.from({ length: 60_010 }, (_, index) => `a/${100_000 + index}`);
+  const names = [
+    'a/0.binlog.zst',
+    ...segments.flatMap((segment) => [`${segment}.binlog.zst`, `${segment}.json`]),
+  ];
   const deleted: string[] = [];
   const store: Store = { ...listing(names), delete: async (key) => void deleted.push(key) };
   await new LogCatalogue(store, CLUSTER).prune(at, signal);

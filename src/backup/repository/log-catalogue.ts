@@ -2,7 +2,7 @@
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { ahead } from './ahead.ts';
-import { formatIndex, type Piece, parseIndex } from './index-file.ts';
+import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 import { INDEX, logFolderOf, nameAt } from './log-names.ts';
 import { readDocument } from './read-document.ts';
 
@@ -11,7 +11,7 @@ const AT_ONCE = 16;
 const HOUR = 3_600_000;
 /** Enough for GTID sets of 4,000 servers. */
 const MOST_INDEX_BYTES = 256 * 1024;
-const MOST_HISTORIES = 10_000;
+const MOST_TIMELINES = 10_000;
 /** Keys that one pruning holds in memory: about a month of log. The next one takes the rest. */
 const MOST_PRUNED = 120_000;
 
@@ -25,38 +25,38 @@ export class LogCatalogue {
     this.#folder = logFolderOf(cluster);
   }
 
-  key({ history, name, encryption }: Pick<Piece, 'history' | 'name' | 'encryption'>): string {
-    return `${this.#folder}${history}/${name}.binlog.zst${encryption ? '.enc' : ''}`;
+  key({ history: timeline, name, encryption }: Pick<Segment, 'history' | 'name' | 'encryption'>): string {
+    return `${this.#folder}${timeline}/${name}.binlog.zst${encryption ? '.enc' : ''}`;
   }
 
   /**
    * The piece that was written last. `around`: when that was, as far as anybody knows. A good guess makes it one list request, a bad one a list of the
    * whole history. Throws Permanent, too, when the index is damaged.
    */
-  async newest(history: string, around: Date, signal: AbortSignal): Promise<Piece | undefined> {
+  async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
     for (const from of [new Date(around.getTime() - HOUR), new Date(0)]) {
       let last: string | undefined;
-      for await (const name of this.#names(history, from, signal)) last = name;
-      if (last) return this.#read(history, last, signal);
+      for await (const name of this.#names(timeline, from, signal)) last = name;
+      if (last) return this.#read(timeline, last, signal);
     }
     return undefined;
   }
 
   /** The pieces that were begun at `from` or later, in the order of their names. Throws Permanent, too, when an index is damaged. */
-  pieces(history: string, from: Date, signal: AbortSignal): AsyncIterable<Piece> {
-    return ahead(this.#names(history, from, signal), AT_ONCE, (name) => this.#read(history, name, signal));
+  segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
+    return ahead(this.#names(timeline, from, signal), AT_ONCE, (name) => this.#read(timeline, name, signal));
   }
 
   /** All histories with a log, in their order. */
-  async histories(signal: AbortSignal): Promise<readonly string[]> {
+  async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
     for (let after: string | undefined = ''; after !== undefined; ) {
       const list = this.#behind(after, found.length, signal);
       after = undefined;
       for await (const { key } of list) {
-        const [history = ''] = key.slice(this.#folder.length).split('/');
-        found.push(history);
-        after = `${this.#folder}${history}/~`;
+        const [timeline = ''] = key.slice(this.#folder.length).split('/');
+        found.push(timeline);
+        after = `${this.#folder}${timeline}/~`;
         break;
       }
     }
@@ -64,8 +64,12 @@ export class LogCatalogue {
   }
 
   /** Makes a piece of what was uploaded under its key. */
-  async complete(piece: Piece, signal: AbortSignal): Promise<void> {
-    await this.#store.put(this.#index(piece.history, piece.name), Buffer.from(formatIndex(piece)), signal);
+  async complete(segment: Segment, signal: AbortSignal): Promise<void> {
+    await this.#store.put(
+      this.#index(segment.history, segment.name),
+      Buffer.from(formatIndex(segment)),
+      signal,
+    );
   }
 
   /**
@@ -92,14 +96,14 @@ export class LogCatalogue {
       skipped += 1;
       after = undefined;
       for await (const { key } of list) {
-        const [history = '', name = ''] = key.slice(this.#folder.length).split('/');
+        const [timeline = '', name = ''] = key.slice(this.#folder.length).split('/');
         if (isIndex(key)) newest = stemOf(key);
         if (name < limit) {
           // an index must not outlive its piece, which is listed just before it
           const isIndexOfLast = old.length === MOST_PRUNED && stemOf(key) === stemOf(old.at(-1) ?? '');
           if (old.length < MOST_PRUNED || isIndexOfLast) old.push(key);
         } else if (isIndex(key)) {
-          after = `${this.#folder}${history}/~`;
+          after = `${this.#folder}${timeline}/~`;
           break;
         }
       }
@@ -108,16 +112,16 @@ export class LogCatalogue {
   }
 
   /** The objects behind so many histories. A store that ignores `after` would give the first one for ever. */
-  #behind(after: string, histories: number, signal: AbortSignal): AsyncIterable<StoredObject> {
-    if (histories <= MOST_HISTORIES) return this.#list(this.#folder, signal, after);
+  #behind(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
+    if (timelines <= MOST_TIMELINES) return this.#list(this.#folder, signal, after);
     throw new StoreError(
       'refused',
-      `the store lists more than ${MOST_HISTORIES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
+      `the store lists more than ${MOST_TIMELINES} timelines in ${this.#folder}: move old ones elsewhere, after which their backups restore no later point in time`,
     );
   }
 
-  async *#names(history: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
-    const folder = `${this.#folder}${history}/`;
+  async *#names(timeline: string, from: Date, signal: AbortSignal): AsyncGenerator<string> {
+    const folder = `${this.#folder}${timeline}/`;
     for await (const { key } of this.#list(folder, signal, folder + nameAt(from))) {
       if (isIndex(key)) yield key.slice(folder.length, -INDEX.length);
     }
@@ -130,14 +134,14 @@ export class LogCatalogue {
     }
   }
 
-  #index(history: string, name: string): string {
-    return `${this.#folder}${history}/${name}${INDEX}`;
+  #index(timeline: string, name: string): string {
+    return `${this.#folder}${timeline}/${name}${INDEX}`;
   }
 
-  async #read(history: string, name: string, signal: AbortSignal): Promise<Piece> {
+  async #read(timeline: string, name: string, signal: AbortSignal): Promise<Segment> {
     return parseIndex(
       name,
-      await readDocument(this.#store, this.#index(history, name), MOST_INDEX_BYTES, signal),
+      await readDocument(this.#store, this.#index(timeline, name), MOST_INDEX_BYTES, signal),
     );
   }
 }

@@ -14,7 +14,7 @@ export const nameAt = (moment: Date): string => moment.toISOString().replace(/[-
  * For example 20261218T052200123Z-ab12: when it was begun, and four letters, as two functions may begin one in the same millisecond. It sorts behind
  * `newest`, the newest piece that is there, also when the clock has gone back since.
  */
-export function newPieceName(now: Date, newest: string | undefined): string {
+export function newSegmentName(now: Date, newest: string | undefined): string {
   const earliest = newest === undefined ? 0 : begunAt(newest) + 1;
   return `${nameAt(new Date(Math.max(now.getTime(), earliest)))}-${randomBytes(2).toString('hex')}`;
 }

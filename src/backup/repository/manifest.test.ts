@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
 import { formatManifest, type Manifest, parseManifest } from './manifest.ts';
-import { newName, pieceName, startOf } from './names.ts';
+import { chunkName, newName, startOf } from './names.ts';
 
 const MANIFEST: Manifest = {
   format: 1,
@@ -70,6 +70,6 @@ test('the name of a backup tells when it was started, and names sort by it', () 
 });
 
 test('pieces sort by their number', () => {
-  assert.equal(pieceName(1, false), 'data-00001.tar.zst');
-  assert.ok(pieceName(9, true) < pieceName(10, true));
+  assert.equal(chunkName(1, false), 'data-00001.tar.zst');
+  assert.ok(chunkName(9, true) < chunkName(10, true));
 });

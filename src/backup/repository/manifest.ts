@@ -14,7 +14,7 @@ import {
   parserOf,
 } from './document.ts';
 
-export interface StoredPiece {
+export interface StoredChunk {
   /** Name of the object in the backup's folder. */
   readonly key: string;
   /** Length and hash of the object as it is stored: compressed, and encrypted when there is a key. */
@@ -45,14 +45,14 @@ export interface Manifest {
   /** The fingerprint of the key. Absent: not encrypted. */
   readonly encryption?: { readonly key: string };
   /** The pieces of one tar stream, in their order. */
-  readonly objects: readonly StoredPiece[];
+  readonly objects: readonly StoredChunk[];
 }
 
 export const formatManifest = (manifest: Manifest): string => `${JSON.stringify(manifest, undefined, 2)}\n`;
 
 /** Without a slash: a manifest must not lead to objects of another backup. */
 const isKey = matches(/^[\w-][\w.-]*$/);
-const isPiece: Check = (value) =>
+const isChunk: Check = (value) =>
   isRecord(value) && isKey(value.key) && isLength(value.bytes) && isHash(value.sha256);
 
 const isTexts: Check = (value) => isRecord(value) && Object.values(value).every(isText);
@@ -84,5 +84,5 @@ export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
   dataBytes: isLength,
   bytes: isLength,
   encryption: isEncryption,
-  objects: (value) => Array.isArray(value) && value.length > 0 && value.every(isPiece),
+  objects: (value) => Array.isArray(value) && value.length > 0 && value.every(isChunk),
 });

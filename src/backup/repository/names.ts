@@ -20,5 +20,5 @@ export function startOf(name: string): Date | undefined {
 }
 
 /** The object with one piece of the data, counted from 1. */
-export const pieceName = (number: number, encrypted: boolean): string =>
+export const chunkName = (number: number, encrypted: boolean): string =>
   `data-${String(number).padStart(5, '0')}.tar.zst${encrypted ? '.enc' : ''}`;

@@ -5,11 +5,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
-import { aPiece } from '../../../test/support/log-piece.ts';
+import { aSegment } from '../../../test/support/log-segment.ts';
 import fc from '../../../test/support/property.ts';
 import { microTimestamp } from '../../api/timestamp.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 import { type Chain, chainFrom } from './chain.ts';
 import { type Cutoff, Selection } from './cutoff.ts';
 
@@ -26,7 +26,7 @@ interface Commit {
   /** When it asked the group, by the true time. Whatever was committed before, it may rest on. */
   readonly asked: number;
   /** The same by the clock of its primary. */
-  readonly told: number;
+  readonly reported: number;
   /** When the primary had written it to its log. Its client hears of it after that. */
   readonly logged: number;
 }
@@ -39,14 +39,14 @@ const logOf = (commits: readonly Commit[], isPrimary: boolean, moment: number): 
 const LAG = 0.7;
 
 const endOf = (log: readonly Commit[]) => {
-  const { number, told } = log.at(-1) ?? assert.fail();
-  return { gtid: `${SOURCE}:${number}`, committedAt: at(told) };
+  const { number, reported } = log.at(-1) ?? assert.fail();
+  return { gtid: `${SOURCE}:${number}`, committedAt: at(reported) };
 };
 
 interface World {
   readonly commits: readonly Commit[];
   /** Some may be missing. */
-  readonly pieces: readonly Piece[];
+  readonly segments: readonly Segment[];
   /** The transactions in each piece, in their order. */
   readonly logs: ReadonlyMap<string, readonly Commit[]>;
   readonly base: { readonly gtidExecuted: string; readonly time: string };
@@ -89,12 +89,12 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
           now += (pause + 1) / 1_000;
           const agreed = now + wait / 1_000;
           const ahead = skews.findLast(([from]) => from <= index)?.[1] ?? 0;
-          return { asked: now, agreed, told: now + ahead, logged: agreed + (write + 1) / 1_000 };
+          return { asked: now, agreed, reported: now + ahead, logged: agreed + (write + 1) / 1_000 };
         })
         .toSorted((a, b) => a.agreed - b.agreed)
         .map((commit, index) => ({ ...commit, number: index + 1 }));
 
-      const all: Piece[] = [];
+      const all: Segment[] = [];
       const logs = new Map<string, readonly Commit[]>();
       now = 0;
       for (const { after, isPrimary, most, late } of passes) {
@@ -106,10 +106,10 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
           .slice(0, most + 1);
         if (log.length === 0) continue;
         const name = String(all.length).padStart(3, '0');
-        const times = log.map(({ told }) => told);
+        const times = log.map(({ reported }) => reported);
         logs.set(name, log);
         all.push(
-          aPiece({
+          aSegment({
             name,
             before: formatGtidSet(have),
             added: formatGtidSet(setOf(log.map(({ number }) => number))),
@@ -120,12 +120,12 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
           }),
         );
       }
-      const pieces = all.filter((_, index) => (passes[index]?.luck ?? 0) >= lost);
+      const segments = all.filter((_, index) => (passes[index]?.luck ?? 0) >= lost);
       const made = Math.ceil(backup.at / 1_000) + 1;
       const copied = logOf(commits, backup.isPrimary, backup.at / 1_000).map(({ number }) => number);
       return {
         commits,
-        pieces,
+        segments,
         logs,
         made,
         base: { gtidExecuted: formatGtidSet(setOf(copied)), time: at(made) },
@@ -140,15 +140,15 @@ interface Restored {
 }
 
 /** What `backup fetch` does. */
-function restored({ base, pieces, logs, commits }: World, cutoff: Cutoff): Restored {
-  const chain = chainFrom(base, { pieces }, cutoff);
+function restored({ base, segments, logs, commits }: World, cutoff: Cutoff): Restored {
+  const chain = chainFrom(base, { segments }, cutoff);
   const selection = new Selection(parseGtidSet(base.gtidExecuted), cutoff);
   let there = parseGtidSet(base.gtidExecuted);
-  for (const { name, before, added } of chain.pieces) {
+  for (const { name, before, added } of chain.segments) {
     assert.ok(contains(there, parseGtidSet(before)), `piece ${name} needs more`);
     there = union(there, parseGtidSet(added));
-    for (const { number, told } of logs.get(name) ?? [])
-      selection.takes({ source: SOURCE, number, committedAt: micros(told), origin: 1 });
+    for (const { number, reported } of logs.get(name) ?? [])
+      selection.takes({ source: SOURCE, number, committedAt: micros(reported), origin: 1 });
   }
   const data = union(parseGtidSet(base.gtidExecuted), selection.taken);
   return { chain, selection, commits: commits.filter(({ number }) => contains(data, setOf([number]))) };
@@ -169,7 +169,7 @@ function assertAsOf(world: World, there: readonly Commit[], moment: number): voi
     [],
   );
   assert.deepEqual(
-    there.filter(({ told }) => told > moment),
+    there.filter(({ reported }) => reported > moment),
     [],
   );
 }
@@ -223,7 +223,7 @@ describe('a restore to a moment', () => {
       fc.property(worlds({ skews: skewed, lost: 0 }), (world) => {
         const { chain, commits } = restored(world, { until: Number.POSITIVE_INFINITY });
         assert.equal(chain.end.is, 'last');
-        const archived = union(...world.pieces.map(({ added }) => parseGtidSet(added)));
+        const archived = union(...world.segments.map(({ added }) => parseGtidSet(added)));
         assert.ok(contains(setOf(commits.map(({ number }) => number)), archived));
       }),
       options,
@@ -252,28 +252,28 @@ test('a restore to before a transaction has all that was acknowledged when it be
 describe('the log of a backup', () => {
   const base = { gtidExecuted: `${SOURCE}:1-9`, time: at(100) };
   /** A piece with transactions that were committed within the last ten seconds. */
-  const piece = (name: string, since: number, now: number, before: string, added: string): Piece => {
+  const segment = (name: string, since: number, now: number, before: string, added: string): Segment => {
     const sets = { before: `${SOURCE}:${before}`, added: added && `${SOURCE}:${added}` };
-    return aPiece({ name, since: at(since), first: at(now - 10), last: at(now), ...sets });
+    return aSegment({ name, since: at(since), first: at(now - 10), last: at(now), ...sets });
   };
-  const chosen = (pieces: readonly Piece[], until: number) => {
-    const chain = chainFrom(base, { pieces }, { until: micros(until) });
-    return [chain.pieces.map(({ name }) => name).join(), chain.end.is];
+  const chosen = (segments: readonly Segment[], until: number) => {
+    const chain = chainFrom(base, { segments }, { until: micros(until) });
+    return [chain.segments.map(({ name }) => name).join(), chain.end.is];
   };
 
   test('is that of its own time: the volumes went back to an earlier state, and other transactions got the same GTIDs', () => {
-    const before = [piece('1', 0, 60, '1-5', '6-9'), piece('2', 0, 90, '1-9', '10-12')];
+    const before = [segment('1', 0, 60, '1-5', '6-9'), segment('2', 0, 90, '1-9', '10-12')];
     const after = [
-      piece('3', 95, 95, '1-7', ''),
-      piece('4', 95, 130, '1-7', '8-11'),
-      piece('5', 95, 160, '1-11', '12-15'),
+      segment('3', 95, 95, '1-7', ''),
+      segment('4', 95, 130, '1-7', '8-11'),
+      segment('5', 95, 160, '1-11', '12-15'),
     ];
     assert.deepEqual(chosen([...before, ...after], 150), ['4,5', 'cut']);
   });
 
   test('ends where the archive has begun anew after it', () => {
-    const own = [piece('1', 0, 130, '1-9', '10-12')];
-    const anew = [piece('2', 140, 140, '1-12', ''), piece('3', 140, 170, '1-12', '13')];
+    const own = [segment('1', 0, 130, '1-9', '10-12')];
+    const anew = [segment('2', 140, 140, '1-12', ''), segment('3', 140, 170, '1-12', '13')];
     assert.deepEqual(chosen([...own, ...anew], 125), ['1', 'cut']);
     assert.deepEqual(chosen([...own, ...anew], 135), ['1', 'gap']);
     assert.deepEqual(chosen([...own, ...anew], 165), ['1', 'gap']);
@@ -281,37 +281,42 @@ describe('the log of a backup', () => {
 
   test('is the one that goes on when two functions have begun one at the same time', () => {
     const first = [
-      piece('1', 50, 50, '1-8', ''),
-      piece('3', 50, 130, '1-8', '9-12'),
-      piece('4', 50, 160, '1-12', '13-15'),
+      segment('1', 50, 50, '1-8', ''),
+      segment('3', 50, 130, '1-8', '9-12'),
+      segment('4', 50, 160, '1-12', '13-15'),
     ];
-    const second = [piece('2', 51, 51, '1-8', '')];
+    const second = [segment('2', 51, 51, '1-8', '')];
     const all = [...first, ...second].toSorted((a, b) => (a.name < b.name ? -1 : 1));
     assert.deepEqual(chosen(all, 150), ['3,4', 'cut']);
   });
 
   test('leads as far as it is wanted, also when the clock was a day ahead shortly before the backup', () => {
     const day = 86_400;
-    const wrong = { ...piece('1', 0, 95, '1-7', '8'), last: at(day) };
+    const wrong = { ...segment('1', 0, 95, '1-7', '8'), last: at(day) };
     const end = { gtid: `${SOURCE}:10`, committedAt: at(110) };
-    const both = { ...piece('2', 0, 110, '1-8', '9-10'), last: at(day), end };
-    const pieces = [wrong, both, piece('3', 0, 1_000, '1-10', '11'), piece('4', 0, 9_000, '1-11', '12')];
-    assert.deepEqual(chosen(pieces, 8_000), ['2,3,4', 'cut']);
-    assert.deepEqual(chosen(pieces, 10_000), ['2,3,4', 'last']);
+    const both = { ...segment('2', 0, 110, '1-8', '9-10'), last: at(day), end };
+    const segments = [
+      wrong,
+      both,
+      segment('3', 0, 1_000, '1-10', '11'),
+      segment('4', 0, 9_000, '1-11', '12'),
+    ];
+    assert.deepEqual(chosen(segments, 8_000), ['2,3,4', 'cut']);
+    assert.deepEqual(chosen(segments, 10_000), ['2,3,4', 'last']);
     assert.deepEqual(chosen([wrong], 105), ['', 'late']);
   });
 
   test('goes on over a damaged piece when another function has archived the same', () => {
-    const pieces = [
-      piece('1', 0, 130, '1-9', '10-12'),
-      piece('2', 0, 131, '1-9', '10-13'),
-      piece('3', 0, 160, '1-12', '13-15'),
+    const segments = [
+      segment('1', 0, 130, '1-9', '10-12'),
+      segment('2', 0, 131, '1-9', '10-13'),
+      segment('3', 0, 160, '1-12', '13-15'),
     ];
     const unusable = new Map([['1', { message: 'it is damaged' }]]);
-    const follow = (found: readonly Piece[]) =>
-      chainFrom(base, { pieces: found, unusable }, { until: micros(150) });
-    assert.deepEqual(follow(pieces).pieces, pieces.slice(1));
-    const { end } = follow(pieces.toSpliced(1, 1));
+    const follow = (found: readonly Segment[]) =>
+      chainFrom(base, { segments: found, unusable }, { until: micros(150) });
+    assert.deepEqual(follow(segments).segments, segments.slice(1));
+    const { end } = follow(segments.toSpliced(1, 1));
     assert.deepEqual(end, { is: 'gap', why: 'it is damaged', isKnown: false });
   });
 });

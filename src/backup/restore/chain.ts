@@ -5,13 +5,13 @@
 
 import { microsOf } from '../../api/timestamp.ts';
 import { contains, type GtidSet, parseGtidSet, sameGtids, subtract, union } from '../../mysql/gtid.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { type Cutoff, isAmong, isCutIn, mayBeLate } from './cutoff.ts';
 
 export interface Chain {
   /** In the order in which they are to be replayed. */
-  readonly pieces: readonly Piece[];
+  readonly segments: readonly Segment[];
   /** The transactions of the backup and of all pieces. */
   readonly have: GtidSet;
   /** Nothing is missing before this moment, in microseconds since 1970. Undefined: no log goes on where the backup ends. */
@@ -30,14 +30,14 @@ export type End =
   | { readonly is: 'late' };
 
 interface Link {
-  readonly piece: Piece;
+  readonly segment: Segment;
   readonly before: GtidSet;
   readonly added: GtidSet;
 }
 
 export interface Found {
   /** In the order of their names. */
-  readonly pieces: readonly Piece[];
+  readonly segments: readonly Segment[];
   /** Why nobody can tell what comes after them. */
   readonly broken?: string | undefined;
   /** Why some of them cannot be used, by their names. */
@@ -46,51 +46,51 @@ export interface Found {
 
 export function chainFrom(
   { gtidExecuted, time }: Pick<Manifest, 'gtidExecuted' | 'time'>,
-  { pieces: found, broken, unusable }: Found,
+  { segments: found, broken, unusable }: Found,
   cutoff: Cutoff,
 ): Chain {
-  const pieces: Piece[] = [];
+  const segments: Segment[] = [];
   const base = parseGtidSet(gtidExecuted);
   let have = base;
   let reached: number | undefined;
   let apart: readonly Link[] = [];
   const joining = () =>
-    apart.find(({ piece, before }) => !unusable?.has(piece.name) && contains(have, before));
-  for (const piece of lineFor(time, found)) {
-    apart = [...apart, { piece, before: parseGtidSet(piece.before), added: parseGtidSet(piece.added) }];
+    apart.find(({ segment, before }) => !unusable?.has(segment.name) && contains(have, before));
+  for (const segment of chainFor(time, found)) {
+    apart = [...apart, { segment, before: parseGtidSet(segment.before), added: parseGtidSet(segment.added) }];
     // Two functions at once make pieces that overlap. So a piece may close a gap before one with an earlier name
     for (let next = joining(); next; next = joining()) {
-      const { piece, added } = next;
-      apart = apart.filter((link) => link.piece !== piece);
+      const { segment, added } = next;
+      apart = apart.filter((link) => link.segment !== segment);
       if (contains(base, added)) {
-        if (isCutIn(cutoff, added, micros(piece.last)) && mayBeLate(time, cutoff))
-          return { pieces, have, reached, end: { is: 'late' } };
+        if (isCutIn(cutoff, added, micros(segment.last)) && mayBeLate(time, cutoff))
+          return { segments, have, reached, end: { is: 'late' } };
         continue;
       }
       if (contains(have, added)) continue;
       const last = lastAfter(base, next);
       reached = Math.max(reached ?? 0, last) || undefined;
-      pieces.push(piece);
+      segments.push(segment);
       have = union(have, added);
-      if (isCutIn(cutoff, added, last)) return { pieces, have, reached, end: { is: 'cut' } };
+      if (isCutIn(cutoff, added, last)) return { segments, have, reached, end: { is: 'cut' } };
     }
   }
   // the last commit is there, and so is whatever was committed at its time: what comes after it does not matter
-  if ('until' in cutoff && cutoff.until === reached) return { pieces, have, reached, end: { is: 'cut' } };
-  const lost = apart.find(({ before, added }) => !contains(have, union(before, added)))?.piece.name;
+  if ('until' in cutoff && cutoff.until === reached) return { segments, have, reached, end: { is: 'cut' } };
+  const lost = apart.find(({ before, added }) => !contains(have, union(before, added)))?.segment.name;
   const next = found.find(({ since }) => Date.parse(since) > Date.parse(time));
   const why = lost
     ? (unusable?.get(lost)?.message ?? `what comes before binlog segment ${lost} is missing`)
     : (broken ?? (next && `the binlog archive has a gap at ${next.since}`));
   const isKnown = next !== undefined;
-  return { pieces, have, reached, end: why === undefined ? { is: 'last' } : { is: 'gap', why, isKnown } };
+  return { segments, have, reached, end: why === undefined ? { is: 'last' } : { is: 'gap', why, isKnown } };
 }
 
 /**
  * The time of the latest transaction that a piece adds to the backup, in microseconds since 1970, as far as its index tells: `last` may be that of one which
  * the backup has. 0: it does not tell.
  */
-function lastAfter(base: GtidSet, { piece: { last, end }, added }: Link): number {
+function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): number {
   if (sameGtids(subtract(added, base), added)) return micros(last);
   return end && !isAmong(end.gtid, base) ? micros(end.committedAt) : 0;
 }
@@ -102,7 +102,7 @@ const micros = (moment: string): number => microsOf(moment) ?? Number.NaN;
  * The pieces that belong to a backup of this time. Those of a line that began later may have the same GTIDs for other transactions, and so may those of an
  * earlier line. Two functions may begin a line at the same time: only one of the two goes on.
  */
-function lineFor(time: string, found: readonly Piece[]): readonly Piece[] {
+function chainFor(time: string, found: readonly Segment[]): readonly Segment[] {
   const early = found.filter(({ since }) => Date.parse(since) <= Date.parse(time));
   return early.filter(({ since }) => since === early.at(-1)?.since);
 }

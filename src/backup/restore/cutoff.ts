@@ -4,7 +4,7 @@ import { microsOf } from '../../api/timestamp.ts';
 import { GrowingSet } from '../../mysql/binlog/growing-set.ts';
 import type { Transaction } from '../../mysql/binlog/transaction.ts';
 import { contains, type GtidSet, has, parseGtidSet } from '../../mysql/gtid.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 
 export type Cutoff =
   /** The last moment that is wanted, in microseconds since 1970. Infinity: everything. */
@@ -22,7 +22,7 @@ export const isCutIn = (cutoff: Cutoff, added: GtidSet, last: number): boolean =
   'before' in cutoff ? isAmong(cutoff.before, added) : last > cutoff.until;
 
 /** Whether a restore ends before this piece. */
-export const isBehind = (cutoff: Cutoff, { before, first }: Piece): boolean =>
+export const isBehind = (cutoff: Cutoff, { before, first }: Segment): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
 
 /** Milliseconds by which the clocks of two nodes may differ. */

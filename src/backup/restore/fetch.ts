@@ -5,20 +5,20 @@ import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { readFacts } from '../job/facts.ts';
-import { formatOutcome } from '../job/failure.ts';
+import { formatTerminationMessage } from '../job/failure.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { Progress, size } from '../job/progress.ts';
 import { Catalogue } from '../repository/catalogue.ts';
+import { fromStored } from '../repository/chunk.ts';
 import { removeFolder } from '../repository/data-directory.ts';
 import { decryptingKey } from '../repository/encryption.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import { fromStored } from '../repository/piece.ts';
 import { unpack } from '../repository/tar.ts';
-import type { Outcome } from '../status/outcome.ts';
-import { type Choice, choose, inWords } from './choose.ts';
+import type { TerminationMessage } from '../status/termination-message.ts';
 import { laySettings } from './lay-settings.ts';
 import { Log } from './log.ts';
 import { obstacleToReplay } from './obstacle.ts';
+import { inWords, planRestore, type RestorePlan } from './plan.ts';
 import { assertOpens } from './read-back.ts';
 import { layLog } from './relay.ts';
 import { serveProgress } from './serve-progress.ts';
@@ -39,7 +39,7 @@ export async function fetchBackup(job: Job): Promise<undefined> {
   const unusable = new Map<string, Unusable>();
   for (let isDone = false; !isDone; ) {
     try {
-      await bring(await choose(job, asked, unusable), job);
+      await bring(await planRestore(job, asked, unusable), job);
       isDone = true;
     } catch (error) {
       // the second time, there is no other way
@@ -63,24 +63,24 @@ async function askedAt({ settings: { volume, targetTime }, clock }: Job): Promis
   return now;
 }
 
-async function bring(found: Choice, job: Job): Promise<void> {
+async function bring(found: RestorePlan, job: Job): Promise<void> {
   const { settings, say } = job;
   const at = (path: string) => join(settings.volume, path);
   const log = new Log(job);
   await assertOpens(found.backup, job);
-  for (const piece of found.pieces) log.keyOf(piece);
+  for (const segment of found.segments) log.keyOf(segment);
   const server = await readFacts(at(SHARED.facts));
-  const obstacle = obstacleToReplay(found.pieces, server);
+  const obstacle = obstacleToReplay(found.segments, server);
   if (obstacle) throw new Permanent(obstacle);
   const copy = at(SHARED.copy);
   await removeFolder(copy);
   await removeFolder(at(SHARED.log));
   const choice = await withRoom(found, job);
 
-  const { backup, pieces } = choice;
+  const { backup, segments } = choice;
   const { name, time, gtidExecuted } = backup;
-  const total = pieces.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
-  const more = pieces.length > 0 ? ` and ${pieces.length} binlog segments after it` : '';
+  const total = segments.reduce((sum, { bytes }) => sum + bytes, backup.bytes);
+  const more = segments.length > 0 ? ` and ${segments.length} binlog segments after it` : '';
   say(`fetching backup ${name} of ${time}${more}, ${size(total)}, from ${settings.place}`);
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
@@ -94,10 +94,12 @@ async function bring(found: Choice, job: Job): Promise<void> {
   await laySettings(backup.settings, at(SHARED.settings));
   await bringData(backup, copy, progress, job);
   const message = inWords(choice, selection) + warning;
-  const outcome: Outcome = settings.verify ? { verified: { name, time } } : { restored: { message } };
+  const outcome: TerminationMessage = settings.verify
+    ? { verified: { name, time } }
+    : { restored: { message } };
   const promised = formatGtidSet(union(parseGtidSet(gtidExecuted), selection.taken));
   await writeFile(at(SHARED.promised), `${promised}\n`);
-  await writeFile(at(SHARED.outcome), formatOutcome(outcome));
+  await writeFile(at(SHARED.outcome), formatTerminationMessage(outcome));
   say(message);
 }
 
@@ -125,16 +127,19 @@ const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
   decryptingKey(`backup ${name}`, encryption, settings);
 
 /** The same, or less of it: a trial goes without the log when the volume is too small for both. */
-async function withRoom(choice: Choice, { settings: { volume, verify }, say }: Job): Promise<Choice> {
-  const { backup, pieces } = choice;
+async function withRoom(
+  choice: RestorePlan,
+  { settings: { volume, verify }, say }: Job,
+): Promise<RestorePlan> {
+  const { backup, segments } = choice;
   const { bavail, bsize } = await statfs(volume);
   const room = bavail * bsize;
-  const ofLog = pieces.reduce((sum, { rawBytes }) => sum + rawBytes, 0);
+  const ofLog = segments.reduce((sum, { rawBytes }) => sum + rawBytes, 0);
   if (room >= backup.dataBytes + ofLog) return choice;
   const log = ofLog > 0 ? `, and the log after it ${size(ofLog)}` : '';
   const needs = `backup ${backup.name} needs ${size(backup.dataBytes)}${log}, and the volume has room for ${size(room)}`;
   const way = `set a larger spec.${verify ? 'backup.' : ''}storage.size`;
   if (!verify || room < backup.dataBytes) throw new Permanent(`${needs}: ${way}`);
   say(`${needs}: the binary log is not verified. To verify it, ${way}`);
-  return { ...choice, pieces: [] };
+  return { ...choice, segments: [] };
 }

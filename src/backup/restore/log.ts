@@ -3,13 +3,13 @@
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { historyOf, timeOf } from '../../mysql/history.ts';
+import { timelineOf, timeOf } from '../../mysql/timeline.ts';
 import type { Job } from '../job/job.ts';
+import { fromStored } from '../repository/chunk.ts';
 import { decryptingKey, type Key } from '../repository/encryption.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import type { Manifest } from '../repository/manifest.ts';
-import { fromStored } from '../repository/piece.ts';
 import { OVERLAP } from '../repository/prune.ts';
 import { type Chain, chainFrom } from './chain.ts';
 import { type Cutoff, isBehind } from './cutoff.ts';
@@ -37,11 +37,11 @@ export class Log {
 
   /** What leads on from a backup, as far as it is wanted and there. Reads indexes only. */
   async follow(backup: Manifest, cutoff: Cutoff): Promise<Chain> {
-    const history = historyOf(parseGtidSet(backup.gtidExecuted));
-    let chain = await this.#followFrom(BEHIND, backup, history, cutoff);
+    const timeline = timelineOf(parseGtidSet(backup.gtidExecuted));
+    let chain = await this.#followFrom(BEHIND, backup, timeline, cutoff);
     if (chain.end.is === 'gap' && chain.reached === undefined)
-      chain = await this.#followFrom(OVERLAP, backup, history, cutoff);
-    const turn = await this.#turnAfter(history, cutoff);
+      chain = await this.#followFrom(OVERLAP, backup, timeline, cutoff);
+    const turn = await this.#turnAfter(timeline, cutoff);
     if (turn === undefined || chain.end.is === 'gap') return chain;
     const why = `a new timeline began at ${timestamp(new Date(turn))}, by a restore or an accepted loss`;
     // the old members may have gone on for a while
@@ -50,17 +50,17 @@ export class Log {
   }
 
   /** `overlap`: milliseconds. The member that was copied may have lacked what was archived before. */
-  async #followFrom(overlap: number, backup: Manifest, history: string, cutoff: Cutoff): Promise<Chain> {
+  async #followFrom(overlap: number, backup: Manifest, timeline: string, cutoff: Cutoff): Promise<Chain> {
     const from = new Date(Date.parse(backup.started) - overlap);
-    const pieces: Piece[] = [];
+    const segments: Segment[] = [];
     let broken: string | undefined;
     try {
-      for await (const piece of this.#catalogue.pieces(history, from, this.#job.signal)) {
-        pieces.push(piece);
-        const isOther = Date.parse(piece.since) > Date.parse(backup.time);
+      for await (const segment of this.#catalogue.segments(timeline, from, this.#job.signal)) {
+        segments.push(segment);
+        const isOther = Date.parse(segment.since) > Date.parse(backup.time);
         if (
           isOther ||
-          (isBehind(cutoff, piece) && Date.parse(piece.first) > Date.parse(backup.time) + SETTLED)
+          (isBehind(cutoff, segment) && Date.parse(segment.first) > Date.parse(backup.time) + SETTLED)
         )
           break;
       }
@@ -68,28 +68,28 @@ export class Log {
       if (!(error instanceof Permanent)) throw error;
       broken = error.message;
     }
-    return chainFrom(backup, { pieces, broken, unusable: this.#unusable }, cutoff);
+    return chainFrom(backup, { segments, broken, unusable: this.#unusable }, cutoff);
   }
 
   /** When the next history began, in milliseconds since 1970, if it did before the end that is wanted: a backup of this one does not lead there. */
   async #turnAfter(own: string, cutoff: Cutoff): Promise<number | undefined> {
     const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
-    const all = await this.#catalogue.histories(this.#job.signal);
-    const next = all.find((history) => history > own && timeOf(history) <= until);
+    const all = await this.#catalogue.timelines(this.#job.signal);
+    const next = all.find((timeline) => timeline > own && timeOf(timeline) <= until);
     return next === undefined ? undefined : timeOf(next);
   }
 
   /** Throws Permanent when the key is not there. */
-  keyOf({ name, encryption }: Piece): Key | undefined {
+  keyOf({ name, encryption }: Segment): Key | undefined {
     return decryptingKey(`binlog segment ${name}`, encryption, this.#job.settings);
   }
 
   /** The piece as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
-  read(piece: Piece, count: (stored: Chunks) => Chunks): Chunks {
-    const { name, bytes, sha256 } = piece;
+  read(segment: Segment, count: (stored: Chunks) => Chunks): Chunks {
+    const { name, bytes, sha256 } = segment;
     const { store, signal } = this.#job;
-    const stored = count(store.get(this.#catalogue.key(piece), signal));
-    const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(piece));
+    const stored = count(store.get(this.#catalogue.key(segment), signal));
+    const content = fromStored(stored, { key: name, bytes, sha256 }, this.keyOf(segment));
     return orUnusable(content, name, (why) => `binlog segment ${name} is damaged: ${why}`, signal);
   }
 }

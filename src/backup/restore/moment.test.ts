@@ -6,16 +6,16 @@ import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';
 import { BackupBench } from '../../../test/support/backup-job.ts';
 import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/binlog.ts';
-import { archived } from '../../../test/support/log-piece.ts';
+import { archived } from '../../../test/support/log-segment.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { sieve } from '../../mysql/binlog/sieve.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import { newHistory, UNMARKED } from '../../mysql/history.ts';
+import { newTimeline, UNMARKED } from '../../mysql/timeline.ts';
 import { upload } from '../full/upload.ts';
 import { keyFrom } from '../repository/encryption.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
-import { newPieceName } from '../repository/log-names.ts';
+import { newSegmentName } from '../repository/log-names.ts';
 import { fetchBackup } from './fetch.ts';
 
 type Env = Readonly<Record<string, string>>;
@@ -46,11 +46,11 @@ function archiveAfter(bench: BackupBench, last: number, since: string) {
   let newest: string | undefined;
   return async (
     transactions: readonly Written[],
-    fields: Partial<Piece> = {},
+    fields: Partial<Segment> = {},
     key?: string,
-  ): Promise<Piece> => {
+  ): Promise<Segment> => {
     const times = transactions.map(({ committedAt = 0 }) => committedAt);
-    newest = newPieceName(new Date(Math.max(...times) / 1_000), newest);
+    newest = newSegmentName(new Date(Math.max(...times) / 1_000), newest);
     const added = parseGtidSet(`${SOURCE}:${transactions.map(({ number }) => number).join(':')}`);
     const end = transactions.at(-1) ?? assert.fail();
     const about = {
@@ -75,7 +75,7 @@ function archiveAfter(bench: BackupBench, last: number, since: string) {
 }
 
 /** A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A piece has two of them. */
-async function aDay(bench: BackupBench): Promise<readonly [Piece, Piece, Piece, Piece]> {
+async function aDay(bench: BackupBench): Promise<readonly [Segment, Segment, Segment, Segment]> {
   await backUp(bench, '03:00:41', 9);
   const archive = archiveAfter(bench, 9, '03:00:41');
   const minutes = (...all: readonly number[]) =>
@@ -83,7 +83,7 @@ async function aDay(bench: BackupBench): Promise<readonly [Piece, Piece, Piece, 
   return [await minutes(0, 1), await minutes(2, 3), await minutes(4, 5), await minutes(6, 7)];
 }
 
-const indexOf = ({ name }: Piece): string => `shop/db/log/${UNMARKED}/${name}.json`;
+const indexOf = ({ name }: Segment): string => `shop/db/log/${UNMARKED}/${name}.json`;
 
 /** What a restore has left for adopt.sh. */
 interface Fetched {
@@ -191,7 +191,7 @@ describe('a restore to a moment', () => {
   test('is refused when a piece of the log is missing, with the moments that can be reached, and nothing is downloaded', async () => {
     await using bench = await BackupBench.create();
     const [, lost, next] = await aDay(bench);
-    await bench.fake.shelf.remove(indexOf(lost));
+    await bench.fake.storage.remove(indexOf(lost));
     const later = await backUp(bench, '16:00:00', 17);
     const asked = bench.fake.requests.length;
     await refused(
@@ -245,8 +245,8 @@ describe('a restore to a moment', () => {
   test('is refused when the data took another way before that moment, as after a restore under the same name', async () => {
     await using bench = await BackupBench.create();
     await aDay(bench);
-    const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
-    await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
+    const timeline = newTimeline(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: timeline, since: moment('14:31:00') });
     await refused(
       bench,
       to('14:45:00'),
@@ -254,7 +254,7 @@ describe('a restore to a moment', () => {
     );
     assert.equal((await fetched(bench, to('14:29:59'))).log.length, 8);
     // the old members went on after the others had accepted the loss
-    const early = newHistory(new Date(moment('14:06:30')), parseGtidSet(''), 'seed');
+    const early = newTimeline(new Date(moment('14:06:30')), parseGtidSet(''), 'seed');
     await archived(bench.job(), binlogOf(), { history: early, since: moment('14:31:00') });
     await refused(bench, to('14:07:30'), /You can .* to 2026-12-17T14:06:29\.999999Z$/);
     assert.equal((await fetched(bench, to('14:06:29.999999'))).log.length, 7);
@@ -275,7 +275,7 @@ describe('a restore to a moment', () => {
     await refused(bench, to('14:05:30'), reachable('14:01:00.000500'));
     assert.equal(existsSync(bench.path('job/promised')), false);
     await refused(bench, { ADOPT: 'verify' }, /\. Make a new backup$/);
-    await bench.fake.shelf.write(indexOf(second), Readable.from(['{}']));
+    await bench.fake.storage.write(indexOf(second), Readable.from(['{}']));
     await refused(bench, to('14:05:30'), new RegExp(`the index of binlog segment ${second.name} is damaged`));
     assert.deepEqual((await fetched(bench, to('14:01:00.000499'))).log, [10]);
   });
@@ -286,19 +286,19 @@ describe('a restore to a moment', () => {
     const damaged = await backUp(bench, '14:04:30', 14);
     assert.deepEqual((await fetched(bench, to('14:05:30'))).log, [15]);
     const object = `shop/db/backups/${damaged}/data-00001.tar.zst`;
-    const bytes = (await buffer(bench.fake.shelf.read(object))).length;
-    await bench.fake.shelf.write(object, Readable.from([Buffer.alloc(bytes)]));
+    const bytes = (await buffer(bench.fake.storage.read(object))).length;
+    await bench.fake.storage.write(object, Readable.from([Buffer.alloc(bytes)]));
     const { table, log } = await fetched(bench, to('14:05:30'));
     assert.deepEqual([table, log], ['data of 03:00:41', [10, 11, 12, 13, 14, 15]]);
     // the same when it is known before the download
-    await bench.fake.shelf.remove(object);
+    await bench.fake.storage.remove(object);
     assert.deepEqual((await fetched(bench, to('14:05:30'))).log, log);
     // a trial is there to find this out, and whoever names a backup wants no other
     const words = new RegExp(`backup ${damaged} is damaged`);
     await refused(bench, { ADOPT: 'verify' }, words);
     await refused(bench, { BACKUP: damaged }, words);
     // when the log ends before it, the older one has older data
-    for (const piece of [third, fourth]) await bench.fake.shelf.remove(indexOf(piece));
+    for (const segment of [third, fourth]) await bench.fake.storage.remove(indexOf(segment));
     await refused(bench, to('14:05:30'), words);
   });
 
@@ -356,9 +356,9 @@ describe('a restore to a moment', () => {
   test('needs room for the log, too. A trial goes without it', async () => {
     await using bench = await BackupBench.create();
     await backUp(bench, '03:00:41', 9);
-    const piece = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);
+    const segment = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);
     const { store, settings, signal } = bench.job();
-    await new LogCatalogue(store, settings.cluster).complete({ ...piece, rawBytes: 10 ** 15 }, signal);
+    await new LogCatalogue(store, settings.cluster).complete({ ...segment, rawBytes: 10 ** 15 }, signal);
     await refused(
       bench,
       {},
@@ -400,8 +400,8 @@ describe('a restore to before a transaction', () => {
       before(9),
       new RegExp(`none is as old as spec.restore.beforeGtid \\(${SOURCE}:9\\): `),
     );
-    const history = newHistory(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
-    await archived(bench.job(), binlogOf(), { history, since: moment('14:31:00') });
+    const timeline = newTimeline(new Date(moment('14:30:00')), parseGtidSet(''), 'seed');
+    await archived(bench.job(), binlogOf(), { history: timeline, since: moment('14:31:00') });
     await refused(bench, before(13), /a new timeline began at 2026-12-17T14:30:00Z/);
   });
 });
@@ -465,7 +465,7 @@ describe('a restore past a transaction that is unsafe to replay', () => {
 });
 
 test('a restore to a time between two backups says when they record different settings', async () => {
-  for (const [digest, isTold] of [
+  for (const [digest, isReported] of [
     ['berlin', false],
     ['tokyo', true],
   ] as const) {
@@ -478,6 +478,6 @@ test('a restore to a time between two backups says when they record different se
     record(digest);
     await backUp(bench, '14:02:30', 11);
     const { message } = await fetched(bench, to('14:01:00'));
-    assert.equal(/another setting changed before backup/.test(message), isTold, message);
+    assert.equal(/another setting changed before backup/.test(message), isReported, message);
   }
 });

@@ -2,7 +2,7 @@
 
 import { canOpen, stepsBetween } from '../../mysql/upgrade.ts';
 import { type Facts, factOf, fixedIn } from '../job/facts.ts';
-import type { Piece } from '../repository/index-file.ts';
+import type { Segment } from '../repository/index-file.ts';
 import type { Manifest } from '../repository/manifest.ts';
 
 /** `server`: facts about the one that is to open the data. Undefined: it can. */
@@ -27,11 +27,11 @@ export function obstacleToOpening(
 
 /** The same for the log after a backup. The members may have been upgraded since. */
 export function obstacleToReplay(
-  pieces: readonly Pick<Piece, 'server'>[],
+  segments: readonly Pick<Segment, 'server'>[],
   server: Facts,
 ): string | undefined {
   const version = factOf(server, 'VERSION');
-  const newer = pieces.find((piece) => !canOpen(piece.server, version));
+  const newer = segments.find((segment) => !canOpen(segment.server, version));
   return (
     newer &&
     `MySQL ${version} cannot replay a log of MySQL ${newer.server}: set spec.image to MySQL ${newer.server} or later`

@@ -4,7 +4,7 @@ import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
-import { withoutMarks } from '../../mysql/history.ts';
+import { withoutMarkers } from '../../mysql/timeline.ts';
 import type { Settings } from '../job/settings.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Chain } from './chain.ts';
@@ -81,7 +81,7 @@ export const notInLog = (cutoff: Cutoff, { name }: Backup, unsafe: Unsafe): Perm
 
 export const noSuchTransaction = (gtid: string, { name }: Backup, { have }: Chain): Permanent =>
   new Permanent(
-    `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${ends(withoutMarks(have))}`,
+    `the log after backup ${name} has no transaction ${gtid}: correct spec.restore.beforeGtid. In the bucket are ${ends(withoutMarkers(have))}`,
   );
 
 /** The first and the last transaction of each source. All of them may be thousands of numbers. */

@@ -12,9 +12,9 @@ import { mayHaveStatement } from '../../mysql/binlog/transaction.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { formatGtidSet, parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
 import type { Progress } from '../job/progress.ts';
-import type { Choice } from './choose.ts';
 import { mayBeLate, Selection } from './cutoff.ts';
 import type { Log } from './log.ts';
+import type { RestorePlan } from './plan.ts';
 import { tooLate } from './refusals.ts';
 import { Unusable } from './unusable.ts';
 
@@ -23,7 +23,7 @@ import { Unusable } from './unusable.ts';
  * not wanted.
  */
 export async function layLog(
-  { backup, pieces, cutoff }: Choice,
+  { backup, segments, cutoff }: RestorePlan,
   log: Log,
   folder: string,
   progress: Progress,
@@ -32,9 +32,9 @@ export async function layLog(
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
   const statements = new GrowingSet();
   await mkdir(folder, { mode: 0o750 });
-  for (const [place, piece] of pieces.entries()) {
+  for (const [place, segment] of segments.entries()) {
     const seen = new GrowingSet();
-    const stored = log.read(piece, (chunks) => progress.through(chunks));
+    const stored = log.read(segment, (chunks) => progress.through(chunks));
     const wanted = sieve(
       stored,
       (transaction, first) => {
@@ -47,10 +47,10 @@ export async function layLog(
     );
     const name = `relay-restore.${String(place + 1).padStart(6, '0')}`;
     await pipeline(wanted, createWriteStream(join(folder, name), { mode: 0o640 }));
-    if (!sameGtids(seen.set, parseGtidSet(piece.added)))
+    if (!sameGtids(seen.set, parseGtidSet(segment.added)))
       throw new Unusable(
-        piece.name,
-        `binlog segment ${piece.name} is damaged: it has other transactions than its index says`,
+        segment.name,
+        `binlog segment ${segment.name} is damaged: it has other transactions than its index says`,
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }

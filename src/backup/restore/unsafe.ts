@@ -2,8 +2,8 @@
 import { lacksRows, type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Job } from '../job/job.ts';
 import { removeFolder } from '../repository/data-directory.ts';
-import type { Choice } from './choose.ts';
 import type { Selection } from './cutoff.ts';
+import type { RestorePlan } from './plan.ts';
 import { notInLog } from './refusals.ts';
 
 export interface SafeLog {
@@ -17,8 +17,8 @@ export interface SafeLog {
  * condition Protected tells of it until the next backup, and a failed verification would stay beyond that.
  */
 export async function safeLog(
-  choice: Choice,
-  lay: (choice: Choice, onUnsafe: (unsafe: Unsafe) => void) => Promise<Selection>,
+  choice: RestorePlan,
+  lay: (choice: RestorePlan, onUnsafe: (unsafe: Unsafe) => void) => Promise<Selection>,
   folder: string,
   { settings, say }: Pick<Job, 'settings' | 'say'>,
 ): Promise<SafeLog> {

@@ -2,7 +2,7 @@
 import { type Mysql, specSize } from '../../api/mysql.ts';
 import { durationOf, millisOf } from '../../api/timestamp.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { Recovery } from './record.ts';
+import type { Recovery } from './archiver-status.ts';
 
 const MIN_INTERVAL = '1h';
 /** A restore puts the data and the log on one volume. The next backup should be done before they fill it. */

@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import { newHistory, UNMARKED } from '../../mysql/history.ts';
+import { newTimeline, UNMARKED } from '../../mysql/timeline.ts';
 import { unsafeSince } from './unsafe.ts';
 
 const at = (time: string): string => `2026-12-17T${time}Z`;
 const unsafe = { kind: 'engine', gtid: `${SOURCE}:7`, committedAt: at('13:00:00'), foundAt: at('14:00:00') };
-const record = { history: UNMARKED, since: '', last: '', gtids: '', at: '', unsafe };
+const archiverStatus = { history: UNMARKED, since: '', last: '', gtids: '', at: '', unsafe };
 const lacks = (time: string, gtidExecuted?: string): boolean =>
-  unsafeSince({ time: at(time), seconds: 60, ...(gtidExecuted && { gtidExecuted }) }, record) !== undefined;
+  unsafeSince({ time: at(time), seconds: 60, ...(gtidExecuted && { gtidExecuted }) }, archiverStatus) !==
+  undefined;
 
 test('the GTID set of a backup tells whether it has the transaction, whatever its time', () => {
   assert.deepEqual([lacks('15:00:00', `${SOURCE}:1-6`), lacks('12:00:00', `${SOURCE}:1-7`)], [true, false]);
@@ -20,6 +21,6 @@ test('a backup that does not tell its set must have begun after the transaction 
 });
 
 test('a backup of a later timeline never has to replay it', () => {
-  const mark = newHistory(new Date(at('14:30:00')), EMPTY, 'seed');
+  const mark = newTimeline(new Date(at('14:30:00')), EMPTY, 'seed');
   assert.equal(lacks('15:00:00', `${SOURCE}:1-6,${mark}:1`), false);
 });

@@ -2,14 +2,14 @@
 import { millisOf } from '../../api/timestamp.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { contains, isGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
-import { historyOf } from '../../mysql/history.ts';
-import type { BackupDone } from './outcome.ts';
-import type { ArchiveRecord } from './record.ts';
+import { timelineOf } from '../../mysql/timeline.ts';
+import type { ArchiverStatus } from './archiver-status.ts';
+import type { BackupDone } from './termination-message.ts';
 
 /** Undefined: there is none, or the backup has it. */
 export function unsafeSince(
   { gtidExecuted, time, seconds }: Pick<BackupDone, 'gtidExecuted' | 'time' | 'seconds'>,
-  { unsafe, history }: ArchiveRecord,
+  { unsafe, history: timeline }: ArchiverStatus,
 ): Unsafe | undefined {
   if (!unsafe) return undefined;
   // `seconds` includes the upload, so the backup began no earlier than this
@@ -17,5 +17,5 @@ export function unsafeSince(
     return millisOf(time) - 1_000 * seconds > millisOf(unsafe.foundAt) ? undefined : unsafe;
   const held = parseGtidSet(gtidExecuted);
   // after an accepted loss, the transaction may be gone for good, and no backup would ever have it
-  return historyOf(held) > history || contains(held, parseGtidSet(unsafe.gtid)) ? undefined : unsafe;
+  return timelineOf(held) > timeline || contains(held, parseGtidSet(unsafe.gtid)) ? undefined : unsafe;
 }

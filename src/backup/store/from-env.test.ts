@@ -100,7 +100,7 @@ test('a role of the service account is taken once, and again before its keys end
       const role = { AWS_ROLE_ARN: 'arn:aws:iam::1:role/backup', AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile };
       const store = storeFrom({ ...env, ...role, AWS_STS_ENDPOINT: fake.url });
       for (const key of ['a', 'b', 'c']) await store.put(key, Buffer.from(key), signal);
-      assert.deepEqual(await fake.shelf.names(), ['a', 'b', 'c']);
+      assert.deepEqual(await fake.storage.names(), ['a', 'b', 'c']);
       // the only requests that lead to no bucket
       assert.equal(fake.requests.filter(({ method }) => method === 'POST').length, times);
     }

@@ -64,7 +64,7 @@ test('an upload that is refused midway removes its parts', async () => {
   const store = storeFrom(fake.env);
   fake.fail('full', { when: ({ query }) => query.get('partNumber') === '2' });
   await failureOf(store.upload('long', streamOf(70 * MIB), signal), 'refused', 'InsufficientStorage');
-  assert.deepEqual(await fake.shelf.names(), []);
+  assert.deepEqual(await fake.storage.names(), []);
   // it did not go on with the rest
   assert.ok(!fake.requests.some(({ query }) => query.get('partNumber') === '5'));
 });
@@ -81,7 +81,7 @@ test('an upload that is aborted removes its parts, and gives the reason of the a
   });
   const uploading = storeFrom(fake.env).upload('long', streamOf(70 * MIB), abort.signal);
   await assert.rejects(uploading, /^Error: the pod is told to end$/);
-  assert.deepEqual(await fake.shelf.names(), []);
+  assert.deepEqual(await fake.storage.names(), []);
 });
 
 test('a store that goes on failing is given up, and its last error code is told', async () => {

@@ -123,7 +123,7 @@ test('a store with a certificate of its own is trusted when its authority is giv
     const ca = join(folder, 'ca.crt');
     writeFileSync(ca, tls.cert);
     await storeFrom({ ...fake.env, STORE_CA: ca }).put('a', Buffer.alloc(3 * MIB), signal);
-    assert.deepEqual(await fake.shelf.names(), ['a']);
+    assert.deepEqual(await fake.storage.names(), ['a']);
     await assert.rejects(storeFrom(fake.env).put('b', Buffer.from('b'), signal), (error) => {
       assert.ok(error instanceof StoreError);
       assert.equal(error.reason, 'refused');

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
-import { aSettledStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
+import { aConvergedStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
 import { ModelMembers } from '../../dev/fakes/mysql/index.ts';
 import { Retryable } from '../../errors.ts';
 import { identityOf, type Named } from '../../kubernetes/cluster.ts';
@@ -10,12 +10,12 @@ import { formatGtidSet } from '../../mysql/gtid.ts';
 import type { Member } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Action } from '../actions/action.ts';
-import type { Verdict } from '../decide/verdict.ts';
+import type { Decision } from '../decide/decision.ts';
 import { observe, type Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 import { apply } from './apply.ts';
 
-const verdict = (...actions: Action[]): Verdict => ({
+const decision = (...actions: Action[]): Decision => ({
   state: 'Healthy',
   message: '',
   transitional: false,
@@ -23,9 +23,9 @@ const verdict = (...actions: Action[]): Verdict => ({
   actions,
 });
 const carryOut = (stage: Stage, observed: Observed, actions: Action[], sources: Partial<Sources> = {}) =>
-  apply(verdict(...actions), observed, { ...stage.ports, ...sources }, signal());
+  apply(decision(...actions), observed, { ...stage.ports, ...sources }, signal());
 
-async function look({ ports }: Stage): Promise<Observed> {
+async function decideOnce({ ports }: Stage): Promise<Observed> {
   const observed = await observe(REF, ports, signal());
   assert.ok(observed);
   return observed;
@@ -59,17 +59,17 @@ const newMap = (name: string): Action => ({
 
 describe('the action', () => {
   test('apply or create writes an object', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const create: Action = { do: 'create', kind: 'ConfigMap', object: configMap('created') };
-    const applied = await carryOut(stage, await look(stage), [newMap('applied'), create]);
+    const applied = await carryOut(stage, await decideOnce(stage), [newMap('applied'), create]);
     assert.deepEqual(applied, { writes: 2, failures: [] });
     assert.ok(stage.live('ConfigMap', 'applied'));
     assert.ok(stage.live('ConfigMap', 'created'));
   });
 
   test('delete removes exactly the pod that was judged', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     const target = podIn(observed, 1);
     await carryOut(stage, observed, [{ do: 'delete', target }]);
     stage.cluster.settle();
@@ -77,12 +77,12 @@ describe('the action', () => {
   });
 
   test('relabel changes exactly the pod that was judged, whoever set its labels', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const kind = stage.cluster.api.kindOf('v1', 'Pod');
     stage.cluster.api.patch(kind, REF.namespace, 'db-1', 'merge', { metadata: { labels: { theirs: 'x' } } });
-    const target = podIn(await look(stage), 1);
+    const target = podIn(await decideOnce(stage), 1);
     const relabel: Action = { do: 'relabel', target, labels: { theirs: null, ours: 'y' } };
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     assert.equal((await carryOut(stage, observed, [relabel])).writes, 1);
     const { labels } = stage.live('Pod', 'db-1').metadata;
     assert.deepEqual([labels.theirs, labels.ours], [undefined, 'y']);
@@ -94,28 +94,28 @@ describe('the action', () => {
   });
 
   test('annotate changes annotations', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const kind = stage.cluster.api.kindOf('example.com/v1alpha1', 'Mysql');
     stage.cluster.api.patch(kind, REF.namespace, REF.name, 'merge', {
       metadata: { annotations: { gone: 'x', stays: 'x' } },
     });
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     const target = identityOf('Mysql', observed.mysql);
     await carryOut(stage, observed, [{ do: 'annotate', target, annotations: { gone: null } }]);
     assert.deepEqual(stage.live('Mysql').metadata.annotations, { stays: 'x' });
   });
 
   test('setPrimary makes another member the primary', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     const [via, target] = [memberIn(observed, 0), memberIn(observed, 2)];
     await carryOut(stage, observed, [{ do: 'setPrimary', via, target, uuid: stage.server(2).volume.uuid }]);
     assert.equal(stage.server(2).role, 'PRIMARY');
   });
 
   test('leave, join, rebuild and bootstrap each act on the member', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     const member = memberIn(observed, 2);
     const donor = memberIn(observed, 1);
     const run = async (action: Action) => {
@@ -137,10 +137,10 @@ describe('the action', () => {
 
 describe('an action that fails', () => {
   test('does not keep the others from being tried, and does not count as a write', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.intercept = ({ path }) =>
       path.endsWith('/b') ? { status: 403, body: { message: 'exceeded quota' } } : undefined;
-    const applied = await carryOut(stage, await look(stage), [newMap('a'), newMap('b'), newMap('c')]);
+    const applied = await carryOut(stage, await decideOnce(stage), [newMap('a'), newMap('b'), newMap('c')]);
     assert.equal(applied.writes, 2);
     assert.deepEqual(
       applied.failures.map(({ name, message }) => [name, /exceeded quota/.test(message)]),
@@ -151,13 +151,13 @@ describe('an action that fails', () => {
   });
 
   test('with an unexpected error may be tried again', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     class Broken extends ModelMembers {
       override async leave(): Promise<void> {
         throw new TypeError('a bug');
       }
     }
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     const members = new Broken(stage.cluster.model);
     const applied = await carryOut(stage, observed, [{ do: 'leave', member: memberIn(observed, 0) }], {
       members,
@@ -169,8 +169,8 @@ describe('an action that fails', () => {
 
 describe('an apply', () => {
   test('does not count as a write when the object is the same afterwards', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     const object = configMap('same');
     await carryOut(stage, observed, [newMap('same')]);
     const live = identityOf('ConfigMap', stage.live('ConfigMap', 'same'));
@@ -187,8 +187,8 @@ describe('a StatefulSet that has just changed', () => {
       [3, true],
       [4, false],
     ] as const) {
-      await using stage = await aSettledStage();
-      const observed = await look(stage);
+      await using stage = await aConvergedStage();
+      const observed = await decideOnce(stage);
       const { metadata, spec } = stage.live('StatefulSet');
       const { name, namespace, labels, annotations, ownerReferences } = metadata;
       const object: Named<StatefulSet> = {
@@ -213,8 +213,8 @@ describe('a StatefulSet that has just changed', () => {
 describe('a pod that has just got another label', () => {
   test('is not deleted before the next pass', async () => {
     // The API server would refuse a deletion in this pass: the resource version is another one.
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     const target = podIn(observed, 2);
     const applied = await carryOut(stage, observed, [
       { do: 'relabel', target, labels: { some: 'label' } },
@@ -227,7 +227,7 @@ describe('a pod that has just got another label', () => {
 
 describe('several objects', () => {
   test('are written one after the other, in the order of the verdict', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     let open = 0;
     let most = 0;
     stage.intercept = async () => {
@@ -237,7 +237,7 @@ describe('several objects', () => {
       open -= 1;
       return undefined;
     };
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     stage.requests.length = 0;
     most = 0;
     await carryOut(stage, observed, [newMap('c'), newMap('a'), newMap('b')]);
@@ -251,7 +251,7 @@ describe('several objects', () => {
 
 describe('several orders to members', () => {
   test('are given at the same time, so that a slow one does not hold up the others', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const both = Promise.withResolvers<void>();
     let asked = 0;
     class Slow extends ModelMembers {
@@ -261,7 +261,7 @@ describe('several orders to members', () => {
         await both.promise;
       }
     }
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     const leave = (ordinal: number): Action => ({ do: 'leave', member: memberIn(observed, ordinal) });
     const members = new Slow(stage.cluster.model);
     assert.equal((await carryOut(stage, observed, [leave(1), leave(2)], { members })).writes, 2);
@@ -294,8 +294,8 @@ describe('more than five seconds after the look', () => {
   for (const what of DISRUPTIVE) {
     test(`${what} is no longer carried out`, async () => {
       // The process may have been frozen: it must look again.
-      await using stage = await aSettledStage();
-      const observed = await look(stage);
+      await using stage = await aConvergedStage();
+      const observed = await decideOnce(stage);
       stage.advance(5_001);
       const applied = await carryOut(stage, observed, [anAction(what, stage, observed)]);
       assert.equal(applied.writes, 0);
@@ -307,16 +307,16 @@ describe('more than five seconds after the look', () => {
   }
 
   test('harmless work is still done', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     stage.advance(5_001);
     const applied = await carryOut(stage, observed, [newMap('late'), anAction('join', stage, observed)]);
     assert.deepEqual(applied, { writes: 2, failures: [] });
   });
 
   test('but at exactly five seconds, disruptive work is still done', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await decideOnce(stage);
     stage.advance(5_000);
     assert.equal((await carryOut(stage, observed, [anAction('setPrimary', stage, observed)])).writes, 1);
   });
@@ -324,9 +324,9 @@ describe('more than five seconds after the look', () => {
 
 describe('a bootstrap', () => {
   test('is not ordered when a last look finds a member in a group', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
-    const observed = await look(stage);
+    const observed = await decideOnce(stage);
     stage.cluster.model.bootstrap(stage.server(2));
     const applied = await carryOut(stage, observed, [
       { do: 'bootstrap', member: memberIn(observed, 0), data: { expected: '' } },
@@ -339,8 +339,8 @@ describe('a bootstrap', () => {
 
 describe('a verdict without accounts for the members', () => {
   test('gives no order, but objects are still written', async () => {
-    await using stage = await aSettledStage();
-    const observed = { ...(await look(stage)), access: undefined };
+    await using stage = await aConvergedStage();
+    const observed = { ...(await decideOnce(stage)), access: undefined };
     const applied = await carryOut(stage, observed, [
       newMap('a'),
       { do: 'leave', member: memberIn(observed, 1) },

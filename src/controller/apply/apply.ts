@@ -7,10 +7,10 @@ import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Action } from '../actions/action.ts';
-import { type Crew, definitionOfOrder, isOrder } from '../actions/orders.ts';
+import { type Connections, definitionOfCommand, isCommand } from '../actions/commands.ts';
 import type { Safeguards } from '../actions/safeguards.ts';
 import { definitionOfWrite, objectOf, type Write } from '../actions/writes.ts';
-import type { Verdict } from '../decide/verdict.ts';
+import type { Decision } from '../decide/decision.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -24,7 +24,7 @@ export interface Applied {
 const STALE_AFTER = 5_000;
 
 export async function apply(
-  { actions }: Verdict,
+  { actions }: Decision,
   observed: Observed,
   sources: Sources,
   signal: AbortSignal,
@@ -56,22 +56,22 @@ export async function apply(
     if (!(isOptional && result instanceof Permanent)) done.push(result);
   }
   // side by side, as each may take a second
-  const orders = actions.filter(isOrder).map(async (order) => {
-    const definition = definitionOfOrder(order);
+  const commands = actions.filter(isCommand).map(async (command) => {
+    const definition = definitionOfCommand(command);
     if (definition.byRevision && changed.has(set)) return false;
     return attempt(definition, async () => {
-      await definition.carryOut(order, crewOf(observed, sources), signal);
+      await definition.carryOut(command, connectionsOf(observed, sources), signal);
       return true;
     });
   });
-  done.push(...(await Promise.all(orders)));
+  done.push(...(await Promise.all(commands)));
   return {
     writes: done.filter((one) => one === true).length,
     failures: done.filter((one) => typeof one !== 'boolean'),
   };
 }
 
-const isWrite = (action: Action): action is Write => !isOrder(action);
+const isWrite = (action: Action): action is Write => !isCommand(action);
 
 const unexpected = (cause: unknown): Retryable =>
   new Retryable(`unexpected: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
@@ -82,7 +82,7 @@ function refuseWhenStale(observed: Observed, { clock }: Sources): void {
     throw new Retryable(`what was observed is ${age} ms old: requeueing before any disruptive action`);
 }
 
-function crewOf({ mysql, pods, access }: Observed, { members }: Sources): Crew {
+function connectionsOf({ mysql, pods, access }: Observed, { members }: Sources): Connections {
   if (!access) throw new Retryable('the Secret with the accounts is not complete yet');
   return { members, access, all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []) };
 }

@@ -10,7 +10,7 @@ import { whyBroken } from './follow-broken.ts';
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
 
 const follow = { host: 'old', credentialsSecret: 'old' };
-const said = (cluster: ClusterBuilder) => cluster.decide().verdict.message;
+const said = (cluster: ClusterBuilder) => cluster.decide().decision.message;
 const broken = (state: Channel['state'], error = '') =>
   whyBroken(
     {
@@ -37,7 +37,7 @@ const ADVICE: Readonly<Record<string, readonly [message: () => string, harmless:
     /empty database/,
   ],
   'a silent survivor beside members that were given up': [
-    () => said(out().silent(0).givenUp(1).givenUp(2)),
+    () => said(out().silent(0).declaredLost(1).declaredLost(2)),
     /Bring it back.*restore/,
     /lose every write since db-1 and db-2/,
   ],

@@ -1,29 +1,29 @@
 import type { Facts } from '../facts/facts.ts';
+import { holdsData, type MemberView } from '../facts/member-view.ts';
 import { lacksImage } from '../facts/pod-trouble.ts';
-import { holdsData, type Standing } from '../facts/standing.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
 /**
  * How to wait for silent members of a cluster that had a group. For a while a start, a restart or a failover explains the silence, and the
  * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops looking by itself.
  */
-export function awaiting(facts: Facts, missing: readonly Standing[]) {
+export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   // a pod that is Pending and not stuck is on its way, however long its image takes
-  const isOnItsWay = ({ pod, stuck }: Standing) => pod?.status?.phase === 'Pending' && !stuck;
+  const isOnItsWay = ({ pod, stuck }: MemberView) => pod?.status?.phase === 'Pending' && !stuck;
   const overdue = facts.longOut && !missing.some(isOnItsWay);
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
 
 /** Whoever gives up the only members with current data goes on with old data or with none, so this must be said. */
-function wayOutWithout(gone: readonly Standing[], facts: Facts): string {
+function wayOutWithout(gone: readonly MemberView[], facts: Facts): string {
   const who = names(gone);
   const condition = ` Bring ${gone.length > 1 ? 'them' : 'it'} back if you can. If ${who} will not come back,`;
   const acceptance = acceptLossOf(facts, gone);
   const holders = facts.members.filter(holdsData);
   if (holders.length === 0)
     return `${condition} the data of this Mysql are lost, as no other member holds any: see ${AFTER_TOTAL_LOSS}. To begin with an empty database instead, ${acceptance}.`;
-  if (holders.every(({ givenUp }) => givenUp))
+  if (holders.every(({ declaredLost }) => declaredLost))
     return `${condition} restore a backup (${AFTER_TOTAL_LOSS}). To lose every write since ${names(holders)} ${holders.length > 1 ? 'were' : 'was'} declared lost instead, ${acceptance}.`;
   return `${condition} the writes that only ${who} ${gone.length > 1 ? 'hold' : 'holds'} are lost. To give them up for good, ${acceptance}.`;
 }

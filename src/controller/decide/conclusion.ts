@@ -3,7 +3,7 @@
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
-import type { AllowedDuties } from '../desired/owned.ts';
+import type { AllowedWork } from '../desired/owned.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 
@@ -20,7 +20,7 @@ export interface Conclusion {
   /** The members are about to stop. */
   readonly shutdown?: ShutdownRecord;
   /** Default: all duties. */
-  readonly duties?: AllowedDuties;
+  readonly allowedWork?: AllowedWork;
 }
 
 /** Undefined: the rule does not match, and the next one is asked. */

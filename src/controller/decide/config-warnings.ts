@@ -4,7 +4,7 @@ import { contradictions, turnsOn } from '../../mysql/options.ts';
 import { QUERY_LOGS } from '../../mysql/settings.ts';
 import { DURABLE } from '../../mysql/unsafe.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { names } from './sentences.ts';
 
 export const configWarnings = ({ observed: { mysql }, primary, members }: Facts): readonly string[] => [
@@ -19,7 +19,7 @@ export const configWarnings = ({ observed: { mysql }, primary, members }: Facts)
   ...tradedDurability(members),
 ];
 
-const closedLogs = ({ spec }: Mysql, members: readonly Standing[]): readonly string[] =>
+const closedLogs = ({ spec }: Mysql, members: readonly MemberView[]): readonly string[] =>
   QUERY_LOGS.filter((log) => turnsOn(spec.config, log)).flatMap((log) => {
     const closed = members.filter(({ answer }) => answer?.settings?.running[log] === '0');
     return closed.length === 0
@@ -27,8 +27,8 @@ const closedLogs = ({ spec }: Mysql, members: readonly Standing[]): readonly str
       : `spec.config turns ${log} on, but it is off on ${names(closed)}: mysqld could not open ${log}_file, whose folder must exist, or SQL turned it off.`;
   });
 
-function tradedDurability(members: readonly Standing[]): readonly string[] {
-  const tradesOf = ({ answer }: Standing): readonly string[] =>
+function tradedDurability(members: readonly MemberView[]): readonly string[] {
+  const tradesOf = ({ answer }: MemberView): readonly string[] =>
     Object.entries(DURABLE).flatMap(([name, durable]) => {
       const value = answer?.settings?.running[name];
       return value === undefined || durable.test(value) ? [] : `${name} = ${value}`;

@@ -5,13 +5,13 @@ import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
-import { dutiesOf, hasFinishedWishes } from './duties.ts';
+import type { Decision } from './decision.ts';
+import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
 import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
 import { keptShutdown, resumeWrites } from './shutdown.ts';
 import { stateOf } from './starting.ts';
 import { unsafeSentences } from './unsafe.ts';
-import type { Verdict } from './verdict.ts';
 
 const AT_REST: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly']);
 /** An unsafe setting may be their cause, or they can last and would hide it. */
@@ -32,21 +32,25 @@ function notesOn(state: State, facts: Facts): readonly string[] {
   return BESIDE_UNSAFE.has(state) ? unsafeSentences(facts) : [];
 }
 
-export function decide(facts: Facts, settings: DesiredSettings): Verdict {
+export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const conclusion = firstOf(rules, facts);
   if (!conclusion)
     throw new Error('no rule matches: the last ones cover every cluster with and without a group');
   const state = stateOf(conclusion, facts);
-  const { message, unsure = false, bootstrap, actions = [], duties = 'all' } = conclusion;
+  const { message, unsure = false, bootstrap, actions = [], allowedWork = 'all' } = conclusion;
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
-  const resumed = conclusion.shutdown || duties === 'none' ? [] : resumeWrites(facts);
+  const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
   return {
     state,
     message: [message, ...notesOn(state, facts)].join(' '),
-    transitional: isUnderWay || facts.awaitsController || hasFinishedWishes(facts, duties),
+    transitional: isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork),
     unsure,
-    actions: [...dutiesOf(facts, { membership, settings, isUnderWay }, duties), ...resumed, ...actions],
+    actions: [
+      ...nonDisruptiveActions(facts, { membership, settings, isUnderWay }, allowedWork),
+      ...resumed,
+      ...actions,
+    ],
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
   };

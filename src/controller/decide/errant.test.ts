@@ -11,12 +11,12 @@ const strayed = () =>
 
 describe('an errant member', () => {
   test('is named with its transactions and the way to rebuild it, and does not join', () => {
-    const { verdict } = strayed().decide();
-    assert.equal(verdict.state, 'Errant');
-    assert.ok(verdict.message.includes(`db-2 holds ${ownGtids(2, '1')}, `), verdict.message);
-    assert.match(verdict.message, /annotate with mysql.example.com\/rebuild: db-2/);
-    assert.deepEqual(steps(verdict), []);
-    assert.equal(verdict.transitional, false);
+    const { decision } = strayed().decide();
+    assert.equal(decision.state, 'Errant');
+    assert.ok(decision.message.includes(`db-2 holds ${ownGtids(2, '1')}, `), decision.message);
+    assert.match(decision.message, /annotate with mysql.example.com\/rebuild: db-2/);
+    assert.deepEqual(steps(decision), []);
+    assert.equal(decision.transitional, false);
   });
 
   test('is rebuilt from a secondary, and only when the annotation names it', () => {
@@ -24,7 +24,7 @@ describe('an errant member', () => {
       steps(
         strayed()
           .annotated({ [ANNOTATION.rebuild]: name })
-          .decide().verdict,
+          .decide().decision,
       );
     assert.deepEqual(rebuilding('db-9'), []);
     assert.deepEqual(rebuilding('db-2'), ['rebuild db-2 from db-1']);
@@ -36,37 +36,37 @@ describe('an errant member', () => {
       .offline(2, ownGtids(2, '1'))
       .annotated({ [ANNOTATION.rebuild]: 'db-2' })
       .silent(1);
-    assert.deepEqual(steps(four.decide().verdict), ['rebuild db-2 from db-3']);
+    assert.deepEqual(steps(four.decide().decision), ['rebuild db-2 from db-3']);
 
     const two = aCluster({ size: 2 }).inView('v', [0], { primary: 0 }).offline(1, ownGtids(1, '1'));
-    assert.deepEqual(steps(two.annotated({ [ANNOTATION.rebuild]: 'db-1' }).decide().verdict), [
+    assert.deepEqual(steps(two.annotated({ [ANNOTATION.rebuild]: 'db-1' }).decide().decision), [
       'rebuild db-1 from db-0',
     ]);
   });
 
   test('is not told to rebuild again while a rebuild runs', () => {
     const cluster = strayed().offline(2, ownGtids(2, '1'), { cloning: true });
-    const { verdict } = cluster.annotated({ [ANNOTATION.rebuild]: 'db-2' }).decide();
-    assert.equal(verdict.state, 'Errant');
-    assert.deepEqual(steps(verdict), []);
-    assert.equal(verdict.transitional, true);
+    const { decision } = cluster.annotated({ [ANNOTATION.rebuild]: 'db-2' }).decide();
+    assert.equal(decision.state, 'Errant');
+    assert.deepEqual(steps(decision), []);
+    assert.equal(decision.transitional, true);
   });
 
   test('joins after its rebuild; once it is ONLINE, the annotation is removed', () => {
-    const wish = { [ANNOTATION.rebuild]: 'db-2' };
-    const clean = strayed().offline(2, gtids('1-9')).annotated(wish).decide().verdict;
+    const request = { [ANNOTATION.rebuild]: 'db-2' };
+    const clean = strayed().offline(2, gtids('1-9')).annotated(request).decide().decision;
     assert.deepEqual(steps(clean), ['join db-2 to db-0, db-1']);
-    const back = aCluster().online().annotated(wish);
-    const told = (...nodes: string[]) => steps(back.status({ primary: 'db-0', nodes }).decide().verdict);
-    assert.deepEqual(told('db-0', 'db-1'), [], 'the status is written first: it would conflict');
-    assert.deepEqual(told('db-0', 'db-1', 'db-2'), [`remove ${ANNOTATION.rebuild} of db`]);
+    const back = aCluster().online().annotated(request);
+    const reported = (...nodes: string[]) => steps(back.status({ primary: 'db-0', nodes }).decide().decision);
+    assert.deepEqual(reported('db-0', 'db-1'), [], 'the status is written first: it would conflict');
+    assert.deepEqual(reported('db-0', 'db-1', 'db-2'), [`remove ${ANNOTATION.rebuild} of db`]);
   });
 
   test('of a server without clone gets a new volume instead, whatever the annotation says', () => {
     const old = strayed()
       .version(2, '5.7.44')
       .annotated({ [ANNOTATION.rebuild]: 'db-2' })
-      .decide().verdict;
+      .decide().decision;
     assert.deepEqual([old.transitional, steps(old)], [false, []]);
     assert.match(
       old.message,
@@ -75,6 +75,6 @@ describe('an errant member', () => {
   });
 
   test('does not hold up a scale-down that removes it anyway', () => {
-    assert.equal(strayed().spec({ size: 2 }).decide().verdict.state, 'ScalingDown');
+    assert.equal(strayed().spec({ size: 2 }).decide().decision.state, 'ScalingDown');
   });
 });

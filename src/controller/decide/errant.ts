@@ -1,7 +1,7 @@
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
-import { isErrant, type Standing } from '../facts/standing.ts';
+import { isErrant, type MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
@@ -11,11 +11,11 @@ import { names } from './sentences.ts';
  * with a `spec.size` that leaves it out; its volume stays then. Scaling, rollouts and switchovers wait meanwhile, as their rules come later.
  */
 export const errant: Rule = (facts) => {
-  const { group, staying, rebuildWish, donor } = facts;
-  const errants = staying.filter((standing) => standing.answer && isErrant(standing));
+  const { group, staying, rebuildRequest, donor } = facts;
+  const errants = staying.filter((view) => view.answer && isErrant(view));
   const [first] = errants;
   if (!group || !first) return undefined;
-  const rebuilt = errants.find((standing) => standing.name === rebuildWish);
+  const rebuilt = errants.find((view) => view.name === rebuildRequest);
   if (rebuilt?.member && donor?.member && canClone(rebuilt.answer?.version ?? '')) {
     return {
       state: 'Errant',
@@ -34,13 +34,13 @@ export const errant: Rule = (facts) => {
 };
 
 /** A server that cannot clone gets the data of the group from its binary logs, on a new volume. */
-function wayOut(cluster: string, { name, ordinal, answer }: Standing): string {
+function wayOut(cluster: string, { name, ordinal, answer }: MemberView): string {
   return canClone(answer?.version ?? '')
     ? `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`
     : `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: MySQL ${answer?.version} has no clone`;
 }
 
-const held = ({ name, errantTransactions, givenUp }: Standing): string =>
-  givenUp
+const held = ({ name, errantTransactions, declaredLost }: MemberView): string =>
+  declaredLost
     ? `${name} was declared lost when the group was bootstrapped again, and may hold transactions that the group does not have`
     : `${name} holds ${formatGtidSet(errantTransactions)}, transactions that the group does not have`;

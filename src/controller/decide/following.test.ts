@@ -26,10 +26,10 @@ function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partia
       : report,
   );
   const facts = factsOf({ ...observed, reports });
-  const verdict = decide(facts, settings);
-  const status = statusOf(facts, verdict, []);
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
   const holds = (type: string) => conditionOf(status, type)?.status === 'True';
-  return { ...verdict, status, holds };
+  return { ...decision, status, holds };
 }
 
 describe('a follower', () => {
@@ -88,10 +88,10 @@ describe('a follower', () => {
       '',
     );
     assert.ok(bootstrap && !bootstrap.standalone);
-    const order = judged(cluster().status({ bootstrap }), '').actions.find(
+    const command = judged(cluster().status({ bootstrap }), '').actions.find(
       (action) => action.do === 'bootstrap',
     );
-    assert.equal(order?.data.readOnly, true);
+    assert.equal(command?.data.readOnly, true);
   });
 
   test('stays read-only when spec.follow is removed too early', () => {

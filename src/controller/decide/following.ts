@@ -6,7 +6,7 @@ import type { Channel } from '../../mysql/channel.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
-import { followSettings, isSourceGivenUp, isToBePromoted } from '../desired/follow.ts';
+import { followSettings, isSourceDeclaredLost, isToBePromoted } from '../desired/follow.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { whyBroken } from './follow-broken.ts';
@@ -17,7 +17,7 @@ export const following: Rule = (facts) => {
   if (follow.isPromoted) return promoting(`${primary.name} has stopped following.`, true);
   const { channel } = follow;
   const { host } = spec.follow;
-  if (isSourceGivenUp(observed.mysql) && !spec.readOnly)
+  if (isSourceDeclaredLost(observed.mysql) && !spec.readOnly)
     return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
   const isAsked = isToBePromoted(observed.mysql);
   if (!channel || channel.state === 'starting')

@@ -6,15 +6,15 @@
 
 import type { State } from '../../api/reasons.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
-import { historyOf, newHistory, UNMARKED } from '../../mysql/history.ts';
 import type { StartKind } from '../../mysql/members.ts';
+import { newTimeline, timelineOf, UNMARKED } from '../../mysql/timeline.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
+import type { Answering } from '../facts/member-view.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
 import { isWaking } from '../facts/sleep.ts';
-import type { Answering } from '../facts/standing.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
-import { missingNotes } from './given-up.ts';
+import { missingNotes } from './declared-lost.ts';
 import { withoutGroup } from './not-bootstrapped.ts';
 import { replace } from './rolling-out.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names, troubles } from './sentences.ts';
@@ -73,7 +73,7 @@ const wayBack = ({ spec }: Facts): string =>
 /** No member answers with any data of its own. */
 export const nothingLeft: Rule = (facts) => {
   if (facts.beginning?.counted.length !== 0) return undefined;
-  const half = facts.members.filter((standing) => standing.halfCloned);
+  const half = facts.members.filter((view) => view.halfCloned);
   const unasked = facts.claims.filter(
     ({ name }) => !facts.members.some((one) => one.name === name && one.answer),
   );
@@ -112,7 +112,7 @@ export const divergedMembers: Rule = (facts) => {
  * The new group will use the GTIDs of lost transactions for others. The volumes of given-up members are marked first, so that their data is
  * recognised when it comes back.
  */
-export const notingGivenUp: Rule = (facts) => {
+export const notingLost: Rule = (facts) => {
   const starter = facts.beginning?.starter;
   const notes = starter ? missingNotes(facts, starter) : [];
   return starter && notes.length > 0
@@ -131,8 +131,8 @@ export const choosingStarter: Rule = (facts) => {
   if (!starter) return undefined;
   const record = facts.record?.member === starter.name ? facts.record : undefined;
   // no group has run since a history was chosen for this member: it may have committed the mark already
-  const history = record?.history ?? historyToBegin(facts, starter);
-  if (record?.executed === starter.answer.executed && record.history === history && !record.done)
+  const timeline = record?.history ?? timelineToBegin(facts, starter);
+  if (record?.executed === starter.answer.executed && record.history === timeline && !record.done)
     return undefined;
   const standalone = startsStandalone(facts, starter);
   return {
@@ -141,7 +141,7 @@ export const choosingStarter: Rule = (facts) => {
     transitional: true,
     bootstrap: {
       ...recordOf(starter.answer, facts.at),
-      ...(history ? { history } : {}),
+      ...(timeline ? { history: timeline } : {}),
       ...(standalone ? { standalone } : {}),
       ...(record?.growth ? { growth: record.growth } : {}),
     },
@@ -149,17 +149,17 @@ export const choosingStarter: Rule = (facts) => {
 };
 
 /** New data begin a history, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
-function historyToBegin(facts: Facts, { transactions }: Answering): string | undefined {
+function timelineToBegin(facts: Facts, { transactions }: Answering): string | undefined {
   const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
-  if (!hasLost && historyOf(transactions) !== UNMARKED) return undefined;
+  if (!hasLost && timelineOf(transactions) !== UNMARKED) return undefined;
   const { uid, resourceVersion } = facts.observed.mysql.metadata;
-  return newHistory(facts.at, transactions, `${uid} ${resourceVersion}`);
+  return newTimeline(facts.at, transactions, `${uid} ${resourceVersion}`);
 }
 
 /** Something is archived that no member has any more: somebody has put an old snapshot of the volumes back, or the disks have lost what they kept. */
 function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
-  const { history, gtids = '' } = archive?.record ?? {};
-  return history === historyOf(transactions) && !contains(transactions, parseGtidSet(gtids));
+  const { history: timeline, gtids = '' } = archive?.archiverStatus ?? {};
+  return timeline === timelineOf(transactions) && !contains(transactions, parseGtidSet(gtids));
 }
 
 /**

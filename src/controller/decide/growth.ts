@@ -6,7 +6,7 @@ import type { BootstrapRecord } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Answering } from '../facts/standing.ts';
+import type { Answering } from '../facts/member-view.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 
 type Growth = NonNullable<BootstrapRecord['growth']>;

@@ -11,7 +11,7 @@ const TIMEOUT = 120_000;
  * (Starting).
  */
 export const hibernating: Rule = (facts) => {
-  const { size, replicas, noted = 0, standings } = facts;
+  const { size, replicas, noted = 0, memberViews } = facts;
   if (size !== 0) return undefined;
   if (replicas > 0) {
     const { waitsFor, ...step } = shutdownStep(facts, TIMEOUT);
@@ -28,10 +28,10 @@ export const hibernating: Rule = (facts) => {
       membership: { replicas: 0, noted: Math.max(replicas, noted) },
     };
   }
-  const stuck = standings.filter((standing) => standing.stuck);
+  const stuck = memberViews.filter((view) => view.stuck);
   return {
     state: 'Hibernating',
-    message: `Waiting for ${names(standings)} to end${stuck.length > 0 ? `: ${troubles(stuck)}` : ''}.`,
-    transitional: stuck.length < standings.length,
+    message: `Waiting for ${names(memberViews)} to end${stuck.length > 0 ? `: ${troubles(stuck)}` : ''}.`,
+    transitional: stuck.length < memberViews.length,
   };
 };

@@ -1,33 +1,40 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aCluster, gtids, HISTORY, secondsAgo, settings, writtenSet } from '../../../test/support/cluster.ts';
+import {
+  aCluster,
+  gtids,
+  secondsAgo,
+  settings,
+  TIMELINE,
+  writtenSet,
+} from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { ArchiveRecord } from '../../backup/status/record.ts';
+import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { factsOf } from '../facts/facts.ts';
 import { decide } from './decide.ts';
 
 describe('a hibernated cluster', () => {
   test('notes how many members it has in the same apply that stops them', () => {
-    const { verdict } = aCluster({ size: 0 }).replicas(3).online().decide();
-    assert.equal(verdict.state, 'Hibernating');
-    assert.equal(writtenSet(verdict)?.spec?.replicas, 0);
-    assert.equal(writtenSet(verdict)?.metadata?.annotations?.[ANNOTATION.members], '3');
+    const { decision } = aCluster({ size: 0 }).replicas(3).online().decide();
+    assert.equal(decision.state, 'Hibernating');
+    assert.equal(writtenSet(decision)?.spec?.replicas, 0);
+    assert.equal(writtenSet(decision)?.metadata?.annotations?.[ANNOTATION.members], '3');
   });
 
   describe('with an archive', () => {
     const backup = { store: { bucket: 'backups' } };
-    const record = { history: HISTORY, since: secondsAgo(600), last: secondsAgo(60), at: secondsAgo(60) };
+    const record = { history: TIMELINE, since: secondsAgo(600), last: secondsAgo(60), at: secondsAgo(60) };
     const [all, some] = [gtids('1-10'), gtids('1-9')];
     /** Its primary is read-only, and the status has had `executed` for so many seconds. */
-    function verdictOf(archived: ArchiveRecord | undefined, executed?: string, seconds = 5) {
+    function decisionOf(archived: ArchiverStatus | undefined, executed?: string, seconds = 5) {
       const shutdown = { since: secondsAgo(seconds), generation: 1, ...(executed && { executed }) };
       const cluster = aCluster({ size: 0, backup }).replicas(3).online().status({ shutdown });
       const observed = (archived ? cluster.archived(archived) : cluster).observed();
       const reports = observed.reports.map((report) => ({ ...report, superReadOnly: true }));
       return decide(factsOf({ ...observed, reports }), settings);
     }
-    const stops = (...args: Parameters<typeof verdictOf>) =>
-      writtenSet(verdictOf(...args))?.spec?.replicas === 0;
+    const stops = (...args: Parameters<typeof decisionOf>) =>
+      writtenSet(decisionOf(...args))?.spec?.replicas === 0;
 
     test('lets its last writes be archived first, but not for long', () => {
       assert.equal(stops({ ...record, gtids: some }, all), false);
@@ -44,11 +51,11 @@ describe('a hibernated cluster', () => {
     test('stops only once the status has its last transactions', () => {
       assert.equal(stops({ ...record, gtids: all }), false);
       assert.equal(stops({ ...record, gtids: all }, some), false);
-      assert.equal(verdictOf({ ...record, gtids: all }, some).shutdown?.executed, all);
+      assert.equal(decisionOf({ ...record, gtids: all }, some).shutdown?.executed, all);
     });
 
     test('gives up knowing them when they still change at the timeout', () => {
-      assert.equal(verdictOf({ ...record, gtids: some }, some, 120).shutdown?.executed, undefined);
+      assert.equal(decisionOf({ ...record, gtids: some }, some, 120).shutdown?.executed, undefined);
       assert.equal(stops({ ...record, gtids: some }, undefined, 120), true);
     });
 
@@ -60,38 +67,38 @@ describe('a hibernated cluster', () => {
         superReadOnly: true,
         becomingReadOnly: true,
       }));
-      const verdict = decide(factsOf({ ...observed, reports }), settings);
-      assert.deepEqual([verdict.shutdown, writtenSet(verdict)?.spec?.replicas === 0], [shutdown, false]);
+      const decision = decide(factsOf({ ...observed, reports }), settings);
+      assert.deepEqual([decision.shutdown, writtenSet(decision)?.spec?.replicas === 0], [shutdown, false]);
     });
   });
 
   test('waits for pods that are still ending', () => {
-    const { verdict } = aCluster({ size: 0 }).replicas(2).stopped().noted(2).decide();
-    assert.equal(verdict.state, 'Hibernating');
-    assert.match(verdict.message, /^Waiting for db-0 and db-1 to end\.$/);
-    assert.equal(verdict.transitional, true);
+    const { decision } = aCluster({ size: 0 }).replicas(2).stopped().noted(2).decide();
+    assert.equal(decision.state, 'Hibernating');
+    assert.match(decision.message, /^Waiting for db-0 and db-1 to end\.$/);
+    assert.equal(decision.transitional, true);
   });
 
   test('says how many members it keeps, and nothing is written', () => {
-    const { verdict } = aCluster({ size: 0 }).noted(3).bootstrapped().decide();
-    assert.equal(verdict.state, 'Hibernated');
-    assert.match(verdict.message, /3 members/);
-    assert.deepEqual(verdict.actions, []);
-    assert.equal(verdict.transitional, false);
+    const { decision } = aCluster({ size: 0 }).noted(3).bootstrapped().decide();
+    assert.equal(decision.state, 'Hibernated');
+    assert.match(decision.message, /3 members/);
+    assert.deepEqual(decision.actions, []);
+    assert.equal(decision.transitional, false);
   });
 
   test('wakes with as many members as it had, whatever spec.size asks for', () => {
     // The same apply removes the note.
     for (const size of [1, 3, 5]) {
-      const { verdict } = aCluster({ size }).replicas(0).noted(3).bootstrapped().decide();
-      assert.equal(verdict.state, 'WaitingForPods');
-      assert.equal(writtenSet(verdict)?.spec?.replicas, 3);
-      assert.equal(writtenSet(verdict)?.metadata?.annotations?.[ANNOTATION.members], undefined);
+      const { decision } = aCluster({ size }).replicas(0).noted(3).bootstrapped().decide();
+      assert.equal(decision.state, 'WaitingForPods');
+      assert.equal(writtenSet(decision)?.spec?.replicas, 3);
+      assert.equal(writtenSet(decision)?.metadata?.annotations?.[ANNOTATION.members], undefined);
     }
   });
 
   test('keeps its note when somebody raises the replicas by hand', () => {
-    const { verdict } = aCluster({ size: 0 }).replicas(1).noted(3).decide();
-    assert.equal(writtenSet(verdict)?.metadata?.annotations?.[ANNOTATION.members], '3');
+    const { decision } = aCluster({ size: 0 }).replicas(1).noted(3).decide();
+    assert.equal(writtenSet(decision)?.metadata?.annotations?.[ANNOTATION.members], '3');
   });
 });

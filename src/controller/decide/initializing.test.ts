@@ -13,7 +13,10 @@ interface Options {
   readonly isMounted?: boolean;
 }
 
-function pass(agent: Record<string, string>, { spec, before, isMounted = true }: Options = {}): MysqlStatus {
+function reconcile(
+  agent: Record<string, string>,
+  { spec, before, isMounted = true }: Options = {},
+): MysqlStatus {
   const cluster = aCluster({ initSql: { configMap: 'schema' }, ...spec }).online();
   const observed = (before ? cluster.status(before) : cluster).observed();
   const volumes = (isMounted && podTemplate(observed.mysql, 'operator:1').spec?.volumes) || [];
@@ -31,18 +34,18 @@ describe('spec.initSql', () => {
 
   test('holds back Ready and planned changes until it has run', () => {
     for (const init_sql of ['', 'waiting', 'running a.sql'])
-      assert.equal(stateOf(pass({ init_sql }, { spec })), 'Initializing');
+      assert.equal(stateOf(reconcile({ init_sql }, { spec })), 'Initializing');
   });
 
   test('holds back no change that may be the cure, and hides no blocked primary', () => {
-    assert.equal(stateOf(pass({ init_sql: 'missing' }, { spec })), 'SwitchingOver');
-    assert.equal(stateOf(pass({}, { spec, isMounted: false })), 'SwitchingOver');
-    assert.equal(stateOf(pass({ init_sql: 'running a.sql', blocker: 'DiskFull' })), 'NotWritable');
+    assert.equal(stateOf(reconcile({ init_sql: 'missing' }, { spec })), 'SwitchingOver');
+    assert.equal(stateOf(reconcile({}, { spec, isMounted: false })), 'SwitchingOver');
+    assert.equal(stateOf(reconcile({ init_sql: 'running a.sql', blocker: 'DiskFull' })), 'NotWritable');
   });
 
   test('keeps its result while a new primary has not looked yet', () => {
     for (const result of ['Completed', 'Skipped']) {
-      const status = pass({}, { before: pass({ init_sql: result.toLowerCase() }) });
+      const status = reconcile({}, { before: reconcile({ init_sql: result.toLowerCase() }) });
       assert.deepEqual([stateOf(status), status.initSql], ['Healthy', result]);
     }
   });
@@ -57,7 +60,7 @@ describe('spec.initSql', () => {
     'unlogged a.sql 18': /at line 18.*--set-gtid-purged=OFF/,
   })) {
     test(`reports "${init_sql}" with the way out`, () => {
-      const status = pass({ init_sql });
+      const status = reconcile({ init_sql });
       assert.equal(stateOf(status), 'InitSqlFailed');
       assert.match(conditionOf(status, 'Degraded')?.message ?? '', message);
     });

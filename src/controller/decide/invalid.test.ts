@@ -24,23 +24,23 @@ describe('an invalid Mysql', () => {
         .replicas(3)
         .online()
         .child('configMap', () => undefined);
-      const { verdict } = cluster.spec(spec).decide();
-      assert.equal(verdict.state, 'Invalid');
-      assert.ok(verdict.message.includes(field), verdict.message);
-      assert.deepEqual(verdict.actions, []);
-      assert.equal(verdict.transitional, false);
+      const { decision } = cluster.spec(spec).decide();
+      assert.equal(decision.state, 'Invalid');
+      assert.ok(decision.message.includes(field), decision.message);
+      assert.deepEqual(decision.actions, []);
+      assert.equal(decision.transitional, false);
     });
   }
 
   test('has less memory than a member needs, unless its members live with that already', () => {
     const small = aCluster({ resources: { limits: { memory: '512Mi' } } }).online();
-    assert.equal(small.decide().verdict.state, 'Healthy');
-    const { verdict } = small
+    assert.equal(small.decide().decision.state, 'Healthy');
+    const { decision } = small
       .child('statefulSet', () => aCluster().online().observed().children.statefulSet)
       .decide();
-    assert.equal(verdict.state, 'Invalid');
-    assert.match(verdict.message, /^spec\.resources\.limits\.memory is 512Mi: a member needs at least 1Gi/);
-    assert.deepEqual(verdict.actions, []);
+    assert.equal(decision.state, 'Invalid');
+    assert.match(decision.message, /^spec\.resources\.limits\.memory is 512Mi: a member needs at least 1Gi/);
+    assert.deepEqual(decision.actions, []);
   });
 
   describe('whose new image cannot open the data', () => {
@@ -52,14 +52,14 @@ describe('an invalid Mysql', () => {
       return cluster
         .spec({ image })
         .child('statefulSet', () => live)
-        .decide().verdict;
+        .decide().decision;
     };
 
     test('is told the way, and keeps the StatefulSet of the old image', () => {
-      const verdict = upgrade('mysql:9.1', '8.0.36', '8.0.36', '8.0.36');
-      assert.deepEqual([verdict.state, verdict.actions, verdict.transitional], ['Invalid', [], false]);
+      const decision = upgrade('mysql:9.1', '8.0.36', '8.0.36', '8.0.36');
+      assert.deepEqual([decision.state, decision.actions, decision.transitional], ['Invalid', [], false]);
       assert.equal(
-        verdict.message,
+        decision.message,
         'spec.image: mysql:9.1 cannot open the data of MySQL 8.0.36: upgrade to 8.4 first.',
       );
     });
@@ -76,35 +76,35 @@ describe('an invalid Mysql', () => {
       const members = [0, 1, 2].map((n) => ({ name: `db-${n}`, state: 'ONLINE', version: '8.4.3' }));
       cluster.status({ members }).silent(0).silent(1).silent(2).spec({ image: 'mysql:8.0' });
       cluster.child('statefulSet', () => live);
-      const { verdict } = cluster.decide();
-      assert.equal(verdict.state, 'FullOutage');
+      const { decision } = cluster.decide();
+      assert.equal(decision.state, 'FullOutage');
       assert.match(
-        verdict.message,
+        decision.message,
         /db-0.* Besides, spec\.image: mysql:8\.0 cannot open the data of MySQL 8\.4\.3/,
       );
-      assert.deepEqual(verdict.actions, []);
+      assert.deepEqual(decision.actions, []);
       for (const ordinal of [0, 1, 2]) cluster.offline(ordinal, gtids('1-9'));
-      assert.deepEqual(steps(cluster.decide().verdict), [
+      assert.deepEqual(steps(cluster.decide().decision), [
         'bootstrap db-0 at aaaaaaaa-aaaa-4aaa-8aaa-aaaaaaaaaaaa:1-9',
       ]);
     });
 
     test('is not judged while it runs, whatever its tag says', () => {
       const cluster = aCluster({ image: 'acme/mysql:5.7' }).online();
-      assert.equal(cluster.decide().verdict.state, 'Healthy');
+      assert.equal(cluster.decide().decision.state, 'Healthy');
     });
   });
 
   for (const name of ['1db', 'd.b', 'Db', 'db-', 'd'.repeat(41)]) {
     test(`has the name ${name}`, () => {
-      assert.equal(aCluster().named(name).decide().verdict.state, 'Invalid');
+      assert.equal(aCluster().named(name).decide().decision.state, 'Invalid');
     });
   }
 
   test('is reported with all of its faults at once', () => {
     const { message } = aCluster({ size: 10, image: '', config: { port: '1' } })
       .replicas(0)
-      .decide().verdict;
+      .decide().decision;
     assert.match(message, /spec\.size.*spec\.image.*spec\.config\.port/);
   });
 
@@ -112,9 +112,9 @@ describe('an invalid Mysql', () => {
     const cluster = aCluster({ config: { port: '1' } })
       .online(0)
       .inView('v', [0, 1], { primary: 1 });
-    const { verdict } = cluster.offline(2).decide();
-    assert.equal(verdict.state, 'Invalid');
-    assert.deepEqual(writes(verdict), ['relabel db-1', 'relabel db-0', 'relabel db-2']);
-    assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
+    const { decision } = cluster.offline(2).decide();
+    assert.equal(decision.state, 'Invalid');
+    assert.deepEqual(writes(decision), ['relabel db-1', 'relabel db-0', 'relabel db-2']);
+    assert.deepEqual(steps(decision), ['join db-2 to db-0, db-1']);
   });
 });

@@ -25,8 +25,8 @@ export const invalidBut =
     const isOut = facts.record !== undefined && !facts.group && facts.spec.size > 0 && facts.replicas > 0;
     const repair = isOut ? firstOf(outage, facts) : undefined;
     return repair
-      ? { ...repair, message: `${repair.message} Besides, ${message}`, duties: 'noObjects' }
-      : { state: 'Invalid', message, transitional: false, duties: 'noObjects' };
+      ? { ...repair, message: `${repair.message} Besides, ${message}`, allowedWork: 'noObjects' }
+      : { state: 'Invalid', message, transitional: false, allowedWork: 'noObjects' };
   };
 
 function faultsOf(facts: Facts): readonly string[] {

@@ -135,10 +135,10 @@ describe('a verdict about any cluster', () => {
   test('disturbs at most one member at a time, unless no majority is left', () => {
     // A group that is dead is stopped on all of its members at once.
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
-      const found = disruptive(verdict.actions);
-      const lowered = (writtenSet(verdict)?.spec?.replicas ?? facts.replicas) < facts.replicas;
-      if (verdict.state === 'QuorumLost') {
+      const { facts, decision } = cluster.decide();
+      const found = disruptive(decision.actions);
+      const lowered = (writtenSet(decision)?.spec?.replicas ?? facts.replicas) < facts.replicas;
+      if (decision.state === 'QuorumLost') {
         assert.ok(found.every((action) => action.do === 'leave') && !lowered);
       } else assert.ok(found.length + (lowered ? 1 : 0) <= 1);
     });
@@ -147,12 +147,12 @@ describe('a verdict about any cluster', () => {
   test('starts no group while a silent member may know more', () => {
     // It starts none either while another group may live, or while the choice is not recorded.
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
+      const { facts, decision } = cluster.decide();
       const record = facts.observed.mysql.status?.bootstrap;
-      for (const { member, data } of of(verdict.actions, 'bootstrap')) {
+      for (const { member, data } of of(decision.actions, 'bootstrap')) {
         assert.equal(facts.group, undefined);
         assert.ok(facts.members.every(({ answer, name }) => answer || facts.acceptedLosses.has(name)));
-        assert.ok(facts.standings.every(({ answer }) => !answer || !inSomeGroup(answer)));
+        assert.ok(facts.memberViews.every(({ answer }) => !answer || !inSomeGroup(answer)));
         assert.ok(facts.members.every((one) => !one.lockedOut));
         assert.deepEqual(
           [record?.member, record?.executed, record?.history],
@@ -164,9 +164,9 @@ describe('a verdict about any cluster', () => {
 
   test('orders a member out of its group only without a majority, or when the member is to go', () => {
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
-      for (const { member } of of(verdict.actions, 'leave')) {
-        const leaver = facts.standings.find(({ name }) => name === member.name);
+      const { facts, decision } = cluster.decide();
+      for (const { member } of of(decision.actions, 'leave')) {
+        const leaver = facts.memberViews.find(({ name }) => name === member.name);
         assert.ok(
           !facts.group || !leaver?.inGroup || (leaver.ordinal >= facts.size && leaver !== facts.primary),
         );
@@ -176,9 +176,9 @@ describe('a verdict about any cluster', () => {
 
   test('deletes a member that serves only when all others are steady', () => {
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
-      for (const { target } of of(verdict.actions, 'delete')) {
-        const doomed = facts.standings.find(({ name }) => name === target.name);
+      const { facts, decision } = cluster.decide();
+      for (const { target } of of(decision.actions, 'delete')) {
+        const doomed = facts.memberViews.find(({ name }) => name === target.name);
         assert.ok(doomed && !doomed.deleting);
         const serves = doomed.inGroup && (doomed.state === 'ONLINE' || doomed.state === 'RECOVERING');
         assert.ok(!serves || facts.staying.every(({ steady }) => steady));
@@ -189,11 +189,11 @@ describe('a verdict about any cluster', () => {
 
   test('makes only steady members the primary or a donor, and no member its own seed', () => {
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
-      const steady = new Set(facts.standings.filter((one) => one.steady).map(({ name }) => name));
-      for (const { target } of of(verdict.actions, 'setPrimary')) assert.ok(steady.has(target.name));
-      for (const { donor } of of(verdict.actions, 'rebuild')) assert.ok(steady.has(donor.name));
-      for (const { member, seeds } of of(verdict.actions, 'join')) {
+      const { facts, decision } = cluster.decide();
+      const steady = new Set(facts.memberViews.filter((one) => one.steady).map(({ name }) => name));
+      for (const { target } of of(decision.actions, 'setPrimary')) assert.ok(steady.has(target.name));
+      for (const { donor } of of(decision.actions, 'rebuild')) assert.ok(steady.has(donor.name));
+      for (const { member, seeds } of of(decision.actions, 'join')) {
         assert.ok(seeds.length > 0 && !seeds.some(({ name }) => name === member.name));
       }
     });
@@ -202,8 +202,8 @@ describe('a verdict about any cluster', () => {
   test('never lowers the number of members while there is no group', () => {
     // The exceptions are hibernation and members without a history.
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
-      const replicas = writtenSet(verdict)?.spec?.replicas ?? facts.replicas;
+      const { facts, decision } = cluster.decide();
+      const replicas = writtenSet(decision)?.spec?.replicas ?? facts.replicas;
       if (replicas >= facts.replicas || facts.size === 0 || facts.group) return;
       assert.equal(facts.observed.mysql.status?.bootstrap, undefined);
       assert.ok(
@@ -214,13 +214,13 @@ describe('a verdict about any cluster', () => {
 
   test('labels at most one pod primary, and the next verdict has no label to write', () => {
     always((cluster) => {
-      const { facts, verdict } = cluster.decide();
+      const { facts, decision } = cluster.decide();
       const pods = new Map(
-        facts.standings.flatMap(({ name, pod }) =>
+        facts.memberViews.flatMap(({ name, pod }) =>
           pod ? [[name, pod.metadata?.labels ?? {}] as const] : [],
         ),
       );
-      for (const { target, labels } of of(verdict.actions, 'relabel')) {
+      for (const { target, labels } of of(decision.actions, 'relabel')) {
         const all = Object.entries({ ...pods.get(target.name), ...labels });
         pods.set(
           target.name,
@@ -243,8 +243,8 @@ describe('a verdict about any cluster', () => {
   test('is the same for the same observations, and does not change them', () => {
     always((cluster) => {
       const observed = deepFreeze(cluster.observed());
-      const look = (what: Observed) => decide(factsOf(what), settings);
-      assert.deepEqual(look(observed), look(structuredClone(observed)));
+      const decideOnce = (what: Observed) => decide(factsOf(what), settings);
+      assert.deepEqual(decideOnce(observed), decideOnce(structuredClone(observed)));
     });
   });
 
@@ -259,7 +259,7 @@ describe('a verdict about any cluster', () => {
 
   test('has a message that is a sentence for a person', () => {
     always((cluster) => {
-      const { message } = cluster.decide().verdict;
+      const { message } = cluster.decide().decision;
       assert.match(message, /^[A-Za-z0-9].*[.!]$/s);
       assert.doesNotMatch(message, /undefined|NaN|\[object|\s{2}/);
     });

@@ -4,57 +4,57 @@ import { aCluster, gtids, ownGtids, steps } from '../../../test/support/cluster.
 
 describe('a group that is not ready yet', () => {
   test('is Joining, and the member that is RECOVERING is named', () => {
-    const { verdict } = aCluster()
+    const { decision } = aCluster()
       .inView('v', [0, 1, 2], { primary: 0, sees: { 2: 'RECOVERING' } })
       .decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.match(verdict.message, /db-2 is RECOVERING/);
-    assert.deepEqual(steps(verdict), []);
-    assert.equal(verdict.transitional, true);
+    assert.equal(decision.state, 'Joining');
+    assert.match(decision.message, /db-2 is RECOVERING/);
+    assert.deepEqual(steps(decision), []);
+    assert.equal(decision.transitional, true);
   });
 
   test('waits until it has elected a primary', () => {
-    const { verdict } = aCluster().inView('v', [0, 1, 2]).decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.match(verdict.message, /elect a primary/);
-    assert.equal(verdict.transitional, true);
+    const { decision } = aCluster().inView('v', [0, 1, 2]).decide();
+    assert.equal(decision.state, 'Joining');
+    assert.match(decision.message, /elect a primary/);
+    assert.equal(decision.transitional, true);
   });
 
   test('is not disturbed while a member does not answer, even if it is listed as ONLINE', () => {
-    const { verdict } = aCluster({ primary: 1 }).online().pod(1, { outdated: true }).silent(2).decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.deepEqual(verdict.actions, []);
+    const { decision } = aCluster({ primary: 1 }).online().pod(1, { outdated: true }).silent(2).decide();
+    assert.equal(decision.state, 'Joining');
+    assert.deepEqual(decision.actions, []);
   });
 
   test('is not disturbed while the pod of a member is being deleted', () => {
-    const { verdict } = aCluster({ primary: 1 })
+    const { decision } = aCluster({ primary: 1 })
       .online()
       .pod(2, { deleting: true })
       .pod(1, { outdated: true })
       .decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.match(verdict.message, /db-2 is being deleted/);
-    assert.deepEqual(verdict.actions, []);
+    assert.equal(decision.state, 'Joining');
+    assert.match(decision.message, /db-2 is being deleted/);
+    assert.deepEqual(decision.actions, []);
   });
 });
 
 describe('a member with another view than the majority', () => {
   test('is told to leave when it woke and still believes in its old group', () => {
     const woken = aCluster().inView('old', [0, 1, 2], { primary: 0 }).inView('new', [1, 2], { primary: 1 });
-    const { facts, verdict } = woken.decide();
+    const { facts, decision } = woken.decide();
     assert.equal(facts.primary?.name, 'db-1');
-    assert.equal(verdict.state, 'Joining');
-    assert.deepEqual(steps(verdict), ['leave db-0']);
+    assert.equal(decision.state, 'Joining');
+    assert.deepEqual(steps(decision), ['leave db-0']);
   });
 
   test('is told to leave a rival group, one at a time, before its transactions are judged', () => {
     const split = aCluster({ size: 5 })
       .inView('a', [2, 3, 4], { primary: 2 })
       .inView('b', [0, 1], { primary: 0, executed: `${gtids('1-9')},${ownGtids(0, '1')}` });
-    assert.deepEqual(steps(split.decide().verdict), ['leave db-0']);
+    assert.deepEqual(steps(split.decide().decision), ['leave db-0']);
     const oneLeft = split.offline(0, `${gtids('1-9')},${ownGtids(0, '1')}`);
-    assert.deepEqual(steps(oneLeft.decide().verdict), ['leave db-1']);
-    assert.equal(oneLeft.offline(1, gtids('1-9')).decide().verdict.state, 'Errant');
+    assert.deepEqual(steps(oneLeft.decide().decision), ['leave db-1']);
+    assert.equal(oneLeft.offline(1, gtids('1-9')).decide().decision.state, 'Errant');
   });
 
   test('is left alone when it joins and is only ahead of the others', () => {
@@ -62,9 +62,9 @@ describe('a member with another view than the majority', () => {
     const ahead = aCluster()
       .inView('view:1', [0, 1], { primary: 0 })
       .inView('view:2', [2], { primary: 0, sees: { 0: 'ONLINE', 1: 'ONLINE', 2: 'RECOVERING' } });
-    const { verdict } = ahead.decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.deepEqual(steps(verdict), []);
+    const { decision } = ahead.decide();
+    assert.equal(decision.state, 'Joining');
+    assert.deepEqual(steps(decision), []);
   });
 
   test('is asked again with all others when it is ahead of them, ONLINE and with new transactions', () => {
@@ -72,10 +72,10 @@ describe('a member with another view than the majority', () => {
     const ahead = aCluster()
       .inView('7:1', [0, 1], { primary: 0 })
       .inView('7:2', [2], { primary: 0, sees: { 0: 'ONLINE', 1: 'ONLINE' }, executed: gtids('1-12') });
-    const { verdict } = ahead.decide();
-    assert.deepEqual([verdict.state, verdict.unsure, steps(verdict)], ['Joining', true, []]);
+    const { decision } = ahead.decide();
+    assert.deepEqual([decision.state, decision.unsure, steps(decision)], ['Joining', true, []]);
     // a rival group counts its own views
-    const rival = ahead.inView('8:2', [2], { primary: 2 }).decide().verdict;
+    const rival = ahead.inView('8:2', [2], { primary: 2 }).decide().decision;
     assert.deepEqual([rival.unsure, steps(rival)], [false, ['leave db-2']]);
   });
 });
@@ -89,22 +89,22 @@ describe('a member whose clone did not end', () => {
       .offline(2, `${gtids('1-9')},${ownGtids(2, '1')}`, half);
 
   test('is cloned again from a steady donor; it is neither errant nor told to join', () => {
-    const { verdict } = beside().decide();
-    assert.equal(verdict.state, 'Joining');
-    assert.match(verdict.message, /db-2 lost its data to an interrupted clone/);
-    assert.deepEqual(steps(verdict), ['rebuild db-2 from db-1']);
-    assert.equal(verdict.transitional, true);
+    const { decision } = beside().decide();
+    assert.equal(decision.state, 'Joining');
+    assert.match(decision.message, /db-2 lost its data to an interrupted clone/);
+    assert.deepEqual(steps(decision), ['rebuild db-2 from db-1']);
+    assert.equal(decision.transitional, true);
   });
 
   test('waits for its turn while another clone runs', () => {
     const two = beside(4).offline(3, '', { cloning: true });
-    assert.deepEqual(steps(two.decide().verdict), []);
-    assert.deepEqual(steps(two.offline(3, '', half).decide().verdict), ['rebuild db-2 from db-1']);
+    assert.deepEqual(steps(two.decide().decision), []);
+    assert.deepEqual(steps(two.offline(3, '', half).decide().decision), ['rebuild db-2 from db-1']);
   });
 
   test('is not cloned while the group still lists it', () => {
     const listed = aCluster().online().offline(2, gtids('1-9'), half);
-    assert.deepEqual(steps(listed.decide().verdict), []);
+    assert.deepEqual(steps(listed.decide().decision), []);
   });
 });
 
@@ -113,7 +113,7 @@ describe('a member that the group refuses', () => {
     aCluster()
       .inView('v', [0, 1], { primary: 0 })
       .offline(2, '', { refused: { times, secondsAgo }, trouble: 'has another default_table_encryption' })
-      .decide().verdict;
+      .decide().decision;
   const JOIN = ['join db-2 to db-0, db-1'];
 
   test('tries again at once for the first three times', () => {
@@ -148,7 +148,7 @@ describe('a member that the group refuses', () => {
     const cluster = aCluster({ size: 4 })
       .inView('v', [0, 1, 3], { primary: 0, sees: { 3: 'RECOVERING' } })
       .offline(2, '', { refused: { times: 9, secondsAgo: 1 } });
-    assert.equal(cluster.decide().verdict.transitional, true);
+    assert.equal(cluster.decide().decision.transitional, true);
   });
 
   test('is cloned ever later too, when the clone is what fails', () => {
@@ -156,7 +156,7 @@ describe('a member that the group refuses', () => {
       aCluster()
         .inView('v', [0, 1], { primary: 0 })
         .offline(2, '', { halfCloned: true, refused: { times: 5, secondsAgo } })
-        .decide().verdict;
+        .decide().decision;
     assert.deepEqual([steps(failed(1)), failed(1).transitional], [[], false]);
     assert.deepEqual(steps(failed(30)), ['rebuild db-2 from db-1']);
   });

@@ -29,8 +29,8 @@ export const askingAgain: Rule = ({ group, sayInGroup }) => {
  */
 export const removingStray: Rule = ({ group, sayInGroup }) => {
   if (!group) return undefined;
-  const strays = sayInGroup.filter((standing) => !standing.listed && standing.answer?.state === 'ONLINE');
-  const stray = strays.find((standing) => standing.member);
+  const strays = sayInGroup.filter((view) => !view.listed && view.answer?.state === 'ONLINE');
+  const stray = strays.find((view) => view.member);
   return stray?.member
     ? {
         state: 'Joining',
@@ -46,9 +46,7 @@ export const removingStray: Rule = ({ group, sayInGroup }) => {
  * without asking: it holds nothing that anybody would want to look at first.
  */
 export const cloningAnew: Rule = (facts) => {
-  const half = facts.staying.find(
-    (standing) => standing.halfCloned && !standing.deleting && !mustWait(standing.answer),
-  );
+  const half = facts.staying.find((view) => view.halfCloned && !view.deleting && !mustWait(view.answer));
   const member = half?.member;
   // during an upgrade, only some members are of its series
   const alike = [facts.donor, ...facts.online].find(
@@ -56,7 +54,7 @@ export const cloningAnew: Rule = (facts) => {
   );
   const donor = (alike ?? facts.donor)?.member;
   if (!member || !donor) return undefined;
-  const busy = facts.standings.some((standing) => standing.answer?.cloning);
+  const busy = facts.memberViews.some((view) => view.answer?.cloning);
   return {
     state: 'Joining',
     message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
@@ -71,7 +69,7 @@ export const cloningAnew: Rule = (facts) => {
  */
 export const joining: Rule = ({ group, staying, primary }) => {
   if (!group) return undefined;
-  const absent = staying.filter((standing) => !standing.steady);
+  const absent = staying.filter((view) => !view.steady);
   if (absent.length === 0) {
     return primary
       ? undefined

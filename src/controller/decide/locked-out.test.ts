@@ -16,23 +16,23 @@ describe('members that do not let us in', () => {
       closed().offline(2, gtids('1-10')).bootstrapped(2, gtids('1-10')).pod(1, { outdated: true }),
     ];
     for (const cluster of clusters) {
-      const { verdict } = cluster.decide();
-      assert.equal(verdict.state, 'LockedOut');
-      assert.match(verdict.message, /db-0 .*refuses the password/);
-      assert.deepEqual(steps(verdict), []);
+      const { decision } = cluster.decide();
+      assert.equal(decision.state, 'LockedOut');
+      assert.match(decision.message, /db-0 .*refuses the password/);
+      assert.deepEqual(steps(decision), []);
     }
   });
 
   test('change nothing while most members tell of the group', () => {
-    assert.equal(aCluster().online().lockedOut(1).decide().verdict.state, 'Joining');
+    assert.equal(aCluster().online().lockedOut(1).decide().decision.state, 'Joining');
   });
 
   test('leave nodes and primary in the status as they were; Available becomes Unknown', () => {
     const before = { nodes: ['db-0', 'db-1'], primary: 'db-1' };
-    const { facts, verdict } = closed().lockedOut(2).status(before).decide();
-    const { nodes, primary } = statusOf(facts, verdict, []);
+    const { facts, decision } = closed().lockedOut(2).status(before).decide();
+    const { nodes, primary } = statusOf(facts, decision, []);
     assert.deepEqual({ nodes, primary }, before);
-    const available = conditions(facts, verdict, []).find(({ type }) => type === 'Available');
+    const available = conditions(facts, decision, []).find(({ type }) => type === 'Available');
     assert.equal(available?.status, 'Unknown');
   });
 
@@ -43,9 +43,9 @@ describe('members that do not let us in', () => {
         .inView('view:1', [2], { primary: 2, sees: { 0: 'ONLINE', 1: 'ONLINE' } })
         .offline(0)
         .offline(1);
-    const { facts, verdict } = outage().unavailable(40).lockedOut(2).decide();
-    assert.equal(verdict.state, 'LockedOut');
-    const next = outage().status({ conditions: [...conditions(facts, verdict, [])] });
-    assert.deepEqual(steps(next.decide().verdict), ['leave db-2']);
+    const { facts, decision } = outage().unavailable(40).lockedOut(2).decide();
+    assert.equal(decision.state, 'LockedOut');
+    const next = outage().status({ conditions: [...conditions(facts, decision, [])] });
+    assert.deepEqual(steps(next.decide().decision), ['leave db-2']);
   });
 });

@@ -6,7 +6,7 @@ import { names, troubles } from './sentences.ts';
  * no group is started, even if the user accepted a loss: it could be a second group beside one that still serves.
  */
 export const lockedOut: Rule = ({ group, members }) => {
-  const closed = members.filter((standing) => standing.lockedOut);
+  const closed = members.filter((view) => view.lockedOut);
   if (group || closed.length === 0) return undefined;
   const hint = closed.every(({ blocker }) => blocker)
     ? ''

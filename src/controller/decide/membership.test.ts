@@ -11,34 +11,34 @@ describe('a new Mysql', () => {
     cluster.child('readService', () => undefined);
     cluster.child('nodesService', () => undefined);
     cluster.child('disruptionBudget', () => undefined);
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.equal(writes(verdict).length, 7);
-    assert.equal(writes(verdict)[0], 'create Secret/db-credentials');
-    assert.equal(writes(verdict).at(-1), 'apply StatefulSet/db');
-    assert.equal(writtenSet(verdict)?.spec?.replicas, 3);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.equal(writes(decision).length, 7);
+    assert.equal(writes(decision)[0], 'create Secret/db-credentials');
+    assert.equal(writes(decision).at(-1), 'apply StatefulSet/db');
+    assert.equal(writtenSet(decision)?.spec?.replicas, 3);
   });
 
   test('starts a member for every volume that was kept, until each of them was asked', () => {
-    const { verdict } = aCluster().replicas(undefined).claims(5).decide();
-    assert.equal(writtenSet(verdict)?.spec?.replicas, 5);
+    const { decision } = aCluster().replicas(undefined).claims(5).decide();
+    assert.equal(writtenSet(decision)?.spec?.replicas, 5);
   });
 });
 
 describe('a StatefulSet', () => {
   test('that was deleted while its pods ran comes back with all members', () => {
-    const { verdict } = aCluster({ size: 1 }).replicas(undefined).claims(3).bootstrapped().decide();
-    assert.equal(writtenSet(verdict)?.spec?.replicas, 3);
+    const { decision } = aCluster({ size: 1 }).replicas(undefined).claims(3).bootstrapped().decide();
+    assert.equal(writtenSet(decision)?.spec?.replicas, 3);
   });
 
   test('keeps its replicas in an outage, whatever spec.size says', () => {
     for (const size of [1, 5]) {
       const out = aCluster({ size }).replicas(3).bootstrapped().offline(0).offline(1).silent(2);
-      assert.equal(writtenSet(out.decide().verdict), undefined);
+      assert.equal(writtenSet(out.decide().decision), undefined);
       const lost = aCluster({ size })
         .replicas(3)
         .inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } });
-      assert.equal(writtenSet(lost.silent(1).silent(2).decide().verdict), undefined);
+      assert.equal(writtenSet(lost.silent(1).silent(2).decide().decision), undefined);
     }
   });
 
@@ -47,7 +47,7 @@ describe('a StatefulSet', () => {
     cluster.child('statefulSet', (set) =>
       set.spec ? { ...set, spec: { ...set.spec, podManagementPolicy: 'OrderedReady' } } : set,
     );
-    const set = writtenSet(cluster.decide().verdict);
+    const set = writtenSet(cluster.decide().decision);
     assert.equal(set?.spec?.podManagementPolicy, 'Parallel');
     assert.equal(set?.spec?.replicas, 3);
   });

@@ -14,7 +14,7 @@ function withJoiner(trouble: string, executed = '') {
   return cluster.offline(2, executed, { state: 'ERROR', refused, trouble }).version(2, '8.4.3');
 }
 const deletions = (cluster: ReturnType<typeof aCluster>) =>
-  steps(cluster.decide().verdict).filter((step) => step.startsWith('delete'));
+  steps(cluster.decide().decision).filter((step) => step.startsWith('delete'));
 
 test('a secondary is upgraded for a member that has no donor, whether that is empty or behind', () => {
   for (const executed of ['', gtids('1-2')])
@@ -48,5 +48,5 @@ test('an interrupted clone is repeated from a donor of the same version', () => 
   const cluster = aCluster({ size: 4 }).inView('v', [0, 1, 2], { primary: 0 });
   cluster.offline(3, '', { halfCloned: true });
   for (const ordinal of [0, 1, 2, 3]) cluster.version(ordinal, ordinal < 2 ? '8.0.40' : '8.4.3');
-  assert.deepEqual(steps(cluster.decide().verdict), ['rebuild db-3 from db-2']);
+  assert.deepEqual(steps(cluster.decide().decision), ['rebuild db-3 from db-2']);
 });

@@ -1,7 +1,7 @@
 /** A member clones only from a donor of its own series, and before 8.0.37 of its own patch release (MySQL manual, Cloning Remote Data). */
 import { needsClone } from '../../mysql/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { initializing } from './initializing.ts';
@@ -23,5 +23,5 @@ export const upgradingDonor: Rule = (facts) => {
 };
 
 /** Any other failure may be the fault of the new image, and must stop the rollout. */
-const lacksDonor = (standing: Standing, { online }: Facts): boolean =>
-  needsClone(standing.trouble) && online.every(({ version }) => version !== standing.version);
+const lacksDonor = (view: MemberView, { online }: Facts): boolean =>
+  needsClone(view.trouble) && online.every(({ version }) => version !== view.version);

@@ -18,24 +18,24 @@ describe('an object that is not ours', () => {
   test('is named and not touched', () => {
     // Labels and joins go on, and nothing is disturbed.
     const cluster = aCluster({ primary: 1 }).online().inView('v', [0, 1], { primary: 0 }).offline(2);
-    const { verdict } = cluster.child('primaryService', (made) => as(made, foreign)).decide();
-    assert.equal(verdict.state, 'NameConflict');
-    assert.match(verdict.message, /Service db .*another name/);
-    assert.deepEqual(writes(verdict), ['relabel db-2']);
-    assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
-    assert.equal(verdict.transitional, false);
+    const { decision } = cluster.child('primaryService', (made) => as(made, foreign)).decide();
+    assert.equal(decision.state, 'NameConflict');
+    assert.match(decision.message, /Service db .*another name/);
+    assert.deepEqual(writes(decision), ['relabel db-2']);
+    assert.deepEqual(steps(decision), ['join db-2 to db-0, db-1']);
+    assert.equal(decision.transitional, false);
   });
 
   for (const child of ['statefulSet', 'secret', 'nodesService'] as const) {
     test(`stops everything when it is the ${child}`, () => {
       // The members belong to somebody else: we may neither label nor join them.
       const cluster = aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
-      const { verdict } = cluster
+      const { decision } = cluster
         .child(child, (made) => as(made, foreign))
         .child('configMap', () => undefined)
         .decide();
-      assert.equal(verdict.state, 'NameConflict');
-      assert.deepEqual(verdict.actions, []);
+      assert.equal(decision.state, 'NameConflict');
+      assert.deepEqual(decision.actions, []);
     });
   }
 
@@ -44,27 +44,27 @@ describe('an object that is not ours', () => {
     const fresh = aCluster()
       .child('configMap', (made) => as(made, foreign))
       .child('statefulSet', () => undefined);
-    assert.deepEqual(fresh.decide().verdict.actions, []);
+    assert.deepEqual(fresh.decide().decision.actions, []);
     const cluster = aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
-    const { verdict } = cluster.child('configMap', (made) => as(made, foreign)).decide();
-    assert.deepEqual(steps(verdict), ['join db-2 to db-0, db-1']);
+    const { decision } = cluster.child('configMap', (made) => as(made, foreign)).decide();
+    assert.deepEqual(steps(decision), ['join db-2 to db-0, db-1']);
   });
 
   test('is waited for when it belongs to a deleted Mysql of the same name', () => {
     const cluster = aCluster().child('statefulSet', (made) => as(made, ofOtherMysql('db')));
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'NameConflict');
-    assert.match(verdict.message, /garbage collection/);
-    assert.deepEqual(verdict.actions, []);
-    assert.equal(verdict.transitional, true);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'NameConflict');
+    assert.match(decision.message, /garbage collection/);
+    assert.deepEqual(decision.actions, []);
+    assert.equal(decision.transitional, true);
   });
 
   test('needs a person when it belongs to another Mysql', () => {
-    const { verdict } = aCluster()
+    const { decision } = aCluster()
       .child('configMap', (made) => as(made, ofOtherMysql('other')))
       .decide();
-    assert.equal(verdict.state, 'NameConflict');
-    assert.equal(verdict.transitional, false);
+    assert.equal(decision.state, 'NameConflict');
+    assert.equal(decision.transitional, false);
   });
 });
 
@@ -72,6 +72,6 @@ describe('a Secret that was kept', () => {
   test('is ours when it has our labels and no owner', () => {
     const { observed } = aCluster().online().decide().facts;
     assert.equal(observed.children.secret?.metadata?.ownerReferences, undefined);
-    assert.equal(aCluster().online().decide().verdict.state, 'Healthy');
+    assert.equal(aCluster().online().decide().decision.state, 'Healthy');
   });
 });

@@ -15,11 +15,10 @@ export const nameConflict: Rule = ({ foreign }) => {
       ? `${list} still belongs to a deleted Mysql of this name: waiting for garbage collection.`
       : `${list} belongs to somebody else and is not taken over: create this Mysql under another name, or remove the object if nothing needs it or its content.`,
     transitional: leftOver,
-    duties: fewest(foreign),
+    allowedWork: fewest(foreign),
   };
 };
 
 const fewest = (foreign: readonly Foreign[]) =>
-  (['none', 'noObjects'] as const).find((left) =>
-    foreign.some(({ allowedDuties }) => allowedDuties === left),
-  ) ?? 'all';
+  (['none', 'noObjects'] as const).find((left) => foreign.some(({ allowedWork }) => allowedWork === left)) ??
+  'all';

@@ -1,6 +1,6 @@
 import type { State } from '../../api/reasons.ts';
 import type { Facts } from '../facts/facts.ts';
-import { holdsData } from '../facts/standing.ts';
+import { holdsData } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { troubles } from './sentences.ts';
 

@@ -21,59 +21,65 @@ const agent = (blocker: string): Partial<MemberAnswer> => ({ agent: { blocker } 
 const FULL = agent('DiskFull');
 
 /** One pass, so many seconds from now. Members that lock us out do so for want of connections. */
-function pass(cluster: ClusterBuilder, says: Says = {}, seconds = 0) {
+function reconcile(cluster: ClusterBuilder, says: Says = {}, seconds = 0) {
   const observed = cluster.observed();
   const reports = observed.reports.map((report, ordinal) => {
     if (report.answered) return { ...report, ...says[ordinal] };
     return report.lockedOut ? { ...report, crowded: true as const } : report;
   });
   const facts = factsOf({ ...observed, reports, at: new Date(NOW.getTime() + seconds * 1_000) });
-  const verdict = decide(facts, settings);
-  const status = statusOf(facts, verdict, []);
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
   const available = conditionOf(status, 'Available');
   const degraded = conditionOf(status, 'Degraded')?.status === 'True' ? ', degraded' : '';
-  const told = `${verdict.state}, ${available?.status} ${available?.reason}${degraded}`;
-  return { facts, verdict, status, available, told };
+  const reported = `${decision.state}, ${available?.status} ${available?.reason}${degraded}`;
+  return { facts, decision, status, available, reported };
 }
 /** A cluster whose status was written an hour ago. */
 const since = (says: Says, size = 3) =>
   aCluster({ size })
     .online()
-    .status(pass(aCluster({ size }).online(), says, -3_600).status);
+    .status(reconcile(aCluster({ size }).online(), says, -3_600).status);
 
 describe('a primary that cannot commit', () => {
   for (const [blocker, wayOut] of Object.entries(BLOCKED)) {
     test(`is reported once as ${blocker}, until that ends`, () => {
       const cluster = since({ 0: agent(blocker) });
-      const { told, available, verdict, status } = pass(cluster, { 0: agent(blocker) });
-      assert.equal(told, `NotWritable, False ${blocker}, degraded`);
+      const { reported, available, decision, status } = reconcile(cluster, { 0: agent(blocker) });
+      assert.equal(reported, `NotWritable, False ${blocker}, degraded`);
       assert.equal(available?.message, `db-0 ${wayOut}.`);
-      assert.deepEqual([verdict.actions, verdict.transitional], [[], false]);
+      assert.deepEqual([decision.actions, decision.transitional], [[], false]);
       assert.deepEqual(status.conditions, cluster.observed().mysql.status?.conditions);
-      assert.equal(pass(cluster, { 0: agent('none') }).told, 'Healthy, True PrimaryWritable');
+      assert.equal(reconcile(cluster, { 0: agent('none') }).reported, 'Healthy, True PrimaryWritable');
     });
   }
 
   test('stays unavailable while it is silent, or its waiting clients use up the connections', () => {
-    assert.equal(pass(since({ 0: FULL }).silent(0)).available?.reason, 'DiskFull');
-    assert.equal(pass(since({ 0: FULL }, 1).lockedOut(0)).told, 'LockedOut, False DiskFull, degraded');
+    assert.equal(reconcile(since({ 0: FULL }).silent(0)).available?.reason, 'DiskFull');
+    assert.equal(
+      reconcile(since({ 0: FULL }, 1).lockedOut(0)).reported,
+      'LockedOut, False DiskFull, degraded',
+    );
   });
 
   test('is known by its refusal when it has no connection for the operator', () => {
     for (const size of [1, 3]) {
-      const { available, verdict } = pass(since({}, size).lockedOut(0));
+      const { available, decision } = reconcile(since({}, size).lockedOut(0));
       assert.deepEqual([available?.status, available?.reason], ['False', 'TooManyConnections']);
-      assert.match(verdict.message, /raise spec.config.max_connections\.$/);
+      assert.match(decision.message, /raise spec.config.max_connections\.$/);
     }
   });
 
   test('is no alarm while it takes office', () => {
     const readOnly = { superReadOnly: true, blocker: 'PrimaryReadOnly' } as const;
-    assert.equal(pass(aCluster().online(), { 0: readOnly }).told, 'Joining, True PrimaryWritable');
-    assert.equal(pass(since({}).online(1), { 1: readOnly }).told, 'Joining, True PrimaryWritable');
+    assert.equal(reconcile(aCluster().online(), { 0: readOnly }).reported, 'Joining, True PrimaryWritable');
+    assert.equal(reconcile(since({}).online(1), { 1: readOnly }).reported, 'Joining, True PrimaryWritable');
     const behind = { ...readOnly, received: gtids('1-20') };
-    assert.equal(pass(since({}), { 0: behind }).told, 'Joining, False PrimaryCatchingUp');
-    assert.equal(pass(since({}), { 0: readOnly }).told, 'NotWritable, False PrimaryReadOnly, degraded');
+    assert.equal(reconcile(since({}), { 0: behind }).reported, 'Joining, False PrimaryCatchingUp');
+    assert.equal(
+      reconcile(since({}), { 0: readOnly }).reported,
+      'NotWritable, False PrimaryReadOnly, degraded',
+    );
   });
 
   test('does not shorten the wait in a later outage', () => {
@@ -81,39 +87,45 @@ describe('a primary that cannot commit', () => {
       .inView('view:1', [0], { primary: 0, sees: { 1: 'ONLINE', 2: 'ONLINE' } })
       .offline(1)
       .offline(2);
-    const first = pass(lost);
+    const first = reconcile(lost);
     assert.deepEqual([first.facts.longOut, first.available?.lastTransitionTime], [false, secondsAgo(0)]);
     lost.status(first.status);
-    assert.deepEqual([pass(lost, {}, 20).facts.longOut, pass(lost, {}, 40).facts.longOut], [false, true]);
-    assert.equal(pass(since({ 0: FULL }).lockedOut(1).lockedOut(2)).available?.status, 'Unknown');
+    assert.deepEqual(
+      [reconcile(lost, {}, 20).facts.longOut, reconcile(lost, {}, 40).facts.longOut],
+      [false, true],
+    );
+    assert.equal(reconcile(since({ 0: FULL }).lockedOut(1).lockedOut(2)).available?.status, 'Unknown');
   });
 
   test('gets a larger volume, and a rollout', () => {
     const larger = since({ 0: FULL }).spec({ storage: { size: '20Gi', whenDeleted: 'Retain' } });
-    assert.match(JSON.stringify(pass(larger, { 0: FULL }).verdict.actions), /PersistentVolumeClaim.*20Gi/);
+    assert.match(
+      JSON.stringify(reconcile(larger, { 0: FULL }).decision.actions),
+      /PersistentVolumeClaim.*20Gi/,
+    );
     const outdated = aCluster().online().pod(2, { outdated: true });
-    assert.equal(pass(outdated, { 0: FULL }).told, 'RollingOut, False DiskFull, degraded');
+    assert.equal(reconcile(outdated, { 0: FULL }).reported, 'RollingOut, False DiskFull, degraded');
   });
 });
 
 describe('spec.primary', () => {
-  const wished = (size = 3) => aCluster({ size, primary: 1 }).online();
+  const requested = (size = 3) => aCluster({ size, primary: 1 }).online();
   const does = (verb: string, cluster: ClusterBuilder, says: Says = {}) =>
-    pass(cluster, says).verdict.actions.some((action) => action.do === verb);
+    reconcile(cluster, says).decision.actions.some((action) => action.do === verb);
 
   test('moves a primary that is read-only, or has no free connection', () => {
-    assert.ok(does('setPrimary', wished(), { 0: agent('PrimaryReadOnly') }));
-    assert.ok(does('setPrimary', wished().lockedOut(0)));
+    assert.ok(does('setPrimary', requested(), { 0: agent('PrimaryReadOnly') }));
+    assert.ok(does('setPrimary', requested().lockedOut(0)));
   });
 
   test('restarts a primary with a full volume, but only beside a sound majority', () => {
-    assert.deepEqual(steps(pass(wished(), { 0: FULL }).verdict), ['delete Pod/db-0']);
-    assert.ok(!does('delete', wished(2), { 0: FULL }));
-    assert.ok(!does('delete', wished().silent(2), { 0: FULL }));
-    assert.ok(!does('delete', wished(), { 0: FULL, 2: FULL }));
-    assert.ok(!does('delete', wished().version(1, '9.7.0'), { 0: FULL }));
-    assert.ok(!does('delete', wished().spec({ primary: 0 }), { 0: FULL }));
-    assert.ok(!does('delete', wished(), { 0: agent('CommitsStalled') }));
+    assert.deepEqual(steps(reconcile(requested(), { 0: FULL }).decision), ['delete Pod/db-0']);
+    assert.ok(!does('delete', requested(2), { 0: FULL }));
+    assert.ok(!does('delete', requested().silent(2), { 0: FULL }));
+    assert.ok(!does('delete', requested(), { 0: FULL, 2: FULL }));
+    assert.ok(!does('delete', requested().version(1, '9.7.0'), { 0: FULL }));
+    assert.ok(!does('delete', requested().spec({ primary: 0 }), { 0: FULL }));
+    assert.ok(!does('delete', requested(), { 0: agent('CommitsStalled') }));
   });
 });
 
@@ -121,10 +133,10 @@ describe('a secondary', () => {
   test('with a full volume degrades the cluster, and is not made the primary', () => {
     const rollout = aCluster().online().pod(0, { outdated: true });
     for (const cluster of [aCluster().online(), aCluster({ primary: 1 }).online(), rollout]) {
-      const { told, verdict } = pass(cluster, { 1: FULL });
-      assert.equal(told, 'StorageDegraded, True PrimaryWritable, degraded');
-      assert.match(verdict.message, /^db-1 has a full volume/);
-      assert.deepEqual(verdict.actions, []);
+      const { reported, decision } = reconcile(cluster, { 1: FULL });
+      assert.equal(reported, 'StorageDegraded, True PrimaryWritable, degraded');
+      assert.match(decision.message, /^db-1 has a full volume/);
+      assert.deepEqual(decision.actions, []);
     }
   });
 });

@@ -7,9 +7,9 @@ describe('a paused Mysql', () => {
     const cluster = aCluster({ paused: true, image: 'mysql:9.0' })
       .inView('v', [0, 1], { primary: 0 })
       .offline(2);
-    const { verdict } = cluster.child('secret', () => undefined).decide();
-    assert.equal(verdict.state, 'Paused');
-    assert.deepEqual(verdict.actions, []);
-    assert.equal(verdict.transitional, false);
+    const { decision } = cluster.child('secret', () => undefined).decide();
+    assert.equal(decision.state, 'Paused');
+    assert.deepEqual(decision.actions, []);
+    assert.equal(decision.transitional, false);
   });
 });

@@ -10,7 +10,7 @@ export const paused: Rule = (facts) => {
     state: 'Paused',
     message: `spec.paused is true: nothing is changed until it is false again.${sleepNote ? ' Until then no connection wakes it.' : ''}`,
     transitional: false,
-    duties: 'none',
+    allowedWork: 'none',
     // the pause has called off a sleep or a hibernation, and the clients must get their members back
     actions: sleepNote ? [] : [...route(facts), ...resumeWrites(facts)],
   };

@@ -11,18 +11,18 @@ const survivor = () =>
 
 describe('a group that lost its majority', () => {
   test('is not believed when a survivor calls itself the primary; silent members are named', () => {
-    const { facts, verdict } = survivor().silent(1).silent(2, 'is still starting').decide();
+    const { facts, decision } = survivor().silent(1).silent(2, 'is still starting').decide();
     assert.equal(facts.primary, undefined);
-    assert.equal(verdict.state, 'QuorumLost');
-    assert.match(verdict.message, /Still missing: db-1 does not answer in time; db-2 is still starting\.$/);
-    assert.deepEqual(verdict.actions, []);
-    assert.equal(verdict.transitional, true);
+    assert.equal(decision.state, 'QuorumLost');
+    assert.match(decision.message, /Still missing: db-1 does not answer in time; db-2 is still starting\.$/);
+    assert.deepEqual(decision.actions, []);
+    assert.equal(decision.transitional, true);
   });
 
   test('tells how to give up the silent members once the outage has lasted', () => {
-    const { verdict } = survivor().silent(1).silent(2).unavailable(60).decide();
-    assert.match(verdict.message, /accept-data-loss: db-1,db-2/);
-    assert.equal(verdict.transitional, false);
+    const { decision } = survivor().silent(1).silent(2).unavailable(60).decide();
+    assert.match(decision.message, /accept-data-loss: db-1,db-2/);
+    assert.equal(decision.transitional, false);
   });
 
   test('lets the function sleep while only a change from outside can bring members back', () => {
@@ -31,13 +31,13 @@ describe('a group that lost its majority', () => {
       .withoutPod(2)
       .creationTrouble('exceeded quota')
       .unavailable(60);
-    assert.equal(cluster.decide().verdict.transitional, false);
+    assert.equal(cluster.decide().decision.transitional, false);
   });
 
   test('is stopped when all members answer and no majority can come back', () => {
-    const { verdict } = survivor().offline(1).offline(2).decide();
-    assert.equal(verdict.state, 'QuorumLost');
-    assert.deepEqual(steps(verdict), ['leave db-0']);
+    const { decision } = survivor().offline(1).offline(2).decide();
+    assert.equal(decision.state, 'QuorumLost');
+    assert.deepEqual(steps(decision), ['leave db-0']);
   });
 
   test('is stopped on every member that claims to be in it', () => {
@@ -46,13 +46,13 @@ describe('a group that lost its majority', () => {
       .offline(2)
       .offline(3)
       .offline(4);
-    assert.deepEqual(steps(cluster.decide().verdict), ['leave db-0', 'leave db-1']);
+    assert.deepEqual(steps(cluster.decide().decision), ['leave db-0', 'leave db-1']);
   });
 
   test('is stopped when the loss of all silent members is accepted, not of some', () => {
     const cluster = survivor().silent(1).silent(2);
     const accepting = (members: string) =>
-      steps(cluster.annotated({ [ANNOTATION.acceptDataLoss]: members }).decide().verdict);
+      steps(cluster.annotated({ [ANNOTATION.acceptDataLoss]: members }).decide().decision);
     assert.deepEqual(accepting('db-1'), []);
     assert.deepEqual(accepting('db-1, db-2'), ['leave db-0']);
   });
@@ -66,27 +66,27 @@ describe('a group without a majority at this moment', () => {
       .inView('view:1', [0], { primary: 0, sees: { 1: 'ONLINE' } })
       .inView('view:2', [1], { primary: 0, sees: { 0: 'ONLINE', 2: 'RECOVERING' } })
       .offline(2);
-    const { verdict } = changing.decide();
-    assert.equal(verdict.state, 'QuorumLost');
-    assert.deepEqual(steps(verdict), []);
-    assert.equal(verdict.transitional, true);
+    const { decision } = changing.decide();
+    assert.equal(decision.state, 'QuorumLost');
+    assert.deepEqual(steps(decision), []);
+    assert.equal(decision.transitional, true);
   });
 
   test('is asked again before an outage is reported, when a member was only slow to answer', () => {
-    const told = (view: 'ONLINE' | 'UNREACHABLE') =>
+    const reported = (view: 'ONLINE' | 'UNREACHABLE') =>
       aCluster()
         .inView('view:2', [0], { primary: 0, sees: { 1: 'RECOVERING', 2: view } })
         .offline(2)
         .silent(1);
-    assert.equal(told('ONLINE').decide().verdict.unsure, true);
-    assert.equal(told('ONLINE').unavailable(60).decide().verdict.unsure, false);
-    assert.equal(survivor().silent(1).silent(2).decide().verdict.unsure, false);
+    assert.equal(reported('ONLINE').decide().decision.unsure, true);
+    assert.equal(reported('ONLINE').unavailable(60).decide().decision.unsure, false);
+    assert.equal(survivor().silent(1).silent(2).decide().decision.unsure, false);
   });
 
   test('goes on with its only member while a second one is about to join or is refused', () => {
     const joined = aCluster({ size: 2 }).inView('view:2', [0], { primary: 0, sees: { 1: 'RECOVERING' } });
     for (const state of ['OFFLINE', 'ERROR'] as const)
-      assert.deepEqual(steps(joined.offline(1, '', { state }).decide().verdict), []);
+      assert.deepEqual(steps(joined.offline(1, '', { state }).decide().decision), []);
   });
 
   test('is stopped when its members stay cut off for longer than they wait themselves', () => {
@@ -94,8 +94,8 @@ describe('a group without a majority at this moment', () => {
       .inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } })
       .inView('v', [1], { primary: 0, sees: { 0: 'UNREACHABLE', 2: 'UNREACHABLE' } })
       .inView('v', [2], { primary: 0, sees: { 0: 'UNREACHABLE', 1: 'UNREACHABLE' } });
-    assert.deepEqual(steps(apart.unavailable(10).decide().verdict), []);
-    assert.deepEqual(steps(apart.unavailable(40).decide().verdict), [
+    assert.deepEqual(steps(apart.unavailable(10).decide().decision), []);
+    assert.deepEqual(steps(apart.unavailable(40).decide().decision), [
       'leave db-0',
       'leave db-1',
       'leave db-2',
@@ -109,7 +109,7 @@ describe('a group without a majority at this moment', () => {
         .offline(1, '')
         .unavailable(60)
         .status({ bootstrap: { member: 'db-0', executed: '', at: secondsAgo(ago) } });
-    assert.deepEqual(steps(started(5).decide().verdict), []);
-    assert.deepEqual(steps(started(60).decide().verdict), ['leave db-0']);
+    assert.deepEqual(steps(started(5).decide().decision), []);
+    assert.deepEqual(steps(started(60).decide().decision), ['leave db-0']);
   });
 });

@@ -1,5 +1,5 @@
 import { seesMajority } from '../../mysql/group.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
@@ -45,7 +45,7 @@ export const quorumLost: Rule = (facts) => {
  * the new one, and the others list a joining member before it says so itself. So the group may live as long as one member hears a majority, or more
  * than half of the members of one view say that they are in some group. A silent member may only have been slow.
  */
-const mayReform = (sayInGroup: readonly Standing[]): boolean =>
+const mayReform = (sayInGroup: readonly MemberView[]): boolean =>
   sayInGroup.some(({ answer }) => {
     if (!answer) return false;
     const up = answer.peers.filter((peer) => sayInGroup.some((other) => other.answer?.uuid === peer.uuid));

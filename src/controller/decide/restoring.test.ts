@@ -10,10 +10,10 @@ import type { Observed } from '../observe/observed.ts';
 import { decide } from './decide.ts';
 
 const restore = { name: 'shop' };
-const wish = { restore, backup: { store: { bucket: 'backups' } } };
+const request = { restore, backup: { store: { bucket: 'backups' } } };
 
 /** A Mysql that is to be restored: nothing of it is there yet but what the test adds. */
-const fresh = (): Observed => aCluster(wish).replicas(undefined).claims(0).observed();
+const fresh = (): Observed => aCluster(request).replicas(undefined).claims(0).observed();
 
 function judged(observed: Observed) {
   const { state, message, transitional, actions } = decide(factsOf(observed), settings);
@@ -83,7 +83,7 @@ describe('a restore', () => {
   });
 
   test('is not looked at any more once the first group was started', () => {
-    const observed = aCluster(wish).bootstrapped().online().observed();
+    const observed = aCluster(request).bootstrapped().online().observed();
     assert.equal(factsOf(observed).restore, undefined);
   });
 
@@ -107,9 +107,12 @@ describe('a restore', () => {
     const conditions = [{ type: 'Failed', status: 'True', message: 'BackoffLimitExceeded' }];
     const failed = withJob(withClaim(fresh()), { status: { conditions } });
     const pods = [aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 1, message: 'no such bucket' })];
-    const told = judged({ ...failed, jobs: { ...failed.jobs, pods } });
-    assert.deepEqual([told.transitional, told.own], [false, []]);
-    assert.match(told.message, /^no such bucket\. The restore is retried .* delete the Job db-restore\.$/);
+    const reported = judged({ ...failed, jobs: { ...failed.jobs, pods } });
+    assert.deepEqual([reported.transitional, reported.own], [false, []]);
+    assert.match(
+      reported.message,
+      /^no such bucket\. The restore is retried .* delete the Job db-restore\.$/,
+    );
     const { mysql } = failed;
     const changed = { ...mysql, spec: { ...mysql.spec, restore: { name: 'other' } } };
     assert.notEqual(restoreId(changed), restoreId(mysql));

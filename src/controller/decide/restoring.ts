@@ -12,7 +12,7 @@ import type { Conclusion, Rule } from './conclusion.ts';
 export const restoring: Rule = (facts) => {
   const { restore, observed } = facts;
   const { mysql, jobs } = observed;
-  const { follow, restore: wish = {} } = mysql.spec;
+  const { follow, restore: request = {} } = mysql.spec;
   if (!restore) return undefined;
   const claim = claimName(facts.name, 0);
   switch (restore.is) {
@@ -31,7 +31,11 @@ export const restoring: Rule = (facts) => {
     case 'unstarted':
       return jobs.image
         ? says('Starting the restore.', [
-            { do: 'create', kind: 'Job', object: restoreJob(mysql, wish, jobs.image, observed.podDefaults) },
+            {
+              do: 'create',
+              kind: 'Job',
+              object: restoreJob(mysql, request, jobs.image, observed.podDefaults),
+            },
           ])
         : stuck(
             'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
@@ -39,7 +43,7 @@ export const restoring: Rule = (facts) => {
     case 'outdated':
       return says('The spec has changed: restarting the restore.', [{ do: 'delete', target: restore.job }]);
     case 'running': {
-      const from = (follow ?? wish.server)?.host ?? 'the backup';
+      const from = (follow ?? request.server)?.host ?? 'the backup';
       const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
       if (restore.trouble)
         return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);

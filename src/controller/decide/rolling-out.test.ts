@@ -26,15 +26,15 @@ function upgraded(mysql: Mysql, live: NonNullable<Children['statefulSet']>, alik
 
 describe('a rollout', () => {
   test('replaces secondaries first, one at a time', () => {
-    const { verdict } = outdated(0, 1, 2).decide();
-    assert.equal(verdict.state, 'RollingOut');
-    assert.deepEqual(steps(verdict), ['delete Pod/db-2']);
-    assert.deepEqual(steps(outdated(0, 1).decide().verdict), ['delete Pod/db-1']);
+    const { decision } = outdated(0, 1, 2).decide();
+    assert.equal(decision.state, 'RollingOut');
+    assert.deepEqual(steps(decision), ['delete Pod/db-2']);
+    assert.deepEqual(steps(outdated(0, 1).decide().decision), ['delete Pod/db-1']);
   });
 
   test('hands the primary over to a member that is up to date, if possible the preferred one', () => {
-    assert.deepEqual(steps(outdated(0).decide().verdict), ['setPrimary db-2 via db-0']);
-    assert.deepEqual(steps(outdated(0).spec({ primary: 1 }).decide().verdict), ['setPrimary db-1 via db-0']);
+    assert.deepEqual(steps(outdated(0).decide().decision), ['setPrimary db-2 via db-0']);
+    assert.deepEqual(steps(outdated(0).spec({ primary: 1 }).decide().decision), ['setPrimary db-1 via db-0']);
   });
 
   test('deletes the pod of the primary when its version cannot hand over', () => {
@@ -42,7 +42,7 @@ describe('a rollout', () => {
     const at = (...versions: readonly string[]) => {
       const cluster = outdated(0);
       for (const [ordinal, version] of versions.entries()) cluster.version(ordinal, version);
-      return steps(cluster.decide().verdict);
+      return steps(cluster.decide().decision);
     };
     assert.deepEqual(at('8.4.3', '8.4.4', '8.4.4'), ['delete Pod/db-0']);
     assert.deepEqual(at('8.4.10', '9.7.4', '9.7.4'), ['delete Pod/db-0']);
@@ -55,7 +55,7 @@ describe('a rollout', () => {
     const to = (version: string, ...newer: string[]) => {
       const cluster = outdated(0).version(0, version);
       for (const [index, one] of newer.entries()) cluster.version(index + 1, one);
-      return cluster.decide().verdict.message;
+      return cluster.decide().decision.message;
     };
     assert.match(to('8.4.3', '8.4.4', '8.4.4'), /db-0 is outdated and cannot hand over to a newer version: /);
     assert.match(
@@ -66,27 +66,27 @@ describe('a rollout', () => {
 
   test('replaces the old primary like any secondary after the switchover', () => {
     const cluster = aCluster().online(1).pod(0, { outdated: true });
-    assert.deepEqual(steps(cluster.decide().verdict), ['delete Pod/db-0']);
+    assert.deepEqual(steps(cluster.decide().decision), ['delete Pod/db-0']);
   });
 
   test('just replaces the only member of a cluster of one', () => {
-    const { verdict } = aCluster({ size: 1 }).online().pod(0, { outdated: true }).decide();
-    assert.deepEqual(steps(verdict), ['delete Pod/db-0']);
+    const { decision } = aCluster({ size: 1 }).online().pod(0, { outdated: true }).decide();
+    assert.deepEqual(steps(decision), ['delete Pod/db-0']);
   });
 
   test('replaces nobody while another member is not ONLINE', () => {
     const cluster = outdated(0, 1).inView('v', [0, 1, 2], { primary: 0, sees: { 2: 'RECOVERING' } });
-    assert.equal(cluster.decide().verdict.state, 'Joining');
-    assert.deepEqual(steps(cluster.decide().verdict), []);
+    assert.equal(cluster.decide().decision.state, 'Joining');
+    assert.deepEqual(steps(cluster.decide().decision), []);
   });
 
   test('disturbs only the first member while the new image is bad', () => {
     const cluster = outdated(0, 1)
       .inView('v', [0, 1], { primary: 0 })
       .pod(2, { waiting: 'ImagePullBackOff' });
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.deepEqual(steps(verdict), []);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.deepEqual(steps(decision), []);
   });
 
   test('leaves the pods of an earlier operator alone, until one of them cannot run', () => {
@@ -98,12 +98,12 @@ describe('a rollout', () => {
       },
     });
     for (const ordinal of [0, 1, 2]) cluster.pod(ordinal, labelled(ordinal));
-    assert.equal(cluster.decide().verdict.state, 'RollingOut');
+    assert.equal(cluster.decide().decision.state, 'RollingOut');
     cluster.child('statefulSet', (live) => upgraded(cluster.observed().mysql, live, ['earlier']));
-    const { verdict } = cluster.decide();
-    assert.deepEqual([verdict.state, verdict.actions], ['Healthy', []]);
+    const { decision } = cluster.decide();
+    assert.deepEqual([decision.state, decision.actions], ['Healthy', []]);
     cluster.silent(2).pod(2, { ...labelled(2), waiting: 'ErrImagePull' });
-    assert.deepEqual(steps(cluster.decide().verdict), ['delete Pod/db-2']);
+    assert.deepEqual(steps(cluster.decide().decision), ['delete Pod/db-2']);
   });
 
   test('replaces an outdated pod at once when it does not serve', () => {
@@ -111,9 +111,9 @@ describe('a rollout', () => {
     const cluster = aCluster()
       .inView('v', [0, 1], { primary: 0 })
       .pod(2, { waiting: 'ErrImagePull', outdated: true });
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'RollingOut');
-    assert.deepEqual(steps(verdict), ['delete Pod/db-2']);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'RollingOut');
+    assert.deepEqual(steps(decision), ['delete Pod/db-2']);
   });
 
   test('keeps a running pod that does not serve while the new revision does not serve either', () => {
@@ -123,60 +123,60 @@ describe('a rollout', () => {
       killed().pod(2, { outdated: true, deleting: true }),
       killed().withoutPod(2),
     ]) {
-      assert.deepEqual(steps(cluster.inView('v', [0], { primary: 0 }).decide().verdict), []);
+      assert.deepEqual(steps(cluster.inView('v', [0], { primary: 0 }).decide().decision), []);
     }
     const alone = killed().inView('v', [0, 2], { primary: 0 });
-    assert.deepEqual(steps(alone.decide().verdict), ['delete Pod/db-1']);
+    assert.deepEqual(steps(alone.decide().decision), ['delete Pod/db-1']);
     const both = killed().inView('v', [0], { primary: 0 }).silent(2).pod(2, { outdated: true });
-    assert.deepEqual(steps(both.decide().verdict), ['delete Pod/db-1']);
+    assert.deepEqual(steps(both.decide().decision), ['delete Pod/db-1']);
   });
 
   test('does not delete a broken pod that is up to date or already being deleted', () => {
     const broken = aCluster().inView('v', [0, 1], { primary: 0 }).pod(2, { waiting: 'ErrImagePull' });
-    assert.deepEqual(steps(broken.decide().verdict), []);
-    assert.deepEqual(steps(broken.pod(2, { outdated: true, deleting: true }).decide().verdict), []);
+    assert.deepEqual(steps(broken.decide().decision), []);
+    assert.deepEqual(steps(broken.pod(2, { outdated: true, deleting: true }).decide().decision), []);
   });
 
   test('does not interrupt a member that is cloning', () => {
     const cluster = aCluster().inView('v', [0, 1], { primary: 0 }).pod(2, { outdated: true });
-    assert.deepEqual(steps(cluster.offline(2, '', { cloning: true }).decide().verdict), []);
+    assert.deepEqual(steps(cluster.offline(2, '', { cloning: true }).decide().decision), []);
   });
 
   test('does not touch a running pod while there is no group', () => {
     // That member may be the one with the most transactions.
     const cluster = aCluster().bootstrapped().offline(0).pod(0, { outdated: true }).silent(1);
-    assert.deepEqual(steps(cluster.decide().verdict), []);
+    assert.deepEqual(steps(cluster.decide().decision), []);
   });
 
   test('heals a bad image or setting too when there never was a group', () => {
     const cluster = aCluster().pod(0, { outdated: true }).silent(0);
-    assert.deepEqual(steps(cluster.decide().verdict), ['delete Pod/db-0']);
+    assert.deepEqual(steps(cluster.decide().decision), ['delete Pod/db-0']);
   });
 
   test('waits until the StatefulSet controller has looked at the template', () => {
-    const { verdict } = outdated(0, 1, 2).notRolledOut().decide();
-    assert.deepEqual([verdict.state, steps(verdict)], ['RollingOut', []]);
-    assert.ok(verdict.transitional);
+    const { decision } = outdated(0, 1, 2).notRolledOut().decide();
+    assert.deepEqual([decision.state, steps(decision)], ['RollingOut', []]);
+    assert.ok(decision.transitional);
     // No event tells when the controller has looked. So we look again, even while a person is needed.
     const stuck = aCluster().inView('v', [0, 1], { primary: 0 }).pod(2, { waiting: 'ImagePullBackOff' });
-    assert.equal(stuck.decide().verdict.transitional, false);
-    assert.equal(stuck.notRolledOut().decide().verdict.transitional, true);
+    assert.equal(stuck.decide().decision.transitional, false);
+    assert.equal(stuck.notRolledOut().decide().decision.transitional, true);
   });
 
   test('is reported instead of Healthy until the StatefulSet has the newest spec', () => {
-    const settled = aCluster().online();
-    const other = settled.child('statefulSet', (set) => ({
+    const converged = aCluster().online();
+    const other = converged.child('statefulSet', (set) => ({
       ...set,
       metadata: { ...set.metadata, annotations: { [ANNOTATION.applied]: 'of the spec before' } },
     }));
-    assert.equal(other.decide().verdict.state, 'RollingOut');
+    assert.equal(other.decide().decision.state, 'RollingOut');
     const edited = aCluster().online();
     edited.child('statefulSet', (set) => ({ ...set, metadata: { ...set.metadata, labels: {} } }));
-    assert.equal(edited.decide().verdict.state, 'Healthy');
+    assert.equal(edited.decide().decision.state, 'Healthy');
   });
 
   test('deletes exactly the pod that was judged', () => {
-    const [action] = outdated(2).decide().verdict.actions;
+    const [action] = outdated(2).decide().decision.actions;
     assert.deepEqual(action, {
       do: 'delete',
       target: { kind: 'Pod', namespace: 'shop', name: 'db-2', uid: 'pod-2-uid', resourceVersion: '5' },

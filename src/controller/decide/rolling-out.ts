@@ -5,7 +5,7 @@ import { isAsAsked } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
-import { isServing, type Standing } from '../facts/standing.ts';
+import { isServing, type MemberView } from '../facts/member-view.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
@@ -18,13 +18,13 @@ import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
  */
 export const replacingBroken: Rule = (facts) => {
   const mayTouchRunning = facts.group ? isProven(facts) : !facts.record;
-  const broken = facts.standings.find((standing) => {
-    const { outdated, isNewest, deleting, stuck, state, answer } = standing;
+  const broken = facts.memberViews.find((view) => {
+    const { outdated, isNewest, deleting, stuck, state, answer } = view;
     if (deleting) return false;
     // it is about to be removed, perhaps in the middle of the upgrade of its data
-    if (facts.group && standing.ordinal >= facts.size) return false;
+    if (facts.group && view.ordinal >= facts.size) return false;
     if (!outdated) return isNewest === false && stuck;
-    return state === 'NotReady' || (mayTouchRunning && !isServing(standing) && !answer?.cloning);
+    return state === 'NotReady' || (mayTouchRunning && !isServing(view) && !answer?.cloning);
   });
   return broken && replace(broken, 'does not serve and is outdated: replacing it');
 };
@@ -32,8 +32,7 @@ export const replacingBroken: Rule = (facts) => {
 /** Every member that runs the new revision, or is about to, serves. */
 const isProven = (facts: Facts): boolean =>
   facts.staying.every(
-    (standing) =>
-      isServing(standing) || (standing.outdated && !standing.deleting && standing.state !== 'Missing'),
+    (view) => isServing(view) || (view.outdated && !view.deleting && view.state !== 'Missing'),
   );
 
 /**
@@ -43,12 +42,12 @@ const isProven = (facts: Facts): boolean =>
  */
 export const rollingOut: Rule = (facts) => {
   const { primary } = facts;
-  const outdated = facts.staying.filter((standing) => standing.outdated);
+  const outdated = facts.staying.filter((view) => view.outdated);
   if (!facts.group || outdated.length === 0) return undefined;
-  const secondary = outdated.findLast((standing) => standing.ordinal !== primary?.ordinal);
+  const secondary = outdated.findLast((view) => view.ordinal !== primary?.ordinal);
   if (secondary) return replace(secondary, `is outdated: replacing it (${outdated.length} to go)`);
   // the primary stays while a member that cannot commit could follow it: storageDegraded tells why
-  if (facts.staying.some((standing) => standing !== primary && isOfDisk(standing.blocker))) return undefined;
+  if (facts.staying.some((view) => view !== primary && isOfDisk(view.blocker))) return undefined;
   const successor = successorOf(facts);
   if (successor && primary) {
     if (!canSwitchTo(facts, successor))
@@ -65,19 +64,19 @@ export const rollingOut: Rule = (facts) => {
   );
 };
 
-const whyNot = ({ answer }: Standing): string =>
+const whyNot = ({ answer }: MemberView): string =>
   answer && !canHandOver(answer.version)
     ? `cannot hand over on command in MySQL ${answer.version}`
     : 'cannot hand over to a newer version';
 
 /** By default the one that was replaced first: the last one has only just joined, and its caches are cold. */
-function successorOf({ staying, preferredPrimary }: Facts): Standing | undefined {
+function successorOf({ staying, preferredPrimary }: Facts): MemberView | undefined {
   return preferredPrimary && !preferredPrimary.outdated
     ? preferredPrimary
-    : staying.findLast((standing) => !standing.outdated);
+    : staying.findLast((view) => !view.outdated);
 }
 
-export function replace({ name, pod }: Standing, why: string): Conclusion {
+export function replace({ name, pod }: MemberView, why: string): Conclusion {
   return {
     state: 'RollingOut',
     message: `${name} ${why}.`,

@@ -2,6 +2,7 @@
 
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
+import { fencingLost, stoppingRejoins, unmarkingStarter } from './declared-lost.ts';
 import { errant } from './errant.ts';
 import { fencing } from './fencing.ts';
 import { following } from './following.ts';
@@ -11,12 +12,11 @@ import {
   divergedMembers,
   lostWrites,
   nothingLeft,
-  notingGivenUp,
+  notingLost,
   refusedStart,
   silentMembers,
   startingGroup,
 } from './full-outage.ts';
-import { fencingGivenUp, stoppingRejoins, unmarkingStarter } from './given-up.ts';
 import { givingUpGrowth } from './growth.ts';
 import { healthy } from './healthy.ts';
 import { hibernated } from './hibernated.ts';
@@ -56,7 +56,7 @@ const outage: readonly Rule[] = [
   lostWrites,
   nothingLeft,
   divergedMembers,
-  notingGivenUp,
+  notingLost,
   stoppingRejoins,
   givingUpGrowth,
   choosingStarter,
@@ -70,7 +70,7 @@ export const rules: readonly Rule[] = [
 
   // the user wants nothing done, or something that cannot be
   paused, // spec.paused: change nothing, only report
-  fencingGivenUp, // members that were given up are back and replicate: stop them, whatever the spec says
+  fencingLost, // members that were given up are back and replicate: stop them, whatever the spec says
   asleep, // rest, or start the members as they were, whatever the spec says now
   awake, // they serve again: route the clients back
   invalidBut(outage), // the spec cannot be: name the field, and change nothing but to end an outage
@@ -99,7 +99,7 @@ export const rules: readonly Rule[] = [
   lostWrites, // the volumes with the last writes are gone: the user decides
   nothingLeft, // no member holds data that counts: wait, or tell how to begin anew
   divergedMembers, // no member has every transaction: the user decides which ones may be lost
-  notingGivenUp, // data was given up: mark it before its GTIDs are used again
+  notingLost, // data was given up: mark it before its GTIDs are used again
   stoppingRejoins, // a survivor could rejoin the members that were given up: stop it
   givingUpGrowth, // the first group of a standalone member has failed, or is no longer wanted: let it serve alone again
   choosingStarter, // record the member that is to start the group

@@ -1,4 +1,4 @@
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
@@ -9,7 +9,7 @@ import { canSwitchTo, switchTo } from './switching-over.ts';
  */
 export const scalingDown: Rule = (facts) => {
   const { group, size, primary } = facts;
-  const doomed = facts.members.filter((standing) => standing.ordinal >= size);
+  const doomed = facts.members.filter((view) => view.ordinal >= size);
   if (!group || doomed.length === 0) return undefined;
   const base = { state: 'ScalingDown', transitional: true } as const;
   const successor = facts.preferredPrimary ?? facts.staying[0];
@@ -20,8 +20,8 @@ export const scalingDown: Rule = (facts) => {
       actions: switchTo(facts, successor),
     };
   }
-  const listed = doomed.filter((standing) => standing.listed);
-  const leaver = listed.findLast((standing) => standing.inGroup && standing.answer);
+  const listed = doomed.filter((view) => view.listed);
+  const leaver = listed.findLast((view) => view.inGroup && view.answer);
   if (listed.length > 0) {
     return {
       ...base,
@@ -33,8 +33,8 @@ export const scalingDown: Rule = (facts) => {
 };
 
 /** We cannot order out a member that is in the group but does not answer us: its pod has to be deleted. */
-function wayOutOf(listed: readonly Standing[]): string {
-  const deaf = listed.filter((standing) => standing.pod && !standing.answer);
+function wayOutOf(listed: readonly MemberView[]): string {
+  const deaf = listed.filter((view) => view.pod && !view.answer);
   return deaf.length === 0 ? '' : `: ${troubles(deaf)}. If that stays so, delete the pod of ${names(deaf)}`;
 }
 
@@ -45,7 +45,7 @@ function wayOutOf(listed: readonly Standing[]): string {
 export const shrinkingUnstarted: Rule = (facts) => {
   const { size, claims } = facts;
   if (facts.group || facts.record) return undefined;
-  const doomed = facts.members.filter((standing) => standing.ordinal >= size);
+  const doomed = facts.members.filter((view) => view.ordinal >= size);
   const mayHoldData = claims.some(
     ({ ordinal, hasHistory }) => hasHistory && doomed.some((one) => one.ordinal === ordinal),
   );

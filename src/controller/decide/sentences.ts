@@ -3,27 +3,27 @@
 import { ANNOTATION } from '../../api/names.ts';
 import { BLOCKED } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 
 interface Named {
   readonly name: string;
 }
 
 /** `a`, `a and b`, `a, b and c`. */
-export function names(standings: readonly Named[]): string {
-  const all = standings.map((standing) => standing.name);
+export function names(memberViews: readonly Named[]): string {
+  const all = memberViews.map((view) => view.name);
   return all.length < 2 ? all.join('') : `${all.slice(0, -1).join(', ')} and ${all.at(-1)}`;
 }
 
 /** `name why; name why`, to be followed by a full stop: what a server or the kubelet says may end in one already. */
-export const troubles = (standings: readonly Standing[]): string =>
-  standings
+export const troubles = (memberViews: readonly MemberView[]): string =>
+  memberViews
     .map(({ name, state, trouble }) => `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}`)
     .join('; ');
 
 /** A sentence for each member that cannot commit, with the way out. */
-export const blockers = (standings: readonly Standing[]): string =>
-  standings.flatMap(({ name, blocker }) => (blocker ? `${name} ${BLOCKED[blocker]}.` : [])).join(' ');
+export const blockers = (memberViews: readonly MemberView[]): string =>
+  memberViews.flatMap(({ name, blocker }) => (blocker ? `${name} ${BLOCKED[blocker]}.` : [])).join(' ');
 
 /** How to go on without members that will not come back. Prints the whole value, so that pasting it keeps the losses accepted earlier. */
 export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>

@@ -46,8 +46,8 @@ export function shutdownStep(facts: Facts, timeout = Number.POSITIVE_INFINITY): 
         }
       : { shutdown };
   }
-  const canArrive = primary && archive?.record && !archive.failure;
-  return canArrive && !contains(parseGtidSet(archive.record.gtids), parseGtidSet(executed))
+  const canArrive = primary && archive?.archiverStatus && !archive.failure;
+  return canArrive && !contains(parseGtidSet(archive.archiverStatus.gtids), parseGtidSet(executed))
     ? { shutdown, waitsFor }
     : { shutdown };
 }
@@ -58,7 +58,7 @@ function lastTransactions({ primary, members }: Facts): string | undefined {
     return primary.answer?.superReadOnly && !primary.answer.becomingReadOnly && !isCatchingUp(primary.answer)
       ? primary.answer.executed
       : undefined;
-  const counted = members.filter(({ givenUp }) => !givenUp);
+  const counted = members.filter(({ declaredLost }) => !declaredLost);
   return counted.every(({ answer }) => answer?.superReadOnly)
     ? formatGtidSet(union(...counted.map(({ transactions }) => transactions)))
     : undefined;

@@ -20,7 +20,7 @@ const CRASHING = {
 };
 
 /** The last member has this sidecar. */
-function verdictWith(cluster: ClusterBuilder, sidecar: Partial<ContainerStatus>) {
+function decisionWith(cluster: ClusterBuilder, sidecar: Partial<ContainerStatus>) {
   const observed = cluster.observed();
   const containerStatuses = [container('log', sidecar), container('mysqld', { ...RUNNING, ready: true })];
   const pods = observed.pods.map((pod) =>
@@ -28,30 +28,30 @@ function verdictWith(cluster: ClusterBuilder, sidecar: Partial<ContainerStatus>)
   );
   return decide(factsOf({ ...observed, pods }), settings);
 }
-const deleted = ({ actions }: ReturnType<typeof verdictWith>) =>
+const deleted = ({ actions }: ReturnType<typeof decisionWith>) =>
   actions.flatMap((action) => (action.do === 'delete' ? action.target.name : []));
 
 test('a Mysql is not Healthy while a sidecar keeps a member from the read Service', () => {
-  assert.equal(verdictWith(aCluster().online(), { ...RUNNING, ready: true }).state, 'Healthy');
-  const failing = verdictWith(aCluster().online(), CRASHING);
+  assert.equal(decisionWith(aCluster().online(), { ...RUNNING, ready: true }).state, 'Healthy');
+  const failing = decisionWith(aCluster().online(), CRASHING);
   assert.deepEqual([failing.state, failing.transitional, failing.actions], ['WaitingForPods', false, []]);
   assert.match(failing.message, /db-2 has a sidecar log that fails: exit code 137 \(OOMKilled\)/);
-  assert.equal(verdictWith(aCluster().online(), RUNNING).transitional, true);
+  assert.equal(decisionWith(aCluster().online(), RUNNING).transitional, true);
 });
 
 test('a rolling update stops at the first new pod whose sidecar fails', () => {
-  const verdict = verdictWith(
+  const decision = decisionWith(
     aCluster().online().pod(0, { outdated: true }).pod(1, { outdated: true }),
     CRASHING,
   );
-  assert.deepEqual(deleted(verdict), []);
-  assert.match(verdict.message, /^The rolling update waits: db-2 has a sidecar/);
+  assert.deepEqual(deleted(decision), []);
+  assert.match(decision.message, /^The rolling update waits: db-2 has a sidecar/);
 });
 
 test('a corrected template replaces that pod', () => {
-  assert.deepEqual(deleted(verdictWith(aCluster().online().pod(2, { outdated: true }), CRASHING)), ['db-2']);
+  assert.deepEqual(deleted(decisionWith(aCluster().online().pod(2, { outdated: true }), CRASHING)), ['db-2']);
 });
 
 test('a failing sidecar holds back no switchover', () => {
-  assert.equal(verdictWith(aCluster({ primary: 1 }).online(), CRASHING).state, 'SwitchingOver');
+  assert.equal(decisionWith(aCluster({ primary: 1 }).online(), CRASHING).state, 'SwitchingOver');
 });

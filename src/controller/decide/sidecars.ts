@@ -1,6 +1,7 @@
 /** A sidecar that is not ready takes its member out of the read Service, although the server is ONLINE. */
+
+import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
-import type { Standing } from '../facts/standing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 
 /** The same template would break the next member, too. */
@@ -15,7 +16,7 @@ export const haltingRollout: Rule = ({ staying }) =>
 export const unreadySidecars: Rule = ({ staying }) =>
   waitingFor(staying, 'The read Service leaves out pods that are not Ready');
 
-function waitingFor(members: readonly Standing[], effect: string): Conclusion | undefined {
+function waitingFor(members: readonly MemberView[], effect: string): Conclusion | undefined {
   const troubles = members.flatMap(({ name, pod }) => {
     const trouble = pod && sidecarTrouble(pod);
     return trouble ? [{ ...trouble, name }] : [];

@@ -55,7 +55,7 @@ export const fallingAsleep: Rule = (facts) => {
     state: 'FallingAsleep',
     message,
     transitional: true,
-    duties: 'noObjects',
+    allowedWork: 'noObjects',
     actions,
   });
   const [obstacle] = isWhole(facts)
@@ -88,42 +88,44 @@ export const fallingAsleep: Rule = (facts) => {
 /** The archive was complete after the clients had left. So the archiver works, and the primary will not be read-only for long. */
 const isArchived = ({ archive, primary }: Facts, { since }: SleepNote): boolean =>
   !archive ||
-  millisOf(archive.record?.at) > millisOf(since) ||
-  (primary !== undefined && contains(parseGtidSet(archive.record?.gtids ?? ''), primary.transactions));
+  millisOf(archive.archiverStatus?.at) > millisOf(since) ||
+  (primary !== undefined &&
+    contains(parseGtidSet(archive.archiverStatus?.gtids ?? ''), primary.transactions));
 
 export const asleep: Rule = (facts) => {
-  const { size, replicas, standings, foreign, at, observed } = facts;
+  const { size, replicas, memberViews, foreign, at, observed } = facts;
   const { sleepNote: note, mysql } = observed;
   if (note?.phase !== 'Asleep' || size === 0) return undefined;
   const cause =
     replicas > 0
       ? 'the StatefulSet was scaled up'
-      : standings.some(({ stuck }) => stuck)
+      : memberViews.some(({ stuck }) => stuck)
         ? 'a pod does not end'
         : causeToWake(facts);
   // nobody has judged a changed spec yet
-  const duties = note.generation === mysql.metadata.generation && foreign.length === 0 ? 'all' : 'noObjects';
+  const allowedWork =
+    note.generation === mysql.metadata.generation && foreign.length === 0 ? 'all' : 'noObjects';
   // a member that starts while the others leave would find the rest of a group
-  const ending = replicas > 0 ? [] : standings.filter(({ stuck }) => !stuck);
+  const ending = replicas > 0 ? [] : memberViews.filter(({ stuck }) => !stuck);
   if (ending.length > 0)
     return {
       state: cause ? 'Waking' : 'FallingAsleep',
       message: `Waiting for ${names(ending)} to end.`,
       transitional: true,
-      duties,
+      allowedWork,
     };
   if (!cause)
     return {
       state: 'Asleep',
       message: 'No member runs. The next connection wakes it.',
       transitional: false,
-      duties,
+      allowedWork,
     };
   return {
     state: 'Waking',
     message: `Starting the members: ${cause}.`,
     transitional: true,
-    duties: 'noObjects',
+    allowedWork: 'noObjects',
     actions: writeNote(
       facts,
       { ...note, phase: 'Waking', since: timestamp(at) },
@@ -145,7 +147,7 @@ export const awake: Rule = (facts) => {
     state: 'Waking',
     message: 'Routing new connections to the members again.',
     transitional: true,
-    duties: 'noObjects',
+    allowedWork: 'noObjects',
     actions: writeNote(facts, undefined),
   };
 };

@@ -5,7 +5,7 @@ import { isFollowerGroup } from '../../mysql/follower.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Answering, holdsData } from '../facts/standing.ts';
+import { type Answering, holdsData } from '../facts/member-view.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
 import { healthy } from './healthy.ts';

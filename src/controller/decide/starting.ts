@@ -2,9 +2,9 @@
 import type { State } from '../../api/reasons.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
 import { isWaking } from '../facts/sleep.ts';
-import type { Standing } from '../facts/standing.ts';
 import type { Conclusion } from './conclusion.ts';
 
 /** Milliseconds for a pod to get a node, and again for its server to answer. */
@@ -20,7 +20,7 @@ export function stateOf({ state, transitional }: Conclusion, facts: Facts): Stat
     : state;
 }
 
-function isOnItsWay({ pod, stuck, deleting }: Standing, now: Date): boolean {
+function isOnItsWay({ pod, stuck, deleting }: MemberView, now: Date): boolean {
   if (!pod || deleting) return !stuck;
   const placedAt = pod.status?.startTime;
   // an autoscaler may be adding a node for one that cannot be scheduled

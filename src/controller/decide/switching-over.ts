@@ -2,7 +2,7 @@ import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
 import type { Action } from '../actions/action.ts';
 import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
@@ -28,7 +28,7 @@ export const switchingOver: Rule = (facts) => {
 };
 
 /** Where an image is a tag that moves, the pods may go on running different versions. */
-function whyNot({ name }: Standing, version: string, { online, primary }: Facts): string {
+function whyNot({ name }: MemberView, version: string, { online, primary }: Facts): string {
   const older = online.filter(({ answer }) => answer && compareVersions(answer.version, version) < 0);
   return older.length === 0
     ? `${name} cannot be made the primary on command in MySQL ${version}: without ${primary?.name} the group elects another one.`
@@ -36,7 +36,7 @@ function whyNot({ name }: Standing, version: string, { online, primary }: Facts)
 }
 
 /** Whether the group would take the order: a group of several versions only accepts a primary of the lowest one. */
-export const canSwitchTo = (facts: Facts, target: Standing): boolean =>
+export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
   target.answer !== undefined &&
   mayBeMadePrimary(
     target.answer.version,
@@ -44,7 +44,7 @@ export const canSwitchTo = (facts: Facts, target: Standing): boolean =>
   );
 
 /** The order is given through the primary when it answers, else through the target itself. */
-export function switchTo(facts: Facts, target: Standing): readonly Action[] {
+export function switchTo(facts: Facts, target: MemberView): readonly Action[] {
   const via = facts.primary?.answer ? facts.primary.member : target.member;
   return target.answer && target.member && via
     ? [{ do: 'setPrimary', via, target: target.member, uuid: target.answer.uuid }]

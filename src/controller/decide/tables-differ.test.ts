@@ -18,30 +18,30 @@ const has = (count: number, at = 10, until = at): Says => ({
 });
 const FORCED = [has(12), has(0), has(0)];
 
-function pass(cluster: ClusterBuilder, says: readonly Says[] = []) {
+function reconcile(cluster: ClusterBuilder, says: readonly Says[] = []) {
   const observed = cluster.observed();
   const reports = observed.reports.map((one, index) => (one.answered ? { ...one, ...says[index] } : one));
   const facts = factsOf({ ...observed, reports });
-  const verdict = decide(facts, settings);
-  const status = statusOf(facts, verdict, []);
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
   cluster.status(status);
-  const orders = steps({ ...verdict, actions: verdict.actions.filter((one) => one.do !== 'relabel') });
-  return { ...verdict, facts, status, orders };
+  const commands = steps({ ...decision, actions: decision.actions.filter((one) => one.do !== 'relabel') });
+  return { ...decision, facts, status, commands };
 }
 function reported(rebuild?: string): ClusterBuilder {
   const cluster = aCluster().online();
-  pass(cluster, FORCED);
+  reconcile(cluster, FORCED);
   return cluster.annotated(rebuild ? { [ANNOTATION.rebuild]: rebuild } : {});
 }
 
 describe('members whose tables differ', () => {
   test('are named with the way out, in a status that writes do not change', () => {
     const cluster = aCluster().online();
-    const { state, message, transitional, status } = pass(cluster, FORCED);
+    const { state, message, transitional, status } = reconcile(cluster, FORCED);
     assert.deepEqual([state, transitional], ['TablesDiffer', false]);
     assert.match(message, /db-0: 12 in shop; tables on db-1 and db-2: 0 in shop.*rebuild: db-1\.$/);
     assert.equal(conditionOf(status, 'Degraded')?.status, 'True');
-    assert.deepEqual(pass(cluster, [has(12, 10, 99), has(0, 3, 70), has(0, 4, 80)]).status, status);
+    assert.deepEqual(reconcile(cluster, [has(12, 10, 99), has(0, 3, 70), has(0, 4, 80)]).status, status);
   });
 
   test('are not reported while lag could explain it', () => {
@@ -49,14 +49,14 @@ describe('members whose tables differ', () => {
       [has(1, 8, 20), has(0, 1, 7)],
       [has(0, 1, 7), has(1, 8, 20)],
     ]) {
-      const { state, facts } = pass(aCluster().online(), says);
+      const { state, facts } = reconcile(aCluster().online(), says);
       assert.deepEqual([state, facts.tables.isUndecided], ['Healthy', true]);
     }
   });
 
   test('are not reported on a digest that is missing, cut off or illegible', () => {
     for (const table_digest of ['', has(1).agent?.table_digest?.slice(0, -2) ?? '', 'x y 1 - B.'])
-      assert.equal(pass(aCluster().online(), [has(1), { agent: { table_digest } }]).state, 'Healthy');
+      assert.equal(reconcile(aCluster().online(), [has(1), { agent: { table_digest } }]).state, 'Healthy');
   });
 
   test('get no switchover for spec.primary, a rollout, a scale-down or a full volume', () => {
@@ -68,25 +68,28 @@ describe('members whose tables differ', () => {
       [aCluster({ primary: 1 }).online(), FORCED.with(0, full)],
     ] as const) {
       const alike = says.map(({ agent }) => ({ agent: { ...agent, ...has(1).agent } }));
-      assert.equal(pass(cluster, alike).orders.length, 1);
-      assert.deepEqual(pass(cluster, says).orders, []);
+      assert.equal(reconcile(cluster, alike).commands.length, 1);
+      assert.deepEqual(reconcile(cluster, says).commands, []);
     }
   });
 
   test('may be scaled away', () => {
-    assert.equal(pass(reported().spec({ size: 1 }), FORCED).state, 'ScalingDown');
+    assert.equal(reconcile(reported().spec({ size: 1 }), FORCED).state, 'ScalingDown');
   });
 
   test('stay reported through restarts, DDL and hibernation, until their digests agree', () => {
-    assert.equal(pass(reported()).state, 'TablesDiffer');
-    assert.equal(pass(reported(), FORCED.with(0, has(13, 11))).state, 'TablesDiffer');
-    assert.equal(pass(reported().spec({ size: 0 }).replicas(0).noted(3)).status.differingTables?.length, 3);
-    const { state, status } = pass(reported(), [has(0), has(0), has(0)]);
+    assert.equal(reconcile(reported()).state, 'TablesDiffer');
+    assert.equal(reconcile(reported(), FORCED.with(0, has(13, 11))).state, 'TablesDiffer');
+    assert.equal(
+      reconcile(reported().spec({ size: 0 }).replicas(0).noted(3)).status.differingTables?.length,
+      3,
+    );
+    const { state, status } = reconcile(reported(), [has(0), has(0), has(0)]);
     assert.deepEqual([state, status.differingTables], ['Healthy', undefined]);
   });
 
   test('are no donors', () => {
-    assert.equal(pass(reported()).facts.donor?.name, 'db-0');
+    assert.equal(reconcile(reported()).facts.donor?.name, 'db-0');
   });
 });
 
@@ -96,34 +99,34 @@ describe('the annotation rebuild', () => {
 
   test('clones the primary into a member that differs, once', () => {
     const cluster = reported('db-2');
-    assert.deepEqual(pass(cluster, FORCED).orders, ['rebuild db-2 from db-0']);
-    assert.deepEqual(pass(without2(cluster)).orders, ['rebuild db-2 from db-0']);
-    assert.deepEqual(pass(cluster, [{}, {}, { cloning: true }]).orders, []);
-    assert.deepEqual(pass(cluster, [{}, {}, { clonedAt: 5 }]).orders, ['join db-2 to db-0, db-1']);
-    pass(cluster.online());
-    assert.deepEqual(pass(cluster).orders, REMOVED);
+    assert.deepEqual(reconcile(cluster, FORCED).commands, ['rebuild db-2 from db-0']);
+    assert.deepEqual(reconcile(without2(cluster)).commands, ['rebuild db-2 from db-0']);
+    assert.deepEqual(reconcile(cluster, [{}, {}, { cloning: true }]).commands, []);
+    assert.deepEqual(reconcile(cluster, [{}, {}, { clonedAt: 5 }]).commands, ['join db-2 to db-0, db-1']);
+    reconcile(cluster.online());
+    assert.deepEqual(reconcile(cluster).commands, REMOVED);
   });
 
   test('spares the primary and members like it', () => {
     for (const name of ['db-0', 'db-1'])
-      assert.deepEqual(pass(reported(name), [has(0), has(0), has(1)]).orders, REMOVED);
+      assert.deepEqual(reconcile(reported(name), [has(0), has(0), has(1)]).commands, REMOVED);
   });
 
   test('waits while the majority needs the member', () => {
     const cluster = reported('db-2').inView('v', [0, 2], { primary: 0, sees: { 1: 'UNREACHABLE' } });
-    assert.deepEqual(pass(cluster.silent(1)).orders, []);
+    assert.deepEqual(reconcile(cluster.silent(1)).commands, []);
   });
 
   test('gives way to other advice between series', () => {
-    const { orders, message } = pass(reported('db-1').version(1, '9.7.4'), FORCED);
-    assert.deepEqual(orders, []);
+    const { commands, message } = reconcile(reported('db-1').version(1, '9.7.4'), FORCED);
+    assert.deepEqual(commands, []);
     assert.match(message, /DROP TABLE IF EXISTS/);
   });
 
   test('also clones a member whose applier fails, but none that stays out for another reason', () => {
     const cluster = without2(aCluster()).annotated({ [ANNOTATION.rebuild]: 'db-2' });
-    const orders = (trouble: string) => pass(cluster, [{}, {}, { trouble }]).orders;
-    assert.deepEqual(orders("Replica SQL for channel 'x': Worker 1 failed"), ['rebuild db-2 from db-0']);
-    assert.deepEqual(orders('Timeout on wait for view'), ['join db-2 to db-0, db-1']);
+    const commands = (trouble: string) => reconcile(cluster, [{}, {}, { trouble }]).commands;
+    assert.deepEqual(commands("Replica SQL for channel 'x': Worker 1 failed"), ['rebuild db-2 from db-0']);
+    assert.deepEqual(commands('Timeout on wait for view'), ['join db-2 to db-0, db-1']);
   });
 });

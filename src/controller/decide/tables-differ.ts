@@ -1,5 +1,5 @@
 import { ANNOTATION } from '../../api/names.ts';
-import type { Standing } from '../facts/standing.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import type { Tables } from '../facts/tables.ts';
 import type { Rule } from './conclusion.ts';
 import { joining } from './joining.ts';
@@ -13,7 +13,7 @@ import { names } from './sentences.ts';
  */
 export const tablesDiffer: Rule = (facts) => {
   const { tables, staying, primary } = facts;
-  const first = tables.differing.find((standing) => staying.includes(standing));
+  const first = tables.differing.find((view) => staying.includes(view));
   if (!first || !primary) return undefined;
   if (primary.blocker) return notWritable(facts);
   const absent = joining(facts);
@@ -31,7 +31,7 @@ const counts = ({ record = [] }: Tables): string =>
     .map((alike) => `tables on ${names(alike)}: ${alike[0]?.tables}`)
     .join('; ');
 
-const wayOut = (primary: Standing, member: Standing): string =>
+const wayOut = (primary: MemberView, member: MemberView): string =>
   canCloneFrom(primary, member)
     ? `Save what only ${member.name} has; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
     : `MySQL ${member.version} cannot clone from ${primary.version}: dump the tables, drop them on ${primary.name} with DROP TABLE IF EXISTS, and import them.`;

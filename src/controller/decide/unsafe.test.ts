@@ -17,7 +17,7 @@ const FILTERING: ServerSettings = { ...SAFE, binlog: { running: FILTER, isComple
 const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
 
 /** One reconcile, whose status the cluster keeps. `said`: of all members, or by ordinal. */
-function pass(
+function reconcile(
   cluster: ClusterBuilder,
   said: ServerSettings | readonly ServerSettings[] = SAFE,
   agent: MemberAnswer['agent'] = {},
@@ -30,11 +30,11 @@ function pass(
     agent: { config, ...agent },
   }));
   const facts = factsOf({ ...observed, reports });
-  const verdict = decide(facts, settings);
-  const status = statusOf(facts, verdict, []);
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
   cluster.status({ settings: status.settings ?? {} });
-  const moves = steps(verdict).filter((step) => /setPrimary|delete Pod|leave/.test(step));
-  return { ...verdict, facts, status, moves };
+  const moves = steps(decision).filter((step) => /setPrimary|delete Pod|leave/.test(step));
+  return { ...decision, facts, status, moves };
 }
 const reasonOf = (status: MysqlStatus, type: string): string => {
   const condition = conditionOf(status, type);
@@ -53,7 +53,7 @@ describe('an entry of spec.config that loses writes', () => {
       .replicas(undefined)
       .child('configMap', () => undefined);
     for (const cluster of [changed, fresh]) {
-      const { state, message, actions } = pass(cluster);
+      const { state, message, actions } = reconcile(cluster);
       assert.equal(state, 'Invalid');
       assert.match(message, /^spec.config.binlog_ignore_db keeps writes out of the binary log.*remove it\.$/);
       assert.ok(actions.every((action) => action.do === 'annotate'));
@@ -64,7 +64,7 @@ describe('an entry of spec.config that loses writes', () => {
     const cluster = aCluster({ config: FILTER })
       .online()
       .child('configMap', () => undefined);
-    const { state, message, status, actions } = pass(cluster, FILTERING);
+    const { state, message, status, actions } = reconcile(cluster, FILTERING);
     assert.equal(state, 'Unsafe');
     assert.match(
       message,
@@ -79,13 +79,13 @@ describe('an entry of spec.config that loses writes', () => {
 
   test('does not keep a group from starting again', () => {
     const outage = (config = {}) => aCluster({ config }).offline(0).offline(1).offline(2).bootstrapped();
-    const { state, bootstrap } = pass(outage(FILTER), FILTERING);
-    assert.equal(state, pass(outage()).state);
+    const { state, bootstrap } = reconcile(outage(FILTER), FILTERING);
+    assert.equal(state, reconcile(outage()).state);
     assert.equal(bootstrap?.member, 'db-0');
   });
 
   test('counts although no server shows it', () => {
-    const { state, moves } = pass(aCluster({ config: { binlog_do_db: '' }, primary: 1 }).online());
+    const { state, moves } = reconcile(aCluster({ config: { binlog_do_db: '' }, primary: 1 }).online());
     assert.deepEqual([state, moves], ['Unsafe', []]);
   });
 });
@@ -100,10 +100,10 @@ describe('after writes may have bypassed the binary log', () => {
     test(`${name} waits, also once the setting is gone, until the user accepts it`, () => {
       const cluster = plan(aCluster().online());
       for (const said of [FILTERING, SAFE]) {
-        const { state, moves } = pass(cluster, said);
+        const { state, moves } = reconcile(cluster, said);
         assert.deepEqual([state, moves], ['Unsafe', []]);
       }
-      assert.equal(pass(cluster.annotated(ACCEPTED)).moves.length, 1);
+      assert.equal(reconcile(cluster.annotated(ACCEPTED)).moves.length, 1);
     });
 
   test('a primary that is blocked stays, too', () => {
@@ -122,37 +122,37 @@ describe('after writes may have bypassed the binary log', () => {
   test('the annotation goes only after the status has let go', () => {
     const cluster = aCluster().online().annotated(ACCEPTED);
     const drops = (said: ServerSettings) =>
-      pass(cluster, said).actions.some((one) => one.do === 'annotate' && one.target.kind === 'Mysql');
+      reconcile(cluster, said).actions.some((one) => one.do === 'annotate' && one.target.kind === 'Mysql');
     assert.deepEqual([FILTERING, FILTERING, SAFE, SAFE].map(drops), [false, false, false, true]);
-    assert.equal(pass(cluster.annotated({})).state, 'Healthy');
+    assert.equal(reconcile(cluster.annotated({})).state, 'Healthy');
   });
 
   test('only "true" accepts it', () => {
     const cluster = aCluster({ primary: 1 })
       .online()
       .annotated({ [ANNOTATION.acceptUnloggedWrites]: 'false' });
-    assert.deepEqual(pass(cluster, FILTERING).moves, []);
+    assert.deepEqual(reconcile(cluster, FILTERING).moves, []);
   });
 
   test('a single member is cured by its restart, but does not grow unasked', () => {
     const cluster = aCluster({ size: 1 }).online().pod(0, { outdated: true });
-    assert.deepEqual(pass(cluster, FILTERING).moves, ['delete Pod/db-0']);
-    assert.equal(pass(cluster.pod(0, { outdated: false })).state, 'Healthy');
-    assert.equal(pass(cluster.spec({ size: 3 })).state, 'Unsafe');
+    assert.deepEqual(reconcile(cluster, FILTERING).moves, ['delete Pod/db-0']);
+    assert.equal(reconcile(cluster.pod(0, { outdated: false })).state, 'Healthy');
+    assert.equal(reconcile(cluster.spec({ size: 3 })).state, 'Unsafe');
   });
 
   test('a filter for a database that does not exist holds nothing back', () => {
     const idle = { ...SAFE, binlog: { running: FILTER, isComplete: true } };
     const cluster = aCluster({ config: FILTER }).online();
-    assert.equal(pass(cluster, idle).state, 'Unsafe');
-    assert.equal(pass(cluster.spec({ config: {} }).pod(0, { outdated: true }), idle).moves.length, 1);
+    assert.equal(reconcile(cluster, idle).state, 'Unsafe');
+    assert.equal(reconcile(cluster.spec({ config: {} }).pod(0, { outdated: true }), idle).moves.length, 1);
   });
 
   test('a filter stays known while the server cannot tell', () => {
     const cluster = aCluster({ size: 1 }).online();
-    const { status } = pass(cluster, FILTERING);
-    assert.deepEqual(pass(cluster, { ...SAFE, binlog: undefined }).status.settings, status.settings);
-    assert.deepEqual(pass(cluster.silent(0)).status.settings, status.settings);
+    const { status } = reconcile(cluster, FILTERING);
+    assert.deepEqual(reconcile(cluster, { ...SAFE, binlog: undefined }).status.settings, status.settings);
+    assert.deepEqual(reconcile(cluster.silent(0)).status.settings, status.settings);
   });
 });
 
@@ -163,7 +163,7 @@ describe('Protected', () => {
       .online()
       .status({ backup: { lastSuccessfulBackup: good } });
   const protection = (cluster: ClusterBuilder, said?: ServerSettings) =>
-    pass(cluster, said).facts.protection.reason;
+    reconcile(cluster, said).facts.protection.reason;
 
   test('is False while writes may bypass the log, and then until a later backup', () => {
     const cluster = backedUp(1);
@@ -177,14 +177,14 @@ describe('Protected', () => {
 
   test('stays False while a backup may come from a member that lacks rows', () => {
     const cluster = backedUp(3);
-    pass(cluster, FILTERING);
+    reconcile(cluster, FILTERING);
     assert.equal(protection(cluster), 'UnloggedWrites');
     assert.equal(protection(cluster.annotated(ACCEPTED)), 'BackupOutdated');
   });
 
   test('stays False while no member runs', () => {
     const cluster = backedUp(1);
-    pass(cluster, { ...SAFE, persisted: { binlog_error_action: 'IGNORE_ERROR' } });
+    reconcile(cluster, { ...SAFE, persisted: { binlog_error_action: 'IGNORE_ERROR' } });
     assert.equal(protection(cluster.spec({ size: 0 }).replicas(0).noted(1)), 'UnloggedWrites');
   });
 });
@@ -198,14 +198,14 @@ describe('a setting that SQL has made', () => {
 
   test('is named once with its member and the way out, and ends by that', () => {
     const cluster = aCluster().online();
-    const { state, message } = pass(cluster, said);
+    const { state, message } = reconcile(cluster, said);
     assert.equal(state, 'Unsafe');
     assert.match(
       message,
       /^On db-1, replica_exec_mode = IDEMPOTENT .*RESET PERSIST replica_exec_mode; SET GLOBAL/,
     );
     assert.doesNotMatch(message, /slave/);
-    assert.equal(pass(cluster).state, 'Healthy');
+    assert.equal(reconcile(cluster).state, 'Healthy');
   });
 
   test('is named on a standalone member', () => {
@@ -223,13 +223,13 @@ describe('a setting that SQL has made', () => {
   });
 
   test('keeps its member from being made the primary', () => {
-    assert.deepEqual(pass(aCluster({ primary: 1 }).online(), said).moves, []);
-    assert.equal(pass(aCluster({ primary: 2 }).online(), said).moves.length, 1);
+    assert.deepEqual(reconcile(aCluster({ primary: 1 }).online(), said).moves, []);
+    assert.equal(reconcile(aCluster({ primary: 2 }).online(), said).moves.length, 1);
   });
 
   test('is named for a member that it keeps out of the group', () => {
     const cluster = aCluster().inView('v', [1, 2], { primary: 1 }).offline(0);
-    const { state, message } = pass(cluster, [{ ...SAFE, persisted: { binlog_format: 'MIXED' } }]);
+    const { state, message } = reconcile(cluster, [{ ...SAFE, persisted: { binlog_format: 'MIXED' } }]);
     assert.equal(state, 'Joining');
     assert.match(message, /On db-0, binlog_format = MIXED .*RESET PERSIST binlog_format/);
   });
@@ -238,13 +238,16 @@ describe('a setting that SQL has made', () => {
 test('trades of durability, a closed log and a root that differs are named beside Healthy', () => {
   const cluster = aCluster({ size: 1, config: { 'slow-query-log': 1 } }).online();
   const running = { sync_binlog: '0', innodb_doublewrite: 'ON', slow_query_log: '0', general_log: '0' };
-  const { state, message } = pass(cluster, { ...SAFE, running }, { root: 'denied' });
+  const { state, message } = reconcile(cluster, { ...SAFE, running }, { root: 'denied' });
   assert.equal(state, 'Healthy');
   assert.match(
     message,
     /slow_query_log on, but it is off on db-0.*With sync_binlog = 0 on db-0.*root@% cannot log in/,
   );
   assert.doesNotMatch(message, /general_log/);
-  assert.match(pass(cluster, SAFE, { root: 'missing' }).message, /root@% is missing on db-0.*db-credentials/);
-  assert.doesNotMatch(pass(cluster).message, /root/);
+  assert.match(
+    reconcile(cluster, SAFE, { root: 'missing' }).message,
+    /root@% is missing on db-0.*db-credentials/,
+  );
+  assert.doesNotMatch(reconcile(cluster).message, /root/);
 });

@@ -8,32 +8,32 @@ describe('a pod that does not start', () => {
     const cluster = aCluster()
       .pod(1, { waiting: 'ImagePullBackOff' })
       .pod(2, { unscheduled: 'no node is free' });
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.match(verdict.message, /db-1 and db-2/);
-    assert.match(verdict.message, /db-1 ImagePullBackOff: as the kubelet says/);
-    assert.match(verdict.message, /db-2 cannot be scheduled: no node is free/);
-    assert.equal(verdict.transitional, false);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.match(decision.message, /db-1 and db-2/);
+    assert.match(decision.message, /db-1 ImagePullBackOff: as the kubelet says/);
+    assert.match(decision.message, /db-2 cannot be scheduled: no node is free/);
+    assert.equal(decision.transitional, false);
   });
 
   test('has the cause that the StatefulSet tells when the pod cannot be created', () => {
-    const { verdict } = aCluster().withoutPod(2).creationTrouble('forbidden: exceeded quota').decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.match(verdict.message, /db-2 has no pod \(forbidden: exceeded quota\)/);
-    assert.equal(verdict.transitional, false);
+    const { decision } = aCluster().withoutPod(2).creationTrouble('forbidden: exceeded quota').decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.match(decision.message, /db-2 has no pod \(forbidden: exceeded quota\)/);
+    assert.equal(decision.transitional, false);
   });
 
   test('has the cause that its Events tell when its node holds it up', () => {
     const warning = 'Multi-Attach error for volume "pvc-1"';
-    const { verdict } = aCluster().pod(2, { phase: 'Pending', warning }).decide();
-    assert.match(verdict.message, /db-2 is Pending: Multi-Attach error for volume "pvc-1"/);
-    assert.equal(verdict.transitional, false);
+    const { decision } = aCluster().pod(2, { phase: 'Pending', warning }).decide();
+    assert.match(decision.message, /db-2 is Pending: Multi-Attach error for volume "pvc-1"/);
+    assert.equal(decision.transitional, false);
   });
 
   test('is looked at again soon while it is about to start', () => {
-    const { verdict } = aCluster().withoutPod(1).pod(2, { phase: 'Pending' }).decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.equal(verdict.transitional, true);
+    const { decision } = aCluster().withoutPod(1).pod(2, { phase: 'Pending' }).decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.equal(decision.transitional, true);
   });
 
   test('names the state beside a working group too, while the other members may join', () => {
@@ -42,31 +42,31 @@ describe('a pod that does not start', () => {
       .inView('v', [0], { primary: 0 })
       .offline(1)
       .pod(2, { waiting: 'ErrImagePull' });
-    const { verdict } = cluster.decide();
-    assert.equal(verdict.state, 'WaitingForPods');
-    assert.deepEqual(steps(verdict), ['join db-1 to db-0']);
+    const { decision } = cluster.decide();
+    assert.equal(decision.state, 'WaitingForPods');
+    assert.deepEqual(steps(decision), ['join db-1 to db-0']);
   });
 
   test('is not waited for when its member is to be removed', () => {
     const cluster = aCluster({ size: 2 }).replicas(3).online().inView('v', [0, 1], { primary: 0 });
-    assert.equal(cluster.pod(2, { unscheduled: 'full' }).decide().verdict.state, 'ScalingDown');
+    assert.equal(cluster.pod(2, { unscheduled: 'full' }).decide().decision.state, 'ScalingDown');
   });
 
   test('is not waited for by a new cluster once its loss is accepted', () => {
     const cluster = aCluster().pod(2, { unscheduled: 'no node is free' });
-    assert.equal(cluster.decide().verdict.state, 'WaitingForPods');
-    const { verdict } = cluster
+    assert.equal(cluster.decide().decision.state, 'WaitingForPods');
+    const { decision } = cluster
       .annotated({ [ANNOTATION.acceptDataLoss]: 'db-2' })
-      .givenUp(2)
+      .declaredLost(2)
       .decide();
-    assert.equal(verdict.state, 'NotBootstrapped');
-    assert.equal(verdict.bootstrap?.member, 'db-0');
+    assert.equal(decision.state, 'NotBootstrapped');
+    assert.equal(decision.bootstrap?.member, 'db-0');
   });
 
   test('is part of the outage after a group was lost, with its cause and the way out', () => {
     const cluster = aCluster().bootstrapped().offline(0, gtids('1-5')).offline(1, gtids('1-5')).withoutPod(2);
-    const { verdict } = cluster.creationTrouble('exceeded quota').unavailable(60).decide();
-    assert.equal(verdict.state, 'FullOutage');
-    assert.match(verdict.message, /db-2 has no pod \(exceeded quota\).*accept-data-loss: db-2/);
+    const { decision } = cluster.creationTrouble('exceeded quota').unavailable(60).decide();
+    assert.equal(decision.state, 'FullOutage');
+    assert.match(decision.message, /db-2 has no pod \(exceeded quota\).*accept-data-loss: db-2/);
   });
 });

@@ -22,11 +22,11 @@ export const agentAccount = (mysql: Mysql): Named<ServiceAccount> => ({
 export function agentRole(
   mysql: Mysql,
   { replicas }: Membership,
-  givenUp: readonly string[] = [],
+  declaredLost: readonly string[] = [],
 ): Named<Role> {
   const { name } = mysql.metadata;
   const members = Array.from({ length: Math.max(replicas, 1) }, (_, ordinal) => podName(name, ordinal));
-  const pods = members.filter((pod) => !givenUp.includes(pod));
+  const pods = members.filter((pod) => !declaredLost.includes(pod));
   return {
     apiVersion: `${RBAC}/v1`,
     kind: 'Role',

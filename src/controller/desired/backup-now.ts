@@ -9,8 +9,8 @@ import type { Live, Named } from '../../api/live.ts';
 import { conditionOf, isArchived, type Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, backupName } from '../../api/names.ts';
 import { millisOf } from '../../api/timestamp.ts';
+import { type ArchiverStatus, archiverStatusOn } from '../../backup/status/archiver-status.ts';
 import { outgrownFrom } from '../../backup/status/growth.ts';
-import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
 import { seriesOf } from '../../mysql/upgrade.ts';
 import { dueBy, type Good, startedAt } from './backup-due.ts';
 import { outdatedBy } from './backup-outdated.ts';
@@ -37,7 +37,7 @@ const BEGINS_BEFORE = 1_000;
  * Whether a restore of this backup can go on with the binary log: the archive begins with this very backup, or before it was started. One that was under
  * way when the archive began may lack something.
  */
-export const reachesArchive = (good: NonNullable<Good>, { since }: ArchiveRecord): boolean =>
+export const reachesArchive = (good: NonNullable<Good>, { since }: ArchiverStatus): boolean =>
   millisOf(good.time) === millisOf(since) || (startedAt(good) ?? 0) >= millisOf(since) - BEGINS_BEFORE;
 
 export interface DueBackup {
@@ -77,20 +77,23 @@ export function backupDueNow(
   const good = isOfThisPlace(mysql, last) ? last : undefined;
   const nameFor = (cause: string) =>
     `${backupName(mysql.metadata.name)}-${digest([cause, place]).slice(0, 6)}`;
-  const record = isArchived(mysql) ? recordOn(cronJob) : undefined;
+  const archiverStatus = isArchived(mysql) ? archiverStatusOn(cronJob) : undefined;
   const cause =
     good &&
-    (lost(mysql, good, record) ??
+    (lost(mysql, good, archiverStatus) ??
       upgraded(mysql, good) ??
-      outdated(mysql, good, record) ??
+      outdated(mysql, good, archiverStatus) ??
       missed(mysql, good, cronJob, now) ??
-      outgrown(mysql, good, record, now));
+      outgrown(mysql, good, archiverStatus, now));
   const next = cause && { name: nameFor(cause.what), since: cause.since };
-  if (record?.since) {
-    const since = millisOf(record.since);
-    return good && reachesArchive(good, record) ? next : { name: nameFor(record.since), since };
+  if (archiverStatus?.since) {
+    const since = millisOf(archiverStatus.since);
+    return good && reachesArchive(good, archiverStatus)
+      ? next
+      : { name: nameFor(archiverStatus.since), since };
   }
-  const since = archiveBeganBy(mysql, cronJob) + (isArchived(mysql) && !record ? ARCHIVE_BEGINS_WITHIN : 0);
+  const since =
+    archiveBeganBy(mysql, cronJob) + (isArchived(mysql) && !archiverStatus ? ARCHIVE_BEGINS_WITHIN : 0);
   if (good) return next;
   return now.getTime() < since ? undefined : { name: nameFor('first'), since };
 }
@@ -119,16 +122,18 @@ function upgraded({ status }: Mysql, { name, version }: NonNullable<Good>): Caus
 const lost = (
   { status }: Mysql,
   { name }: NonNullable<Good>,
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
 ): Cause | undefined =>
-  record?.missingBackup === name ? { what: `lost ${name}`, since: unprotectedSince(status) } : undefined;
+  archiverStatus?.missingBackup === name
+    ? { what: `lost ${name}`, since: unprotectedSince(status) }
+    : undefined;
 
 function outdated(
   mysql: Mysql,
   good: NonNullable<Good>,
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
 ): Cause | undefined {
-  const cause = outdatedBy(mysql, good, record);
+  const cause = outdatedBy(mysql, good, archiverStatus);
   return cause && { what: `${cause.what} after ${good.name}`, since: unprotectedSince(mysql.status) };
 }
 
@@ -138,10 +143,11 @@ const unprotectedSince = (status: Mysql['status']): number =>
 function outgrown(
   mysql: Mysql,
   { name }: NonNullable<Good>,
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
   now: Date,
 ): Cause | undefined {
-  const since = record?.recovery?.backup === name ? outgrownFrom(mysql, record.recovery) : undefined;
+  const since =
+    archiverStatus?.recovery?.backup === name ? outgrownFrom(mysql, archiverStatus.recovery) : undefined;
   return since !== undefined && now.getTime() >= since ? { what: `log ${since}`, since } : undefined;
 }
 

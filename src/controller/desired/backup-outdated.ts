@@ -1,7 +1,7 @@
 /** What has happened since the last backup that a replay of the binary log would not reproduce. Only another backup helps, so one is due at once. */
 
 import type { Mysql } from '../../api/mysql.ts';
-import type { ArchiveRecord } from '../../backup/status/record.ts';
+import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { unsafeSince } from '../../backup/status/unsafe.ts';
 import { whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Good } from './backup-due.ts';
@@ -19,11 +19,11 @@ export interface Outdated {
 type Cause = (
   mysql: Mysql,
   good: NonNullable<Good>,
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
 ) => Outdated | undefined;
 
-const unsafeTransaction: Cause = (_, good, record) => {
-  const unsafe = record && unsafeSince(good, record);
+const unsafeTransaction: Cause = (_, good, archiverStatus) => {
+  const unsafe = archiverStatus && unsafeSince(good, archiverStatus);
   return (
     unsafe && {
       what: 'unsafe',

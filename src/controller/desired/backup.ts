@@ -46,7 +46,7 @@ export const backupJob = (
   });
 };
 
-const onTrial = [{ name: 'ADOPT', value: 'verify' }];
+const forVerification = [{ name: 'ADOPT', value: 'verify' }];
 
 export const verifyJob = (
   mysql: Mysql,
@@ -61,9 +61,9 @@ export const verifyJob = (
     defaults,
     schedule: backup.verify,
     steps: [
-      { name: 'facts', of: 'member', run: 'facts.sh', env: onTrial },
-      { name: 'fetch', of: 'operator', run: 'fetch', env: onTrial },
-      { name: 'adopt', of: 'member', run: 'adopt.sh', env: onTrial },
+      { name: 'facts', of: 'member', run: 'facts.sh', env: forVerification },
+      { name: 'fetch', of: 'operator', run: 'fetch', env: forVerification },
+      { name: 'adopt', of: 'member', run: 'adopt.sh', env: forVerification },
     ],
   });
 

@@ -2,9 +2,9 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Mysql } from '../../api/mysql.ts';
 import { nodesServiceName, primaryServiceName, readServiceName } from '../../api/names.ts';
-import type { IssueWish } from './pair.ts';
+import type { IssueRequest } from './pair.ts';
 
-type Names = Required<Pick<IssueWish, 'hosts' | 'addresses'>>;
+type Names = Required<Pick<IssueRequest, 'hosts' | 'addresses'>>;
 
 const USUAL_DOMAIN = 'cluster.local';
 

@@ -13,7 +13,7 @@ const inWords = (observed: Observed) =>
     (change) => `${change.do} ${change.kind} ${change.object.metadata.name}`,
   );
 
-const settled = (): Observed => aCluster().observed();
+const converged = (): Observed => aCluster().observed();
 
 const NONE: Children = {
   statefulSet: undefined,
@@ -52,8 +52,8 @@ describe('a new Mysql', () => {
 
 describe('a settled Mysql', () => {
   test('gets no write, even when a new generation means the same', () => {
-    assert.deepEqual(inWords(settled()), []);
-    const observed = settled();
+    assert.deepEqual(inWords(converged()), []);
+    const observed = converged();
     const mysql = { ...observed.mysql, metadata: { ...observed.mysql.metadata, generation: 9 } };
     assert.deepEqual(inWords({ ...observed, mysql }), []);
   });
@@ -61,7 +61,7 @@ describe('a settled Mysql', () => {
 
 describe('an applied object', () => {
   test('says from which generation of the spec it was made', () => {
-    const [change] = changes({ ...settled(), children: NONE }, membership, settings).filter(
+    const [change] = changes({ ...converged(), children: NONE }, membership, settings).filter(
       ({ kind }) => kind === 'StatefulSet',
     );
     assert.equal(change?.object.metadata?.annotations?.[ANNOTATION.generation], '1');
@@ -71,7 +71,7 @@ describe('an applied object', () => {
 describe('one write is made for', () => {
   type Made = { readonly [C in keyof Children]: NonNullable<Children[C]> };
   const edited = (change: (children: Made) => Partial<Children>): Observed => {
-    const observed = settled();
+    const observed = converged();
     return { ...observed, children: { ...observed.children, ...change(observed.children as Made) } };
   };
 
@@ -114,7 +114,7 @@ describe('one write is made for', () => {
   });
 
   test('each volume that is too small', () => {
-    const observed = settled();
+    const observed = converged();
     const mysql = { ...observed.mysql, spec: { ...observed.mysql.spec, storage: { size: '20Gi' } } };
     assert.deepEqual(inWords({ ...observed, mysql }), [
       'apply ConfigMap db-config',
@@ -127,7 +127,7 @@ describe('one write is made for', () => {
 
 describe('a group name that the user chose', () => {
   test('stays in my.cnf while another key of the Secret is missing', () => {
-    const observed = settled();
+    const observed = converged();
     const custom = '11111111-2222-5333-8444-555555555555';
     const data = { 'group-name': Buffer.from(custom).toString('base64') };
     const secret = observed.children.secret && { ...observed.children.secret, data };
@@ -139,7 +139,7 @@ describe('a group name that the user chose', () => {
 
 describe('the disruption budget', () => {
   test('lets drains take one member at a time', () => {
-    const budget = settled().children.disruptionBudget;
+    const budget = converged().children.disruptionBudget;
     assert.deepEqual(budget?.spec, {
       maxUnavailable: 1,
       selector: { matchLabels: { app: 'mysql', 'mysql.example.com/cluster': 'db' } },

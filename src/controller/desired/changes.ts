@@ -41,7 +41,7 @@ export function changes(
   const groupName = isAbandoned || isSeeding(mysql, claims) ? groupNameOf(mysql) : liveName;
   const canVerify = pods.every((pod) => canProve(mysql, pod));
   const liveDoorbell = children.doorbell && isOurs(mysql, children.doorbell) ? children.doorbell : undefined;
-  const wish = {
+  const input = {
     mysql,
     membership,
     settings,
@@ -50,7 +50,7 @@ export function changes(
     pair,
     canVerify,
     liveDoorbell,
-    givenUp: claims.flatMap((claim) => givenUpMember(mysql, claim) ?? []),
+    declaredLost: claims.flatMap((claim) => lostMember(mysql, claim) ?? []),
     isStopped: isStopped(sleepNote),
   };
   const size = volumeSize(mysql, claims, reports);
@@ -58,7 +58,7 @@ export function changes(
     ...owned
       // its volumes would keep the follower's name for good, should the Secret's write fail
       .filter(([child]) => !(isAbandoned && child === 'statefulSet'))
-      .flatMap(([child, { change }]) => change(wish, children[child]) ?? []),
+      .flatMap(([child, { change }]) => change(input, children[child]) ?? []),
     ...claims.flatMap((live): Change[] => {
       const kind = 'PersistentVolumeClaim';
       const object = mendedClaim(mysql, live, size);
@@ -78,7 +78,7 @@ const startsAfresh = (
   pods.length === 0 &&
   claims.every(({ metadata }) => metadata.deletionTimestamp ?? metadata.annotations?.[ANNOTATION.restoring]);
 
-function givenUpMember(mysql: Mysql, { metadata }: Live<PersistentVolumeClaim>): string | undefined {
+function lostMember(mysql: Mysql, { metadata }: Live<PersistentVolumeClaim>): string | undefined {
   const ordinal = parsePodName(metadata.name)?.ordinal;
   const isMarked = metadata.annotations?.[ANNOTATION.givenUp] !== undefined;
   return isMarked && ordinal !== undefined ? podName(mysql.metadata.name, ordinal) : undefined;

@@ -62,9 +62,9 @@ const REFUSED: readonly (readonly [Partial<MysqlSpec>, string])[] = [
 
 test('a clash is refused by its field, and no object is written', () => {
   for (const [spec, field] of REFUSED) {
-    const { verdict } = aCluster(spec).replicas(undefined).decide();
-    assert.deepEqual([verdict.state, verdict.actions], ['Invalid', []], field);
-    assert.ok(verdict.message.startsWith(`spec.${field} `), verdict.message);
+    const { decision } = aCluster(spec).replicas(undefined).decide();
+    assert.deepEqual([decision.state, decision.actions], ['Invalid', []], field);
+    assert.ok(decision.message.startsWith(`spec.${field} `), decision.message);
   }
 });
 

@@ -18,7 +18,7 @@ describe('the ConfigMap of the pods', () => {
       'run.sh',
       'storage',
     ]);
-    assert.equal(data?.['nudge-url'], settings.nudgeUrl);
+    assert.equal(data?.['nudge-url'], settings.notifyUrl);
     assert.equal(data?.['run.sh'], settings.scripts['run.sh']);
     assert.match(data?.['my.cnf'] ?? '', /^max_connections = 500$/m);
   });

@@ -38,7 +38,7 @@ export function configMap(
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
       ...(follow && { follow }),
-      'nudge-url': settings.nudgeUrl,
+      'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),
     },

@@ -64,7 +64,7 @@ export function doorbell(mysql: Mysql, image: string, settings: DesiredSettings)
   };
 }
 
-function pod(mysql: Mysql, image: string, { nudgeUrl, podDefaults = {} }: DesiredSettings): PodSpec {
+function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: DesiredSettings): PodSpec {
   const {
     metadata: { namespace, name },
     spec,
@@ -90,7 +90,7 @@ function pod(mysql: Mysql, image: string, { nudgeUrl, podDefaults = {} }: Desire
         env: [
           { name: 'DATABASE', value: `${namespace}/${name}` },
           { name: 'PRIMARY', value: `${awakeServiceName(name)}.${namespace}.svc:${SQL_PORT}` },
-          { name: 'NUDGE_URL', value: nudgeUrl },
+          { name: 'NUDGE_URL', value: notifyUrl },
         ],
         // not `mysql`: PodMonitors take a pod with that port for a member
         ports: [

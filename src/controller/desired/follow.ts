@@ -31,18 +31,18 @@ export function followParts({ follow }: MysqlSpec): Mounted {
 export const sourceLine = (mode: Mode, { host, port = 3306, caSecret }: Follow): string =>
   `${mode} ${host} ${port} ${caSecret ? 'verify' : 'encrypt'}`;
 
-export const isSourceGivenUp = ({ metadata }: Mysql): boolean =>
+export const isSourceDeclaredLost = ({ metadata }: Mysql): boolean =>
   (metadata.annotations?.[ANNOTATION.acceptDataLoss] ?? '')
     .split(',')
     .some((one) => one.trim() === LOST_SOURCE);
 
 export const isToBePromoted = (mysql: Mysql): boolean =>
-  mysql.spec.follow?.promote === true || isSourceGivenUp(mysql);
+  mysql.spec.follow?.promote === true || isSourceDeclaredLost(mysql);
 
 /** For the ConfigMap. Undefined: there is nothing to follow. */
 export function followSettings(mysql: Mysql): string | undefined {
   const { follow, readOnly } = mysql.spec;
   if (!follow || isPromoted(mysql)) return undefined;
   if (readOnly || !isToBePromoted(mysql)) return sourceLine('follow', follow);
-  return sourceLine(isSourceGivenUp(mysql) ? 'force' : 'promote', follow);
+  return sourceLine(isSourceDeclaredLost(mysql) ? 'force' : 'promote', follow);
 }

@@ -37,7 +37,7 @@ export interface Step {
   readonly env?: readonly EnvVar[];
 }
 
-export interface JobWish {
+export interface JobInput {
   readonly mysql: Mysql;
   readonly kind: JobKind;
   /** The operator's image. */
@@ -59,10 +59,10 @@ const MOST_SECONDS = 24 * 3_600;
 export const placeOf = ({
   store,
   encryptionSecret,
-}: Partial<Pick<JobWish, 'store' | 'encryptionSecret'>>): string => digest({ store, encryptionSecret });
+}: Partial<Pick<JobInput, 'store' | 'encryptionSecret'>>): string => digest({ store, encryptionSecret });
 
-export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & { readonly spec: JobSpec } {
-  const { mysql, kind, steps, data, store, encryptionSecret, defaults = {} } = wish;
+export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec & { readonly spec: JobSpec } {
+  const { mysql, kind, steps, data, store, encryptionSecret, defaults = {} } = input;
   const { name } = mysql.metadata;
   const labels = {
     ...jobSelector(name),
@@ -71,9 +71,9 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
     [LABEL.instance]: name,
     [LABEL.managedBy]: FIELD_MANAGER,
   };
-  const own = steps.map((step) => container(step, wish));
+  const own = steps.map((step) => container(step, input));
   const containers = needsPasswd(mysql.spec, defaults)
-    ? [container({ ...PASSWD, of: 'member' }, wish), ...own.map(withPasswd)]
+    ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
     : own;
   return {
     metadata: withCommonMetadata(mysql, { labels }),
@@ -83,7 +83,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
       template: {
         metadata: {
           labels: { ...jobLabels(mysql, kind), ...labels },
-          annotations: { ...jobAnnotations(mysql), [ANNOTATION.place]: placeOf(wish) },
+          annotations: { ...jobAnnotations(mysql), [ANNOTATION.place]: placeOf(input) },
         },
         spec: {
           restartPolicy: 'Never',
@@ -99,7 +99,7 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
           volumes: [
             data,
             ...memberVolumes(mysql),
-            ...(wish.mounted?.volumes ?? []),
+            ...(input.mounted?.volumes ?? []),
             ...zoneOf(mysql.spec).volumes,
             ...secretVolume('keys', encryptionSecret),
             ...secretVolume('store-ca', store?.caSecret),
@@ -114,7 +114,10 @@ export function jobTemplate(wish: JobWish, retries: number): JobTemplateSpec & {
 const secretVolume = (name: string, secret: string | undefined): Volume[] =>
   secret ? [{ name, secret: { secretName: secret, optional: true, defaultMode: 0o440 } }] : [];
 
-function container(step: Step, { mysql, kind, image, store, encryptionSecret, mounted }: JobWish): Container {
+function container(
+  step: Step,
+  { mysql, kind, image, store, encryptionSecret, mounted }: JobInput,
+): Container {
   const isOperator = step.of === 'operator';
   const resources = jobResources(mysql.spec, kind, step.of);
   return {

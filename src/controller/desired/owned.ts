@@ -54,7 +54,7 @@ export interface BuildInput {
   /** False while a member runs that cannot show it. */
   readonly canVerify?: boolean;
   /** Members whose volumes are marked as given up. */
-  readonly givenUp?: readonly string[];
+  readonly declaredLost?: readonly string[];
   /** The members sleep, or are not all back yet. */
   readonly isStopped?: boolean;
   readonly liveDoorbell?: Live<Deployment> | undefined;
@@ -65,14 +65,14 @@ export interface BuildInput {
  * somebody else's pods, passwords or addresses are not ours to work with. `noObjects`: members that run are looked after, but no object is
  * written, as new pods would run somebody else's scripts.
  */
-export type AllowedDuties = 'all' | 'noObjects' | 'none';
+export type AllowedWork = 'all' | 'noObjects' | 'none';
 
 interface Owned<K extends Kind = Kind> {
   readonly kind: K;
   readonly name: (cluster: string) => string;
   /** The write that is due; undefined when the live object is as it should be. */
-  change(wish: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
-  readonly whenForeign: AllowedDuties;
+  change(input: BuildInput, live: Live<Kinds[K]> | undefined): Change<K> | undefined;
+  readonly whenForeign: AllowedWork;
   /** Whether it may be there: if not, it is not even looked for. Absent: always. */
   readonly mayExist?: (mysql: Mysql, memberRouting: boolean) => boolean;
   /** Whether the spec asks for it: if not, it is deleted. Absent: always. */
@@ -83,12 +83,12 @@ interface Owned<K extends Kind = Kind> {
 const kept = <K extends Kind>(
   kind: K,
   name: (cluster: string) => string,
-  build: (wish: BuildInput, live: Live<Kinds[K]> | undefined) => Named<Kinds[K]>,
-  whenForeign: AllowedDuties = 'all',
+  build: (input: BuildInput, live: Live<Kinds[K]> | undefined) => Named<Kinds[K]>,
+  whenForeign: AllowedWork = 'all',
 ): Owned<K> => ({
   kind,
   name,
-  change: (wish, live) => changeTo(wish.mysql, kind, build(wish, live), live),
+  change: (input, live) => changeTo(input.mysql, kind, build(input, live), live),
   whenForeign,
 });
 
@@ -123,14 +123,14 @@ const hasAgent = ({ spec }: Mysql, memberRouting = false): boolean => memberRout
 /** A part of the member agent's identity. Beside somebody else's account or Role nothing is written: members would get its rights. */
 const ofAgent = <K extends Kind>(
   kind: K,
-  build: (mysql: Mysql, membership: Membership, givenUp?: readonly string[]) => Named<Kinds[K]>,
+  build: (mysql: Mysql, membership: Membership, declaredLost?: readonly string[]) => Named<Kinds[K]>,
 ): Owned<K> => ({
   kind,
   name: agentName,
-  change: ({ mysql, membership, settings, givenUp }, live) => {
+  change: ({ mysql, membership, settings, declaredLost }, live) => {
     const change =
       hasAgent(mysql, settings.memberRouting) &&
-      changeTo(mysql, kind, build(mysql, membership, givenUp), live);
+      changeTo(mysql, kind, build(mysql, membership, declaredLost), live);
     return change ? { ...change, optional: true } : undefined;
   },
   whenForeign: 'noObjects',

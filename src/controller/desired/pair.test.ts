@@ -52,17 +52,20 @@ describe('the certificate in a Secret', () => {
   test('is not good when a part is missing or belongs to another one, and this is told in words', async () => {
     const [pair, other] = [await newPair(), await newPair()];
     const expired = await newPair(new Date('2025-06-01T00:00:00Z'));
-    const told = (secret: Secret) => pairIn(secret, now);
-    assert.equal(told({}), 'has no tls.crt');
-    assert.equal(told(secretOf(pair, { 'tls.key': '' })), 'has no tls.key');
-    assert.equal(told(secretOf(pair, { 'ca.crt': ' \n' })), 'has no ca.crt');
-    assert.equal(told(secretOf({ ...pair, certificate: pair.key })), 'has a tls.crt that is no certificate');
+    const reported = (secret: Secret) => pairIn(secret, now);
+    assert.equal(reported({}), 'has no tls.crt');
+    assert.equal(reported(secretOf(pair, { 'tls.key': '' })), 'has no tls.key');
+    assert.equal(reported(secretOf(pair, { 'ca.crt': ' \n' })), 'has no ca.crt');
+    assert.equal(
+      reported(secretOf({ ...pair, certificate: pair.key })),
+      'has a tls.crt that is no certificate',
+    );
     const unfit = 'has a tls.key that does not belong to its tls.crt';
-    assert.equal(told(secretOf({ ...pair, key: other.key })), unfit);
-    assert.equal(told(secretOf({ ...pair, key: 'half of' })), unfit);
+    assert.equal(reported(secretOf({ ...pair, key: other.key })), unfit);
+    assert.equal(reported(secretOf({ ...pair, key: 'half of' })), unfit);
     const foreign = 'has a ca.crt without the root CA of its tls.crt';
-    assert.equal(told(secretOf({ ...pair, authority: other.authority })), foreign);
-    assert.equal(told(secretOf(expired)), 'has a tls.crt that has expired on 2025-08-30T00:00:00Z');
+    assert.equal(reported(secretOf({ ...pair, authority: other.authority })), foreign);
+    assert.equal(reported(secretOf(expired)), 'has a tls.crt that has expired on 2025-08-30T00:00:00Z');
   });
 
   test('brings the CAs between it and the root to where mysqld looks for them', () => {

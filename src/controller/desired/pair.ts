@@ -15,7 +15,7 @@ export interface Pair {
 }
 
 /** What is asked of who makes certificates. */
-export interface IssueWish {
+export interface IssueRequest {
   /** For people who look at the certificate. */
   readonly name: string;
   /** The DNS names that it is good for. */
@@ -26,7 +26,7 @@ export interface IssueWish {
   readonly authority: { readonly certificate: string; readonly key: string } | undefined;
   readonly now: Date;
 }
-export type Issue = (wish: IssueWish) => Promise<Pair>;
+export type Issue = (request: IssueRequest) => Promise<Pair>;
 
 /** The pair in a Secret; or, in words that follow the Secret's name, what keeps a server from using it. */
 export function pairIn(secret: Secret, now: Date): Pair | string {

@@ -6,7 +6,7 @@ import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../api/names.ts';
 import { digest } from './digest.ts';
 import { followParts, sourceLine } from './follow.ts';
-import { type JobWish, jobTemplate, type Step } from './job.ts';
+import { type JobInput, jobTemplate, type Step } from './job.ts';
 import { ownedMetadata } from './owner.ts';
 import { groupNameOf } from './secret.ts';
 import type { PodDefaults } from './settings.ts';
@@ -85,7 +85,7 @@ export function restoreJob(
 
 const adopt: Step = { name: 'adopt', of: 'member', run: 'adopt.sh' };
 
-type Work = Pick<JobWish, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
+type Work = Pick<JobInput, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
 
 const workOf = ({ spec: { backup } }: Mysql, restore: Restore): Work => ({
   steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),

@@ -1,7 +1,7 @@
 /** What the desired objects need to know besides the Mysql. */
 export interface DesiredSettings {
   /** Where the watch in a member's pod posts its nudges: `http://host[:port]/path`. */
-  readonly nudgeUrl: string;
+  readonly notifyUrl: string;
   /** Where it posts that the binary log has something to archive. */
   readonly archiveUrl: string;
   /** The pod's scripts by file name (src/mysql/scripts). */

@@ -16,7 +16,7 @@ const own = aMysql();
 const given = aMysql({ tlsSecret: 'mine' });
 
 /** Does what a pass does, and returns the Secret as the API server then has it. */
-async function pass(
+async function reconcile(
   mysql = own,
   live?: Live<Secret>,
   user?: Secret,
@@ -47,7 +47,7 @@ const digestOf = ({ certificate }: Pair) => new X509Certificate(certificate).fin
 
 describe('the certificate of the members', () => {
   test('is good for all names by which clients reach them', async () => {
-    const certificate = new X509Certificate(textIn(await pass(), 'tls.crt'));
+    const certificate = new X509Certificate(textIn(await reconcile(), 'tls.crt'));
     const names = [
       'db',
       'db.shop',
@@ -68,17 +68,17 @@ describe('the certificate of the members', () => {
   });
 
   test('stays until it lasts for less than 30 days; then the same CA signs another one', async () => {
-    const first = await pass();
-    assert.equal(await pass(own, first, undefined, later(59)), first);
-    const next = await pass(own, first, undefined, later(61));
+    const first = await reconcile();
+    assert.equal(await reconcile(own, first, undefined, later(59)), first);
+    const next = await reconcile(own, first, undefined, later(61));
     assert.notEqual(textIn(next, 'tls.crt'), textIn(first, 'tls.crt'));
     assert.equal(textIn(next, 'ca.crt'), textIn(first, 'ca.crt'));
   });
 
   test('keeps its CA, which clients know, also when nobody has renewed it in time, or when its key is lost', async () => {
-    const first = await pass();
+    const first = await reconcile();
     const broken = { ...first, data: { ...first?.data, 'tls.key': '' } } as Live<Secret>;
-    for (const next of [await pass(own, first, undefined, later(100)), await pass(own, broken)]) {
+    for (const next of [await reconcile(own, first, undefined, later(100)), await reconcile(own, broken)]) {
       assert.notEqual(textIn(next, 'tls.crt'), textIn(first, 'tls.crt'));
       assert.equal(textIn(next, 'ca.crt'), textIn(first, 'ca.crt'));
       assert.notEqual(textIn(next, 'tls.key'), '');
@@ -86,24 +86,24 @@ describe('the certificate of the members', () => {
   });
 
   test('gets a new CA before the old one could end before it', async () => {
-    const first = await pass();
-    const next = await pass(own, first, undefined, later(3_600));
+    const first = await reconcile();
+    const next = await reconcile(own, first, undefined, later(3_600));
     assert.notEqual(textIn(next, 'ca.crt'), textIn(first, 'ca.crt'));
   });
 
   test('proves who a member is also after the next ones have come, as the member may not have them yet', async () => {
-    let live = await pass();
+    let live = await reconcile();
     const shown = knownCertificates(live);
-    for (const days of [61, 122, 183]) live = await pass(own, live, undefined, later(days));
+    for (const days of [61, 122, 183]) live = await reconcile(own, live, undefined, later(days));
     assert.equal(knownCertificates(live).length, 4);
     assert.equal(knownCertificates(live).at(-1), shown[0]);
   });
 
   test('lives as long as the data, like the passwords', async () => {
-    const retained = await pass();
+    const retained = await reconcile();
     assert.equal(retained?.metadata.ownerReferences, undefined);
     const deleted = aMysql({ storage: { whenDeleted: 'Delete' } });
-    const owned = await pass(deleted, retained);
+    const owned = await reconcile(deleted, retained);
     assert.deepEqual(owned?.metadata.ownerReferences, [ownerReference(deleted)]);
     assert.deepEqual(owned?.data, retained?.data);
   });
@@ -112,13 +112,13 @@ describe('the certificate of the members', () => {
 describe('the certificate that spec.tlsSecret names', () => {
   test('takes the place of the operator’s own, and so does each one that follows it', async () => {
     const [first, second] = [await newPair(), await newPair()];
-    const before = await pass();
-    const taken = await pass(given, before, secretWith(first));
+    const before = await reconcile();
+    const taken = await reconcile(given, before, secretWith(first));
     assert.equal(textIn(taken, 'tls.crt'), first.certificate);
     assert.equal(textIn(taken, 'ca.crt'), first.authority);
     assert.equal(textIn(taken, 'ca.key'), '', 'nobody needs the key of a CA that signs no more');
-    assert.equal(await pass(given, taken, secretWith(first)), taken);
-    const next = await pass(given, taken, secretWith(second));
+    assert.equal(await reconcile(given, taken, secretWith(first)), taken);
+    const next = await reconcile(given, taken, secretWith(second));
     assert.deepEqual(knownCertificates(next), [
       digestOf(second),
       digestOf(first),
@@ -128,18 +128,18 @@ describe('the certificate that spec.tlsSecret names', () => {
 
   test('reaches no member while it is not in order: the one before it is still shown', async () => {
     const pair = await newPair();
-    const taken = await pass(given, await pass(), secretWith(pair));
+    const taken = await reconcile(given, await reconcile(), secretWith(pair));
     const half = secretWith({ ...(await newPair()), key: pair.key });
-    for (const trouble of [half, {}, undefined]) assert.equal(await pass(given, taken, trouble), taken);
+    for (const trouble of [half, {}, undefined]) assert.equal(await reconcile(given, taken, trouble), taken);
   });
 
   test('is replaced by one of the operator when there is none that is valid, or when it is no longer named', async () => {
     const pair = await newPair();
-    const first = await pass(given, undefined, undefined);
+    const first = await reconcile(given, undefined, undefined);
     assert.notEqual(textIn(first, 'ca.key'), '');
-    const taken = await pass(given, first, secretWith(pair));
-    assert.equal(await pass(given, taken, secretWith(pair), later(89)), taken);
-    assert.notEqual(textIn(await pass(given, taken, secretWith(pair), later(91)), 'ca.key'), '');
-    assert.notEqual(textIn(await pass(own, taken), 'ca.key'), '');
+    const taken = await reconcile(given, first, secretWith(pair));
+    assert.equal(await reconcile(given, taken, secretWith(pair), later(89)), taken);
+    assert.notEqual(textIn(await reconcile(given, taken, secretWith(pair), later(91)), 'ca.key'), '');
+    assert.notEqual(textIn(await reconcile(own, taken), 'ca.key'), '');
   });
 });

@@ -12,7 +12,7 @@ import { certificateIn, EARLIER, knownCertificates, PAIR_KEY, textIn } from '../
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { hasNames, namesOf } from './certificate-names.ts';
 import type { Change } from './change.ts';
-import { fits, type IssueWish, type Pair, pairIn } from './pair.ts';
+import { fits, type IssueRequest, type Pair, pairIn } from './pair.ts';
 import { asCreated, livesAsLongAsData, livingAsLongAsData } from './secret.ts';
 
 const DAY = 86_400_000;
@@ -26,7 +26,7 @@ const AUTHORITY_KEY = 'ca.key';
 const MOST_EARLIER = 5;
 
 /** What has to come into the Secret. Undefined: what is there is good. */
-export type DuePair = { readonly take: Pair } | { readonly issue: IssueWish } | undefined;
+export type DuePair = { readonly take: Pair } | { readonly issue: IssueRequest } | undefined;
 
 /** `given`: the Secret that spec.tlsSecret names. While it is not in order, the certificate that is there stays as long as it is valid. */
 export function duePair(

@@ -7,18 +7,18 @@ import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
 import type { Grant, Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
 
-export interface Wish {
+export interface Requested {
   readonly wanted: WantedUsers;
   /** What the operator itself does not do. */
   readonly refused: Refused;
 }
 
 /** Undefined while a password is missing: the pass makes it. `isTaken`: whether a Secret of that name is somebody else's. */
-export function wishOf(
+export function requestedUsers(
   mysql: Mysql,
   secret: Secret | undefined,
   isTaken: (secret: string) => boolean,
-): Wish | undefined {
+): Requested | undefined {
   const key = valueIn(secret, SECRET_KEY.operator);
   if (!key) return undefined;
   const digestOf = (value: unknown) =>

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aCluster, gtids, HISTORY, secondsAgo } from '../../../test/support/cluster.ts';
+import { aCluster, gtids, secondsAgo, TIMELINE } from '../../../test/support/cluster.ts';
 import type { MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import type { ArchiveRecord } from '../../backup/status/record.ts';
+import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { factsOf } from './facts.ts';
 
 const MINUTE = 60;
@@ -10,8 +10,8 @@ const HOUR = 60 * MINUTE;
 const store = { bucket: 'backups' };
 
 /** What the archive function has noted: all that the group had executed so many seconds ago. */
-const archived = (seconds: number, more: Partial<ArchiveRecord> = {}): ArchiveRecord => ({
-  history: HISTORY,
+const archived = (seconds: number, more: Partial<ArchiverStatus> = {}): ArchiverStatus => ({
+  history: TIMELINE,
   since: secondsAgo(24 * HOUR),
   last: secondsAgo(seconds),
   gtids: gtids('1-10'),
@@ -26,9 +26,9 @@ const good = (started: number) => {
 
 /** A group that runs since yesterday and has executed `executed`, with a good backup of an hour ago. */
 function facts(
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
   executed = gtids('1-10'),
-  told: MysqlStatus['backup'] = {},
+  reported: MysqlStatus['backup'] = {},
   spec: Partial<MysqlSpec> = {},
   status: MysqlStatus = {},
 ) {
@@ -37,10 +37,10 @@ function facts(
     .online(0, executed)
     .status({
       bootstrap: { member: 'db-0', executed: '', at: secondsAgo(24 * HOUR) },
-      backup: { lastSuccessfulBackup: good(HOUR), ...told },
+      backup: { lastSuccessfulBackup: good(HOUR), ...reported },
       ...status,
     });
-  return factsOf((record ? cluster.archived(record) : cluster).observed());
+  return factsOf((archiverStatus ? cluster.archived(archiverStatus) : cluster).observed());
 }
 const reasonOf = (...args: Parameters<typeof facts>) => facts(...args).protection.reason;
 const NEWER = gtids('1-11');
@@ -52,9 +52,9 @@ describe('an archive that follows its clients', () => {
   });
 
   test('moves the status every ten minutes at most, and not because the status has moved', () => {
-    const point = (record: number, told: number) =>
-      facts(archived(record), NEWER, { lastRecoverabilityPoint: secondsAgo(told) }).protection.status
-        ?.lastRecoverabilityPoint;
+    const point = (archiverStatus: number, reported: number) =>
+      facts(archived(archiverStatus), NEWER, { lastRecoverabilityPoint: secondsAgo(reported) }).protection
+        .status?.lastRecoverabilityPoint;
     assert.equal(point(MINUTE, 9 * MINUTE), secondsAgo(9 * MINUTE));
     assert.equal(point(MINUTE, 10 * MINUTE), secondsAgo(MINUTE));
     assert.equal(facts(archived(MINUTE)).protection.status?.lastRecoverabilityPoint, secondsAgo(MINUTE));
@@ -130,8 +130,8 @@ describe('without continuous archiving', () => {
     const [continuousSince, lastRecoverabilityPoint, behindSince] = [3, 2, 1].map((hours) =>
       secondsAgo(hours * HOUR),
     );
-    const told = { continuousSince, lastRecoverabilityPoint, behindSince } as MysqlStatus['backup'];
-    const { archive, protection } = facts(undefined, NEWER, told, { backup });
+    const reported = { continuousSince, lastRecoverabilityPoint, behindSince } as MysqlStatus['backup'];
+    const { archive, protection } = facts(undefined, NEWER, reported, { backup });
     assert.deepEqual([archive, protection.reason], [undefined, 'Fresh']);
     assert.deepEqual(Object.keys(protection.status ?? {}), ['lastSuccessfulBackup', 'due']);
   });
@@ -140,6 +140,6 @@ describe('without continuous archiving', () => {
 describe('a record that somebody has edited', () => {
   test('counts as none', () => {
     for (const edit of [{ gtids: 'all' }, { since: 'today' }, { at: 'now' }])
-      assert.equal(facts(archived(MINUTE, edit)).archive?.record, undefined);
+      assert.equal(facts(archived(MINUTE, edit)).archive?.archiverStatus, undefined);
   });
 });

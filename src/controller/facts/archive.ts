@@ -6,9 +6,9 @@
 import { conditionOf, isArchived, type MysqlStatus } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { type ArchiveRecord, recordOn } from '../../backup/status/record.ts';
+import { type ArchiverStatus, archiverStatusOn } from '../../backup/status/archiver-status.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
-import { historyOf, timeOf } from '../../mysql/history.ts';
+import { timelineOf, timeOf } from '../../mysql/timeline.ts';
 import { archiveBeganBy, reachesArchive } from '../desired/backup-now.ts';
 import type { Observed } from '../observe/observed.ts';
 import { sentence } from './sentence.ts';
@@ -18,15 +18,15 @@ type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
 export interface Archive {
   /** Undefined before the archive function has seen this cluster. */
-  readonly record: ArchiveRecord | undefined;
+  readonly archiverStatus: ArchiverStatus | undefined;
   /** When a look first missed something in it. Undefined: it lacks nothing, or only what may be younger than the last success. */
   readonly behindSince: Date | undefined;
   /** It lacks something that is no longer on its way. */
   readonly isLate: boolean;
   /** Why nothing is archived, when the archive function could tell. */
-  readonly failure: ArchiveRecord['failed'];
+  readonly failure: ArchiverStatus['failed'];
   /** When the members began a history that is newer than the record's. From the archiver's next upload on, a restore needs a new backup. */
-  readonly newHistorySince: Date | undefined;
+  readonly newTimelineSince: Date | undefined;
 }
 
 /** Milliseconds since everything was archived. If something is missing then, either the archive stands still, or somebody writes after a long rest. */
@@ -41,30 +41,32 @@ export function archiveOf(observed: Observed, written: Written): Archive | undef
   const { mysql, children, reports, at } = observed;
   if (!isArchived(mysql)) return undefined;
   const age = (time: number): number => at.getTime() - time;
-  const record = recordOn(children.backupJob);
-  const { failed } = record ?? {};
+  const archiverStatus = archiverStatusOn(children.backupJob);
+  const { failed } = archiverStatus ?? {};
   // what is refused stays refused. Other failures may pass by themselves
   const failure = failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > LATE ? failed : undefined;
 
-  const wholeAt = millisOf(record?.at) || archiveBeganBy(mysql, children.backupJob);
+  const wholeAt = millisOf(archiverStatus?.at) || archiveBeganBy(mysql, children.backupJob);
   // The reconciler cannot tell how old the missing transactions are, so the time runs from the look that misses them first. Those that an earlier
   // look has missed have arrived if everything was archived since
   const missedAt = millisOf(mysql.status?.backup?.behindSince);
   const isKnown = missedAt > wholeAt;
   const lacks =
     mysql.status?.bootstrap !== undefined &&
-    (!contains(parseGtidSet(record?.gtids ?? ''), written.transactions) || (isKnown && !written.isComplete));
+    (!contains(parseGtidSet(archiverStatus?.gtids ?? ''), written.transactions) ||
+      (isKnown && !written.isComplete));
   const isOverdue =
     (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
     (age(wholeAt) > LATE_BY_AGENT && reports.some((one) => one.answered && one.agent?.archive === 'late'));
   const isMissed = lacks && (isKnown || isOverdue || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
-  const history = historyOf(written.transactions);
+  const timeline = timelineOf(written.transactions);
   return {
-    record,
+    archiverStatus,
     behindSince: isMissed ? new Date(isKnown ? missedAt : at) : undefined,
     isLate: lacks && isOverdue,
     failure,
-    newHistorySince: record?.history && history > record.history ? new Date(timeOf(history)) : undefined,
+    newTimelineSince:
+      archiverStatus?.history && timeline > archiverStatus.history ? new Date(timeOf(timeline)) : undefined,
   };
 }
 
@@ -81,12 +83,16 @@ const UNARCHIVED: ReadonlySet<string | undefined> = new Set<ProtectionReason>([
 const FOLLOWS_AFTER = 600_000;
 
 /** What the status tells of the archive. */
-export function archiveStatus({ record, behindSince }: Archive, told: BackupStatus, at: Date): BackupStatus {
-  const { lastRecoverabilityPoint: last } = told;
+export function archiveStatus(
+  { archiverStatus, behindSince }: Archive,
+  reported: BackupStatus,
+  at: Date,
+): BackupStatus {
+  const { lastRecoverabilityPoint: last } = reported;
   const mayFollow = at.getTime() - millisOf(last) >= FOLLOWS_AFTER;
-  const point = record?.last && mayFollow ? timestamp(new Date(record.last)) : last;
+  const point = archiverStatus?.last && mayFollow ? timestamp(new Date(archiverStatus.last)) : last;
   return {
-    ...(record?.since ? { continuousSince: timestamp(new Date(record.since)) } : {}),
+    ...(archiverStatus?.since ? { continuousSince: timestamp(new Date(archiverStatus.since)) } : {}),
     ...(point ? { lastRecoverabilityPoint: point } : {}),
     ...(behindSince ? { behindSince: timestamp(behindSince) } : {}),
   };
@@ -94,7 +100,7 @@ export function archiveStatus({ record, behindSince }: Archive, told: BackupStat
 
 /** Why no restore reaches the last minutes; undefined: it does. `status`: what will be told now. */
 export function troubleWith(
-  { record, failure, isLate, newHistorySince }: Archive,
+  { archiverStatus, failure, isLate, newTimelineSince }: Archive,
   { lastSuccessfulBackup: good, lastRecoverabilityPoint: last }: BackupStatus,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const reached = last ? ` Writes after ${last} may be missing from the bucket.` : '';
@@ -110,15 +116,15 @@ export function troubleWith(
       : 'The binary log is not archived, and the archiver has never reported.';
     return { reason: 'ArchiveLate', message };
   }
-  if (newHistorySince && good) {
+  if (newTimelineSince && good) {
     return {
       reason: 'Gap',
-      message: `A new timeline began at ${timestamp(newHistorySince)}. Recovery beyond it needs the next backup, which starts once the archiver has run.`,
+      message: `A new timeline began at ${timestamp(newTimelineSince)}. Recovery beyond it needs the next backup, which starts once the archiver has run.`,
     };
   }
-  if (!record?.since || !good || reachesArchive(good, record)) return undefined;
+  if (!archiverStatus?.since || !good || reachesArchive(good, archiverStatus)) return undefined;
   return {
     reason: 'Gap',
-    message: `The binlog archive has a gap at ${timestamp(new Date(record.since))}. Point-in-time recovery beyond it needs the next backup, which starts now.`,
+    message: `The binlog archive has a gap at ${timestamp(new Date(archiverStatus.since))}. Point-in-time recovery beyond it needs the next backup, which starts now.`,
   };
 }

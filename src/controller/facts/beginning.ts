@@ -3,12 +3,12 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
 import type { Claim } from './claims.ts';
+import { type Answering, holdsData, isAnswering, type MemberView } from './member-view.ts';
 import { preferredStarter } from './preferred-starter.ts';
-import { type Answering, holdsData, isAnswering, type Standing } from './standing.ts';
 
 export interface Beginning {
   /** The members whose transactions must not be lost. */
-  readonly counted: readonly Standing[];
+  readonly counted: readonly MemberView[];
   /** All transactions that they hold together. */
   readonly everything: GtidSet;
   /** A member that has everything and is to start the group; undefined when no member has. */
@@ -20,7 +20,7 @@ export interface Beginning {
 }
 
 interface Known {
-  readonly members: readonly Standing[];
+  readonly members: readonly MemberView[];
   readonly claims: readonly Claim[];
   readonly acceptedLosses: ReadonlySet<string>;
   readonly status: MysqlStatus | undefined;
@@ -31,9 +31,7 @@ interface Known {
 export function beginningOf(known: Known): Beginning {
   const counted = countedMembers(known);
   const holders = counted.filter(holdsData);
-  const everything = union(
-    ...(holders.length > 0 ? holders : counted).map((standing) => standing.transactions),
-  );
+  const everything = union(...(holders.length > 0 ? holders : counted).map((view) => view.transactions));
   return {
     counted,
     everything,
@@ -52,10 +50,10 @@ const nothingIsLeft = ({ members, claims }: Known): boolean =>
  * Members that answer and are not given up. When there are none, the members that hold data count, unless their volumes are marked as given up.
  * When there are none of these either, every member that answers counts: its data may be all that is left.
  */
-function countedMembers({ members, acceptedLosses }: Known): readonly Standing[] {
-  const answering = members.filter((standing) => standing.answer && !standing.halfCloned);
-  const trusted = answering.filter((standing) => !acceptedLosses.has(standing.name));
-  const comparable = answering.filter((standing) => !standing.givenUp && holdsData(standing));
+function countedMembers({ members, acceptedLosses }: Known): readonly MemberView[] {
+  const answering = members.filter((view) => view.answer && !view.halfCloned);
+  const trusted = answering.filter((view) => !acceptedLosses.has(view.name));
+  const comparable = answering.filter((view) => !view.declaredLost && holdsData(view));
   return [trusted, comparable].find((some) => some.length > 0) ?? answering;
 }
 
@@ -64,14 +62,12 @@ function countedMembers({ members, acceptedLosses }: Known): readonly Standing[]
  * second group. Only once it is over may the preferred primary take its place.
  */
 function starterOf(
-  counted: readonly Standing[],
+  counted: readonly MemberView[],
   everything: GtidSet,
   { members, primary, status }: Known,
 ): Answering | undefined {
-  const candidates = counted
-    .filter(isAnswering)
-    .filter((standing) => contains(standing.transactions, everything));
-  const recorded = candidates.find((standing) => standing.name === status?.bootstrap?.member);
+  const candidates = counted.filter(isAnswering).filter((view) => contains(view.transactions, everything));
+  const recorded = candidates.find((view) => view.name === status?.bootstrap?.member);
   return preferredStarter(candidates, members, primary, status) ?? recorded ?? candidates[0];
 }
 

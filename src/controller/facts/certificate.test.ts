@@ -11,18 +11,18 @@ const notAfter = timestamp(end);
 const daysBefore = (days: number): Date => new Date(end.getTime() - days * 86_400_000);
 
 describe('the status tells of the certificate', () => {
-  const toldAt = (at: Date, tlsSecret?: string) =>
+  const reportedAt = (at: Date, tlsSecret?: string) =>
     certificateOf({ ...aCluster(tlsSecret ? { tlsSecret } : {}).observed(), at });
 
   test('when it ends, and nothing else until a week before', () => {
-    assert.deepEqual(toldAt(daysBefore(8)), { notAfter });
+    assert.deepEqual(reportedAt(daysBefore(8)), { notAfter });
   });
 
   test('that it is about to end, and then that it has', () => {
     const warning = `The certificate of the members expires on ${notAfter}. The operator renews it once it may write objects again.`;
-    assert.deepEqual(toldAt(daysBefore(6)), { notAfter, warning });
-    assert.deepEqual(toldAt(daysBefore(5)), { notAfter, warning });
-    assert.match(toldAt(daysBefore(-1))?.warning ?? '', /has expired/);
-    assert.match(toldAt(daysBefore(6), 'mine')?.warning ?? '', /Renew the one in the Secret mine\.$/);
+    assert.deepEqual(reportedAt(daysBefore(6)), { notAfter, warning });
+    assert.deepEqual(reportedAt(daysBefore(5)), { notAfter, warning });
+    assert.match(reportedAt(daysBefore(-1))?.warning ?? '', /has expired/);
+    assert.match(reportedAt(daysBefore(6), 'mine')?.warning ?? '', /Renew the one in the Secret mine\.$/);
   });
 });

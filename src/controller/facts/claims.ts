@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
-import { inSomeGroup, newestHistory } from '../../mysql/group.ts';
+import { inSomeGroup, newestTimeline } from '../../mysql/group.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 
 /** The volume claim of a member, which may stay when the member goes. */
@@ -16,7 +16,7 @@ export interface Claim {
   /** Older than this Mysql: it may hold transactions of an earlier one of the same name. */
   readonly hasHistory: boolean;
   /** When the user gave up the data on it, in milliseconds since 1970. */
-  readonly givenUpAt: number | undefined;
+  readonly declaredLostAt: number | undefined;
   readonly identity: Identity;
 }
 
@@ -24,14 +24,14 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
   const { name, uid, annotations } = live.metadata;
   const ordinal = parsePodName(name)?.ordinal;
   if (ordinal === undefined) return undefined;
-  const givenUp = annotations?.[ANNOTATION.givenUp];
+  const declaredLost = annotations?.[ANNOTATION.givenUp];
   return {
     ordinal,
     name: podName(mysql.metadata.name, ordinal),
     volume: uid,
     // also when a time cannot be read
     hasHistory: !(createdAt(live) >= createdAt(mysql)),
-    givenUpAt: givenUp === undefined ? undefined : Date.parse(givenUp),
+    declaredLostAt: declaredLost === undefined ? undefined : Date.parse(declaredLost),
     identity: identityOf('PersistentVolumeClaim', live),
   };
 }
@@ -40,39 +40,36 @@ const createdAt = ({ metadata }: Live): number => Date.parse(metadata.creationTi
 
 /** The members whose volumes are marked as given up. */
 export const markedNames = (claims: readonly Claim[]): readonly string[] =>
-  claims.filter(({ givenUpAt }) => givenUpAt !== undefined).map(({ name }) => name);
+  claims.filter(({ declaredLostAt }) => declaredLostAt !== undefined).map(({ name }) => name);
 
 /**
  * The members that still hold data that the user gave up, in whatever group they are. The group was started without this data, and has used the
  * GTIDs of its last transactions for other transactions since. So their GTIDs prove nothing (docs/adr/0012). An empty member is on a new volume,
  * and a clone since then has replaced all data, unless it came from an earlier timeline.
  */
-export function givenUpMembers(
-  claims: readonly Claim[],
-  reports: readonly MemberReport[],
-): ReadonlySet<string> {
+export function lostMembers(claims: readonly Claim[], reports: readonly MemberReport[]): ReadonlySet<string> {
   const marked = markedNames(claims);
   if (marked.length === 0) return new Set();
   const answers = reports.filter((report) => report.answered);
-  const current = newestHistory(answers.filter((one) => inSomeGroup(one) && !marked.includes(one.name)));
+  const current = newestTimeline(answers.filter((one) => inSomeGroup(one) && !marked.includes(one.name)));
   const isReplaced = (answer: MemberAnswer, since: number): boolean =>
     (answer.halfCloned && !inSomeGroup(answer)) ||
     (answer.executed === '' && answer.received === '') ||
-    (answer.clonedAt !== undefined && answer.clonedAt > since && newestHistory([answer]) >= current);
+    (answer.clonedAt !== undefined && answer.clonedAt > since && newestTimeline([answer]) >= current);
   return new Set(
-    claims.flatMap(({ name, givenUpAt }) => {
+    claims.flatMap(({ name, declaredLostAt }) => {
       const answer = answers.find((one) => one.name === name);
-      return givenUpAt === undefined || (answer && isReplaced(answer, givenUpAt)) ? [] : name;
+      return declaredLostAt === undefined || (answer && isReplaced(answer, declaredLostAt)) ? [] : name;
     }),
   );
 }
 
 /** Without the answers of groups that consist of given-up members. */
-export function withoutGivenUpGroups(
+export function withoutLostGroups(
   reports: readonly MemberReport[],
-  givenUp: ReadonlySet<string>,
+  declaredLost: ReadonlySet<string>,
 ): readonly MemberReport[] {
   const answers = reports.filter((report) => report.answered);
-  const views = new Set(answers.filter(({ name }) => !givenUp.has(name)).map(({ viewId }) => viewId));
+  const views = new Set(answers.filter(({ name }) => !declaredLost.has(name)).map(({ viewId }) => viewId));
   return answers.filter(({ viewId }) => views.has(viewId));
 }

@@ -14,10 +14,11 @@ import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveOf } from './archive.ts';
 import { type Beginning, beginningOf } from './beginning.ts';
 import { certificateOf } from './certificate.ts';
-import { type Claim, claimFrom, givenUpMembers, withoutGivenUpGroups } from './claims.ts';
+import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
 import { type Follow, followOf } from './follow.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { type InitSql, initSqlOf } from './init-sql.ts';
+import { type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { membershipOf, notedMembers } from './membership.ts';
 import { isLongOut } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
@@ -25,7 +26,6 @@ import { withEndNoted } from './preferred-starter.ts';
 import { type Protection, protectionOf } from './protection.ts';
 import { type Restore, restoreOf } from './restore.ts';
 import { type Settings, settingsOf } from './settings.ts';
-import { type Standing, standingOf, transactionsOf } from './standing.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
 import { type Users, usersOf } from './users.ts';
@@ -47,11 +47,11 @@ export interface Facts {
   /** What the StatefulSet gets, unless a rule changes it. */
   readonly membership: Membership;
   /** By ordinal: the membership, and pods beyond it that are not gone yet. */
-  readonly standings: readonly Standing[];
+  readonly memberViews: readonly MemberView[];
   /** The durable membership: ordinals below replicas. */
-  readonly members: readonly Standing[];
+  readonly members: readonly MemberView[];
   /** The members that are to stay: ordinals below both replicas and size. Nobody can join a standalone member. */
-  readonly staying: readonly Standing[];
+  readonly staying: readonly MemberView[];
   /** Image of the live StatefulSet; undefined without one. */
   readonly image: string | undefined;
   /** Memory limit of its members; undefined without one. */
@@ -61,17 +61,17 @@ export interface Facts {
   readonly group: Group | undefined;
   /** The group is one member that serves without Group Replication. */
   readonly standalone: boolean;
-  readonly primary: Standing | undefined;
+  readonly primary: MemberView | undefined;
   /** Members that are ONLINE by the word of the group's majority, whether they answer us or not. */
-  readonly online: readonly Standing[];
+  readonly online: readonly MemberView[];
   /** Members that say that they are in a group, whether the group has a majority or not. */
-  readonly sayInGroup: readonly Standing[];
+  readonly sayInGroup: readonly MemberView[];
   /** Members that did not answer, and whose loss the user did not accept. */
-  readonly silent: readonly Standing[];
+  readonly silent: readonly MemberView[];
   /** The member to clone others from: a secondary if there is one, as the primary has enough to do. */
-  readonly donor: Standing | undefined;
+  readonly donor: MemberView | undefined;
   /** The member that spec.primary names, when it is to stay. */
-  readonly preferredPrimary: Standing | undefined;
+  readonly preferredPrimary: MemberView | undefined;
   /** While no group has a majority: what a new group would begin with. */
   readonly beginning: Beginning | undefined;
   /** The member that was chosen last to start the group; undefined when there never was a group. Recorded before the group starts. */
@@ -102,7 +102,7 @@ export interface Facts {
   /** The StatefulSet was changed and its controller has not looked at it yet: no event will tell when it has. */
   readonly awaitsController: boolean;
   /** Name of the member that the user wants cloned anew. */
-  readonly rebuildWish: string | undefined;
+  readonly rebuildRequest: string | undefined;
   /** Names of members in the user's annotation that accepts the loss of their transactions; undefined without the annotation. */
   readonly acceptance: readonly string[] | undefined;
   /** Members whose transactions the user allows to be lost, or allowed when the group was started last. */
@@ -119,29 +119,29 @@ export function factsOf(observed: Observed): Facts {
     notedMembers(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
   const reports = observed.reports.map(legible);
   const claims = observed.claims.flatMap((claim) => claimFrom(mysql, claim) ?? []);
-  const givenUp = givenUpMembers(claims, reports);
-  const group = quorateGroup(withoutGivenUpGroups(reports, givenUp), status?.bootstrap?.member);
+  const declaredLost = lostMembers(claims, reports);
+  const group = quorateGroup(withoutLostGroups(reports, declaredLost), status?.bootstrap?.member);
   const groupHas = group ? union(...group.reporters.map(transactionsOf)) : EMPTY;
   const ordinals = new Set([
     ...Array.from({ length: replicas }, (_, ordinal) => ordinal),
     ...pods.flatMap((pod) => parsePodName(pod.metadata.name)?.ordinal ?? []),
   ]);
-  const around = { observed, givenUp, reports, group, groupHas };
-  const standings = [...ordinals].sort((a, b) => a - b).map((ordinal) => standingOf(ordinal, around));
-  const members = standings.filter((standing) => standing.ordinal < replicas);
+  const around = { observed, declaredLost, reports, group, groupHas };
+  const memberViews = [...ordinals].sort((a, b) => a - b).map((ordinal) => memberViewOf(ordinal, around));
+  const members = memberViews.filter((view) => view.ordinal < replicas);
   const standalone = group?.reporters.some((answer) => answer.standalone) ?? false;
-  const staying = members.filter((standing) => standing.ordinal < (standalone ? Math.min(size, 1) : size));
-  const online = standings.filter((standing) => standing.inGroup && standing.state === 'ONLINE');
-  const primary = online.find((standing) => standing.role === 'PRIMARY');
+  const staying = members.filter((view) => view.ordinal < (standalone ? Math.min(size, 1) : size));
+  const online = memberViews.filter((view) => view.inGroup && view.state === 'ONLINE');
+  const primary = online.find((view) => view.role === 'PRIMARY');
   const tables = tablesOf({ members, primary, status, size: Math.max(replicas, noted ?? 0) });
   const pendingJobs = pendingJobsOf(observed);
-  const donors = online.filter((standing) => standing.steady && !tables.differing.includes(standing));
+  const donors = online.filter((view) => view.steady && !tables.differing.includes(view));
   const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
   const acceptedLosses = new Set([
     ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
-    ...standings.filter((standing) => standing.givenUp).map((standing) => standing.name),
+    ...memberViews.filter((view) => view.declaredLost).map((view) => view.name),
   ]);
-  const follow = followOf(observed, standings, primary);
+  const follow = followOf(observed, memberViews, primary);
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
   const written = writtenOf(observed, members, group && groupHas);
   const archive = archiveOf(observed, written);
@@ -154,27 +154,27 @@ export function factsOf(observed: Observed): Facts {
     replicas,
     noted,
     membership: membershipOf({ size, replicas, noted, claims }),
-    standings,
+    memberViews,
     members,
     staying,
     image: container?.image,
     memoryLimit: container?.resources?.limits?.memory,
-    oldestVersion: standings.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
+    oldestVersion: memberViews.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
     group,
     standalone,
     primary,
     online,
-    sayInGroup: standings.filter((standing) => standing.answer && inSomeGroup(standing.answer)),
-    silent: members.filter((standing) => !standing.answer && !acceptedLosses.has(standing.name)),
-    donor: donors.find((standing) => standing.role === 'SECONDARY') ?? donors[0],
-    preferredPrimary: staying.find((standing) => standing.ordinal === spec.primary),
+    sayInGroup: memberViews.filter((view) => view.answer && inSomeGroup(view.answer)),
+    silent: members.filter((view) => !view.answer && !acceptedLosses.has(view.name)),
+    donor: donors.find((view) => view.role === 'SECONDARY') ?? donors[0],
+    preferredPrimary: staying.find((view) => view.ordinal === spec.primary),
     beginning:
       group || members.length === 0
         ? undefined
         : beginningOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
     record: withEndNoted(
       group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
-      { spec, replicas, standings },
+      { spec, replicas, memberViews },
     ),
     longOut: isLongOut(observed),
     claims,
@@ -195,7 +195,7 @@ export function factsOf(observed: Observed): Facts {
     follow,
     readOnly,
     awaitsController: isUnseen(children.statefulSet),
-    rebuildWish: metadata.annotations?.[ANNOTATION.rebuild],
+    rebuildRequest: metadata.annotations?.[ANNOTATION.rebuild],
     acceptance,
     acceptedLosses,
   };
@@ -213,7 +213,7 @@ export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date)
  * A group may run without a record, when its Mysql was created again or restored without its status. It gets one then: without it, its members would
  * be taken for new ones once all of them are down.
  */
-const recordFor = (primary: Standing | undefined, at: Date): BootstrapRecord | undefined =>
+const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord | undefined =>
   primary?.answer && recordOf(primary.answer, at);
 
 /** The group runs, so its history has begun. The next outage must not begin the same one again. And a real group never goes back to standalone. */

@@ -4,7 +4,7 @@ import { timestamp } from '../../api/timestamp.ts';
 import { type Channel, channelOf } from '../../mysql/channel.ts';
 import { hasPromotion, isFollowerGroup } from '../../mysql/follower.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Standing } from './standing.ts';
+import type { MemberView } from './member-view.ts';
 
 export interface Follow {
   readonly isPromoted: boolean;
@@ -14,15 +14,15 @@ export interface Follow {
 /** Undefined: it was not created with spec.follow. */
 export function followOf(
   { mysql, access }: Observed,
-  standings: readonly Standing[],
-  primary: Standing | undefined,
+  memberViews: readonly MemberView[],
+  primary: MemberView | undefined,
 ): Follow | undefined {
   const { spec, status } = mysql;
   const groupName = access?.groupName ?? status?.groupName ?? '';
   if (!isFollowerGroup(groupName) || !(spec.follow ?? (status?.bootstrap && status.follow))) return undefined;
   return {
     isPromoted:
-      isPromoted(mysql) || standings.some(({ transactions }) => hasPromotion(transactions, groupName)),
+      isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName)),
     channel: channelOf(primary?.answer),
   };
 }

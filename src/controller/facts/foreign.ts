@@ -1,6 +1,6 @@
 /** Objects that have a name of ours and belong to somebody else. */
 
-import type { AllowedDuties } from '../desired/owned.ts';
+import type { AllowedWork } from '../desired/owned.ts';
 import { owned } from '../desired/owned.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -10,7 +10,7 @@ export interface Foreign {
   readonly what: string;
   /** True when an earlier Mysql of this name still owns it: garbage collection takes it within seconds. */
   readonly isLeftOver: boolean;
-  readonly allowedDuties: AllowedDuties;
+  readonly allowedWork: AllowedWork;
 }
 
 export const foreignObjects = ({ mysql, children }: Observed): readonly Foreign[] =>
@@ -21,7 +21,7 @@ export const foreignObjects = ({ mysql, children }: Observed): readonly Foreign[
       {
         what: `${kind} ${object.metadata.name}`,
         isLeftOver: isLeftOver(mysql, object),
-        allowedDuties: whenForeign,
+        allowedWork: whenForeign,
       },
     ];
   });

@@ -2,7 +2,7 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { INIT_SQL_VOLUME } from '../desired/init-sql.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Standing } from './standing.ts';
+import type { MemberView } from './member-view.ts';
 
 const STEPS = [
   'waiting',
@@ -26,7 +26,7 @@ export interface InitSql {
 /** Undefined: the spec has none, or no agent can tell, as on a read-only primary. */
 export function initSqlOf(
   { mysql: { spec, status } }: Observed,
-  primary: Standing | undefined,
+  primary: MemberView | undefined,
   readOnly: boolean,
 ): InitSql | undefined {
   if (!spec.initSql) return undefined;

@@ -2,7 +2,7 @@
 import { conditionOf } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import type { ArchiveRecord } from '../../backup/status/record.ts';
+import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { type Good, SLACK, startedAt } from '../desired/backup-due.ts';
 import { reachesArchive } from '../desired/backup-now.ts';
@@ -28,7 +28,7 @@ export function shortfallOf(
   const mayFollow = mysql.spec.backup?.schedule !== undefined || at.getTime() - millisOf(good.time) <= SLACK;
   if (!archive && !isHibernated && mayFollow) return undefined;
 
-  const { transactions, upTo } = restorableFrom(good, archive?.record);
+  const { transactions, upTo } = restorableFrom(good, archive?.archiverStatus);
   const wayOut = isHibernated
     ? `Keep the volumes. Set spec.size to resume the Mysql, and hibernate it again once ${archive ? 'it is Protected' : 'you have taken a backup'}.`
     : archive
@@ -60,7 +60,7 @@ interface Restorable {
   readonly upTo: string;
 }
 
-function restorableFrom(good: NonNullable<Good>, record: ArchiveRecord | undefined): Restorable {
+function restorableFrom(good: NonNullable<Good>, record: ArchiverStatus | undefined): Restorable {
   const log = record?.since && reachesArchive(good, record) ? record : undefined;
   const sets = [good.gtidExecuted, log?.gtids].flatMap((set) =>
     set !== undefined && isGtidSet(set) ? [parseGtidSet(set)] : [],

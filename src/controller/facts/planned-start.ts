@@ -1,7 +1,7 @@
 /** Whether members with data lack a group because they are only just being started: after a restore, after hibernation or sleep, or on retained volumes. */
 import { conditionOf } from '../../api/mysql.ts';
 import type { Facts } from './facts.ts';
-import { holdsData } from './standing.ts';
+import { holdsData } from './member-view.ts';
 
 /** Once it is recorded who bootstraps, this looks like any outage. So the status remembers it, until there is a group or an outage is reported. */
 export function isPlannedStart({ group, spec, size, replicas, noted, members, observed }: Facts): boolean {

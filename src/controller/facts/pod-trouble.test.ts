@@ -62,7 +62,7 @@ describe('the trouble of a pod', () => {
 
   test('is that the kernel killed it for its memory, whether that hit the whole container or mysqld alone', () => {
     const killed = [{ endedAs: 'OOMKilled' }, { ended: 'OOMKilled' }] as const;
-    const told = (limit: string | undefined) =>
+    const reported = (limit: string | undefined) =>
       killed.map((end) => {
         const { pods, at } = aCluster({ size: 1 })
           .pod(0, { waiting: 'CrashLoopBackOff', ...end })
@@ -74,9 +74,9 @@ describe('the trouble of a pod', () => {
       });
     const twice = (why: string) => [why, why];
     const field = 'in spec.resources.limits.memory';
-    assert.deepEqual(told('512Mi'), twice(`OOMKilled: limit 512Mi, give it at least 1Gi ${field}`));
-    assert.deepEqual(told('1Gi'), twice(`OOMKilled: limit 1Gi, give it more ${field}`));
-    assert.deepEqual(told(undefined), twice('OOMKilled: its node has no memory left'));
+    assert.deepEqual(reported('512Mi'), twice(`OOMKilled: limit 512Mi, give it at least 1Gi ${field}`));
+    assert.deepEqual(reported('1Gi'), twice(`OOMKilled: limit 1Gi, give it more ${field}`));
+    assert.deepEqual(reported(undefined), twice('OOMKilled: its node has no memory left'));
   });
 
   test('is the reason why it cannot be scheduled, and needs help from outside', () => {

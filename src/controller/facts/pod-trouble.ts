@@ -39,7 +39,7 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   }
   if (server) {
     if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true };
-    const said = lastWords(server);
+    const said = terminationMessage(server);
     const why = said ? `does not start: ${said}` : waitingFor(server);
     if (why) return { why, stuck: true };
   }
@@ -102,11 +102,11 @@ const endOf = ({ state, lastState }: ContainerStatus) =>
   (state?.waiting?.reason === 'CrashLoopBackOff' ? lastState : state)?.terminated;
 
 /** What run.sh said when it gave up (give_up in env.sh). */
-const lastWords = (container: ContainerStatus): string | undefined => endOf(container)?.message;
+const terminationMessage = (container: ContainerStatus): string | undefined => endOf(container)?.message;
 
 /** The kernel kills the whole container, or mysqld alone: then run.sh says it in the kubelet's word. */
 const ranOutOfMemory = (container: ContainerStatus): boolean =>
-  [endOf(container)?.reason, lastWords(container)].includes('OOMKilled');
+  [endOf(container)?.reason, terminationMessage(container)].includes('OOMKilled');
 
 function outOfMemory({ spec }: Pod): string {
   const limit = spec?.containers[0]?.resources?.limits?.memory;

@@ -2,32 +2,32 @@
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { isOfDisk } from './blocked.ts';
+import type { Answering, MemberView } from './member-view.ts';
 import { harmOf } from './settings.ts';
-import type { Answering, Standing } from './standing.ts';
 
 interface Known {
   readonly spec: MysqlSpec;
   readonly replicas: number;
-  readonly standings: readonly Standing[];
+  readonly memberViews: readonly MemberView[];
 }
 
 /** The recorded bootstrap cannot be running any more once its member is in the group, or no pod is left. The next choice removes the note. */
 export function withEndNoted(
   record: BootstrapRecord | undefined,
-  { spec, replicas, standings }: Known,
+  { spec, replicas, memberViews }: Known,
 ): BootstrapRecord | undefined {
   if (!record || spec.primary === undefined || record.history || record.standalone || record.growth)
     return record;
   const hasEnded =
-    (replicas === 0 && standings.length === 0) ||
-    standings.some(({ name, steady }) => steady && name === record.member);
+    (replicas === 0 && memberViews.length === 0) ||
+    memberViews.some(({ name, steady }) => steady && name === record.member);
   return hasEnded ? { ...record, done: true } : record;
 }
 
 /** `candidates` have every transaction. */
 export function preferredStarter(
   candidates: readonly Answering[],
-  members: readonly Standing[],
+  members: readonly MemberView[],
   primary: number | undefined,
   status: MysqlStatus | undefined,
 ): Answering | undefined {

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import type { Outcome } from '../../backup/status/outcome.ts';
+import type { TerminationMessage } from '../../backup/status/termination-message.ts';
 import { placeOf } from '../desired/job.ts';
 import { factsOf } from './facts.ts';
 
@@ -16,7 +16,7 @@ const DAY = 24 * HOUR;
 function protection(
   backup: MysqlSpec['backup'],
   runs: Parameters<typeof aRun>[0][] = [],
-  told?: MysqlStatus['backup'],
+  reported?: MysqlStatus['backup'],
   made = 0,
 ) {
   const observed = aCluster(backup ? { backup } : {})
@@ -28,15 +28,15 @@ function protection(
   const { mysql } = observed;
   return factsOf({
     ...observed,
-    mysql: told ? { ...mysql, status: { ...mysql.status, backup: told } } : mysql,
+    mysql: reported ? { ...mysql, status: { ...mysql.status, backup: reported } } : mysql,
   }).protection;
 }
 
-const aBackup = (ago: number, name = 'a'): Outcome => ({
+const aBackup = (ago: number, name = 'a'): TerminationMessage => ({
   backup: { name, time: secondsAgo(ago), bytes: 1_000, seconds: 60 },
   first: secondsAgo(ago + DAY),
 });
-const refused: Outcome = { failed: { reason: 'StoreRefused', message: 'The bucket is full.' } };
+const refused: TerminationMessage = { failed: { reason: 'StoreRefused', message: 'The bucket is full.' } };
 
 describe('a Mysql is protected', () => {
   test('by a good backup, whose pod may be gone', () => {

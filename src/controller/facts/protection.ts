@@ -33,10 +33,10 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   const { mysql, children, jobs } = observed;
   const { backup } = mysql.spec;
   const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
-  const told = runs
+  const reported = runs
     .filter(({ job }) => job !== 'restore')
     .reduce<BackupStatus>(withRun, mysql.status?.backup ?? {});
-  const ofRuns = withoutJudgement(told);
+  const ofRuns = withoutAssessment(reported);
   if (!backup) {
     // until the CronJobs are gone, the next look must ask for them
     const isOver = !children.backupJob && !children.verifyJob;
@@ -48,15 +48,15 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
     };
   }
   const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
-  const { lastSuccessfulBackup: good } = told;
+  const { lastSuccessfulBackup: good } = reported;
   const next = mysql.spec.size > 0 && children.backupJob ? dueBy(backup.schedule, good, since) : undefined;
   const due = despiteSleep(mysql, observed.sleepNote, good, next);
   const status = {
     ...ofRuns,
-    ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.record) }),
+    ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
     ...settingsStatus(observed),
     ...(due ? { due: timestamp(due) } : {}),
-    ...(archive ? archiveStatus(archive, told, observed.at) : {}),
+    ...(archive ? archiveStatus(archive, reported, observed.at) : {}),
   };
   return {
     status: isEmpty(status) ? undefined : status,
@@ -80,7 +80,7 @@ function ofThisPlace(mysql: Mysql, status: BackupStatus): BackupStatus {
   };
 }
 
-type Judgement = Omit<Protection, 'status'>;
+type Assessment = Omit<Protection, 'status'>;
 
 function judged(
   observed: Observed,
@@ -88,10 +88,14 @@ function judged(
   due: Date | undefined,
   written: Written,
   archive: Archive | undefined,
-): Judgement {
+): Assessment {
   const { children, at, jobs } = observed;
   const { lastSuccessfulBackup: good, lastFailedBackup: bad, lastFailedVerification: doubted } = status;
-  const fails = (reason: ProtectionReason, message: string): Judgement => ({ holds: false, reason, message });
+  const fails = (reason: ProtectionReason, message: string): Assessment => ({
+    holds: false,
+    reason,
+    message,
+  });
   const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
   const shortfall = good && shortfallOf(observed, written, good, archive);
   // first, as whoever reads this may be about to delete the volumes
@@ -100,7 +104,8 @@ function judged(
     return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
   if (due && at > due) return fails('BackupLate', `A backup was due by ${timestamp(due)}. ${last}`);
   const trouble =
-    (archive && troubleWith(archive, status)) ?? (good && obstacleToRestore(good, observed, archive?.record));
+    (archive && troubleWith(archive, status)) ??
+    (good && obstacleToRestore(good, observed, archive?.archiverStatus));
   if (trouble) return { holds: false, ...trouble };
   const unlogged = troubleWithSettings(observed, good);
   if (unlogged) return { holds: false, ...unlogged };
@@ -168,7 +173,7 @@ const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b)
 const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;
 
 /** What the runs have told. The rest is judged anew in each look. */
-function withoutJudgement(status: BackupStatus): BackupStatus {
+function withoutAssessment(status: BackupStatus): BackupStatus {
   const {
     due: _due,
     continuousSince: _since,

@@ -11,13 +11,13 @@ import { obstacleToRestore } from './restorable.ts';
 type Known = NonNullable<MysqlStatus['backup']>['settings'];
 
 /** `told`: by each member that calls itself the primary. */
-function seeing(settings: Known, told: readonly string[], continuous = true): Observed {
+function seeing(settings: Known, reported: readonly string[], continuous = true): Observed {
   const observed = aCluster({ backup: { store: { bucket: 'b' }, continuous } }).observed();
   return {
     ...observed,
     reports: observed.reports.map((report, index) => ({
       ...report,
-      ...(told[index] && { replaySettings: told[index] }),
+      ...(reported[index] && { replaySettings: reported[index] }),
     })),
     mysql: { ...observed.mysql, status: { backup: settings ? { settings } : {} } },
   };
@@ -39,8 +39,8 @@ const reasonFor = (good: ReturnType<typeof backupOf>, observed: Observed) =>
 test('the status notes a change of the settings, and keeps them while no single primary tells', () => {
   const berlin = { digest: 'berlin' };
   assert.deepEqual(settingsStatus(seeing(undefined, ['berlin'])), { settings: berlin });
-  for (const told of [['berlin'], [], ['tokyo', 'berlin']])
-    assert.deepEqual(settingsStatus(seeing(berlin, told)), { settings: berlin });
+  for (const reported of [['berlin'], [], ['tokyo', 'berlin']])
+    assert.deepEqual(settingsStatus(seeing(berlin, reported)), { settings: berlin });
   assert.deepEqual(settingsStatus(seeing(berlin, ['tokyo'])), {
     settings: { digest: 'tokyo', changedAt: timestamp(at) },
   });

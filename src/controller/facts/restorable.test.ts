@@ -4,7 +4,7 @@ import { aCluster } from '../../../test/support/cluster.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
 
 const good = { name: 'last', time: '2026-01-01T00:00:00Z', bytes: 1, seconds: 1 };
-const recordOf = (logBytes: number, backup = 'last') => ({
+const archiverStatusOf = (logBytes: number, backup = 'last') => ({
   ...{ history: '', since: '', last: '', gtids: '', at: '' },
   recovery: { backup, server: '8.0.33', dataBytes: 6e9, logBytes },
 });
@@ -25,9 +25,9 @@ test('an image that cannot open the backup is an obstacle, also while no member 
 
 test('backup and log must fit spec.storage.size', () => {
   const observed = running('mysql:8.4');
-  assert.equal(obstacleToRestore(good, observed, recordOf(2e9)), undefined);
-  assert.equal(obstacleToRestore(good, observed, recordOf(5e9, 'an earlier one')), undefined);
-  assert.match(obstacleToRestore(good, observed, recordOf(3e9))?.message ?? '', /take a backup/);
+  assert.equal(obstacleToRestore(good, observed, archiverStatusOf(2e9)), undefined);
+  assert.equal(obstacleToRestore(good, observed, archiverStatusOf(5e9, 'an earlier one')), undefined);
+  assert.match(obstacleToRestore(good, observed, archiverStatusOf(3e9))?.message ?? '', /take a backup/);
   assert.equal(
     obstacleToRestore({ ...good, dataBytes: 11e9 }, observed, undefined)?.reason,
     'VolumeTooSmall',
@@ -36,6 +36,6 @@ test('backup and log must fit spec.storage.size', () => {
 
 test('a backup of an earlier release gets its version from the archiver, or at a change of series', () => {
   assert.equal(withVersion(good, running('mysql', '9.7.4'), undefined).version, undefined);
-  assert.equal(withVersion(good, running('mysql', '9.7.4'), recordOf(0)).version, '8.0.33');
+  assert.equal(withVersion(good, running('mysql', '9.7.4'), archiverStatusOf(0)).version, '8.0.33');
   assert.equal(withVersion(good, running('mysql', '9.7.4', '8.4.2'), undefined).version, '8.4.2');
 });

@@ -1,8 +1,8 @@
 /** Whether this Mysql's own manifest would restore its last backup. The backup Job checked it then; bucket, image and size may have changed since. */
 import { specSize } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
+import type { ArchiverStatus } from '../../backup/status/archiver-status.ts';
 import { restoreVolume } from '../../backup/status/growth.ts';
-import type { ArchiveRecord } from '../../backup/status/record.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
 import { obstacleTo, seriesOf } from '../../mysql/upgrade.ts';
 import type { Good } from '../desired/backup-due.ts';
@@ -20,9 +20,14 @@ const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
   ].sort(compareVersions);
 
 /** Jobs of earlier releases did not report the version. The archiver reads it in the bucket, and a change of series shows it too. */
-export function withVersion(good: Backup, observed: Observed, record: ArchiveRecord | undefined): Backup {
+export function withVersion(
+  good: Backup,
+  observed: Observed,
+  archiverStatus: ArchiverStatus | undefined,
+): Backup {
   if (good.version) return good;
-  if (record?.recovery?.backup === good.name) return { ...good, version: record.recovery.server };
+  if (archiverStatus?.recovery?.backup === good.name)
+    return { ...good, version: archiverStatus.recovery.server };
   const [oldest, ...others] = versionsIn(observed);
   const isChanging = oldest && others.some((version) => seriesOf(version) !== seriesOf(oldest));
   return isChanging ? { ...good, version: oldest } : good;
@@ -31,17 +36,17 @@ export function withVersion(good: Backup, observed: Observed, record: ArchiveRec
 export function obstacleToRestore(
   good: Backup,
   observed: Observed,
-  record: ArchiveRecord | undefined,
+  archiverStatus: ArchiverStatus | undefined,
 ): { readonly reason: ProtectionReason; readonly message: string } | undefined {
   const { mysql } = observed;
   const { name, version, dataBytes = 0 } = good;
-  if (record?.missingBackup === name)
+  if (archiverStatus?.missingBackup === name)
     return {
       reason: 'BackupMissing',
       message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
     };
   const backup = { ...mysql.status?.backup, ...settingsStatus(observed) };
-  const outdated = outdatedBy({ ...mysql, status: { ...mysql.status, backup } }, good, record);
+  const outdated = outdatedBy({ ...mysql, status: { ...mysql.status, backup } }, good, archiverStatus);
   if (outdated) {
     const next =
       mysql.spec.size === 0 ? '. Keep the volumes, and raise spec.size to take it' : ', which is due now';
@@ -62,7 +67,8 @@ export function obstacleToRestore(
       reason: 'VersionChanged',
       message: `spec.image would not restore the last backup. ${obstacle}.`,
     };
-  const recovery = record?.recovery?.backup === name ? record.recovery : { dataBytes, logBytes: 0 };
+  const recovery =
+    archiverStatus?.recovery?.backup === name ? archiverStatus.recovery : { dataBytes, logBytes: 0 };
   const volume = restoreVolume(mysql);
   if (recovery.dataBytes + recovery.logBytes <= volume) return undefined;
   const size = `spec.storage.size (${specSize(mysql)})`;

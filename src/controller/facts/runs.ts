@@ -2,7 +2,7 @@
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, endOf } from '../../api/ended.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
-import { type Outcome, parseOutcome } from '../../backup/status/outcome.ts';
+import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 
 export interface Run {
@@ -10,7 +10,7 @@ export interface Run {
   readonly job: string;
   /** In milliseconds since 1970. */
   readonly endedAt: number;
-  readonly outcome: Outcome;
+  readonly outcome: TerminationMessage;
   /** The store and the key that it worked with, as a digest. */
   readonly place: string | undefined;
 }
@@ -37,13 +37,13 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
-    const outcome = parseOutcome(ends.at(-1)?.message ?? '');
+    const outcome = parseTerminationMessage(ends.at(-1)?.message ?? '');
     if (outcome || job === 'restore') return outcome && { job, endedAt, place, outcome };
     return failure('it exited without a termination message');
   }
   const failed = ends.find(({ exitCode }) => exitCode !== 0);
-  const told = parseOutcome(failed?.message ?? '');
-  if (told && 'failed' in told) return { job, endedAt, place, outcome: told };
+  const reported = parseTerminationMessage(failed?.message ?? '');
+  if (reported && 'failed' in reported) return { job, endedAt, place, outcome: reported };
   const message =
     failed?.message?.trim() ||
     (failed && `${failed.name} ended with ${failed.exitCode}${failed.reason ? ` (${failed.reason})` : ''}`) ||

@@ -85,11 +85,11 @@ function expansionTrouble(claim: Live<PersistentVolumeClaim>, isStuck: boolean):
     ...conditions.filter(({ status }) => status === 'True').map(({ type }) => type),
   ];
   const subject = `The expansion of ${claim.metadata.name} to ${requestOf(claim)}`;
-  const look = `see kubectl describe pvc ${claim.metadata.name}`;
+  const advice = `see kubectl describe pvc ${claim.metadata.name}`;
   const failure = states.find((state) => /Resize(Error|Failed|Infeasible)$/.test(state));
-  if (failure) return `${subject} has failed (${failure}): ${look}.`;
+  if (failure) return `${subject} has failed (${failure}): ${advice}.`;
   if (!isStuck) return undefined;
   return states.includes('FileSystemResizePending')
     ? `${subject} waits for a restart: delete its pod.`
-    : `${subject} has not finished within ten minutes: ${look}.`;
+    : `${subject} has not finished within ten minutes: ${advice}.`;
 }

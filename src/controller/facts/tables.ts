@@ -2,44 +2,46 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
 import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/table-digest.ts';
-import { type Answering, isAnswering, type Standing } from './standing.ts';
+import { type Answering, isAnswering, type MemberView } from './member-view.ts';
 
 type Entry = NonNullable<MysqlStatus['differingTables']>[number];
-type Scanned = TableDigest & { readonly standing: Answering };
+type Scanned = TableDigest & { readonly memberView: Answering };
 
 export interface Tables {
   /** The last comparison, if it found a difference. */
   readonly record: MysqlStatus['differingTables'];
   /** Members of that comparison whose tables are not those of the primary. */
-  readonly differing: readonly Standing[];
+  readonly differing: readonly MemberView[];
   /** Digests differ, perhaps only by lag. No event tells when that is decided. */
   readonly isUndecided: boolean;
 }
 
 interface Input {
-  readonly members: readonly Standing[];
-  readonly primary: Standing | undefined;
+  readonly members: readonly MemberView[];
+  readonly primary: MemberView | undefined;
   readonly status: MysqlStatus | undefined;
   /** Of the membership, also while it hibernates. */
   readonly size: number;
 }
 
 export function tablesOf({ members, primary, status, size }: Input): Tables {
-  const scanned = members.filter(isAnswering).flatMap((standing): Scanned[] => {
-    const digest = standing.steady && tableDigest(standing.answer);
-    return digest ? [{ ...digest, standing }] : [];
+  const scanned = members.filter(isAnswering).flatMap((view): Scanned[] => {
+    const digest = view.steady && tableDigest(view.answer);
+    return digest ? [{ ...digest, memberView: view }] : [];
   });
-  const reference = scanned.find(({ standing }) => standing === primary) ?? scanned[0];
+  const reference = scanned.find(({ memberView: view }) => view === primary) ?? scanned[0];
   const compared = scanned.filter(
     (one) => one.digest === reference?.digest || provablyDiffer(one, reference),
   );
   const before = (status?.differingTables ?? []).filter(
     (entry) => (parsePodName(entry.name)?.ordinal ?? size) < size && !isReplaced(entry, members),
   );
-  const isSuperseded = before.every(({ name }) => compared.some(({ standing }) => standing.name === name));
+  const isSuperseded = before.every(({ name }) =>
+    compared.some(({ memberView: view }) => view.name === name),
+  );
   const entries = isSuperseded || areAlike(before) ? entriesOf(compared) : before;
   const record = areAlike(entries) ? undefined : entries;
-  const digestOf = (member: Standing | undefined) =>
+  const digestOf = (member: MemberView | undefined) =>
     record?.find(({ name }) => name === member?.name)?.digest;
   return {
     record,
@@ -52,7 +54,7 @@ const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): bo
   all.every((one) => one?.digest === all[0]?.digest);
 
 /** By a new volume or a clone. */
-function isReplaced({ name, uuid, clonedAt = 0 }: Entry, members: readonly Standing[]): boolean {
+function isReplaced({ name, uuid, clonedAt = 0 }: Entry, members: readonly MemberView[]): boolean {
   const answer = members.find((member) => member.name === name)?.answer;
   return answer !== undefined && (answer.uuid !== uuid || Math.floor(answer.clonedAt ?? 0) > clonedAt);
 }
@@ -65,7 +67,7 @@ function entriesOf(compared: readonly Scanned[]): Entry[] {
     .filter((name) => !areAlike(listed.map(({ databases }) => databases?.get(name))))
     .sort();
   const more = affected.length > MOST_DATABASES ? ', …' : '';
-  return compared.map(({ standing: { name, answer }, digest, count, databases }) => ({
+  return compared.map(({ memberView: { name, answer }, digest, count, databases }) => ({
     name,
     digest,
     tables:

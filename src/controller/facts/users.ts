@@ -2,9 +2,9 @@
 
 import type { Refused, WantedUsers } from '../../mysql/members.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
-import { wishOf } from '../desired/users.ts';
+import { requestedUsers } from '../desired/users.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Standing } from './standing.ts';
+import type { MemberView } from './member-view.ts';
 
 export interface Users {
   readonly wanted: WantedUsers;
@@ -17,7 +17,7 @@ export interface Users {
 /** Undefined when the spec names none, or while a password is missing. */
 export function usersOf(
   { mysql, children, bindings }: Observed,
-  primary: Standing | undefined,
+  primary: MemberView | undefined,
 ): Users | undefined {
   const { users = [], databases = [] } = mysql.spec;
   if (users.length + databases.length === 0) return undefined;
@@ -25,9 +25,9 @@ export function usersOf(
     const live = bindings[name];
     return live !== undefined && !isOurs(mysql, live) && !isLeftOver(mysql, live);
   };
-  const wish = wishOf(mysql, children.secret, isTaken);
-  if (!wish) return undefined;
+  const request = requestedUsers(mysql, children.secret, isTaken);
+  if (!request) return undefined;
   const set = primary?.answer?.users;
-  const areSet = set?.digest === wish.wanted.digest;
-  return { wanted: wish.wanted, areSet, refused: { ...wish.refused, ...(areSet ? set.refused : {}) } };
+  const areSet = set?.digest === request.wanted.digest;
+  return { wanted: request.wanted, areSet, refused: { ...request.refused, ...(areSet ? set.refused : {}) } };
 }

@@ -2,7 +2,7 @@
 import { isStopped } from '../../api/sleep.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Standing } from './standing.ts';
+import type { MemberView } from './member-view.ts';
 
 export interface Written {
   readonly transactions: GtidSet;
@@ -15,14 +15,14 @@ export interface Written {
 /** `ofGroup`: all transactions of the group; undefined while there is none. */
 export function writtenOf(
   { mysql: { spec, status }, children, sleepNote }: Observed,
-  members: readonly Standing[],
+  members: readonly MemberView[],
   ofGroup: GtidSet | undefined,
 ): Written {
   const isDown = !children.statefulSet?.spec?.replicas && (spec.size === 0 || isStopped(sleepNote));
   if (ofGroup && !isDown) return { transactions: ofGroup, isComplete: true, isStopped: false };
   const last = status?.shutdown?.executed;
   const recorded = last !== undefined && isGtidSet(last) ? [parseGtidSet(last)] : [];
-  const counted = members.filter(({ givenUp }) => !givenUp);
+  const counted = members.filter(({ declaredLost }) => !declaredLost);
   return {
     transactions: union(...recorded, ...counted.map(({ transactions }) => transactions)),
     isComplete: recorded.length > 0 || (counted.length > 0 && counted.every(({ answer }) => answer)),

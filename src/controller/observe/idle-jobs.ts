@@ -85,9 +85,9 @@ async function causeOf(
   // an earlier claim may have had this name
   const own = events.filter(({ involvedObject }) => involvedObject.uid === last.involvedObject.uid);
   if (own.some(isFor('ProvisioningSucceeded'))) return undefined;
-  const told =
+  const reported =
     own.findLast(isFor('ProvisioningFailed', 'FailedBinding')) ?? own.findLast(isFor('ExternalProvisioning'));
-  return told && `PersistentVolumeClaim ${claim}: ${told.message}`;
+  return reported && `PersistentVolumeClaim ${claim}: ${reported.message}`;
 }
 
 const isFor =

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
+import { aConvergedStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
 import { membersHaveNews } from './news.ts';
 import { observe } from './observe.ts';
 
@@ -12,7 +12,7 @@ async function seen(stage: Stage) {
 
 describe('the members have news', () => {
   test('when one of them is gone, and the API server is not asked for it', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { hasNews } = await seen(stage);
     assert.equal(await hasNews(), false);
     stage.cluster.model.kill(stage.server(1));
@@ -21,7 +21,7 @@ describe('the members have news', () => {
   });
 
   test('not when an application has only written', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { observed, hasNews } = await seen(stage);
     const { groupName } = observed.access ?? assert.fail('no access');
     assert.ok(stage.cluster.model.write(stage.server(0), groupName));
@@ -29,7 +29,7 @@ describe('the members have news', () => {
   });
 
   test('whenever nobody could be asked before', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { observed } = await seen(stage);
     const { members } = stage.ports;
     assert.equal(await membersHaveNews({ ...observed, access: undefined }, members, signal()), true);

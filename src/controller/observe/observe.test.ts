@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, aStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
+import { aConvergedStage, aStage, REF, type Stage, signal } from '../../../test/support/stage.ts';
 import { ANNOTATION, API_VERSION, secretName, selectorLabels } from '../../api/names.ts';
 import { textAt } from '../../dev/fakes/kubernetes/index.ts';
 import { observe } from './observe.ts';
 
-const look = ({ ports }: Stage) => observe(REF, ports, signal());
+const observeOnce = ({ ports }: Stage) => observe(REF, ports, signal());
 const paths = ({ requests }: Stage) => requests.map(({ method, path }) => `${method} ${path}`);
 
 describe('a look finds nothing', () => {
   test('of a Mysql that does not exist, after one request', async () => {
     await using stage = await aStage();
-    assert.equal(await look(stage), undefined);
+    assert.equal(await observeOnce(stage), undefined);
     assert.equal(stage.requests.length, 1);
   });
 
@@ -25,16 +25,16 @@ describe('a look finds nothing', () => {
         spec: { size: 3, image: 'mysql:8.4' },
       }),
     );
-    assert.ok(await look(stage));
+    assert.ok(await observeOnce(stage));
     stage.cluster.api.delete(stage.cluster.api.kindOf(API_VERSION, 'Mysql'), REF.namespace, REF.name);
-    assert.equal(await look(stage), undefined);
+    assert.equal(await observeOnce(stage), undefined);
   });
 });
 
 describe('a look at a settled cluster', () => {
   test('sees all of it: children, pods, volumes, members, accounts', async () => {
-    await using stage = await aSettledStage();
-    const observed = await look(stage);
+    await using stage = await aConvergedStage();
+    const observed = await observeOnce(stage);
     assert.deepEqual(
       Object.entries(observed?.children ?? {}).map(([child, object]) => [child, object?.metadata?.name]),
       [
@@ -70,14 +70,14 @@ describe('a look at a settled cluster', () => {
   });
 
   test('costs nine reads; after the first one, all are sent before one is answered', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const all = Promise.withResolvers<undefined>();
     stage.intercept = () => {
       if (stage.requests.length === 1) return undefined;
       if (stage.requests.length === 9) all.resolve(undefined);
       return all.promise;
     };
-    await look(stage);
+    await observeOnce(stage);
     assert.equal(stage.requests.length, 9);
     assert.ok(paths(stage).every((path) => path.startsWith('GET ')));
   });
@@ -90,7 +90,7 @@ describe('a Mysql that changed after we read it', () => {
     });
 
   test('is read again, so that we do not undo what another pass has applied since', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.intercept = () => {
       if (stage.requests.length !== 2) return undefined;
       // between the first read and all others
@@ -98,33 +98,33 @@ describe('a Mysql that changed after we read it', () => {
       note(stage, '2');
       return undefined;
     };
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.equal(observed?.mysql.spec.size, 5);
     assert.equal(stage.requests.length, 10);
   });
 
   test('is read again only once, so that an annotation written by hand holds nothing up', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     note(stage, '99');
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.equal(observed?.mysql.spec.size, 3);
     assert.equal(stage.requests.length, 10);
   });
 
   test('may be gone when it is read again', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     note(stage, '99');
     stage.intercept = ({ path }) => {
       const again = stage.requests.length > 1 && path.endsWith(`/mysqls/${REF.name}`);
       return again ? { status: 404, body: { kind: 'Status', status: 'Failure', code: 404 } } : undefined;
     };
-    assert.equal(await look(stage), undefined);
+    assert.equal(await observeOnce(stage), undefined);
   });
 });
 
 describe('a pod with our labels', () => {
   test('is no member when it belongs to another StatefulSet, or has no name of a member', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const labels = selectorLabels(REF.name);
     const { api } = stage.cluster;
     const kind = api.kindOf('v1', 'Pod');
@@ -132,15 +132,15 @@ describe('a pod with our labels', () => {
     for (const name of ['debug', 'db-x', 'db-2-0'])
       api.create(kind, REF.namespace, { metadata: { name, labels } });
     api.create(kind, REF.namespace, { metadata: { name: 'db-8', labels, ownerReferences: [owner] } });
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.equal(observed?.pods.length, 3);
   });
 
   test('is still a member when its StatefulSet was deleted without it', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     api.delete(api.kindOf('apps/v1', 'StatefulSet'), REF.namespace, REF.name, { propagation: 'Orphan' });
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.equal(observed?.children.statefulSet, undefined);
     assert.equal(observed?.reports.filter(({ answered }) => answered).length, 3);
   });
@@ -148,14 +148,14 @@ describe('a pod with our labels', () => {
 
 describe('a volume claim with our labels', () => {
   test('is no member’s volume when it has another name', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
     for (const name of ['backup-2026', 'data-db-01', 'data-other-3']) {
       const metadata = { name, labels: selectorLabels(REF.name) };
       api.create(api.kindOf('v1', 'PersistentVolumeClaim'), REF.namespace, { metadata, spec });
     }
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.deepEqual(
       observed?.claims.map(({ metadata }) => metadata?.name),
       ['data-db-0', 'data-db-1', 'data-db-2'],
@@ -165,12 +165,12 @@ describe('a volume claim with our labels', () => {
 
 describe('a Service with our name', () => {
   test('is found even without our labels', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     const kind = api.kindOf('v1', 'Service');
     api.delete(kind, REF.namespace, 'db-read');
     api.create(kind, REF.namespace, { metadata: { name: 'db-read' }, spec: { ports: [{ port: 80 }] } });
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.deepEqual(observed?.children.readService?.spec?.ports?.[0]?.port, 80);
     assert.equal(stage.requests.length, 10);
   });
@@ -178,10 +178,10 @@ describe('a Service with our name', () => {
 
 describe('a member', () => {
   test('is not asked while the Secret is incomplete', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     api.delete(api.kindOf('v1', 'Secret'), REF.namespace, secretName(REF.name));
-    const observed = await look(stage);
+    const observed = await observeOnce(stage);
     assert.equal(observed?.access, undefined);
     assert.deepEqual(
       observed?.reports.map((report) => report.answered),
@@ -190,7 +190,7 @@ describe('a member', () => {
   });
 });
 
-const warnings = async (stage: Stage) => Object.values((await look(stage))?.warnings ?? {});
+const warnings = async (stage: Stage) => Object.values((await observeOnce(stage))?.warnings ?? {});
 
 describe('the cause of a pod that cannot be created', () => {
   const quota = (pods: string) => ({
@@ -203,8 +203,8 @@ describe('the cause of a pod that cannot be created', () => {
     const { api } = stage.cluster;
     api.create(api.kindOf('v1', 'ResourceQuota'), REF.namespace, quota('2'));
     stage.apply();
-    await stage.pass();
-    const observed = await look(stage);
+    await stage.reconcile();
+    const observed = await observeOnce(stage);
     assert.equal(observed?.pods.length, 2);
     const { uid } = stage.live('StatefulSet').metadata;
     assert.match(observed?.warnings[uid] ?? '', /exceeded quota: few/);
@@ -221,7 +221,7 @@ describe('the cause of a pod that cannot be created', () => {
     const { api } = stage.cluster;
     api.create(api.kindOf('v1', 'ResourceQuota'), REF.namespace, quota('2'));
     stage.apply();
-    await stage.pass();
+    await stage.reconcile();
     const set = stage.live('StatefulSet');
     stage.advance(1_000);
     api.create(api.kindOf('v1', 'Event'), REF.namespace, {
@@ -238,7 +238,7 @@ describe('the cause of a pod that cannot be created', () => {
     await using stage = await aStage();
     const { api } = stage.cluster;
     stage.apply();
-    await stage.pass();
+    await stage.reconcile();
     api.create(api.kindOf('v1', 'Event'), REF.namespace, {
       metadata: { name: 'db.earlier' },
       involvedObject: { kind: 'StatefulSet', name: 'db', namespace: 'default', uid: 'earlier' },
@@ -261,7 +261,7 @@ describe('the cause of a pod that does not start on its node', () => {
   async function aHeldUpStage(): Promise<Stage> {
     const stage = await aStage();
     stage.apply({ size: 1, credentialsSecret: 'later' });
-    await stage.pass();
+    await stage.reconcile();
     return stage;
   }
 
@@ -274,7 +274,7 @@ describe('the cause of a pod that does not start on its node', () => {
 
     stage.advance(1_000);
     const { uid } = stage.live('Pod', 'db-0').metadata;
-    assert.match((await look(stage))?.warnings[uid] ?? '', /secret "later" not found/);
+    assert.match((await observeOnce(stage))?.warnings[uid] ?? '', /secret "later" not found/);
 
     const { api } = stage.cluster;
     const data = { 'root-password': 'cm9vdA==' };

@@ -7,12 +7,12 @@ import { askPod } from './http.ts';
 export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;
 
 /** A pass must not wait for it: the answer is for people alone. */
-const PATIENCE = 500;
+const TIMEOUT = 500;
 
 export const askProgress: Progress = (address, signal) => askAt(address, PROGRESS_PORT, signal);
 
 export async function askAt(address: string, port: number, signal: AbortSignal): Promise<number | undefined> {
-  const { percent } = (await askPod({ address, port, path: '/', timeout: PATIENCE }, signal)) ?? {};
+  const { percent } = (await askPod({ address, port, path: '/', timeout: TIMEOUT }, signal)) ?? {};
   return typeof percent === 'number' && percent >= 0 && percent <= 100 ? percent : undefined;
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aSettledStage, REF, signal } from '../../../test/support/stage.ts';
+import { aConvergedStage, REF, signal } from '../../../test/support/stage.ts';
 import { observe } from './observe.ts';
 import { Recent } from './recent.ts';
 
@@ -8,7 +8,7 @@ const later = (at: Date, milliseconds: number): Date => new Date(at.getTime() + 
 
 describe('what was just read', () => {
   test('is good for ten seconds, and as long as nobody else writes that Mysql', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const observed = (await observe(REF, stage.ports, signal())) ?? assert.fail('no Mysql');
     const { mysql, at, children } = observed;
     const recent = new Recent();

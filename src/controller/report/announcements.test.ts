@@ -7,15 +7,15 @@ import { announcements } from './announcements.ts';
 import { statusOf } from './status.ts';
 
 const statusAfter = (cluster: ClusterBuilder, ...failures: Failure[]) => {
-  const { facts, verdict } = cluster.decide();
-  return statusOf(facts, verdict, failures);
+  const { facts, decision } = cluster.decide();
+  return statusOf(facts, decision, failures);
 };
 
 /** The Events that a pass over `now` posts while the status still describes `before`. */
 function news(before: ClusterBuilder | undefined, now: ClusterBuilder, ...failures: Failure[]) {
   const cluster = before ? now.status(statusAfter(before)) : now;
-  const { facts, verdict } = cluster.decide();
-  return announcements(facts, verdict, statusOf(facts, verdict, failures));
+  const { facts, decision } = cluster.decide();
+  return announcements(facts, decision, statusOf(facts, decision, failures));
 }
 const inWords = (...args: Parameters<typeof news>) =>
   news(...args).map(({ type, reason }) => `${type} ${reason}`);
@@ -30,7 +30,7 @@ describe('an Event tells of', () => {
 
   test('another state, in the words of the verdict', () => {
     assert.deepEqual(inWords(healthy(), joining()), ['Normal Joining']);
-    assert.equal(news(healthy(), joining())[0]?.note, joining().decide().verdict.message);
+    assert.equal(news(healthy(), joining())[0]?.note, joining().decide().decision.message);
   });
 
   test('trouble, as a warning', () => {
@@ -66,8 +66,8 @@ describe('an Event tells of', () => {
       news(healthy(), healthy(), refused).map(({ type, reason, note }) => [type, reason, note]),
       [['Warning', 'Refused', 'exceeded quota']],
     );
-    const told = healthy().status(statusAfter(healthy(), refused));
-    assert.deepEqual(inWords(undefined, told, refused), []);
+    const reported = healthy().status(statusAfter(healthy(), refused));
+    assert.deepEqual(inWords(undefined, reported, refused), []);
   });
 });
 
@@ -83,8 +83,8 @@ describe('of backups, an Event tells', () => {
   const success = { job: 'backup', ended: 5, outcome: { backup: done, first: done.time } } as const;
 
   test('each failure, in the words of the run, and once', () => {
-    const told = news(after(), after(refusal)).map(({ type, reason, note }) => [type, reason, note]);
-    assert.deepEqual(told, [['Warning', 'StoreRefused', 'The bucket is full.']]);
+    const reported = news(after(), after(refusal)).map(({ type, reason, note }) => [type, reason, note]);
+    assert.deepEqual(reported, [['Warning', 'StoreRefused', 'The bucket is full.']]);
     assert.deepEqual(inWords(after(refusal), after(refusal)), []);
     assert.deepEqual(inWords(after(refusal), after({ ...refusal, ended: 30 })), ['Warning StoreRefused']);
   });
@@ -110,7 +110,7 @@ describe('of backups, an Event tells', () => {
 describe('no Event tells of', () => {
   test('the same state with another message', () => {
     const one = joining().offline(2, undefined, { trouble: 'cannot reach a member' });
-    assert.notEqual(one.decide().verdict.message, joining().decide().verdict.message);
+    assert.notEqual(one.decide().decision.message, joining().decide().decision.message);
     assert.deepEqual(inWords(joining(), one), []);
   });
 

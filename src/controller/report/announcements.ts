@@ -4,33 +4,37 @@ import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
-import type { Verdict } from '../decide/verdict.ts';
+import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from './backup-announcements.ts';
 
-export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatus): readonly Announcement[] {
+export function announcements(
+  facts: Facts,
+  decision: Decision,
+  status: MysqlStatus,
+): readonly Announcement[] {
   const { mysql } = facts.observed;
   const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
   const refused = refusedIn(status);
   const all: Announcement[] = [];
-  const needsPerson = !verdict.transitional && !QUIET.has(verdict.state);
+  const needsPerson = !decision.transitional && !QUIET.has(decision.state);
   const moved = conditionOf(mysql.status, 'Progressing')?.status === 'True';
   const available = conditionOf(mysql.status, 'Available');
   const tookWrites = available?.status === 'True' || hasBlockedPrimary(available?.reason);
-  if (stateBefore !== verdict.state || (needsPerson && moved)) {
+  if (stateBefore !== decision.state || (needsPerson && moved)) {
     all.push({
       regarding: mysql,
       type:
-        needsPerson || ((tookWrites || stateBefore === 'Starting') && OUTAGES.has(verdict.state))
+        needsPerson || ((tookWrites || stateBefore === 'Starting') && OUTAGES.has(decision.state))
           ? 'Warning'
           : 'Normal',
-      reason: verdict.state,
+      reason: decision.state,
       action: 'Reconcile',
-      note: verdict.message,
+      note: decision.message,
     });
   }
-  if (status.primary && status.primary !== mysql.status?.primary && verdict.state !== 'Waking') {
+  if (status.primary && status.primary !== mysql.status?.primary && decision.state !== 'Waking') {
     const before = mysql.status?.primary;
     all.push({
       regarding: mysql,
@@ -69,10 +73,10 @@ export function announcements(facts: Facts, verdict: Verdict, status: MysqlStatu
     });
   }
   for (const { name, message } of facts.pendingJobs) {
-    if (mysql.status?.pendingJobs?.some((told) => told.name === name)) continue;
+    if (mysql.status?.pendingJobs?.some((reported) => reported.name === name)) continue;
     all.push({ regarding: mysql, type: 'Warning', reason: 'JobPending', action: 'Reconcile', note: message });
   }
-  all.push(...ofBackups(facts), ...ofRestore(facts, verdict.state));
+  all.push(...ofBackups(facts), ...ofRestore(facts, decision.state));
   return all;
 }
 

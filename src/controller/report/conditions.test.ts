@@ -4,13 +4,13 @@ import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { conditions } from './conditions.ts';
 
-function told(cluster: ClusterBuilder, ...failures: Failure[]) {
-  const { facts, verdict } = cluster.decide();
-  return Object.fromEntries(conditions(facts, verdict, failures).map((one) => [one.type, one]));
+function reported(cluster: ClusterBuilder, ...failures: Failure[]) {
+  const { facts, decision } = cluster.decide();
+  return Object.fromEntries(conditions(facts, decision, failures).map((one) => [one.type, one]));
 }
 /** Protected speaks of the backups alone (facts/protection.test.ts). */
 const inWords = (cluster: ClusterBuilder, ...failures: Failure[]) =>
-  Object.values(told(cluster, ...failures))
+  Object.values(reported(cluster, ...failures))
     .filter(({ type }) => type !== 'Protected')
     .map(({ type, status, reason }) => `${type}=${status} ${reason}`);
 
@@ -87,10 +87,10 @@ describe('the four conditions that speak of the members, of', () => {
 
 describe('the message of the verdict', () => {
   test('stands in Ready, and in Degraded too when something is wrong', () => {
-    const { verdict } = outage().decide();
-    const { Ready, Degraded } = told(outage());
-    assert.deepEqual([Ready?.message, Degraded?.message], [verdict.message, verdict.message]);
-    assert.equal(told(aCluster().online()).Degraded?.message, '');
+    const { decision } = outage().decide();
+    const { Ready, Degraded } = reported(outage());
+    assert.deepEqual([Ready?.message, Degraded?.message], [decision.message, decision.message]);
+    assert.equal(reported(aCluster().online()).Degraded?.message, '');
   });
 });
 
@@ -98,7 +98,11 @@ describe('a write that is refused for good', () => {
   const refused = new Permanent('PATCH /x: 403 exceeded quota');
 
   test('stands in Degraded, and a cluster that is Healthy otherwise is not ready', () => {
-    const { Ready, Degraded } = told(aCluster().online(), refused, new Permanent('PATCH /y: 422 invalid'));
+    const { Ready, Degraded } = reported(
+      aCluster().online(),
+      refused,
+      new Permanent('PATCH /y: 422 invalid'),
+    );
     assert.deepEqual([Ready?.status, Ready?.reason], ['False', 'Healthy']);
     assert.deepEqual([Degraded?.status, Degraded?.reason], ['True', 'Refused']);
     assert.equal(Degraded?.message, 'PATCH /x: 403 exceeded quota; PATCH /y: 422 invalid');
@@ -109,14 +113,17 @@ describe('a write that is refused for good', () => {
   });
 
   test('is cut to the length that a status can hold', () => {
-    assert.equal(told(aCluster().online(), new Permanent('x'.repeat(9_999))).Degraded?.message.length, 2_000);
+    assert.equal(
+      reported(aCluster().online(), new Permanent('x'.repeat(9_999))).Degraded?.message.length,
+      2_000,
+    );
   });
 
   /** The message of Degraded after a pass that is refused with `now`, while the status has `before`. */
   function after(before: string, now: string): string | undefined {
     const cluster = aCluster().online();
-    const status = { conditions: Object.values(told(cluster, new Permanent(before))) };
-    return told(cluster.status(status), new Permanent(now)).Degraded?.message;
+    const status = { conditions: Object.values(reported(cluster, new Permanent(before))) };
+    return reported(cluster.status(status), new Permanent(now)).Degraded?.message;
   }
 
   test('is not told again when only its request id or time is new', () => {
@@ -142,14 +149,14 @@ describe('the time of a transition', () => {
     const cluster = aCluster()
       .online()
       .status({ conditions: [{ type: 'Ready', status: 'True', ...before }] });
-    assert.equal(told(cluster).Ready?.lastTransitionTime, before.lastTransitionTime);
+    assert.equal(reported(cluster).Ready?.lastTransitionTime, before.lastTransitionTime);
   });
 
   test('is the time of the look that saw it, in whole seconds', () => {
     const cluster = aCluster()
       .online()
       .status({ conditions: [{ type: 'Ready', status: 'False', ...before }] });
-    assert.equal(told(cluster).Ready?.lastTransitionTime, '2026-01-02T03:04:05Z');
-    assert.equal(told(cluster).Available?.lastTransitionTime, '2026-01-02T03:04:05Z');
+    assert.equal(reported(cluster).Ready?.lastTransitionTime, '2026-01-02T03:04:05Z');
+    assert.equal(reported(cluster).Available?.lastTransitionTime, '2026-01-02T03:04:05Z');
   });
 });

@@ -5,8 +5,8 @@ import { conditionOf } from '../../api/mysql.ts';
 import type { ConditionType, ReasonOf, State } from '../../api/reasons.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
+import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/sentences.ts';
-import type { Verdict } from '../decide/verdict.ts';
 import { isCatchingUp, isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
@@ -15,7 +15,7 @@ import { rejectionOf } from '../facts/rejections.ts';
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
 export function conditions(
   facts: Facts,
-  verdict: Verdict,
+  decision: Decision,
   failures: readonly Failure[],
 ): readonly Condition[] {
   const { protection } = facts;
@@ -23,24 +23,24 @@ export function conditions(
   const pending = facts.restore ? [] : facts.pendingJobs.map(({ message }) => message);
   const refused = refusal(facts, failures);
   const rejection = rejectionOf(facts);
-  const settled = READY.has(verdict.state);
+  const converged = READY.has(decision.state);
   // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
-  const isToServe = !SLEEP.has(verdict.state) && (facts.group !== undefined || verdict.state === 'Paused');
+  const isToServe = !SLEEP.has(decision.state) && (facts.group !== undefined || decision.state === 'Paused');
   const broken =
     refused !== '' ||
-    DEGRADED.has(verdict.state) ||
+    DEGRADED.has(decision.state) ||
     facts.primary?.blocker !== undefined ||
     // a restore that waits for a person
-    (verdict.state === 'Restoring' && !verdict.transitional) ||
+    (decision.state === 'Restoring' && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
-    (verdict.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
+    (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
   const drafts: readonly Draft[] = [
-    ['Ready', settled && !refused, verdict.state, verdict.message],
-    availability(facts, verdict),
-    ['Progressing', verdict.transitional, verdict.transitional ? verdict.state : 'Settled', ''],
+    ['Ready', converged && !refused, decision.state, decision.message],
+    availability(facts, decision),
+    ['Progressing', decision.transitional, decision.transitional ? decision.state : 'Settled', ''],
     refused
       ? ['Degraded', true, 'Refused', refused]
-      : ['Degraded', broken, broken ? verdict.state : 'AsExpected', broken ? verdict.message : ''],
+      : ['Degraded', broken, broken ? decision.state : 'AsExpected', broken ? decision.message : ''],
     ['Protected', protection.holds, protection.reason, [protection.message, ...pending].join(' ')],
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
@@ -62,7 +62,7 @@ type Draft = {
  * majority, and it may let us in every other time. If each of these times began a new outage, none would last long enough for the operator to act
  * (facts/outage.ts).
  */
-function availability(facts: Facts, { state }: Verdict): Draft {
+function availability(facts: Facts, { state }: Decision): Draft {
   const { primary, members, observed } = facts;
   if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
@@ -133,7 +133,7 @@ const withoutIds = (text: string): string =>
   text.replace(/\b(?=[0-9a-f-]*\d)[0-9a-f-]{8,}\b|\d+:\d+:\d+(?:\.\d+)?/gi, '#');
 
 const missesMembers = (facts: Facts): boolean =>
-  facts.staying.some((standing) => !standing.inGroup || standing.state !== 'ONLINE');
+  facts.staying.some((view) => !view.inGroup || view.state !== 'ONLINE');
 
 /**
  * lastTransitionTime stays as long as the status does. Otherwise every pass would write a new status. But the loss of a group whose primary was

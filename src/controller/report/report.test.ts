@@ -11,9 +11,9 @@ async function aReport(stage: Stage) {
   const observed = await observe(REF, stage.ports, signal());
   assert.ok(observed);
   const facts = factsOf(observed);
-  const verdict = decide(facts, stage.ports.settings);
+  const decision = decide(facts, stage.ports.settings);
   stage.requests.length = 0;
-  return () => report(facts, verdict, [], stage.ports.cluster, signal());
+  return () => report(facts, decision, [], stage.ports.cluster, signal());
 }
 const eventsIn = ({ cluster: { api } }: Stage) => api.list(api.kindOf('v1', 'Event'), REF.namespace);
 
@@ -22,9 +22,9 @@ describe('a report', () => {
     await using stage = await aStage();
     stage.apply();
     const tell = await aReport(stage);
-    const told = await tell();
-    assert.deepEqual([told.writes, told.failures], [2, []]);
-    assert.equal(told.mysql.metadata.resourceVersion, stage.live('Mysql').metadata.resourceVersion);
+    const reported = await tell();
+    assert.deepEqual([reported.writes, reported.failures], [2, []]);
+    assert.equal(reported.mysql.metadata.resourceVersion, stage.live('Mysql').metadata.resourceVersion);
     assert.equal(stage.live('Mysql').status.conditions[0].reason, 'WaitingForPods');
     assert.deepEqual(
       eventsIn(stage).map(({ reason, type }) => `${type} ${reason}`),
@@ -59,8 +59,8 @@ describe('a report on a Mysql that was changed since it was read', () => {
     await using stage = await aStage();
     stage.apply();
     const both = [await aReport(stage), await aReport(stage)];
-    const told = await Promise.all(both.map((tell) => tell()));
-    assert.deepEqual(told.map(({ writes }) => writes).sort(), [0, 2]);
+    const reported = await Promise.all(both.map((tell) => tell()));
+    assert.deepEqual(reported.map(({ writes }) => writes).sort(), [0, 2]);
     assert.equal(eventsIn(stage).length, 1);
   });
 

@@ -3,12 +3,12 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
-import type { Verdict } from '../decide/verdict.ts';
+import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { announcements } from './announcements.ts';
 import { sameStatus, statusOf } from './status.ts';
 
-export interface Told {
+export interface ReportResult {
   readonly writes: number;
   readonly failures: readonly Failure[];
   /** With the status that it has now, as far as this pass knows. */
@@ -21,19 +21,19 @@ export interface Told {
  */
 export async function report(
   facts: Facts,
-  verdict: Verdict,
+  decision: Decision,
   failures: readonly Failure[],
   cluster: Cluster,
   signal: AbortSignal,
-): Promise<Told> {
+): Promise<ReportResult> {
   let { mysql } = facts.observed;
-  const status = statusOf(facts, verdict, failures);
+  const status = statusOf(facts, decision, failures);
   if (sameStatus(mysql.status, status)) return { writes: 0, failures: [], mysql };
   let writes = 0;
   try {
     mysql = await cluster.applyStatus(identityOf('Mysql', mysql), status, signal);
     writes += 1;
-    for (const announcement of announcements(facts, verdict, status)) {
+    for (const announcement of announcements(facts, decision, status)) {
       await cluster.announce(announcement, signal);
       writes += 1;
     }

@@ -31,7 +31,9 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     return byFunction(
       `${old.name} was started by an earlier operator: run kubectl rollout restart statefulset ${name}.`,
     );
-  const unable = staying.find(({ answer, givenUp }) => !givenUp && (answer?.agent?.routing ?? 'ok') !== 'ok');
+  const unable = staying.find(
+    ({ answer, declaredLost }) => !declaredLost && (answer?.agent?.routing ?? 'ok') !== 'ok',
+  );
   if (unable) return byFunction(`${unable.name} ${unable.answer?.agent?.routing}.`);
   // a member that restarts has not tried yet, and is no news
   const haveAllTried = staying.length > 1 && staying.every(({ answer }) => answer?.agent?.routing);

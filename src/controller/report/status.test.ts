@@ -3,14 +3,14 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support/cluster.ts';
 import { sameStatus, statusOf } from './status.ts';
 
-function told(cluster: ClusterBuilder) {
-  const { facts, verdict } = cluster.decide();
-  return statusOf(facts, verdict, []);
+function reported(cluster: ClusterBuilder) {
+  const { facts, decision } = cluster.decide();
+  return statusOf(facts, decision, []);
 }
 
 describe('the status', () => {
   test('has the nodes, the primary and the members that the majority sees', () => {
-    const status = told(aCluster().inView('view:1', [0, 1], { primary: 1 }).offline(2));
+    const status = reported(aCluster().inView('view:1', [0, 1], { primary: 1 }).offline(2));
     assert.deepEqual(status.nodes, ['db-0', 'db-1']);
     assert.equal(status.primary, 'db-1');
     assert.deepEqual(status.members, [
@@ -21,7 +21,7 @@ describe('the status', () => {
   });
 
   test('names no node and no primary when a member sees only itself', () => {
-    const status = told(
+    const status = reported(
       aCluster().inView('view:1', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } }),
     );
     assert.deepEqual(status.nodes, []);
@@ -30,7 +30,7 @@ describe('the status', () => {
 });
 
 describe('the message of a member', () => {
-  const messages = (cluster: ClusterBuilder) => told(cluster).members?.map(({ message }) => message);
+  const messages = (cluster: ClusterBuilder) => reported(cluster).members?.map(({ message }) => message);
 
   test('says why it does not serve', () => {
     const cluster = aCluster().pod(1, { waiting: 'ImagePullBackOff' }).silent(2, 'refuses connections');
@@ -52,7 +52,7 @@ describe('the message of a member', () => {
 
 describe('the scale subresource', () => {
   test('finds the pods and their number', () => {
-    const { replicas, selector } = told(aCluster().online().withoutPod(2));
+    const { replicas, selector } = reported(aCluster().online().withoutPod(2));
     assert.deepEqual([replicas, selector], [2, 'app=mysql,mysql.example.com/cluster=db']);
   });
 });
@@ -61,48 +61,48 @@ describe('the record of the bootstrap', () => {
   const record = { member: 'db-1', executed: 'x', at: secondsAgo(60) };
 
   test('stays in the status', () => {
-    assert.deepEqual(told(aCluster().online().status({ bootstrap: record })).bootstrap, record);
+    assert.deepEqual(reported(aCluster().online().status({ bootstrap: record })).bootstrap, record);
   });
 
   test('is replaced by a new choice', () => {
-    const { verdict } = aCluster().decide();
-    assert.ok(verdict.bootstrap);
-    assert.deepEqual(told(aCluster()).bootstrap, verdict.bootstrap);
+    const { decision } = aCluster().decide();
+    assert.ok(decision.bootstrap);
+    assert.deepEqual(reported(aCluster()).bootstrap, decision.bootstrap);
   });
 });
 
 describe('two statuses are the same', () => {
   test('for the same cluster, as it comes back from the API server', () => {
     const cluster = aCluster().online();
-    const status = told(cluster);
+    const status = reported(cluster);
     const stored = JSON.parse(JSON.stringify(status));
-    assert.ok(sameStatus(stored, told(cluster.status(stored))));
+    assert.ok(sameStatus(stored, reported(cluster.status(stored))));
   });
 
   test('however long the cluster stays as it is', () => {
     const cluster = aCluster().online();
-    const conditions = told(cluster).conditions?.map((one) => ({
+    const conditions = reported(cluster).conditions?.map((one) => ({
       ...one,
       lastTransitionTime: secondsAgo(9_999),
     }));
-    const status = { ...told(cluster), ...(conditions ? { conditions } : {}) };
-    assert.ok(sameStatus(status, told(cluster.status(status))));
+    const status = { ...reported(cluster), ...(conditions ? { conditions } : {}) };
+    assert.ok(sameStatus(status, reported(cluster.status(status))));
   });
 
   test('but not after any change', () => {
-    const status = told(aCluster().online());
+    const status = reported(aCluster().online());
     assert.ok(!sameStatus(undefined, status));
-    assert.ok(!sameStatus(status, told(aCluster().online(1))));
+    assert.ok(!sameStatus(status, reported(aCluster().online(1))));
     assert.ok(!sameStatus(status, { ...status, observedGeneration: 2 }));
   });
 });
 
 test('long texts are cut to whole characters, but not the GTID set of a bootstrap', () => {
-  const { facts, verdict } = aCluster().inView('view:1', [0, 1, 2], { primary: 0 }).decide();
+  const { facts, decision } = aCluster().inView('view:1', [0, 1, 2], { primary: 0 }).decide();
   const long = '🐬'.repeat(10_000);
   const bootstrap = { member: 'db-0', executed: long, at: '' };
-  const standings = facts.standings.map((standing) => ({ ...standing, version: long }));
-  const status = statusOf({ ...facts, standings }, { ...verdict, message: long, bootstrap }, []);
+  const memberViews = facts.memberViews.map((view) => ({ ...view, version: long }));
+  const status = statusOf({ ...facts, memberViews }, { ...decision, message: long, bootstrap }, []);
   for (const text of [status.conditions?.[0]?.message, status.members?.[0]?.version])
     assert.deepEqual([text?.length, text?.isWellFormed()], [4_096, true]);
   assert.deepEqual(status.bootstrap, bootstrap);

@@ -6,34 +6,34 @@ import { bindingName, selectorLabels } from '../../api/names.ts';
 import { shorten } from '../../api/shorten.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
-import type { Verdict } from '../decide/verdict.ts';
+import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { followStatus } from '../facts/follow.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
 import { sleepStatus } from '../facts/sleep.ts';
-import type { Standing } from '../facts/standing.ts';
 import { conditions } from './conditions.ts';
 import { routingOf } from './routing.ts';
 
-export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Failure[]): MysqlStatus {
+export function statusOf(facts: Facts, decision: Decision, failures: readonly Failure[]): MysqlStatus {
   const { mysql, pods } = facts.observed;
-  const bootstrap = verdict.bootstrap ?? facts.record;
+  const bootstrap = decision.bootstrap ?? facts.record;
   const volumes = volumesWithData(facts);
   const routing = routingOf(facts);
-  const sleep = sleepStatus(facts, verdict.state);
+  const sleep = sleepStatus(facts, decision.state);
   const [bound] = presentUsers(mysql);
   return withShortTexts({
-    ...(verdict.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
-    members: facts.standings.map(memberStatus),
+    ...(decision.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
+    members: facts.memberViews.map(memberStatus),
     replicas: pods.length,
     selector: Object.entries(selectorLabels(facts.name))
       .map(([key, value]) => `${key}=${value}`)
       .join(','),
     observedGeneration: mysql.metadata.generation,
     ...(bootstrap ? { bootstrap } : {}),
-    ...(isPlannedStart(facts) && verdict.state !== 'FullOutage' ? { starting: true } : {}),
-    ...(verdict.shutdown ? { shutdown: verdict.shutdown } : {}),
+    ...(isPlannedStart(facts) && decision.state !== 'FullOutage' ? { starting: true } : {}),
+    ...(decision.shutdown ? { shutdown: decision.shutdown } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),
@@ -46,7 +46,7 @@ export function statusOf(facts: Facts, verdict: Verdict, failures: readonly Fail
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),
     ...(facts.pendingJobs.length > 0 ? { pendingJobs: [...facts.pendingJobs] } : {}),
-    conditions: [...conditions(facts, verdict, failures)],
+    conditions: [...conditions(facts, decision, failures)],
   });
 }
 
@@ -62,7 +62,7 @@ const withShortTexts = (status: MysqlStatus): MysqlStatus =>
 /** Volumes that hold the data: those of the members that are ONLINE together. While there is no group, the last ones stand. */
 function volumesWithData({ group, online, claims, observed }: Facts): MysqlStatus['volumes'] {
   if (!group || online.length === 0) return observed.mysql.status?.volumes;
-  const holding = claims.filter(({ name }) => online.some((standing) => standing.name === name));
+  const holding = claims.filter(({ name }) => online.some((view) => view.name === name));
   return Object.fromEntries(holding.map(({ name, volume }) => [name, volume]));
 }
 
@@ -70,7 +70,7 @@ type Serving = Pick<MysqlStatus, 'nodes' | 'primary'>;
 
 const serving = ({ online, primary }: Facts): Serving => ({
   // a plain list: another order would be a change to the API server
-  nodes: online.map((standing) => standing.name).sort(),
+  nodes: online.map((view) => view.name).sort(),
   ...(primary ? { primary: primary.name } : {}),
 });
 
@@ -80,14 +80,14 @@ const servingBefore = ({ nodes = [], primary }: MysqlStatus = {}): Serving => ({
   ...(primary ? { primary } : {}),
 });
 
-function memberStatus(standing: Standing): MemberStatus {
-  const serving = standing.inGroup && standing.state === 'ONLINE';
+function memberStatus(view: MemberView): MemberStatus {
+  const serving = view.inGroup && view.state === 'ONLINE';
   return {
-    name: standing.name,
-    state: standing.state,
-    ...(standing.role ? { role: standing.role } : {}),
-    ...(standing.version ? { version: standing.version } : {}),
-    ...(!serving && standing.trouble ? { message: standing.trouble.slice(0, 1_000) } : {}),
+    name: view.name,
+    state: view.state,
+    ...(view.role ? { role: view.role } : {}),
+    ...(view.version ? { version: view.version } : {}),
+    ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
   };
 }
 

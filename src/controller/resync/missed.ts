@@ -4,8 +4,8 @@
  */
 import { type MysqlRef, refOf } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import type { Pass } from '../../runtime/server/pass.ts';
-import { unanswered } from './settled.ts';
+import type { ReconcileResult } from '../../runtime/server/result.ts';
+import { unanswered } from './converged.ts';
 
 /** Small, because a page has to fit beside the reconciles under way. */
 const PAGE = 200;
@@ -13,14 +13,14 @@ const PAGE = 200;
 /** Throws Retryable or Permanent. */
 export async function findMissed(
   cluster: Cluster,
-  hint: (ref: MysqlRef) => void,
+  enqueue: (ref: MysqlRef) => void,
   signal: AbortSignal,
-): Promise<Pass> {
+): Promise<ReconcileResult> {
   let missed = 0;
   for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal))
     for (const mysql of page.filter(unanswered)) {
       missed += 1;
-      hint(refOf(mysql));
+      enqueue(refOf(mysql));
     }
   const message = `the adapter was replaced: ${missed} Mysqls have changes that are not reconciled`;
   return { state: 'Resynced', message, uid: undefined, writes: 0, again: false, failure: undefined };

@@ -9,8 +9,8 @@ import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import type { Post } from '../../runtime/event/post.ts';
+import { doubtAbout } from './converged.ts';
 import { hasTurn } from './schedule.ts';
-import { doubtAbout } from './settled.ts';
 import { Summaries } from './summary.ts';
 
 export interface ResyncOptions {
@@ -55,7 +55,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     each(cluster.pages('Pod', { labels: OURS, limit: PAGE }, signal), (pod) => summaries.addPod(pod)),
   ]);
 
-  const needsLook = (mysql: Mysql): boolean =>
+  const needsReconcile = (mysql: Mysql): boolean =>
     all ||
     hasTurn(mysql.metadata.uid ?? '', now, period) ||
     doubtAbout(mysql, summaries.get(refKey(refOf(mysql))), now) !== undefined;
@@ -77,7 +77,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       if (mysql.metadata.deletionTimestamp) continue;
       tally.mysqls += 1;
       if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
-      if (!needsLook(mysql)) {
+      if (!needsReconcile(mysql)) {
         tally.settled += 1;
         continue;
       }

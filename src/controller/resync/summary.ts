@@ -16,7 +16,7 @@ export interface Summary {
   /** Uid of the StatefulSet's controlling owner; undefined while no StatefulSet was seen. */
   owner: string | undefined;
   /** Replicas of the StatefulSet once all of them are ready; undefined before that, or while it was not seen. */
-  settledReplicas: number | undefined;
+  convergedReplicas: number | undefined;
   /** Revisions of the StatefulSet whose pods are as asked; none while it was not seen. */
   asAsked: readonly string[];
   /** Those of its pods, '' for a pod that has none. Rarely more than two. */
@@ -48,7 +48,7 @@ export class Summaries {
     const seenTo = status?.observedGeneration === metadata.generation && !metadata.deletionTimestamp;
     const complete = status?.replicas === replicas && (status.readyReplicas ?? 0) === replicas;
     summary.owner = controllerOf(set)?.uid;
-    summary.settledReplicas = seenTo && complete ? replicas : undefined;
+    summary.convergedReplicas = seenTo && complete ? replicas : undefined;
     summary.asAsked = revisionsAsAsked(set) ?? [];
   }
 
@@ -83,7 +83,7 @@ export class Summaries {
     if (known) return known;
     const fresh: Summary = {
       owner: undefined,
-      settledReplicas: undefined,
+      convergedReplicas: undefined,
       asAsked: [],
       revisions: [],
       pods: 0,

@@ -3,7 +3,7 @@
  * Each line of such a log is a transaction: its GTID, when it was committed, in microseconds since 1970, and its row if it has one.
  */
 import type { Log } from '../../backup/archiver/log.ts';
-import type { Ports } from '../../backup/archiver/pass.ts';
+import type { Ports } from '../../backup/archiver/run.ts';
 import { Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';

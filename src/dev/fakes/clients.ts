@@ -40,7 +40,7 @@ export class ModelledClients implements Runtime {
   readonly #api: () => Api;
   readonly #idle: IdleWatch;
   readonly #doorbells = new Map<string, Doorbell>();
-  #nudge = (_namespace: string, _name: string): void => {};
+  #notify = (_namespace: string, _name: string): void => {};
 
   constructor(model: GroupModel, api: () => Api) {
     this.#model = model;
@@ -53,12 +53,12 @@ export class ModelledClients implements Runtime {
           'data',
           'sleep',
         ) ?? '',
-      ({ namespace, cluster }) => this.#nudge(namespace, cluster),
+      ({ namespace, cluster }) => this.#notify(namespace, cluster),
     );
   }
 
   /** Call it once the API is there. */
-  watchSettings(): void {
+  agentSettings(): void {
     this.#api().onChange(({ stored: { resource, namespace, object } }) => {
       const cluster = resource === 'configmaps.' && textAt(object, 'metadata', 'labels', LABEL.cluster);
       if (cluster) for (const server of this.#model.clusterOf(namespace, cluster)) this.#idle.review(server);
@@ -66,8 +66,8 @@ export class ModelledClients implements Runtime {
   }
 
   /** Of agents whose member has become idle or busy, and of doorbells. */
-  onNudge(nudge: (namespace: string, name: string) => void): void {
-    this.#nudge = nudge;
+  onNotification(notify: (namespace: string, name: string) => void): void {
+    this.#notify = notify;
   }
 
   connect(
@@ -113,7 +113,7 @@ export class ModelledClients implements Runtime {
 
   #hold(doorbell: Doorbell, serve: (server: Server | undefined) => void): void {
     const began = this.#model.now;
-    let [nudgeAt, pause] = [began, 1_000];
+    let [notifyAt, pause] = [began, 1_000];
     const dial = (): void => {
       const { now } = this.#model;
       const primary = this.#primaryOf(doorbell);
@@ -122,9 +122,9 @@ export class ModelledClients implements Runtime {
         serve(primary);
         return;
       }
-      if (now >= nudgeAt) {
-        this.#nudge(doorbell.mysql.namespace, doorbell.mysql.name);
-        [nudgeAt, pause] = [now + pause, Math.min(2 * pause, LONGEST_PAUSE)];
+      if (now >= notifyAt) {
+        this.#notify(doorbell.mysql.namespace, doorbell.mysql.name);
+        [notifyAt, pause] = [now + pause, Math.min(2 * pause, LONGEST_PAUSE)];
       }
       this.#model.after(DIAL_EVERY, dial);
     };

@@ -58,7 +58,7 @@ function aCluster(options: EmbeddedOptions = {}) {
   const kinds = { pod: api.kindOf('v1', 'Pod'), claim: api.kindOf('v1', 'PersistentVolumeClaim') };
   const pod = (ordinal: number): JsonObject => api.get(kinds.pod, 'default', `db-${ordinal}`);
   const server = (ordinal: number): Server => model.server('default', `db-${ordinal}`) ?? assert.fail();
-  const pass = (milliseconds: number) => {
+  const reconcile = (milliseconds: number) => {
     now += milliseconds;
     cluster.settle();
   };
@@ -70,17 +70,17 @@ function aCluster(options: EmbeddedOptions = {}) {
   const pods = () => [0, 1, 2].map(pod);
   const remove = (kind: keyof typeof kinds, name: string, gracePeriodSeconds?: number) =>
     api.delete(kinds[kind], 'default', name, gracePeriodSeconds === undefined ? {} : { gracePeriodSeconds });
-  return { cluster, model, pod, pods, server, claims, pass, apply, remove };
+  return { cluster, model, pod, pods, server, claims, reconcile, apply, remove };
 }
 
 /** All members are ONLINE; db-0 is the primary. */
 function aGroup() {
   const world = aCluster();
   world.apply(aSet());
-  world.pass(world.model.times.start);
+  world.reconcile(world.model.times.start);
   world.model.bootstrap(world.server(0));
   for (const ordinal of [1, 2]) world.model.join(world.server(ordinal), [world.server(0).host]);
-  world.pass(world.model.times.recover);
+  world.reconcile(world.model.times.recover);
   return world;
 }
 
@@ -99,25 +99,25 @@ describe('a pod', () => {
   });
 
   test('is ready while its server is ONLINE and answers', () => {
-    const { model, pod, server, pass } = aGroup();
+    const { model, pod, server, reconcile } = aGroup();
     assert.equal(isReady(pod(2)), true);
     assert.equal(conditionOf(pod(2), 'Ready')?.lastTransitionTime, '2026-01-01T00:00:03Z');
     model.hang(server(2));
-    pass(1_000);
+    reconcile(1_000);
     assert.equal(isReady(pod(2)), false);
     model.hang(server(2), false);
-    pass(1_000);
+    reconcile(1_000);
     assert.equal(isReady(pod(2)), true);
     model.leave(server(2));
-    pass(0);
+    reconcile(0);
     assert.equal(isReady(pod(2)), false);
   });
 
   test('leaves its group in good order when it is deleted, so there is another primary at once', () => {
-    const { pod, pods, server, pass, remove } = aGroup();
+    const { pod, pods, server, reconcile, remove } = aGroup();
     const uid = textAt(pod(0), 'metadata', 'uid');
     remove('pod', 'db-0');
-    pass(0);
+    reconcile(0);
     assert.notEqual(textAt(pod(0), 'metadata', 'uid'), uid);
     assert.deepEqual([1, 2].map((ordinal) => server(ordinal).role).sort(), ['PRIMARY', 'SECONDARY']);
     assert.equal(server(1).view?.members.length, 2);
@@ -125,30 +125,30 @@ describe('a pod', () => {
   });
 
   test('is gone without notice when it is deleted by force: its group expels it after a while', () => {
-    const { model, server, pass, remove } = aGroup();
+    const { model, server, reconcile, remove } = aGroup();
     remove('pod', 'db-0', 0);
-    pass(0);
+    reconcile(0);
     assert.equal(server(1).view?.members.length, 3);
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.equal(server(1).view?.members.length, 2);
   });
 
   test('comes back with the data of its claim; on another claim it is another server', () => {
-    const { server, pass, remove } = aGroup();
+    const { server, reconcile, remove } = aGroup();
     const uuid = server(2).volume.uuid;
     remove('pod', 'db-2');
-    pass(0);
+    reconcile(0);
     assert.equal(server(2).volume.uuid, uuid);
     remove('claim', 'data-db-2');
-    pass(0);
+    reconcile(0);
     assert.equal(server(2).volume.uuid, uuid);
     remove('pod', 'db-2');
-    pass(0);
+    reconcile(0);
     assert.notEqual(server(2).volume.uuid, uuid);
   });
 
   test('has no server when its image cannot be pulled; it tells the reason and can be deleted', () => {
-    const { cluster, apply, pod, pods, model, pass } = aCluster();
+    const { cluster, apply, pod, pods, model, reconcile } = aCluster();
     apply(aSet({ image: 'mysql:missing' }));
     const [container] = objectsAt(pod(0), 'status', 'containerStatuses');
     assert.equal(textAt(container, 'state', 'waiting', 'reason'), 'ImagePullBackOff');
@@ -156,12 +156,12 @@ describe('a pod', () => {
     assert.deepEqual(model.clusterOf('default', 'db'), []);
     const sets = cluster.api.kindOf('apps/v1', 'StatefulSet');
     cluster.api.delete(sets, 'default', 'db');
-    pass(0);
+    reconcile(0);
     assert.throws(pods, { reason: 'NotFound' });
   });
 
   test('is not scheduled while no node fits or its volume is missing', () => {
-    const { apply, pod, pass, remove } = aCluster();
+    const { apply, pod, reconcile, remove } = aCluster();
     apply(aSet({ nodeSelector: { disk: 'fast' } }));
     assert.deepEqual(
       [conditionOf(pod(0), 'PodScheduled')?.status, conditionOf(pod(0), 'PodScheduled')?.reason],
@@ -169,7 +169,7 @@ describe('a pod', () => {
     );
     apply(aSet());
     remove('pod', 'db-0');
-    pass(0);
+    reconcile(0);
     assert.equal(conditionOf(pod(0), 'PodScheduled')?.status, 'True');
 
     const other = aCluster();
@@ -195,7 +195,7 @@ describe('a data file', () => {
     before.model.write(before.server(0), 'aaaaaaaa-0000-4000-8000-000000000000');
     keepIn(file, before.cluster)();
     const after = aCluster(restoreFrom(file));
-    after.pass(after.model.times.start);
+    after.reconcile(after.model.times.start);
     for (const ordinal of [0, 1, 2]) {
       assert.equal(
         textAt(after.pod(ordinal), 'metadata', 'uid'),
@@ -206,7 +206,7 @@ describe('a data file', () => {
       assert.equal(after.server(ordinal).state, 'OFFLINE');
     }
     after.remove('pod', 'db-0');
-    after.pass(0);
+    after.reconcile(0);
     assert.equal(new Set(after.pods().map((pod) => textAt(pod, 'status', 'podIP'))).size, 3);
   });
 

@@ -51,7 +51,7 @@ export class EmbeddedCluster extends KubernetesCluster {
     this.buckets = buckets;
     this.members = new ModelMembers(model);
     this.clients = clients;
-    clients.watchSettings();
+    clients.agentSettings();
     this.#clock = clock;
   }
 

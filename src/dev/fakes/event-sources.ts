@@ -7,11 +7,11 @@ import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { API_VERSION, KIND, type MysqlRef, refOf } from '../../api/names.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
-import { callingForArchive, nudgeHeaders, nudging } from './mysql/index.ts';
+import { callingForArchive, notificationHeaders, notifying } from './mysql/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
   /** Called after every nudge with the status of the answer; 0: there was none. */
-  readonly onNudged?: (mysql: MysqlRef, status: number) => void;
+  readonly onNotified?: (mysql: MysqlRef, status: number) => void;
   /** Calls the archive function; true: everything is in the bucket. Never rejects. Absent: there is no such function. */
   readonly archive?: (mysql: MysqlRef) => Promise<boolean>;
 }
@@ -27,7 +27,7 @@ export class EventSources {
 
   constructor(
     { api, model, clients }: EmbeddedCluster,
-    { onNudged, archive = async () => false, ...options }: EventSourcesOptions,
+    { onNotified, archive = async () => false, ...options }: EventSourcesOptions,
   ) {
     const mysqls = { kind: api.kindOf(API_VERSION, KIND) };
     const pods = { kind: api.kindOf('v1', 'Pod'), labelSelector: 'app=mysql' };
@@ -36,19 +36,19 @@ export class EventSources {
       labelSelector: 'app.kubernetes.io/managed-by=mysql-operator',
     }));
     this.#forwarder = new Forwarder({ ...options, api, resources: [mysqls, pods, ...ours] });
-    const nudge = (namespace: string, name: string) => {
-      const headers = nudgeHeaders(namespace, name, randomUUID());
+    const notify = (namespace: string, name: string) => {
+      const headers = notificationHeaders(namespace, name, randomUUID());
       const posted = this.#forwarder.post({ headers, body: '' });
       // the end of the forwarder closes the connections of nudges that are under way
-      void posted.then((status) => this.#stopped || onNudged?.({ namespace, name }, status));
+      void posted.then((status) => this.#stopped || onNotified?.({ namespace, name }, status));
     };
-    clients.onNudge(nudge);
-    const watch = nudging({ model, send: nudge });
+    clients.onNotification(notify);
+    const watch = notifying({ model, send: notify });
     const callForArchive = callingForArchive({
       model,
       archived: () => (api.list(mysqls.kind) as unknown as Mysql[]).filter(isArchived).map(refOf),
       call: archive,
-      nudge,
+      notify,
     });
     this.probe = (now) => {
       watch(now);

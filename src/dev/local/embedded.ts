@@ -10,7 +10,7 @@ import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
 import { readArchiveConfig, readConfig } from '../../runtime/config.ts';
-import { NUDGE } from '../../runtime/event/concern.ts';
+import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';
 import { archiveOn } from '../fakes/archive.ts';
 import { Buckets } from '../fakes/backup/index.ts';
@@ -103,9 +103,9 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
         return answer;
       },
     }),
-    onPass: (ref, pass) => {
+    onReconcile: (ref, result) => {
       counts.passes += 1;
-      show.pass(ref, pass);
+      show.reconcile(ref, result);
     },
   }).catch((cause: Error) => {
     throw new InvalidOption(`--port ${options.port}: ${cause.message}`, { cause });
@@ -125,8 +125,14 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
   });
   cleanup.defer(async () => void (await archive.close()));
   const archiveSink = `http://127.0.0.1:${archive.port}/`;
-  servers?.connect(cluster.api, { [config.nudgeUrl]: sink, [config.archiveUrl]: archiveSink });
-  const callArchive = poster({ sink: new URL(archiveSink), type: NUDGE, from: 'watch', clock, tries: 1 });
+  servers?.connect(cluster.api, { [config.notifyUrl]: sink, [config.archiveUrl]: archiveSink });
+  const callArchive = poster({
+    sink: new URL(archiveSink),
+    type: NOTIFICATION,
+    from: 'watch',
+    clock,
+    tries: 1,
+  });
 
   const sourceOptions = {
     archive: async (ref: MysqlRef) => (await callArchive(ref, AbortSignal.timeout(60_000))) === undefined,
@@ -136,7 +142,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
       counts.events += 1;
       show.event(event);
     },
-    onNudged: (ref: MysqlRef, status: number) => show.nudge(ref, status),
+    onNotified: (ref: MysqlRef, status: number) => show.notification(ref, status),
   };
   const sources = cleanup.use(losable(() => new EventSources(cluster, sourceOptions).run()));
   const page = await servePage({

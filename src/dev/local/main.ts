@@ -83,7 +83,7 @@ async function onRealCluster(options: StartOptions, kubeconfig: string, show: Sh
     host: '127.0.0.1',
     members: new MysqlMembers(),
     cluster: new KubernetesClient({ send, clock, instance: 'local' }),
-    onPass: (ref, pass) => show.pass(ref, pass),
+    onReconcile: (ref, result) => show.reconcile(ref, result),
   });
   const sink = `http://127.0.0.1:${server.port}/`;
   show.say(

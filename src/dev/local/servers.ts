@@ -3,7 +3,7 @@ import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type MysqlRef, primaryServiceName } from '../../api/names.ts';
 import { readFrom } from '../../backup/archiver/function.ts';
-import type { Ports as ArchivePorts } from '../../backup/archiver/pass.ts';
+import type { Ports as ArchivePorts } from '../../backup/archiver/run.ts';
 import { type AskDoorbell, askDoorbellAt } from '../../controller/observe/doorbells.ts';
 import { askAt, type Progress } from '../../controller/observe/progress.ts';
 import type { Members } from '../../mysql/members.ts';

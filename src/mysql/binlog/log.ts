@@ -5,8 +5,8 @@ import type { Connection } from 'mysql2/promise';
 import { connect, type Target } from '../connect.ts';
 import type { GtidSet } from '../gtid.ts';
 import { eventsIn } from './answers.ts';
-import { spokenOn } from './patience.ts';
 import { dumpRequest } from './request.ts';
+import { spokenOn } from './timeout.ts';
 
 /** The server ends an earlier reader with the same id, so each takes another one. Members have small ones. */
 const SERVER_IDS = [2 ** 31, 2 ** 32] as const;

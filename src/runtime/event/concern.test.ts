@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { concernOf, type Hint } from './concern.ts';
+import { concernOf, type ReceivedEvent } from './concern.ts';
 
 const nothing = {
   subject: undefined,
@@ -9,12 +9,12 @@ const nothing = {
   name: undefined,
   namespace: undefined,
 };
-const nudge = (subject: string | undefined): Hint => ({
+const notify = (subject: string | undefined): ReceivedEvent => ({
   ...nothing,
   type: 'com.example.mysql.nudge',
   subject,
 });
-const ofMysql: Hint = {
+const ofMysql: ReceivedEvent = {
   type: 'dev.knative.apiserver.ref.update',
   subject: '/apis/example.com/v1alpha1/namespaces/shop/mysqls/orders',
   kind: 'Mysql',
@@ -22,7 +22,7 @@ const ofMysql: Hint = {
   name: 'orders',
   namespace: 'shop',
 };
-const ofPod: Hint = {
+const ofPod: ReceivedEvent = {
   type: 'dev.knative.apiserver.resource.delete',
   subject: '/apis/v1/namespaces/shop/pods/orders-0',
   kind: 'Pod',
@@ -30,8 +30,8 @@ const ofPod: Hint = {
   name: 'orders-0',
   namespace: 'shop',
 };
-const refOf = (hint: Hint) => {
-  const concern = concernOf(hint);
+const refOf = (event: ReceivedEvent) => {
+  const concern = concernOf(event);
   return concern.is === 'mysql' ? `${concern.ref.namespace}/${concern.ref.name}` : concern.is;
 };
 
@@ -55,8 +55,8 @@ test('an event of the adapter without extensions is understood by its subject', 
 });
 
 test('a nudge and a resync event name the Mysql in their subject', () => {
-  assert.equal(refOf(nudge('shop/orders')), 'shop/orders');
-  assert.equal(refOf({ ...nudge('shop/orders'), type: 'com.example.mysql.resync' }), 'shop/orders');
+  assert.equal(refOf(notify('shop/orders')), 'shop/orders');
+  assert.equal(refOf({ ...notify('shop/orders'), type: 'com.example.mysql.resync' }), 'shop/orders');
 });
 
 // such a name must never become part of a request to the API server
@@ -64,13 +64,13 @@ test('an event with a name that Kubernetes does not allow is malformed', () => {
   const names = ['', '..', 'a/../b', 'A', 'a_b', '-a', 'a-', 'a..b', 'a'.repeat(254), 'a b', 'a%2fb'];
   for (const name of names) {
     assert.equal(refOf({ ...ofMysql, name }), 'malformed', name);
-    assert.equal(refOf(nudge(`shop/${name}`)), 'malformed', name);
+    assert.equal(refOf(notify(`shop/${name}`)), 'malformed', name);
   }
   for (const namespace of ['a.b', 'a'.repeat(64), 'Shop']) {
     assert.equal(refOf({ ...ofMysql, namespace }), 'malformed', namespace);
   }
   for (const subject of [undefined, 'orders', 'shop/orders/0', '/orders'])
-    assert.equal(refOf(nudge(subject)), 'malformed');
+    assert.equal(refOf(notify(subject)), 'malformed');
 });
 
 test('an event of another kind, API group or type concerns no Mysql', () => {

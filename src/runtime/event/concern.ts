@@ -15,7 +15,7 @@ import {
 } from '../../api/names.ts';
 
 /** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
-export interface Hint {
+export interface ReceivedEvent {
   readonly type: string;
   readonly subject: string | undefined;
   /** This one and the next three are extensions that the ApiServerSource sets. */
@@ -42,7 +42,7 @@ export type Concern =
   | { readonly is: 'malformed'; readonly why: string };
 
 /** The operator's own event types. Their subject is `namespace/name` of a Mysql, and anyone may post them by hand. */
-export const NUDGE = 'com.example.mysql.nudge';
+export const NOTIFICATION = 'com.example.mysql.nudge';
 export const RESYNC = 'com.example.mysql.resync';
 const KINDS: ReadonlyMap<string, string> = new Map([
   ['mysqls', KIND],
@@ -61,14 +61,14 @@ const isName = (text: string): boolean =>
 export const MISSED = '*';
 
 /** `ownNamespace`: where the adapter runs. Undefined: its pods are like any others. */
-export function concernOf(hint: Hint, ownNamespace?: string): Concern {
-  if (hint.type === NUDGE || hint.type === RESYNC) return fromSubject(hint);
-  return ADAPTER.test(hint.type)
-    ? fromAdapter(hint, ownNamespace)
-    : { is: 'nobody', why: `events of type ${hint.type} are not ours` };
+export function concernOf(event: ReceivedEvent, ownNamespace?: string): Concern {
+  if (event.type === NOTIFICATION || event.type === RESYNC) return fromSubject(event);
+  return ADAPTER.test(event.type)
+    ? fromAdapter(event, ownNamespace)
+    : { is: 'nobody', why: `events of type ${event.type} are not ours` };
 }
 
-function fromSubject({ type, subject }: Hint): Concern {
+function fromSubject({ type, subject }: ReceivedEvent): Concern {
   const [namespace = '', name = '', ...rest] = (subject ?? '').split('/');
   if (rest.length > 0 || !isNamespace(namespace) || !isName(name)) {
     return {
@@ -80,18 +80,18 @@ function fromSubject({ type, subject }: Hint): Concern {
 }
 
 /** The extensions name the object. Where a sender left them out, the subject does: `/apis/<apiVersion>/namespaces/<ns>/<plural>/<name>`. */
-function fromAdapter(hint: Hint, ownNamespace: string | undefined): Concern {
-  const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(hint.subject ?? '');
-  const kind = hint.kind ?? KINDS.get(path?.[3] ?? '');
-  const apiVersion = hint.apiversion ?? path?.[1];
-  const namespace = hint.namespace ?? path?.[2] ?? '';
-  const name = hint.name ?? path?.[4] ?? '';
+function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Concern {
+  const path = /^\/apis\/(.+)\/namespaces\/([^/]+)\/([^/]+)\/([^/]+)$/.exec(event.subject ?? '');
+  const kind = event.kind ?? KINDS.get(path?.[3] ?? '');
+  const apiVersion = event.apiversion ?? path?.[1];
+  const namespace = event.namespace ?? path?.[2] ?? '';
+  const name = event.name ?? path?.[4] ?? '';
   if (kind === undefined || !isNamespace(namespace) || !isName(name)) {
     return { is: 'malformed', why: 'ce-kind, ce-namespace and ce-name (or ce-subject) must name an object' };
   }
   if (kind === KIND && apiVersion === API_VERSION)
-    return { is: 'mysql', ref: { namespace, name }, trigger: hint.type };
-  const trigger = `${hint.type} ${kind}`;
+    return { is: 'mysql', ref: { namespace, name }, trigger: event.type };
+  const trigger = `${event.type} ${kind}`;
   if (kind === 'Service' && apiVersion === 'v1') {
     const owner = clusterOfService(name);
     return {

@@ -27,11 +27,11 @@ const without = (object: Record<string, string>, key: string) =>
 
 describe('a CloudEvent in binary mode', () => {
   test('has its attributes and extensions in the headers', () => {
-    const hint = parseEvent(
+    const event = parseEvent(
       { ...binary, 'ce-kind': 'Mysql', 'ce-name': 'orders', 'ce-namespace': 'shop' },
       '',
     );
-    assert.deepEqual(hint, {
+    assert.deepEqual(event, {
       type: 'com.example.mysql.nudge',
       subject: 'shop/orders',
       kind: 'Mysql',

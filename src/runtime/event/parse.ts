@@ -1,7 +1,7 @@
 /** Reads the hint from an HTTP request: a CloudEvent 1.0 in binary or structured mode, but not a batch. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { CloudEvent, HTTP } from 'cloudevents';
-import type { Hint } from './concern.ts';
+import type { ReceivedEvent } from './concern.ts';
 
 /** Thrown when a request is not a valid CloudEvent. The message is for whoever runs the sender; it goes to the log, never into the answer. */
 export class Malformed extends Error {
@@ -11,7 +11,7 @@ export class Malformed extends Error {
 const STRUCTURED = 'application/cloudevents+json';
 
 /** Throws Malformed. Reads the body in structured mode only: in binary mode the body is the payload, and that is never used. */
-export function parseEvent(headers: IncomingHttpHeaders, body: string): Hint {
+export function parseEvent(headers: IncomingHttpHeaders, body: string): ReceivedEvent {
   // the SDK compares the media type exactly as it was sent: with capitals or parameters it would take the event for another mode
   const mediaType = (headers['content-type'] ?? '').split(';')[0]?.trim().toLowerCase() ?? '';
   if (mediaType.startsWith('application/cloudevents-batch')) {

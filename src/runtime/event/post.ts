@@ -3,12 +3,12 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
-import type { NUDGE, RESYNC } from './concern.ts';
+import type { NOTIFICATION, RESYNC } from './concern.ts';
 import { eventHeaders } from './headers.ts';
 
 export interface PostOptions {
   readonly sink: URL;
-  readonly type: typeof NUDGE | typeof RESYNC;
+  readonly type: typeof NOTIFICATION | typeof RESYNC;
   /** Who posts: a part of the operator. */
   readonly from: string;
   readonly extensions?: Readonly<Record<string, string>>;
@@ -16,7 +16,7 @@ export interface PostOptions {
   /** Default: 3. */
   readonly tries?: number;
   /** Milliseconds. Default: long enough for a cold start and the reply budget. A function that is up answers within 2 s. */
-  readonly patience?: number;
+  readonly timeout?: number;
 }
 
 /** Resolves with undefined when the function took the event, otherwise with the reason why not. Never rejects. */
@@ -33,7 +33,7 @@ export function poster({
   extensions = {},
   clock,
   tries = 3,
-  patience = 15_000,
+  timeout = 15_000,
 }: PostOptions): Post {
   const { Agent, request } = sink.protocol === 'https:' ? https : http;
   const agent = new Agent({ keepAlive: true });
@@ -66,14 +66,14 @@ export function poster({
 
   function once(headers: http.OutgoingHttpHeaders, signal: AbortSignal) {
     return new Promise<{ status: number; retryAfter: number }>((resolve, reject) => {
-      const options = { method: 'POST', agent, headers, signal, timeout: patience };
+      const options = { method: 'POST', agent, headers, signal, timeout: timeout };
       const sent = request(sink, options, (response) => {
         const status = response.statusCode ?? 0;
         const retryAfter = Number(response.headers['retry-after'] ?? 0);
         response.resume().on('end', () => resolve({ status, retryAfter }));
         response.on('error', reject);
       });
-      sent.on('timeout', () => sent.destroy(new Error(`no answer within ${patience / 1_000} s`)));
+      sent.on('timeout', () => sent.destroy(new Error(`no answer within ${timeout / 1_000} s`)));
       sent.on('error', reject);
       sent.end();
     });

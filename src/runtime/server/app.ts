@@ -5,8 +5,8 @@ import type { MysqlRef } from '../../api/names.ts';
 import { type Concern, concernOf } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
 import { type Outcome, RETRY_AFTER, STATUS } from './outcome.ts';
-import type { Pass } from './pass.ts';
 import type { Queue } from './queue.ts';
+import type { ReconcileResult } from './result.ts';
 import { type Later, later as onTheClock } from './timer.ts';
 
 export interface AppOptions {
@@ -33,7 +33,7 @@ const BODY_LIMIT = '3mb';
 export function createApp(options: AppOptions): Express {
   const { queue, log, replyBudget, promise = 'taken', later = onTheClock } = options;
   const soFar: Outcome = promise === 'finished' ? 'underWay' : 'done';
-  const outcomeAfter = ({ failure, again }: Pass): Outcome => {
+  const outcomeAfter = ({ failure, again }: ReconcileResult): Outcome => {
     if (failure) return promise === 'finished' || failure.name === 'Retryable' ? 'retry' : 'done';
     return again ? soFar : 'done';
   };
@@ -54,19 +54,21 @@ export function createApp(options: AppOptions): Express {
   return app;
 
   async function outcomeOf(request: Request): Promise<Outcome> {
-    const hint = parseEvent(request.headers, Buffer.isBuffer(request.body) ? request.body.toString() : '');
-    const named = concernOf(hint, options.adapterNamespace);
+    const event = parseEvent(request.headers, Buffer.isBuffer(request.body) ? request.body.toString() : '');
+    const named = concernOf(event, options.adapterNamespace);
     if (named.is === 'malformed') throw new Malformed(named.why);
     const owner = named.job && (await options.jobOwner?.(named.job));
-    const concern: Concern = owner ? { is: 'mysql', ref: owner, trigger: `${hint.type} Job` } : named;
+    const concern: Concern = owner ? { is: 'mysql', ref: owner, trigger: `${event.type} Job` } : named;
     if (concern.is === 'nobody') {
       log.debug({ why: concern.why }, 'event ignored');
       return 'done';
     }
     // its failure is in the log
-    if (concern.also) queue.hint(concern.also, concern.trigger).catch(() => undefined);
+    if (concern.also) queue.enqueue(concern.also, concern.trigger).catch(() => undefined);
     return withinBudget(
-      queue.hint(concern.ref, concern.trigger, traceOf(request)).then(outcomeAfter, (): Outcome => 'retry'),
+      queue
+        .enqueue(concern.ref, concern.trigger, traceOf(request))
+        .then(outcomeAfter, (): Outcome => 'retry'),
       soFar,
       (spent) => later(replyBudget, spent),
     );

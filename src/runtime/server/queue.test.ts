@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { Retryable } from '../../errors.ts';
-import type { Pass } from './pass.ts';
 import { Queue } from './queue.ts';
+import type { ReconcileResult } from './result.ts';
 
-const settled: Pass = {
+const converged: ReconcileResult = {
   state: 'Healthy',
   message: '',
   uid: 'u',
@@ -16,19 +16,19 @@ const settled: Pass = {
 const ref = (name: string) => ({ namespace: 'shop', name });
 
 /** A queue whose passes end when the test ends them, and whose time passes when the test says so. */
-function aQueue({ concurrency = 16, mostLooks = 5 } = {}) {
+function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
   const begun: {
     name: string;
     trigger: string;
-    end: (pass?: Partial<Pass>) => void;
+    end: (result?: Partial<ReconcileResult>) => void;
     fail: (error: Error) => void;
   }[] = [];
   const planned = new Map<() => void, number>();
   const running = new Set<string>();
   const queue = new Queue({
     concurrency,
-    lookAgainAfter: 500,
-    mostLooks,
+    requeueAfter: 500,
+    maxRequeues,
     later: (ms, run) => {
       planned.set(run, ms);
       return () => void planned.delete(run);
@@ -37,8 +37,8 @@ function aQueue({ concurrency = 16, mostLooks = 5 } = {}) {
       const key = `${namespace}/${name}`;
       assert.ok(!running.has(key), `two passes over ${key} at once`);
       running.add(key);
-      const { promise, resolve, reject } = Promise.withResolvers<Pass>();
-      begun.push({ name, trigger, end: (pass = {}) => resolve({ ...settled, ...pass }), fail: reject });
+      const { promise, resolve, reject } = Promise.withResolvers<ReconcileResult>();
+      begun.push({ name, trigger, end: (result = {}) => resolve({ ...converged, ...result }), fail: reject });
       return promise.finally(() => running.delete(key));
     },
   });
@@ -54,23 +54,23 @@ function aQueue({ concurrency = 16, mostLooks = 5 } = {}) {
 
 test('a hint begins a pass and resolves with it', async () => {
   const { queue, last } = aQueue();
-  const pass = queue.hint(ref('a'), 'nudge');
+  const result = queue.enqueue(ref('a'), 'nudge');
   assert.equal(last().trigger, 'nudge');
   last().end({ message: 'done' });
-  assert.equal((await pass).message, 'done');
+  assert.equal((await result).message, 'done');
   assert.equal(queue.size, 0);
 });
 
 test('twenty hints at once cause two passes: one for the first hint, one for the other nineteen', async () => {
   const { queue, begun, last } = aQueue();
-  const passes = Array.from({ length: 20 }, (_, index) => queue.hint(ref('a'), `hint ${index}`));
+  const reconciles = Array.from({ length: 20 }, (_, index) => queue.enqueue(ref('a'), `hint ${index}`));
   assert.equal(begun.length, 1);
   last().end({ message: 'first' });
-  await passes[0];
+  await reconciles[0];
   await turn();
   assert.equal(begun.length, 2);
   last().end({ message: 'second' });
-  const messages = (await Promise.all(passes)).map(({ message }) => message);
+  const messages = (await Promise.all(reconciles)).map(({ message }) => message);
   assert.deepEqual(messages, ['first', ...Array(19).fill('second')]);
   await turn();
   assert.equal(begun.length, 2);
@@ -78,11 +78,11 @@ test('twenty hints at once cause two passes: one for the first hint, one for the
 
 test('a hint that arrives during a pass resolves with the next pass', async () => {
   const { queue, last } = aQueue();
-  const first = queue.hint(ref('a'), 'one');
+  const first = queue.enqueue(ref('a'), 'one');
   let answered = false;
-  const second = queue.hint(ref('a'), 'two').then((pass) => {
+  const second = queue.enqueue(ref('a'), 'two').then((result) => {
     answered = true;
-    return pass;
+    return result;
   });
   last().end();
   await first;
@@ -94,15 +94,15 @@ test('a hint that arrives during a pass resolves with the next pass', async () =
 
 test('different Mysqls have their passes side by side, also with the same name in two namespaces', () => {
   const { queue, names } = aQueue();
-  void queue.hint(ref('a'), '');
-  void queue.hint(ref('b'), '');
-  void queue.hint({ namespace: 'other', name: 'a' }, '');
+  void queue.enqueue(ref('a'), '');
+  void queue.enqueue(ref('b'), '');
+  void queue.enqueue({ namespace: 'other', name: 'a' }, '');
   assert.deepEqual(names(), ['a', 'b', 'a']);
 });
 
 test('no more passes run at once than allowed, and the others follow in the order of their first hint', async () => {
   const { queue, begun, names } = aQueue({ concurrency: 2 });
-  for (const name of ['a', 'b', 'c', 'd', 'c']) void queue.hint(ref(name), '');
+  for (const name of ['a', 'b', 'c', 'd', 'c']) void queue.enqueue(ref(name), '');
   assert.deepEqual(names(), ['a', 'b']);
   begun[1]?.end();
   await turn();
@@ -114,17 +114,17 @@ test('no more passes run at once than allowed, and the others follow in the orde
 
 test('a busy Mysql does not keep other Mysqls from their turn', async () => {
   const { queue, begun, names } = aQueue({ concurrency: 1 });
-  void queue.hint(ref('busy'), '');
-  void queue.hint(ref('busy'), '');
-  void queue.hint(ref('quiet'), '');
+  void queue.enqueue(ref('busy'), '');
+  void queue.enqueue(ref('busy'), '');
+  void queue.enqueue(ref('quiet'), '');
   begun[0]?.end();
   await turn();
   assert.deepEqual(names(), ['busy', 'quiet']);
 });
 
 test('the queue looks again by itself after a pass that asks for it, as often as allowed', async () => {
-  const { queue, begun, planned, elapse, last } = aQueue({ mostLooks: 3 });
-  void queue.hint(ref('a'), 'nudge');
+  const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 3 });
+  void queue.enqueue(ref('a'), 'nudge');
   for (let look = 0; look < 10; look += 1) {
     last().end({ again: true });
     await turn();
@@ -138,7 +138,7 @@ test('the queue looks again by itself after a pass that asks for it, as often as
 });
 
 test('the queue asks only the members while they have no news, and runs a whole pass on news or at the tenth time', async () => {
-  const { queue, begun, elapse, last } = aQueue({ mostLooks: 99 });
+  const { queue, begun, elapse, last } = aQueue({ maxRequeues: 99 });
   let asked = 0;
   let news = false;
   const hasNews = async () => {
@@ -149,9 +149,9 @@ test('the queue asks only the members while they have no news, and runs a whole 
     elapse();
     await turn();
   };
-  const pass = queue.hint(ref('a'), 'nudge');
+  const result = queue.enqueue(ref('a'), 'nudge');
   last().end({ again: true, hasNews });
-  await pass;
+  await result;
   for (let times = 0; times < 3; times += 1) await wait();
   assert.deepEqual([asked, begun.length], [3, 1]);
   news = true;
@@ -169,11 +169,11 @@ test('the queue asks only the members while they have no news, and runs a whole 
 test('a hint that arrives while the members are asked has its own pass, and only one', async () => {
   const { queue, begun, elapse, last } = aQueue();
   const answer = Promise.withResolvers<boolean>();
-  const pass = queue.hint(ref('a'), 'nudge');
+  const result = queue.enqueue(ref('a'), 'nudge');
   last().end({ again: true, hasNews: () => answer.promise });
-  await pass;
+  await result;
   elapse();
-  const next = queue.hint(ref('a'), 'event');
+  const next = queue.enqueue(ref('a'), 'event');
   answer.resolve(true);
   last().end();
   await next;
@@ -185,12 +185,12 @@ test('a hint that arrives while the members are asked has its own pass, and only
 });
 
 test('a hint replaces the planned look and resets the count of looks', async () => {
-  const { queue, begun, planned, elapse, last } = aQueue({ mostLooks: 1 });
-  void queue.hint(ref('a'), 'one');
+  const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 1 });
+  void queue.enqueue(ref('a'), 'one');
   last().end({ again: true });
   await turn();
   assert.equal(planned.size, 1);
-  void queue.hint(ref('a'), 'two');
+  void queue.enqueue(ref('a'), 'two');
   assert.equal(planned.size, 0);
   last().end({ again: true });
   await turn();
@@ -203,19 +203,19 @@ test('a hint replaces the planned look and resets the count of looks', async () 
 
 test('a pass that throws rejects its hints, is not repeated, and does not harm the next pass', async () => {
   const { queue, last, planned } = aQueue();
-  const broken = queue.hint(ref('a'), '');
+  const broken = queue.enqueue(ref('a'), '');
   last().fail(new TypeError('a bug'));
   await assert.rejects(broken, TypeError);
   await turn();
   assert.equal(planned.size, 0);
-  const next = queue.hint(ref('a'), '');
+  const next = queue.enqueue(ref('a'), '');
   last().end();
   assert.equal((await next).state, 'Healthy');
 });
 
 test('the queue tries a failed pass again without a hint', async () => {
   const { queue, begun, elapse, last } = aQueue();
-  void queue.hint(ref('a'), '');
+  void queue.enqueue(ref('a'), '');
   last().end({ failure: new Retryable('conflict') });
   await turn();
   elapse();
@@ -224,12 +224,12 @@ test('the queue tries a failed pass again without a hint', async () => {
 
 test('a drain finishes the passes that run or wait, and plans no more looks', async () => {
   const { queue, begun, planned, last } = aQueue({ concurrency: 1 });
-  void queue.hint(ref('looking'), '');
+  void queue.enqueue(ref('looking'), '');
   last().end({ again: true });
   await turn();
   assert.equal(planned.size, 1);
-  void queue.hint(ref('a'), '');
-  void queue.hint(ref('b'), '');
+  void queue.enqueue(ref('a'), '');
+  void queue.enqueue(ref('b'), '');
   let drained = false;
   const drain = queue.drain().then(() => {
     drained = true;

@@ -3,14 +3,14 @@
  * different Mysqls run side by side, up to a limit. When a pass asks for another look, its line plans one; a hint resets the count of looks.
  */
 import { type MysqlRef, refKey } from '../../api/names.ts';
-import type { Pass } from './pass.ts';
-import { type Looks, NO_LOOKS, nextLook, type Patience } from './patience.ts';
+import { NO_REQUEUES, nextRequeue, type RequeueCounts, type RequeuePolicy } from './requeue.ts';
+import type { ReconcileResult } from './result.ts';
 import { type Later, later as onTheClock } from './timer.ts';
 import { type WorkerLimits, Workers } from './workers.ts';
 
-export interface QueueOptions extends Patience, WorkerLimits {
+export interface QueueOptions extends RequeuePolicy, WorkerLimits {
   /** Runs one pass; rejects only for errors that nobody expects. */
-  readonly run: (ref: MysqlRef, trigger: string, trace?: string) => Promise<Pass>;
+  readonly run: (ref: MysqlRef, trigger: string, trace?: string) => Promise<ReconcileResult>;
   readonly later?: Later;
 }
 
@@ -22,15 +22,15 @@ const PEEK_DEADLINE = 2_000;
 interface Waiting {
   readonly trigger: string;
   readonly trace: string | undefined;
-  readonly end: PromiseWithResolvers<Pass>;
+  readonly end: PromiseWithResolvers<ReconcileResult>;
 }
 
-interface Line {
+interface Entry {
   readonly ref: MysqlRef;
   /** The next pass, if one is wanted and has not begun; `trigger` and `trace` are of the first hint that asked for it. */
   waiting: Waiting | undefined;
   running: boolean;
-  looks: Looks;
+  requeues: RequeueCounts;
   /** Times in a row that only the members were asked. */
   peeks: number;
   /** Cancels the planned look. */
@@ -40,8 +40,8 @@ interface Line {
 export class Queue {
   readonly #options: QueueOptions;
   readonly #later: Later;
-  readonly #lines = new Map<string, Line>();
-  readonly #workers: Workers<Line>;
+  readonly #entries = new Map<string, Entry>();
+  readonly #workers: Workers<Entry>;
   #closing = false;
   readonly #idle = Promise.withResolvers<void>();
 
@@ -52,10 +52,10 @@ export class Queue {
   }
 
   /** Resolves with the first pass that begins after this call. All hints of a Mysql that wait for its next pass share that pass. */
-  hint(ref: MysqlRef, trigger: string, trace?: string): Promise<Pass> {
-    const line = this.#line(ref);
-    line.looks = NO_LOOKS;
-    return this.#want(line, trigger, trace);
+  enqueue(ref: MysqlRef, trigger: string, trace?: string): Promise<ReconcileResult> {
+    const entry = this.#entry(ref);
+    entry.requeues = NO_REQUEUES;
+    return this.#want(entry, trigger, trace);
   }
 
   /** Passes that run or wait for a place. */
@@ -66,81 +66,88 @@ export class Queue {
   /** Plans no more looks; resolves when no pass runs and none waits. */
   async drain(): Promise<void> {
     this.#closing = true;
-    for (const line of this.#lines.values()) line.callOff?.();
+    for (const entry of this.#entries.values()) entry.callOff?.();
     this.#settleIdle();
     await this.#idle.promise;
   }
 
-  #line(ref: MysqlRef): Line {
+  #entry(ref: MysqlRef): Entry {
     const key = refKey(ref);
-    const known = this.#lines.get(key);
+    const known = this.#entries.get(key);
     if (known) return known;
-    const line = { ref, waiting: undefined, running: false, looks: NO_LOOKS, peeks: 0, callOff: undefined };
-    this.#lines.set(key, line);
-    return line;
+    const entry = {
+      ref,
+      waiting: undefined,
+      running: false,
+      requeues: NO_REQUEUES,
+      peeks: 0,
+      callOff: undefined,
+    };
+    this.#entries.set(key, entry);
+    return entry;
   }
 
-  #want(line: Line, trigger: string, trace?: string): Promise<Pass> {
-    line.callOff?.();
-    line.callOff = undefined;
-    if (!line.waiting) {
-      line.waiting = { trigger, trace, end: Promise.withResolvers<Pass>() };
-      if (!line.running) this.#workers.add(line.ref.namespace, line);
+  #want(entry: Entry, trigger: string, trace?: string): Promise<ReconcileResult> {
+    entry.callOff?.();
+    entry.callOff = undefined;
+    if (!entry.waiting) {
+      entry.waiting = { trigger, trace, end: Promise.withResolvers<ReconcileResult>() };
+      if (!entry.running) this.#workers.add(entry.ref.namespace, entry);
     }
-    const { promise } = line.waiting.end;
+    const { promise } = entry.waiting.end;
     this.#fillPlaces();
     return promise;
   }
 
   #fillPlaces(): void {
-    for (let line = this.#workers.take(); line; line = this.#workers.take()) void this.#run(line);
+    for (let entry = this.#workers.take(); entry; entry = this.#workers.take()) void this.#run(entry);
   }
 
-  async #run(line: Line): Promise<void> {
-    const { waiting } = line;
+  async #run(entry: Entry): Promise<void> {
+    const { waiting } = entry;
     if (!waiting) return;
-    line.waiting = undefined;
-    line.running = true;
-    line.peeks = 0;
-    let pass: Pass | undefined;
+    entry.waiting = undefined;
+    entry.running = true;
+    entry.peeks = 0;
+    let result: ReconcileResult | undefined;
     try {
-      pass = await this.#options.run(line.ref, waiting.trigger, waiting.trace);
-      waiting.end.resolve(pass);
+      result = await this.#options.run(entry.ref, waiting.trigger, waiting.trace);
+      waiting.end.resolve(result);
     } catch (error) {
       waiting.end.reject(error);
     }
-    line.running = false;
-    this.#workers.release(line.ref.namespace);
-    if (line.waiting) this.#workers.add(line.ref.namespace, line);
-    else this.#lookAgain(line, pass);
+    entry.running = false;
+    this.#workers.release(entry.ref.namespace);
+    if (entry.waiting) this.#workers.add(entry.ref.namespace, entry);
+    else this.#requeue(entry, result);
     this.#fillPlaces();
     this.#settleIdle();
   }
 
-  #lookAgain(line: Line, pass: Pass | undefined): void {
-    const next = pass && !this.#closing ? nextLook(pass, line.looks, this.#options) : undefined;
-    if (!pass || !next) {
-      this.#lines.delete(refKey(line.ref));
+  #requeue(entry: Entry, result: ReconcileResult | undefined): void {
+    const next = result && !this.#closing ? nextRequeue(result, entry.requeues, this.#options) : undefined;
+    if (!result || !next) {
+      this.#entries.delete(refKey(entry.ref));
       return;
     }
-    line.looks = next;
-    line.callOff = this.#later(next.after, () => void this.#lookOrPeek(line, pass));
+    entry.requeues = next;
+    entry.callOff = this.#later(next.after, () => void this.#reconcileOrPeek(entry, result));
   }
 
   /** Asks the members first, when the last pass can. A whole pass follows on news, and now and then without. */
-  async #lookOrPeek(line: Line, last: Pass): Promise<void> {
-    line.callOff = undefined;
-    line.peeks += 1;
-    const isDue = !last.hasNews || line.peeks >= MOST_PEEKS;
+  async #reconcileOrPeek(entry: Entry, last: ReconcileResult): Promise<void> {
+    entry.callOff = undefined;
+    entry.peeks += 1;
+    const isDue = !last.hasNews || entry.peeks >= MOST_PEEKS;
     const hasNews = isDue || (await last.hasNews(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true));
     // a hint that came meanwhile has its own pass
-    if (line.waiting || line.running || this.#lines.get(refKey(line.ref)) !== line) return;
+    if (entry.waiting || entry.running || this.#entries.get(refKey(entry.ref)) !== entry) return;
     if (!hasNews) {
-      this.#lookAgain(line, last);
+      this.#requeue(entry, last);
       return;
     }
     // nobody awaits this pass, and its failure is in the log
-    this.#want(line, 'look again').catch(() => undefined);
+    this.#want(entry, 'look again').catch(() => undefined);
   }
 
   #settleIdle(): void {

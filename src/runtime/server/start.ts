@@ -5,14 +5,14 @@ import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import { type AppOptions, createApp } from './app.ts';
-import { logged, type Reconcile } from './pass-log.ts';
-import type { Patience } from './patience.ts';
 import { Queue } from './queue.ts';
+import { logged, type Reconcile } from './reconcile-log.ts';
+import type { RequeuePolicy } from './requeue.ts';
 import type { Later } from './timer.ts';
 import type { WorkerLimits } from './workers.ts';
 
 export interface ServerOptions
-  extends Patience,
+  extends RequeuePolicy,
     WorkerLimits,
     Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace'> {
   readonly reconcile: Reconcile;
@@ -23,7 +23,7 @@ export interface ServerOptions
   readonly host?: string;
   /** These three are in milliseconds. */
   readonly replyBudget: number;
-  readonly passDeadline: number;
+  readonly reconcileDeadline: number;
   readonly drainDeadline: number;
   readonly later?: Later;
 }
@@ -31,7 +31,7 @@ export interface ServerOptions
 export interface RunningServer {
   readonly port: number;
   /** As an event about this Mysql would. */
-  hint(ref: MysqlRef, trigger: string): void;
+  enqueue(ref: MysqlRef, trigger: string): void;
   /** Takes no more events and waits for the passes that run or wait, at most for the drain deadline; true when all ended in time. */
   close(): Promise<boolean>;
 }
@@ -45,7 +45,7 @@ const KEEP_ALIVE_MS = 120_000;
 /** Throws Permanent when it cannot listen on the port. */
 export async function startServer(options: ServerOptions): Promise<RunningServer> {
   const { log, port, host } = options;
-  const queue = new Queue({ ...options, run: logged(options.reconcile, log, options.passDeadline) });
+  const queue = new Queue({ ...options, run: logged(options.reconcile, log, options.reconcileDeadline) });
   const server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS });
   const unanswered = new Set<ServerResponse>();
   let closing = false;
@@ -78,8 +78,9 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     return drained;
   };
   // the failure of a pass is in the log
-  const hint = (ref: MysqlRef, trigger: string): void => void queue.hint(ref, trigger).catch(() => undefined);
-  return { port: (server.address() as AddressInfo).port, hint, close };
+  const enqueue = (ref: MysqlRef, trigger: string): void =>
+    void queue.enqueue(ref, trigger).catch(() => undefined);
+  return { port: (server.address() as AddressInfo).port, enqueue, close };
 }
 
 async function inTime(work: Promise<unknown>, deadline: number): Promise<boolean> {

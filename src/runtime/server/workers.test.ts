@@ -2,11 +2,18 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { readArchiveConfig, readConfig } from '../config.ts';
-import type { Pass } from './pass.ts';
 import { Queue } from './queue.ts';
+import type { ReconcileResult } from './result.ts';
 import { Workers } from './workers.ts';
 
-const DONE: Pass = { state: '', message: '', uid: '', writes: 0, again: false, failure: undefined };
+const DONE: ReconcileResult = {
+  state: '',
+  message: '',
+  uid: '',
+  writes: 0,
+  again: false,
+  failure: undefined,
+};
 
 for (const [name, config] of Object.entries({
   archiver: readArchiveConfig({}, undefined),
@@ -30,8 +37,8 @@ for (const [name, config] of Object.entries({
       });
       for (let call = 1; call <= 3; call += 1) {
         for (let index = 0; index < namespaces * each; index += 1)
-          void queue.hint({ namespace: `stalled-${Math.floor(index / each)}`, name: `db-${index}` }, '');
-        void queue.hint({ namespace: 'healthy', name: 'db' }, '');
+          void queue.enqueue({ namespace: `stalled-${Math.floor(index / each)}`, name: `db-${index}` }, '');
+        void queue.enqueue({ namespace: 'healthy', name: 'db' }, '');
         assert.equal(served, call);
         await turn();
       }

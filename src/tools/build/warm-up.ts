@@ -8,7 +8,7 @@ import { request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { EmbeddedCluster } from '../../dev/fakes/cluster.ts';
-import { NUDGE } from '../../runtime/event/concern.ts';
+import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import type { FunctionName } from './bundle.ts';
 import { servePodApi } from './pod-api.ts';
@@ -36,7 +36,7 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
   const ended = once(child, 'exit');
   if (name !== 'resync') {
     await listening(sink, child);
-    for (let pass = 0; pass < 3; pass += 1) {
+    for (let round = 0; round < 3; round += 1) {
       await post(sink);
       cluster.settle();
     }
@@ -72,7 +72,7 @@ async function listening(port: number, child: ChildProcess): Promise<void> {
 
 const post = (port: number): Promise<void> =>
   new Promise((resolve, reject) => {
-    const headers = eventHeaders({ type: NUDGE, source: 'warm-up', subject: 'default/warm' });
+    const headers = eventHeaders({ type: NOTIFICATION, source: 'warm-up', subject: 'default/warm' });
     request({ port, host: '127.0.0.1', method: 'POST', headers }, (response) => {
       response.resume().on('end', resolve);
     })

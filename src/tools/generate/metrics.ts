@@ -45,7 +45,7 @@ export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups 
         all.map(({ name, help, each }) => [
           `\`${metricNamePrefix}_${name}\``,
           labelsOf(each).join(', '),
-          capital(told(help, `the help of ${name}`)),
+          capital(reported(help, `the help of ${name}`)),
         ]),
       ),
     ),
@@ -58,7 +58,7 @@ export const metrics = ({ spec: { resources } }: StateMetrics, { spec: { groups 
         rules.map(({ alert, labels, annotations }) => [
           `[${alert}](../user/monitoring.md#${alert.toLowerCase()})`,
           labels.severity,
-          told(annotations.description, `the description of ${alert}`),
+          reported(annotations.description, `the description of ${alert}`),
         ]),
       ),
     ),
@@ -70,7 +70,7 @@ const labelsOf = (each: StateMetrics['spec']['resources'][number]['metrics'][num
     .flatMap((part) => (typeof part === 'string' ? [] : Object.keys(part.labelsFromPath ?? {})))
     .map((label) => `\`${label}\``);
 
-function told(text: string | undefined, what: string): string {
+function reported(text: string | undefined, what: string): string {
   if (!text)
     throw new Error(`${what} is missing in knative/monitoring: it is the line of the reference page`);
   return text;

@@ -262,10 +262,10 @@ const crdTemplate = (crd: string): string =>
 
 const monitoringTemplate = (monitoring: string): string => {
   // an alert after three runs that failed
-  const patience = put(verbatim(monitoring), [
+  const alerts = put(verbatim(monitoring), [
     ['mysql-operator-resync"}) > 900', 'mysql-operator-resync"}) > {{ mul 180 .Values.resyncMinutes }}'],
   ]);
-  return `{{- if .Values.monitoring }}\n${patience}{{- end }}\n`;
+  return `{{- if .Values.monitoring }}\n${alerts}{{- end }}\n`;
 };
 
 /** Nothing is indented: a person copies the lines, and END has to stand at the beginning of one. */

@@ -1,12 +1,12 @@
 /** The node of two members loses its network. They keep their group, their loss is accepted, and then they are back. Needs a second node. */
 import assert from 'node:assert/strict';
 import { ANNOTATION, agentName, LABEL } from '../../../src/api/names.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl, kubectlLines } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, routesItself, writable } from '../support/members.ts';
 import { NAMESPACE } from '../support/names.ts';
 import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { power } from '../support/tools.ts';
 import { type Workload, workloadOn } from '../support/workload.ts';
 
@@ -19,7 +19,7 @@ const ONCE_ELECTED = `(for _ in {1..45}; do
   mysql --no-defaults --socket=/var/run/mysqld/mysqld.sock --user=mysql -e "$1" && break; sleep 1
 done) </dev/null >/dev/null 2>&1 &`;
 
-story(
+e2eTest(
   'accepted-loss: two members that were given up come back as a majority, and stay out until they are rebuilt',
   async (at) => {
     const [home, victim = ''] = [await firstNode(), (await memberNodes()).at(-1)];
@@ -55,7 +55,7 @@ story(
 
 /** `lostRow` is written by the members that are cut off. */
 async function loseAndRegain(
-  at: Story,
+  at: E2eTest,
   application: Workload,
   victim: string,
   lostRow: number,
@@ -100,7 +100,7 @@ async function loseAndRegain(
   assert.deepEqual([...routed], ['pod/m-0']);
 }
 
-async function rebuild(at: Story, pod: string): Promise<void> {
+async function rebuild(at: E2eTest, pod: string): Promise<void> {
   await at.kubectl('annotate', 'mysql', 'm', `${ANNOTATION.rebuild}=${pod}`);
   await eventually(`${pod} is a member again`, 240, async () => {
     const { metadata, status } = await at.get('mysql', 'm');

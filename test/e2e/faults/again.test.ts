@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { spreadOf } from '../../support/spread.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { assertSameRows, podsOf } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
@@ -19,7 +19,7 @@ const seconds = async (work: () => Promise<unknown>): Promise<number> => {
 };
 
 describe('a cluster that is deleted or hibernates', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'again: all pods end soon, and the same Mysql applied again has the same data',
     async (at) => {
       const whole = realMysql('m');
@@ -41,7 +41,9 @@ describe('a cluster that is deleted or hibernates', { concurrency: 1 }, () => {
           }),
         );
         assert.equal(await application.sql('SELECT COUNT(*) FROM app.rows_'), `${round}\n`);
-        console.log(`round ${round}, ${way}: ${told('pods gone', gone)}, ${told('Healthy again', back)}`);
+        console.log(
+          `round ${round}, ${way}: ${reported('pods gone', gone)}, ${reported('Healthy again', back)}`,
+        );
       }
       await assertSameRows(at, podsOf('m', 3));
     },
@@ -49,12 +51,12 @@ describe('a cluster that is deleted or hibernates', { concurrency: 1 }, () => {
   );
 });
 
-const allGone = (at: Story) =>
+const allGone = (at: E2eTest) =>
   eventually('no pod of a member is left', 180, async () =>
     (await at.list('pod')).every(({ metadata }) => metadata.labels?.app !== 'mysql'),
   );
 
-function told(what: string, times: readonly number[]): string {
+function reported(what: string, times: readonly number[]): string {
   const { median, most } = spreadOf(times);
   return `${what} after ${median.toFixed(1)} s, at most ${most.toFixed(1)} s`;
 }

@@ -1,10 +1,10 @@
 /** An application that has nothing but the Secret of its user. It logs in anew for each query, and must never be refused. */
 import assert from 'node:assert/strict';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { local, podsOf, primaryOf, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 /** Logs in again and again, and lists what each login brought. */
 const LOG_IN = `
@@ -38,7 +38,7 @@ const application = {
   },
 };
 
-story(
+e2eTest(
   'application: a new certificate and a new password cost no login, and after a failover it gets in without TLS, too',
   async (at) => {
     await at.apply(

@@ -6,13 +6,13 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Random, SEED } from '../../support/random.ts';
 import { missing } from '../../support/requires.ts';
 import { spreadOf } from '../../support/spread.ts';
-import { recordOf } from '../support/archive.ts';
+import { archiverStatusOf } from '../support/archive.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { primaryOf, signal } from '../support/members.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 import { type Row, writersOn } from './writers.ts';
 
@@ -22,7 +22,7 @@ const random = new Random(SEED);
 const skip = suite().s3Image ? undefined : missing('--s3-image');
 
 describe('the archive', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'archive: any moment can be brought back, whatever happened to the primary',
     async (at) => {
       const store = await s3In(at);
@@ -46,7 +46,7 @@ describe('the archive', { concurrency: 1 }, () => {
         // microseconds
         const moment = Math.round((begun + random.fraction() * (Date.now() - begun)) * 1_000);
         await eventually('the archive has gone past that moment', 180, async () => {
-          const last = (await recordOf(at, 'busy'))?.last ?? '';
+          const last = (await archiverStatusOf(at, 'busy'))?.last ?? '';
           return Date.parse(last) * 1_000 > moment + 1_000_000;
         });
         const name = `back-${round}`;
@@ -81,7 +81,7 @@ describe('the archive', { concurrency: 1 }, () => {
     { minutes: 10 + 4 * ROUNDS, skip },
   );
 
-  story(
+  e2eTest(
     'new-backup: an upgrade and a large log are each followed by a backup, and the same manifest restores',
     async (at) => {
       const backup = { store: await s3In(at), onLogGrowth: { minInterval: '1m' } };
@@ -127,7 +127,7 @@ describe('the archive', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'dropped: a table that was dropped is back as it was just before',
     async (at) => {
       const store = await s3In(at);
@@ -146,7 +146,7 @@ describe('the archive', { concurrency: 1 }, () => {
         await application.sql(`SELECT GTID_SUBTRACT(@@global.gtid_executed, '${oneLine(before)}')`)
       ).trim();
       await eventually('the archive has it', 180, async () => {
-        const gtids = (await recordOf(at, 'shop'))?.gtids ?? '';
+        const gtids = (await archiverStatusOf(at, 'shop'))?.gtids ?? '';
         return (await application.sql(`SELECT GTID_SUBSET('${beforeGtid}', '${gtids}')`)).trim() === '1';
       });
       await at.apply(realMysql('again', { size: 1, restore: { store, name: 'shop', beforeGtid } }));
@@ -166,12 +166,12 @@ const timeOf = (microseconds: number): string =>
   `${new Date(Math.floor(microseconds / 1_000_000) * 1_000).toISOString().slice(0, 19)}.${`${microseconds % 1_000_000}`.padStart(6, '0')}Z`;
 
 /** How many seconds the newest commit in the bucket is old, seen every two seconds. */
-function lagOf(at: Story, name: string) {
+function lagOf(at: E2eTest, name: string) {
   const seen: number[] = [];
   let isOver = false;
   const following = (async () => {
     while (!isOver) {
-      const last = Date.parse((await recordOf(at, name))?.last ?? '');
+      const last = Date.parse((await archiverStatusOf(at, name))?.last ?? '');
       if (last) seen.push((Date.now() - last) / 1_000);
       await pause(2_000);
     }
@@ -186,7 +186,7 @@ function lagOf(at: Story, name: string) {
 }
 
 /** The rows of a new Mysql that is restored and deleted again. */
-async function rowsAt(at: Story, name: string, restore: object): Promise<ReadonlySet<number>> {
+async function rowsAt(at: E2eTest, name: string, restore: object): Promise<ReadonlySet<number>> {
   await at.apply(realMysql(name, { size: 1, storage: { size: '1Gi', whenDeleted: 'Delete' }, restore }));
   await at.until(name, 'Healthy', 300);
   const restored = await workloadOn(at, name);

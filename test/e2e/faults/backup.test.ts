@@ -3,20 +3,20 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { missing } from '../../support/requires.ts';
+import { type E2eTest, e2eTest, freshNamespace } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { assertSameRows, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { atZero } from '../support/operator.ts';
 import { credentials, s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { freshNamespace, type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const skip = suite().s3Image ? undefined : missing('--s3-image');
 const CHECKSUMS = 'CHECKSUM TABLE app.rows_, app.texts';
 
 describe('backups', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'backup: to a bucket, tried there, and restored after the namespace of the cluster was deleted',
     async (at) => {
       const store = await s3In(at);
@@ -60,13 +60,13 @@ describe('backups', { concurrency: 1 }, () => {
 });
 
 /** As a person does it, from the CronJob. */
-async function run(at: Story, name: string, kind: 'backup' | 'verify'): Promise<void> {
+async function run(at: E2eTest, name: string, kind: 'backup' | 'verify'): Promise<void> {
   const job = `${name}-${kind}-now`;
   await at.kubectl('create', 'job', job, `--from=cronjob/${name}-${kind}`);
   await at.kubectl('wait', `job/${job}`, '--for=condition=Complete', '--timeout=240s');
 }
 
-const protectedOne = (at: Story, name: string, reason: string) =>
+const protectedOne = (at: E2eTest, name: string, reason: string) =>
   eventually(`${name} says ${reason}`, 60, async () => {
     const mysql = await at.get('mysql', name);
     const { conditions } = mysql.status;

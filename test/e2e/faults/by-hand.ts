@@ -3,9 +3,9 @@
  * The operator cannot be faster than this, so its time is measured against it.
  */
 import { myCnf } from '../../../src/mysql/config.ts';
+import type { E2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
-import type { Story } from '../support/story.ts';
 
 const GROUP_NAME = '0b1e6e1c-3c52-4f0c-8c53-6a5a3d1f7e10';
 const PASSWORD = 'by-hand';
@@ -40,7 +40,7 @@ SET GLOBAL super_read_only = ON; SET SESSION sql_log_bin = 1;
 CHANGE REPLICATION SOURCE TO SOURCE_USER = 'hand', SOURCE_PASSWORD = '${PASSWORD}' FOR CHANNEL 'group_replication_recovery';`;
 
 /** Resolves when all three are ONLINE. */
-export async function createByHand(at: Story): Promise<void> {
+export async function createByHand(at: E2eTest): Promise<void> {
   await at.apply(
     {
       apiVersion: 'v1',
@@ -85,7 +85,7 @@ export async function createByHand(at: Story): Promise<void> {
 }
 
 /** Removes the group together with its volumes. */
-export async function removeByHand(at: Story): Promise<void> {
+export async function removeByHand(at: E2eTest): Promise<void> {
   await at.kubectl('delete', 'statefulset,service,configmap', 'hand', '--cascade=foreground');
   await at.kubectl('delete', 'pvc', '-l', 'app=hand');
 }

@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { spreadOf } from '../../support/spread.ts';
 import { clientPod } from '../support/client-pod.ts';
+import type { E2eTest } from '../support/e2e.ts';
 import { eventually, kubectlLines } from '../support/kubectl.ts';
 import { local, primaryOf } from '../support/members.ts';
-import type { Story } from '../support/story.ts';
 
 export const APP = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
 const { HIKARI_IMAGE } = process.env;
 export const POOLS = ['knex', 'sequelize', ...(HIKARI_IMAGE ? ['hikari'] : [])];
 
-export async function clientsOf(at: Story, names: readonly string[]) {
+export async function clientsOf(at: E2eTest, names: readonly string[]) {
   const sql = async (statement: string) => local(at, await primaryOf(at, 'm'), statement);
   await eventually('the table is there', 60, () =>
     sql('CREATE TABLE IF NOT EXISTS orders.written (id INT PRIMARY KEY)'),
@@ -40,13 +40,13 @@ export async function clientsOf(at: Story, names: readonly string[]) {
       await write();
       await change();
       await write();
-      const told = names.map((name) => {
+      const reported = names.map((name) => {
         const gap =
           Math.max(...timesOf(name, from).map((time, index, all) => time - (all[index - 1] ?? time))) / 1_000;
         gaps.set(`${what}, ${name}`, [...(gaps.get(`${what}, ${name}`) ?? []), gap]);
         return `${name} ${gap.toFixed(2)} s`;
       });
-      console.log(`${what}: ${told.join(', ')}`);
+      console.log(`${what}: ${reported.join(', ')}`);
     },
     /** Prints the times without writes, and throws when an acknowledged row is missing. */
     async conclude() {
@@ -69,7 +69,7 @@ export async function clientsOf(at: Story, names: readonly string[]) {
 }
 
 /** Makes their pod, and returns the kubectl commands that print their rows. */
-async function start(at: Story, names: readonly string[]): Promise<string[][]> {
+async function start(at: E2eTest, names: readonly string[]): Promise<string[][]> {
   const hasHikari = names.includes('hikari');
   const run = await clientPod(at, join(import.meta.dirname, 'pools.ts'), {
     secret: 'm-app',

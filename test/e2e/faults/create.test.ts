@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { spreadOf } from '../../support/spread.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { restarts } from '../support/members.ts';
 import { atZero } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { createByHand, removeByHand } from './by-hand.ts';
 
 const ROUNDS = Math.min(5, Number(process.env.ROUNDS ?? 1));
 
 describe('create', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'create-3: a function that was asleep makes three members without a restart, in a time compared with the same made by hand',
     async (at) => {
       const byHand: number[] = [];
@@ -40,12 +40,12 @@ async function secondsOf(work: () => Promise<void>): Promise<number> {
   return (performance.now() - start) / 1_000;
 }
 
-async function createMysql(at: Story): Promise<void> {
+async function createMysql(at: E2eTest): Promise<void> {
   await at.apply(realMysql('m'));
   await at.until('m', 'Healthy', 240);
 }
 
-async function removeMysql(at: Story): Promise<void> {
+async function removeMysql(at: E2eTest): Promise<void> {
   await at.kubectl('delete', 'mysql', 'm', '--cascade=foreground');
   await at.kubectl('delete', 'pvc', '--all');
   await eventually('all pods are gone', 60, async () => (await at.list('pod', 'app=mysql')).length === 0);

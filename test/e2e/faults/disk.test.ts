@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { conditionOf } from '../../../src/api/mysql.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
 import { assertSameRows, inMember, podsOf, primaryOf } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { onNode } from '../support/tools.ts';
 import { workloadOn } from '../support/workload.ts';
 
@@ -13,7 +13,7 @@ const PODS = podsOf('m', 3);
 const SIZE = '600Mi';
 
 describe('disk', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'full-disk: a member whose volume is full does not stop the other two, and comes back when it has space again',
     async (at) => {
       const small = 'm-2';
@@ -45,7 +45,7 @@ describe('disk', { concurrency: 1 }, () => {
     { skip: onNode.missing },
   );
 
-  story(
+  e2eTest(
     'full-primary: a full volume makes Available False with the way out, and writes resume when it has room',
     async (at) => {
       const volume = await smallVolume(at, 'm-0');
@@ -72,7 +72,7 @@ describe('disk', { concurrency: 1 }, () => {
 });
 
 /** Gives one member a volume in memory with a fixed size, so that nothing else on the node runs out of space. */
-async function smallVolume(at: Story, pod: string) {
+async function smallVolume(at: E2eTest, pod: string) {
   const name = `small-${at.namespace}`;
   const path = `/mnt/${name}`;
   const mount = `mkdir -p "$1" && mount -t tmpfs -o size=${SIZE.replace('Mi', 'm')},mode=1777 tmpfs "$1"`;

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { temporaryFolder } from '../../support/folder.ts';
 import { dumpFixture, exits, runPlugin } from '../../support/plugin.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { local, primaryOf, signal } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 /** Far more than the buffers on the way hold. */
 const LARGE = Array.from(
@@ -14,7 +14,7 @@ const LARGE = Array.from(
   (_, id) => `INSERT INTO large VALUES (${id}, '${'é'.repeat(500_000)}');\n`,
 ).join('');
 
-story('dump: imported rows survive a failover, and an import that it interrupts fails', async (at) => {
+e2eTest('dump: imported rows survive a failover, and an import that it interrupts fails', async (at) => {
   using folder = temporaryFolder();
   const plugin = (args: readonly string[], input = '') => runPlugin(['-n', at.namespace, ...args], input);
   const load = (sql: string) => plugin(['import', 'm', '-', '--database=shop'], sql);

@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { spreadOf } from '../../support/spread.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, signal, writable } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { asleep, atZero } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 /** How many primaries are killed in all, and how many at once. Each of those killed at once means a pass for the function that wakes up. */
@@ -17,7 +17,7 @@ const AT_ONCE = Math.min(Number(process.env.AT_ONCE ?? 4), ROUNDS);
 const PODS = podsOf('m', 3);
 
 describe('failover', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'kill-primary: a primary that is killed costs no acknowledged row, and writes go on within seconds',
     async (at) => {
       const names = Array.from({ length: AT_ONCE }, (_, index) => `m${index}`);
@@ -54,7 +54,7 @@ describe('failover', { concurrency: 1 }, () => {
     { minutes: 10 + 3 * Math.ceil(ROUNDS / AT_ONCE) },
   );
 
-  story('pause-primary: a primary that was paused comes back as a secondary', async (at) => {
+  e2eTest('pause-primary: a primary that was paused comes back as a secondary', async (at) => {
     await at.apply(realMysql('m'));
     await at.until('m', 'Healthy', 240);
     const application = await workloadOn(at, 'm');
@@ -73,7 +73,7 @@ describe('failover', { concurrency: 1 }, () => {
   });
 });
 
-async function clusterUnderLoad(at: Story, name: string, spec: { readonly backup?: object }) {
+async function clusterUnderLoad(at: E2eTest, name: string, spec: { readonly backup?: object }) {
   await at.apply(realMysql(name, spec));
   await at.until(name, 'Healthy', 240);
   const application = await workloadOn(at, name);

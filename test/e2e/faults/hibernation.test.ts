@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { conditionOf } from '../../../src/api/mysql.ts';
 import { missing } from '../../support/requires.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { s3In, signalStore } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
-story(
+e2eTest(
   'hung-store: hibernation ends by its own timeout, and Protected waits for the missing row',
   async (at) => {
     const store = await s3In(at, { canHang: true });
@@ -29,7 +29,7 @@ story(
     const { status } = await at.until('shop', 'Hibernated', 420);
     const protection = conditionOf(status, 'Protected');
     assert.deepEqual([protection?.status, protection?.reason], ['False', 'WritesMissing']);
-    const stop = at.passes().find(({ msg }) => msg.startsWith('Stopping 1 members'));
+    const stop = at.reconciles().find(({ msg }) => msg.startsWith('Stopping 1 members'));
     const seconds = (Date.parse(stop?.time ?? '') - Date.parse(status?.shutdown?.since ?? '')) / 1_000;
     // the timeout is 120 s; a resync would come up to 300 s later
     assert.ok(seconds < 160, `${seconds} s`);

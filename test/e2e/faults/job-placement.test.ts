@@ -2,17 +2,17 @@
 import assert from 'node:assert/strict';
 import { conditionOf, type MysqlStatus } from '../../../src/api/mysql.ts';
 import { missing } from '../../support/requires.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectlLines } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { atZero } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 
 const skip = suite().s3Image ? undefined : missing('--s3-image');
 const small = { size: 1, resources: { requests: { cpu: '20m' }, limits: { cpu: '2' } } };
 
-story(
+e2eTest(
   'job-placement: Jobs run under a CPU quota, say why they wait, and a restore shows no outage',
   async (at) => {
     // before the quota, because the store's pod names no CPU
@@ -70,9 +70,9 @@ story(
     }
     console.log(`reasons during the restore: ${[...new Set(reasons)].join(' ')}`);
     const events = (await at.list('events')).filter(({ involvedObject }) => involvedObject.name === 'copy');
-    for (const told of [reasons.join(), events.map(({ reason }) => reason).join()]) {
-      assert.match(told, /Starting/);
-      assert.doesNotMatch(told, /FullOutage/);
+    for (const reported of [reasons.join(), events.map(({ reason }) => reason).join()]) {
+      assert.match(reported, /Starting/);
+      assert.doesNotMatch(reported, /FullOutage/);
     }
     assert.equal((await sql(at, 'copy', 'SELECT id FROM app.t')).trim(), '7');
   },
@@ -88,17 +88,17 @@ function onlyOn(os: string): object {
   };
 }
 
-const statusOf = async (at: Story, name: string): Promise<MysqlStatus | undefined> =>
+const statusOf = async (at: E2eTest, name: string): Promise<MysqlStatus | undefined> =>
   (await at.get('mysql', name)).status;
 
-const sql = (at: Story, name: string, statements: string): Promise<string> =>
+const sql = (at: E2eTest, name: string, statements: string): Promise<string> =>
   at.kubectl(
     ...['exec', `${name}-0`, '-c', 'mysqld', '--'],
     ...['mysql', '--user=mysql', '--socket=/var/run/mysqld/mysqld.sock', '-N', '-e', statements],
   );
 
 /** Admission goes by the status of a quota, not by its spec. */
-async function allowCpu(at: Story, cores: string): Promise<void> {
+async function allowCpu(at: E2eTest, cores: string): Promise<void> {
   const hard = { 'requests.cpu': cores, 'limits.cpu': cores };
   await at.apply({ apiVersion: 'v1', kind: 'ResourceQuota', metadata: { name: 'cpu' }, spec: { hard } });
   await eventually('the quota is in force', 60, async () => {
@@ -107,7 +107,7 @@ async function allowCpu(at: Story, cores: string): Promise<void> {
   });
 }
 
-async function reported(at: Story, name: string, type: 'Ready' | 'Protected', why: RegExp): Promise<void> {
+async function reported(at: E2eTest, name: string, type: 'Ready' | 'Protected', why: RegExp): Promise<void> {
   const began = performance.now();
   const message = await eventually(`${name} says ${why}`, 120, async () => {
     const said = conditionOf(await statusOf(at, name), type)?.message ?? '';

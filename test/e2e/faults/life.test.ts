@@ -3,19 +3,19 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { missing } from '../../support/requires.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { assertSameRows, local, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const PODS = podsOf('m', 3);
 
 describe('life', { concurrency: 1 }, () => {
   for (const size of [1, 2, 5]) {
-    story(`create-${size}: a cluster of this size is made without a restart`, async (at) => {
+    e2eTest(`create-${size}: a cluster of this size is made without a restart`, async (at) => {
       await at.apply(realMysql('m', { size }));
       const mysql = await at.until('m', 'Healthy', 300);
       assert.deepEqual(mysql.status?.nodes, podsOf('m', size));
@@ -23,7 +23,7 @@ describe('life', { concurrency: 1 }, () => {
     });
   }
 
-  story(
+  e2eTest(
     'errant: a member with a transaction outside the group is named and kept out, and the annotation rebuilds it',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -48,7 +48,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'scale-and-switch: a cluster grows from 1 to 3 under load, switches over to m-2, and shrinks to 1 again',
     async (at) => {
       await at.apply(realMysql('m', { size: 1 }));
@@ -70,7 +70,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'clone: a new member clones when the others have purged the binary logs that it needs',
     async (at) => {
       await at.apply(realMysql('m', { size: 1 }));
@@ -91,7 +91,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'image: a new image replaces the members one at a time, the primary last and after a switchover',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -132,7 +132,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'config: a dynamic variable restarts nobody; a static one replaces the members one at a time, the primary last and after a switchover',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -161,7 +161,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story('hibernate: a cluster that goes to size 0 and back has the same data', async (at) => {
+  e2eTest('hibernate: a cluster that goes to size 0 and back has the same data', async (at) => {
     await at.apply(realMysql('m'));
     await at.until('m', 'Healthy', 240);
     const application = await workloadOn(at, 'm');
@@ -174,7 +174,7 @@ describe('life', { concurrency: 1 }, () => {
     assert.equal((await application.sql('SELECT id FROM app.rows_')).trim(), '7');
   });
 
-  story(
+  e2eTest(
     'frozen-hibernation: a cluster with a frozen majority hibernates within the grace period',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -196,7 +196,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'recreate: a Mysql that is deleted and made again over its volumes has the old data and password',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -215,7 +215,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'passwords: a password that is edited in the Secret takes effect, whatever characters it holds',
     async (at) => {
       await at.apply(realMysql('m', { size: 1 }));
@@ -235,7 +235,7 @@ describe('life', { concurrency: 1 }, () => {
           JSON.stringify({ stringData: data }),
         );
         await eventually('the new password works', 180, async () => {
-          const told = await at.kubectl(
+          const reported = await at.kubectl(
             'exec',
             'm-0',
             '-c',
@@ -247,7 +247,7 @@ describe('life', { concurrency: 1 }, () => {
             'bash',
             password,
           );
-          return told.trim() === '1';
+          return reported.trim() === '1';
         });
         await resyncNow();
         await at.until('m', 'Healthy', 60);
@@ -255,7 +255,7 @@ describe('life', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'secret: a deleted Secret is made anew, and meanwhile the cluster counts as locked out, not as an outage',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -269,13 +269,13 @@ describe('life', { concurrency: 1 }, () => {
       await at.until('m', 'Healthy', 240);
       assert.equal(await primaryOf(at, 'm'), primary);
       const warnings = '--field-selector=type=Warning,involvedObject.kind=Mysql';
-      const told = await at.kubectl('get', 'events', warnings, '-o', 'jsonpath={.items[*].reason}');
-      assert.doesNotMatch(told, /FullOutage|QuorumLost/);
+      const reported = await at.kubectl('get', 'events', warnings, '-o', 'jsonpath={.items[*].reason}');
+      assert.doesNotMatch(reported, /FullOutage|QuorumLost/);
       assert.equal(await restarts(at), 0);
     },
   );
 
-  story('restart: a member whose server is killed comes back by itself', async (at) => {
+  e2eTest('restart: a member whose server is killed comes back by itself', async (at) => {
     await at.apply(realMysql('m'));
     await at.until('m', 'Healthy', 240);
     const secondary = PODS.find((pod) => pod !== 'm-0') ?? '';

@@ -1,18 +1,18 @@
 /** A member that runs but that no other pod can reach. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, writable } from '../support/members.ts';
 import { asleep } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { cut, heal } from '../support/tools.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const PODS = podsOf('m', 3);
 
 describe('network', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'cut-primary: a primary that is cut off fences itself while the others go on, and comes back as a secondary',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -42,7 +42,7 @@ describe('network', { concurrency: 1 }, () => {
     { skip: cut.missing ?? heal.missing },
   );
 
-  story(
+  e2eTest(
     'cut-secondary: a secondary that is cut off does not disturb the others',
     async (at) => {
       await at.apply(realMysql('m'));

@@ -1,12 +1,12 @@
 /** The node of the primary is lost while an application writes, and the function cannot help. Needs a second node. */
 import assert from 'node:assert/strict';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
 import { primaryOf, routesItself, switchTo } from '../support/members.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { firstNode, memberNodes, onlyOn } from '../support/nodes.ts';
 import { functionPods, install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { power } from '../support/tools.ts';
 import { APP, clientsOf } from './clients.ts';
 
@@ -18,7 +18,7 @@ const ACTIVATOR = [...SERVING, '-l', 'app=activator'];
 const FAULTS = { power: ['off', 'on'], cable: ['cut', 'heal'] } as const;
 
 /** Returns the node that has m-2 and no other member. */
-async function aMysqlApart(at: Story): Promise<string> {
+async function aMysqlApart(at: E2eTest): Promise<string> {
   const nodes = await memberNodes();
   const victim = nodes.pop() ?? '';
   assert.notEqual(victim, await firstNode(), 'the cluster needs a second node');
@@ -34,10 +34,10 @@ async function aMysqlApart(at: Story): Promise<string> {
   return victim;
 }
 
-const wake = (at: Story) => at.kubectl('annotate', '--overwrite', 'mysql/m', `woken=${Date.now()}`);
+const wake = (at: E2eTest) => at.kubectl('annotate', '--overwrite', 'mysql/m', `woken=${Date.now()}`);
 
 /** Replaces those of these pods that run elsewhere. The other nodes must be cordoned. */
-const moveTo = (at: Story, node: string, pods: readonly string[]) =>
+const moveTo = (at: E2eTest, node: string, pods: readonly string[]) =>
   eventually(`${pods.at(-1)} runs on ${node}`, 240, async () => {
     await kubectl(
       'delete',
@@ -50,7 +50,7 @@ const moveTo = (at: Story, node: string, pods: readonly string[]) =>
     return kubectl('wait', 'pod', ...pods, '--for=condition=Ready', '--timeout=10s');
   });
 
-async function loseNode(at: Story, fault: keyof typeof FAULTS, knative: 'on that node' | 'scaled to 0') {
+async function loseNode(at: E2eTest, fault: keyof typeof FAULTS, knative: 'on that node' | 'scaled to 0') {
   const victim = await aMysqlApart(at);
   using clients = await clientsOf(at, ['plain']);
   const home = await firstNode();
@@ -93,24 +93,24 @@ async function stopKnative(undo: AsyncDisposableStack): Promise<void> {
   assert.deepEqual(await functionPods(), []);
 }
 
-story(
+e2eTest(
   'node-power: writes go on although the function and the activator lose power with the primary',
   (at) => loseNode(at, 'power', 'on that node'),
   TERMS,
 );
-story(
+e2eTest(
   'node-cable: and when the node loses its network',
   (at) => loseNode(at, 'cable', 'on that node'),
   TERMS,
 );
-story(
+e2eTest(
   'no-knative-power: writes go on after a power loss while Knative is scaled to 0',
   (at) => loseNode(at, 'power', 'scaled to 0'),
   TERMS,
 );
-story('no-knative-cable: and after a network loss', (at) => loseNode(at, 'cable', 'scaled to 0'), TERMS);
+e2eTest('no-knative-cable: and after a network loss', (at) => loseNode(at, 'cable', 'scaled to 0'), TERMS);
 
-story(
+e2eTest(
   'node-dead: with the overlay node-loss the function comes back and names the node, and the taint frees the member',
   async (at) => {
     await using undo = new AsyncDisposableStack();

@@ -1,18 +1,18 @@
 /** All members fail at once, or most of them. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { assertSameRows, podsOf, primaryOf, restarts, signal } from '../support/members.ts';
 import { NAMESPACE } from '../support/names.ts';
 import { asleep, functionPods, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const PODS = podsOf('m', 3);
 
 describe('outage', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'kill-all: a cluster whose members and function are all killed comes back with every acknowledged row, also when m-2 was the primary',
     async (at) => {
       await at.apply(realMysql('m', { primary: 2 }));
@@ -32,7 +32,7 @@ describe('outage', { concurrency: 1 }, () => {
     },
   );
 
-  story(
+  e2eTest(
     'two-gone: a cluster that lost two of three members names them and waits, and goes on when the loss is accepted',
     async (at) => {
       await at.apply(realMysql('m'));

@@ -4,22 +4,22 @@ import { execFile } from 'node:child_process';
 import { promisify } from 'node:util';
 import { missing } from '../../support/requires.ts';
 import { ROOT } from '../../support/run-files.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { inMember, local, podsOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { enforceUidRange, FIRST_UID } from '../support/uid-range.ts';
 
-async function connect({ namespace }: Story, name: string, statements: string): Promise<string> {
+async function connect({ namespace }: E2eTest, name: string, statements: string): Promise<string> {
   const args = ['src/plugin/main.ts', 'connect', name, '-n', namespace, '--', '-Ne', statements];
   const running = promisify(execFile)(process.execPath, args, { cwd: ROOT });
   running.child.stdin?.end();
   return (await running).stdout.trim();
 }
 
-story(
+e2eTest(
   'any-uid: members, Jobs and kubectl mysql connect work under ids that the platform assigns, or that the spec names',
   async (at) => {
     const store = await s3In(at);
@@ -55,7 +55,7 @@ story(
   { minutes: 15, skip: suite().s3Image ? undefined : missing('--s3-image') },
 );
 
-story(
+e2eTest(
   'additions: a sidecar, the exporter and an exposed Service work, and a sidecar that fails stops the rolling update',
   async (at) => {
     const { mysqlImage: image, exporterImage } = suite();

@@ -1,20 +1,24 @@
 /** Planned changes of the primary, as applications see them. A pool keeps a connection whose writes are refused. */
 import assert from 'node:assert/strict';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { primaryOf, routesItself, switchTo } from '../support/members.ts';
 import { memberNodes, onlyOn } from '../support/nodes.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { APP, clientsOf, POOLS } from './clients.ts';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
 const OWN_ACCOUNT = { serviceAccountName: 'own' };
 const TERMS = { minutes: 10 + 4 * ROUNDS };
 
-const ready = (at: Story, status: boolean) =>
+const ready = (at: E2eTest, status: boolean) =>
   at.kubectl('wait', 'mysql/m', `--for=condition=Ready=${status}`, '--timeout=290s');
 
-async function rounds(at: Story, what: string, change: (primary: string, round: number) => Promise<unknown>) {
+async function rounds(
+  at: E2eTest,
+  what: string,
+  change: (primary: string, round: number) => Promise<unknown>,
+) {
   await using _ = await onlyOn(await memberNodes());
   await at.apply(
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'own' } },
@@ -35,13 +39,13 @@ async function rounds(at: Story, what: string, change: (primary: string, round: 
   await clients.conclude();
 }
 
-story(
+e2eTest(
   'pool-switchover: default pools write again after a switchover, and lose no row',
   (at) => rounds(at, 'switchover', (old) => switchTo(at, 'm', (Number(old.at(-1)) + 1) % 3)),
   TERMS,
 );
 
-story(
+e2eTest(
   'pool-drain: and after the node of the primary is drained',
   (at) =>
     rounds(at, 'drain', async (old) => {
@@ -54,7 +58,7 @@ story(
   TERMS,
 );
 
-story(
+e2eTest(
   'pool-rollout: and after a rolling update',
   (at) =>
     rounds(at, 'rolling update', async (_, round) => {

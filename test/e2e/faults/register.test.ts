@@ -7,15 +7,15 @@ import { describe } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { build } from 'esbuild';
+import { aChecker, noChecker } from '../../linearizability/checker.ts';
 import { describeFault, type Fault, faultsOf } from '../../linearizability/faults.ts';
 import { contradictions, type Operation, resolved, type Sight } from '../../linearizability/history.ts';
-import { aJudge, noJudge } from '../../linearizability/judge.ts';
 import { Random } from '../../support/random.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { podsOf, primaryOf, signal } from '../support/members.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { cut, heal } from '../support/tools.ts';
 
 const ROUNDS = Math.max(5, Number(process.env.ROUNDS ?? 1));
@@ -25,7 +25,7 @@ const PODS = podsOf('m', 3);
 const NEWS = 8_000;
 
 describe('register', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'register: registers are linearizable while members and the function fail',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -48,15 +48,15 @@ describe('register', { concurrency: 1 }, () => {
       }
       const { operations, sights } = await clients.stop();
       console.log(`rounds ${ROUNDS}  operations ${operations.length}`);
-      const judge = await aJudge();
-      assert.deepEqual(await judge.violated(resolved(operations), join(suite().dumps, 'register')), []);
+      const checker = await aChecker();
+      assert.deepEqual(await checker.violated(resolved(operations), join(suite().dumps, 'register')), []);
       assert.deepEqual(contradictions(sights), []);
     },
-    { minutes: 10 + 3 * ROUNDS, skip: noJudge || undefined },
+    { minutes: 10 + 3 * ROUNDS, skip: noChecker || undefined },
   );
 });
 
-async function strike(at: Story, fault: Fault): Promise<void> {
+async function strike(at: E2eTest, fault: Fault): Promise<void> {
   if (fault.kind === 'switch') {
     const patch = JSON.stringify({ spec: { primary: fault.to } });
     await at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', patch);
@@ -89,7 +89,7 @@ async function strike(at: Story, fault: Fault): Promise<void> {
 }
 
 /** Starts the clients in a pod with the function's image, which has Node and the MySQL driver. */
-async function clientsOn(at: Story, name: string) {
+async function clientsOn(at: E2eTest, name: string) {
   const file = join(suite().dumps, '../clients.cjs');
   await build({
     entryPoints: [fileURLToPath(new URL('../../linearizability/in-pod.ts', import.meta.url))],

@@ -1,15 +1,15 @@
 /** spec.sleep, as applications see it. */
 import assert from 'node:assert/strict';
 import { Random } from '../../support/random.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { local, primaryOf } from '../support/members.ts';
 import { atZero } from '../support/operator.ts';
-import { type Story, story } from '../support/story.ts';
 import { sleepersOn, untilState, WRITE } from './sleepers.ts';
 
-const rowsIn = async (at: Story, name: string) =>
+const rowsIn = async (at: E2eTest, name: string) =>
   Number(await local(at, await primaryOf(at, name), 'SELECT COUNT(*) FROM orders.visits'));
 
-story(
+e2eTest(
   'sleep-wake: an idle Mysql stops its members, and fifty clients wake it once while the function is at zero',
   async (at) => {
     const visit = await sleepersOn(at, { m: 3 }, { afterIdle: '1m' });
@@ -42,7 +42,7 @@ story(
   },
 );
 
-story(
+e2eTest(
   'sleep-race: of 200 connections at random moments around falling asleep and waking, none fails and no row is lost',
   async (at) => {
     const sizes = { one: 1, three: 3 };

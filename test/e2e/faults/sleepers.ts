@@ -3,13 +3,13 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import { clientPod } from '../support/client-pod.ts';
+import type { E2eTest } from '../support/e2e.ts';
 import { kubectlWith } from '../support/kubectl.ts';
 import { realMysql } from '../support/samples.ts';
-import type { Story } from '../support/story.ts';
 import { APP } from './clients.ts';
 import type { Visit, Visited } from './visitors.ts';
 
-export interface Wish {
+export interface Requested {
   readonly sql: string;
   readonly delay?: number;
   readonly reads?: boolean;
@@ -19,16 +19,16 @@ export interface Wish {
 
 /** `sizes`: by name. Returns a way to visit one of them, which throws when a visit fails. */
 export async function sleepersOn(
-  at: Story,
+  at: E2eTest,
   sizes: Readonly<Record<string, number>>,
   sleep: NonNullable<MysqlSpec['sleep']>,
 ) {
   await at.apply(...Object.entries(sizes).map(([name, size]) => realMysql(name, { ...APP, size, sleep })));
   const run = await clientPod(at, join(import.meta.dirname, 'visitors.ts'));
   const secrets = new Map<string, Record<string, string>>();
-  const visit = async (name: string, wishes: readonly Wish[]): Promise<Visited[]> => {
+  const visit = async (name: string, requests: readonly Requested[]): Promise<Visited[]> => {
     const value = (key: string) => Buffer.from(secrets.get(name)?.[key] ?? '', 'base64').toString();
-    const visits = wishes.map(
+    const visits = requests.map(
       ({ sql, delay = 0, reads, verifies }): Visit => ({
         sql,
         delay,
@@ -61,7 +61,7 @@ export async function sleepersOn(
 export const WRITE = 'INSERT INTO visits VALUES ()';
 
 /** It watches, because polling would take CPU from what is measured. */
-export const untilState = (at: Story, name: string, state: string): Promise<string> =>
+export const untilState = (at: E2eTest, name: string, state: string): Promise<string> =>
   at.kubectl(
     'wait',
     `mysql/${name}`,

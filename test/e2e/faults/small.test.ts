@@ -2,16 +2,16 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { LEAST_MEMORY } from '../../../src/controller/desired/memory.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { assertSameRows, inMember, local, podsOf, restarts } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import { workloadOn } from '../support/workload.ts';
 
 const PODS = podsOf('m', 3);
 const withMemory = (memory: string) => realMysql('m', { resources: { limits: { memory } } });
 
 describe('small members', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     `small: three members with ${LEAST_MEMORY} each take writes while one of them is cloned, and none is killed; with less, no pod is made`,
     async (at) => {
       await at.apply(withMemory('512Mi'));
@@ -47,7 +47,7 @@ describe('small members', { concurrency: 1 }, () => {
 });
 
 /** How many of the pod's processes the kernel has killed for their memory. */
-const kills = async (at: Story, pod: string): Promise<string> =>
+const kills = async (at: E2eTest, pod: string): Promise<string> =>
   (
     await inMember(at, pod, '. /etc/mysql-operator/env.sh; . /etc/mysql-operator/memory.sh; memory_kills')
   ).trim();

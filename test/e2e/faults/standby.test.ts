@@ -1,12 +1,12 @@
 /** A standby on a real cluster: the kubelet mounts the source's Secret, passes on the promotion, and the function is woken for both. */
 import assert from 'node:assert/strict';
 import { STANDBY_USER } from '../../mysqld/standby.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { local, primaryOf, restarts } from '../support/members.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
-story(
+e2eTest(
   'standby: it follows a Mysql, loses its primary, and is promoted when the source is fenced',
   async (at) => {
     const patch = (name: string, spec: object) =>

@@ -1,6 +1,7 @@
 /** Clients that write without a pause, and note for each row when it was sent and when it was acknowledged. */
+
+import type { E2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
-import type { Story } from '../support/story.ts';
 
 /** Microseconds since 1970, by the clock of the node that all pods share. */
 export interface Row {
@@ -36,7 +37,7 @@ done >"/tmp/rows-$2"
 disconnect`;
 
 /** `client`: a pod with the credentials (workload.ts). The rows are those of the table app.moments. */
-export async function writersOn(at: Story, client: string, host: string, writers = 3): Promise<Writers> {
+export async function writersOn(at: E2eTest, client: string, host: string, writers = 3): Promise<Writers> {
   const inClient = (script: string, ...args: readonly string[]) =>
     at.kubectl('exec', client, '--', 'bash', '-c', script, 'bash', ...args);
   const rows = async () =>

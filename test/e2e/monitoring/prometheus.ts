@@ -1,8 +1,8 @@
 /** Prometheus and kube-state-metrics in a namespace of the cluster, set up by the manifests that the project gives to its users. */
 import { parse, parseAllDocuments } from 'yaml';
+import type { E2eTest } from '../support/e2e.ts';
 import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
-import type { Story } from '../support/story.ts';
 
 export interface Rule {
   readonly alert: string;
@@ -53,13 +53,13 @@ export interface Prometheus {
 }
 
 /** `patience`: what is left of each waiting time of the alerts; 1 leaves them as they are. */
-export async function startPrometheus(at: Story, patience: number): Promise<Prometheus> {
+export async function startPrometheus(at: E2eTest, timeScale: number): Promise<Prometheus> {
   const { rules, podMonitor, stateMetrics } = await manifests();
   const shorter = rules.map((rule) => ({
     ...rule,
-    for: `${Math.round(seconds(rule.for ?? '0s') * patience)}s`,
+    for: `${Math.round(seconds(rule.for ?? '0s') * timeScale)}s`,
     // the ages that a condition or a resync may have
-    expr: rule.expr.replace(/> (\d{3,})\b/g, (_, age) => `> ${Number(age) * patience}`),
+    expr: rule.expr.replace(/> (\d{3,})\b/g, (_, age) => `> ${Number(age) * timeScale}`),
   }));
   const nodes = JSON.parse(await kubectl('get', 'nodes', '-o', 'json')).items.map(
     ({ metadata }: Manifest) => metadata.name,

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { type E2eTest, freshNamespace } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { asleep, install, ready, resyncNow, staysAsleep } from '../support/operator.ts';
 import { lightMysql, realMysql } from '../support/samples.ts';
-import { freshNamespace, type Story } from '../support/story.ts';
 import { onNode } from '../support/tools.ts';
 import { draw } from './picture.ts';
 import { manifests, type Prometheus, startPrometheus } from './prometheus.ts';
@@ -15,7 +15,7 @@ import { measuredVolumes } from './volumes.ts';
 
 const MINUTES = Number(process.env.ROUNDS ?? 1);
 /** In a short run, all waiting times of the alerts are shorter, too. */
-const PATIENCE = Math.min(1, MINUTES / 10);
+const TIME_SCALE = Math.min(1, MINUTES / 10);
 const MINUTE = 60_000;
 
 const inOperator = (...args: readonly string[]) => kubectl('-n', NAMESPACE, ...args);
@@ -35,13 +35,13 @@ const turnMetrics = (protocol: string) => {
 
 describe('Prometheus', { concurrency: 1 }, () => {
   const from = Date.now() / 1_000;
-  let at: Story;
+  let at: E2eTest;
   let prometheus: Prometheus;
 
   before(async () => {
     await turnMetrics('prometheus');
     at = await freshNamespace();
-    prometheus = await startPrometheus(at, PATIENCE);
+    prometheus = await startPrometheus(at, TIME_SCALE);
   });
   after(async () => {
     await turnMetrics('none');
@@ -134,7 +134,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
 
     await images('rm', lost);
     await at.apply(lightMysql('missed'));
-    await eventually('the alert', (20 * PATIENCE + 5) * 60, async () =>
+    await eventually('the alert', (20 * TIME_SCALE + 5) * 60, async () =>
       (await firing()).includes('MysqlResyncFailing'),
     );
     assert.match(

@@ -11,10 +11,10 @@ import { Forwarder } from '../../../src/dev/fakes/knative/index.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
 import { type Request, sender } from '../../../src/kubernetes/request.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { scaleAdapter } from '../support/operator.ts';
-import { type Story, story } from '../support/story.ts';
 
 type Send = (request: Request) => Promise<unknown>;
 
@@ -84,7 +84,7 @@ const FORMS: Readonly<Record<string, RegExp>> = {
 };
 
 /** One entry for each event of this kind, in order: what was sent, and how often. */
-function told(all: readonly Recorded[], kind: string, namespace: string) {
+function reported(all: readonly Recorded[], kind: string, namespace: string) {
   const events: { key: string; tries: number; sent: unknown }[] = [];
   for (const { rawHeaders, body } of all) {
     const headers = new Map<string, string>();
@@ -148,7 +148,7 @@ async function throughForwarder(): Promise<Recorded[]> {
   return recorded;
 }
 
-async function throughAdapter(at: Story): Promise<Recorded[]> {
+async function throughAdapter(at: E2eTest): Promise<Recorded[]> {
   const metadata = { name: 'recorder', labels: { app: 'recorder' } };
   const subject = { kind: 'ServiceAccount', name: 'recorder', namespace: at.namespace };
   const restricted = {
@@ -247,20 +247,20 @@ async function throughAdapter(at: Story): Promise<Recorded[]> {
   return (await recorded()).filter((one) => !nameIn(one)?.startsWith('probe-'));
 }
 
-story('the forwarder sends what the real adapter sends', async (at) => {
+e2eTest('the forwarder sends what the real adapter sends', async (at) => {
   // if the function heard of these Mysqls, it would write statuses that the embedded cluster lacks
   await scaleAdapter(0);
   const [real, ours] = await Promise.all([throughAdapter(at), throughForwarder()]).finally(() =>
     scaleAdapter(1),
   );
   for (const kind of ['Mysql', 'Pod']) {
-    const expected = told(real, kind, at.namespace);
+    const expected = reported(real, kind, at.namespace);
     assert.ok(expected.length >= 5, JSON.stringify(expected));
-    assert.deepEqual(told(ours, kind, 'default'), expected);
+    assert.deepEqual(reported(ours, kind, 'default'), expected);
   }
   // the function relies on these numbers of tries
   const tries = Object.fromEntries(
-    told(real, 'Mysql', at.namespace).map(({ tries, sent }) => [
+    reported(real, 'Mysql', at.namespace).map(({ tries, sent }) => [
       (sent as { headers: Record<string, string> }).headers['Ce-Name'],
       tries,
     ]),

@@ -4,11 +4,11 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, describe } from 'node:test';
 import { parse } from 'yaml';
+import { e2eTest, freshNamespace } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { suite } from '../support/names.ts';
 import { install, resyncNow } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { freshNamespace, story } from '../support/story.ts';
 
 const OVERLAY = 'knative/overlays/chosen-namespaces';
 /** Without these two, the function has rights in chosen namespaces only. */
@@ -33,7 +33,7 @@ function overlayFor(namespace: string): string {
 describe('an operator with rights in chosen namespaces', { concurrency: 1 }, () => {
   after(() => install(suite().overlay));
 
-  story('serves them, and leaves a Mysql elsewhere waiting without failing itself', async (at) => {
+  e2eTest('serves them, and leaves a Mysql elsewhere waiting without failing itself', async (at) => {
     const elsewhere = await freshNamespace();
     await install(overlayFor(at.namespace));
     await kubectl('delete', 'clusterrolebinding', ...EVERYWHERE);

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, describe } from 'node:test';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { atZero, install, resyncNow, writeOverlay } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 const remove = () =>
   kubectl('delete', 'ksvc', '-n', NAMESPACE, 'mysql-operator', '--ignore-not-found', '--timeout=60s');
@@ -18,7 +18,7 @@ describe('without the function', { concurrency: 1 }, () => {
     await install(suite().overlay);
   });
 
-  story('a Mysql is deleted at once, with all that it owned', async (at) => {
+  e2eTest('a Mysql is deleted at once, with all that it owned', async (at) => {
     await at.apply(lightMysql('orphan'));
     await at.until('orphan', 'WaitingForPods', 60);
     await remove();
@@ -43,7 +43,7 @@ describe('without the function', { concurrency: 1 }, () => {
     await install(suite().overlay);
   });
 
-  story(
+  e2eTest(
     'an operator that is uninstalled leaves its Mysqls alone, and takes them up when it is back',
     async (at) => {
       await at.apply(lightMysql('stays', { size: 2 }));
@@ -60,7 +60,7 @@ describe('without the function', { concurrency: 1 }, () => {
     },
   );
 
-  story('a Mysql that is created while the function cannot start is found once it can', async (at) => {
+  e2eTest('a Mysql that is created while the function cannot start is found once it can', async (at) => {
     await remove();
     await kubectl('apply', '-k', writeOverlay(join(suite().overlay, '../overlay-bad'), 'dev.local/absent:1'));
     await at.apply(lightMysql('missed'));
@@ -78,7 +78,7 @@ describe('without the function', { concurrency: 1 }, () => {
   });
 });
 
-story('two revisions of the function at the same time create each object once', async (at) => {
+e2eTest('two revisions of the function at the same time create each object once', async (at) => {
   const names = Array.from({ length: 10 }, (_, index) => `side-${index}`);
   const revision = () =>
     kubectl(
@@ -120,14 +120,14 @@ story('two revisions of the function at the same time create each object once', 
     '-o',
     'json',
   );
-  const told = JSON.parse(events).items as {
+  const reported = JSON.parse(events).items as {
     reason: string;
     note?: string;
     message?: string;
     involvedObject: { name: string };
   }[];
   for (const name of names) {
-    const same = told
+    const same = reported
       .filter((one) => one.involvedObject.name === name)
       .map((one) => `${one.reason} ${one.message}`);
     assert.equal(new Set(same).size, same.length, same.join('\n'));

@@ -1,11 +1,11 @@
 /** The installation after `kubectl apply -k`, as Knative and Kubernetes see it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { e2eTest } from '../support/e2e.ts';
 import { kubectl } from '../support/kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE, suite } from '../support/names.ts';
 import { ready } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 test('applying the manifests again would change nothing', async () => {
   // exit code 1, and so an error, when there is a difference
@@ -23,7 +23,7 @@ test('the adapter may watch everything that the source names', async () => {
   assert.equal(sufficient.status, 'True');
 });
 
-story(
+e2eTest(
   'the function runs without root on a read-only file system, and only the cluster can reach it',
   async (at) => {
     await at.apply(lightMysql('wakes'));

@@ -1,14 +1,14 @@
 /** A hundred Mysqls at once. */
 import assert from 'node:assert/strict';
 import type { Mysql } from '../../../src/api/mysql.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { atZero } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 const COUNT = 100;
 
-story(
+e2eTest(
   `${COUNT} Mysqls that are applied at once all converge, without needless writes`,
   async (at) => {
     const names = Array.from({ length: COUNT }, (_, index) => `many-${index}`);
@@ -19,7 +19,7 @@ story(
     const applied = seconds();
     await eventually('all have told their state', 300, async () => {
       const all = (await at.list('mysql')) as Mysql[];
-      const told = all.filter(({ status, metadata }) => {
+      const reported = all.filter(({ status, metadata }) => {
         const ready = status?.conditions?.find(({ type }) => type === 'Ready');
         return (
           ready?.reason === 'WaitingForPods' &&
@@ -27,15 +27,15 @@ story(
           status?.observedGeneration === metadata.generation
         );
       });
-      return told.length === COUNT;
+      return reported.length === COUNT;
     });
     const converged = seconds();
     await atZero(300);
-    const passes = at.passes();
-    const writes = passes.reduce((sum, pass) => sum + (pass.writes ?? 0), 0);
+    const reconciles = at.reconciles();
+    const writes = reconciles.reduce((sum, result) => sum + (result.writes ?? 0), 0);
     console.log(
-      `${COUNT} Mysqls: applied in ${applied} s, converged after ${converged} s, ${passes.length} passes, ${writes} writes, ` +
-        `${passes.filter((pass) => pass.failure).length} tried again`,
+      `${COUNT} Mysqls: applied in ${applied} s, converged after ${converged} s, ${reconciles.length} passes, ${writes} writes, ` +
+        `${reconciles.filter((result) => result.failure).length} tried again`,
     );
     assert.equal((await at.list('statefulset')).length, COUNT);
     assert.equal((await at.list('service')).length, 3 * COUNT);

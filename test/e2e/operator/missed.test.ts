@@ -3,21 +3,21 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { spreadOf } from '../../support/spread.ts';
+import { type E2eTest, e2eTest, e2eTestIn } from '../support/e2e.ts';
 import { eventually, kubectlWith } from '../support/kubectl.ts';
 import { TEST_LABEL } from '../support/names.ts';
 import { atZero, scaleAdapter } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { type Story, story, storyIn } from '../support/story.ts';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
 
-async function secondsUntil(at: Story, resource: string, name: string): Promise<number> {
+async function secondsUntil(at: E2eTest, resource: string, name: string): Promise<number> {
   const began = performance.now();
   await eventually(`${resource} ${name} is there`, 60, () => at.get(resource, name));
   return (performance.now() - began) / 1_000;
 }
 
-story('a Mysql that no adapter has seen is reconciled when the next one starts', async (at) => {
+e2eTest('a Mysql that no adapter has seen is reconciled when the next one starts', async (at) => {
   await scaleAdapter(0);
   try {
     await at.apply(lightMysql('unseen'));
@@ -28,7 +28,7 @@ story('a Mysql that no adapter has seen is reconciled when the next one starts',
   await at.until('unseen', 'WaitingForPods', 60);
 });
 
-story(
+e2eTest(
   'a Mysql that comes with its namespace gets its objects',
   async () => {
     const seconds: number[] = [];
@@ -43,7 +43,7 @@ story(
       await kubectlWith(JSON.stringify(namespace), 'apply', '-f', '-');
       // across the seconds in which the adapter is replaced
       await pause((round % 10) * 300);
-      const at = storyIn(name);
+      const at = e2eTestIn(name);
       await at.apply(lightMysql('db', { size: 0 }));
       seconds.push(await secondsUntil(at, 'secret', 'db-credentials'));
     }
@@ -52,7 +52,7 @@ story(
   { minutes: 5 + ROUNDS },
 );
 
-story('a deleted Service comes back', async (at) => {
+e2eTest('a deleted Service comes back', async (at) => {
   await at.apply(lightMysql('db', { size: 0 }));
   await at.until('db', 'Hibernated', 60);
   await atZero();

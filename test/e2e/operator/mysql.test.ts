@@ -1,29 +1,29 @@
 /** Real servers, with the operator installed as users install it. Faults inside MySQL have a suite of their own. */
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { atZero, resyncNow } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 
 /** Through the Service, as an application does, but from a member's pod, because there is a client. */
-const sql = (at: Story, name: string, statement: string, service = name): Promise<string> => {
+const sql = (at: E2eTest, name: string, statement: string, service = name): Promise<string> => {
   const client = `mysql --no-defaults -h ${service} -uroot -p"$(</etc/mysql-credentials/root-password)" -NBe "$1" 2>/dev/null`;
   return at.kubectl('exec', `${name}-0`, '-c', 'mysqld', '--', 'bash', '-c', client, 'bash', statement);
 };
 
-const rolesOf = async (at: Story, name: string) => {
+const rolesOf = async (at: E2eTest, name: string) => {
   const pods = await at.list('pod', `mysql.example.com/cluster=${name}`);
   return Object.fromEntries(
     pods.map(({ metadata }) => [metadata.name, metadata.labels['mysql.example.com/role']]),
   );
 };
 
-const restarts = async (at: Story): Promise<number[]> =>
+const restarts = async (at: E2eTest): Promise<number[]> =>
   (await at.list('pod')).map(({ status }) => status.containerStatuses?.[0]?.restartCount ?? 0);
 
 describe('a cluster of real servers', { concurrency: 1 }, () => {
-  story(
+  e2eTest(
     'keeps what was written when it fails over, scales, sleeps and wakes',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -71,7 +71,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
     { minutes: 20 },
   );
 
-  story(
+  e2eTest(
     'loses only one member to a bad image, and heals when the old image is back',
     async (at) => {
       await at.apply(realMysql('m'));
@@ -99,7 +99,7 @@ describe('a cluster of real servers', { concurrency: 1 }, () => {
     { minutes: 15 },
   );
 
-  story(
+  e2eTest(
     'has its data and its passwords when it is deleted and created again over its volumes',
     async (at) => {
       const wanted = realMysql('kept', { size: 1 });

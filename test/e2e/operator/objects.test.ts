@@ -2,24 +2,24 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { type E2eTest, e2eTest, sourceKnows } from '../support/e2e.ts';
 import { eventually, kubectl, kubectlWith } from '../support/kubectl.ts';
 import { TEST_LABEL } from '../support/names.ts';
 import { resyncNow } from '../support/operator.ts';
 import { lightMysql, realMysql } from '../support/samples.ts';
-import { type Story, sourceKnows, story } from '../support/story.ts';
 
 const OWNED = ['statefulset', 'service', 'configmap', 'secret', 'poddisruptionbudget'] as const;
 const OURS = 'app.kubernetes.io/managed-by=mysql-operator';
 
 /** Names of all objects of ours in the namespace, by kind. */
-async function owned(at: Story): Promise<Record<string, string[]>> {
+async function owned(at: E2eTest): Promise<Record<string, string[]>> {
   const lists = await Promise.all(OWNED.map((kind) => at.list(kind, OURS)));
   return Object.fromEntries(
     OWNED.map((kind, i) => [kind, (lists[i] ?? []).map((one) => one.metadata.name).sort()]),
   );
 }
 
-story(
+e2eTest(
   'the unchanged seed sample gets its objects, their owner references, a status and Events',
   async (at) => {
     const seed = parse(
@@ -68,7 +68,7 @@ story(
   },
 );
 
-story('kubectl scale changes the StatefulSet, and the status says how many pods there are', async (at) => {
+e2eTest('kubectl scale changes the StatefulSet, and the status says how many pods there are', async (at) => {
   await at.apply(lightMysql('scaled', { size: 3 }));
   await at.until('scaled', 'WaitingForPods', 60);
   await at.kubectl('scale', 'mysql', 'scaled', '--replicas=2');
@@ -86,7 +86,7 @@ story('kubectl scale changes the StatefulSet, and the status says how many pods 
   });
 });
 
-story('an owned object that somebody deletes or edits is restored', async (at) => {
+e2eTest('an owned object that somebody deletes or edits is restored', async (at) => {
   await at.apply(lightMysql('repaired'));
   await at.until('repaired', 'WaitingForPods', 60);
   const before = await owned(at);
@@ -108,7 +108,7 @@ story('an owned object that somebody deletes or edits is restored', async (at) =
   });
 });
 
-story('an object of somebody else that has our name is reported and not touched', async (at) => {
+e2eTest('an object of somebody else that has our name is reported and not touched', async (at) => {
   const service = {
     apiVersion: 'v1',
     kind: 'Service',
@@ -123,7 +123,7 @@ story('an object of somebody else that has our name is reported and not touched'
   assert.deepEqual((await at.get('service', 'taken')).spec, before.spec);
 });
 
-story('a quota on pods is named, and the cluster heals when it is lifted', async (at) => {
+e2eTest('a quota on pods is named, and the cluster heals when it is lifted', async (at) => {
   const quota = (pods: string) => ({
     apiVersion: 'v1',
     kind: 'ResourceQuota',
@@ -148,42 +148,45 @@ story('a quota on pods is named, and the cluster heals when it is lifted', async
   await at.until('many', 'WaitingForPods', 60, /many-0, many-1 and many-2/);
 });
 
-story('a quota on Services is reported in the words of the API server, and lifting it heals', async (at) => {
-  const quota = {
-    apiVersion: 'v1',
-    kind: 'ResourceQuota',
-    metadata: { name: 'few' },
-    spec: { hard: { services: '1' } },
-  };
-  await at.apply(quota);
-  await eventually(
-    'the quota is in force',
-    30,
-    async () => (await at.get('resourcequota', 'few')).status?.hard,
-  );
-  await at.apply(lightMysql('refused'));
-  await eventually('the refusal is on the resource', 60, async () => {
-    const mysql = await at.get('mysql', 'refused');
-    const degraded = mysql.status?.conditions?.find(({ type }: { type: string }) => type === 'Degraded');
-    return degraded?.reason === 'Refused' && /exceeded quota: few/.test(degraded.message);
-  });
-  await at.kubectl('delete', 'resourcequota', 'few');
-  await resyncNow();
-  await eventually('three Services', 60, async () => (await at.list('service', OURS)).length === 3);
-});
+e2eTest(
+  'a quota on Services is reported in the words of the API server, and lifting it heals',
+  async (at) => {
+    const quota = {
+      apiVersion: 'v1',
+      kind: 'ResourceQuota',
+      metadata: { name: 'few' },
+      spec: { hard: { services: '1' } },
+    };
+    await at.apply(quota);
+    await eventually(
+      'the quota is in force',
+      30,
+      async () => (await at.get('resourcequota', 'few')).status?.hard,
+    );
+    await at.apply(lightMysql('refused'));
+    await eventually('the refusal is on the resource', 60, async () => {
+      const mysql = await at.get('mysql', 'refused');
+      const degraded = mysql.status?.conditions?.find(({ type }: { type: string }) => type === 'Degraded');
+      return degraded?.reason === 'Refused' && /exceeded quota: few/.test(degraded.message);
+    });
+    await at.kubectl('delete', 'resourcequota', 'few');
+    await resyncNow();
+    await eventually('three Services', 60, async () => (await at.list('service', OURS)).length === 3);
+  },
+);
 
-story('an image that cannot be pulled is named', async (at) => {
+e2eTest('an image that cannot be pulled is named', async (at) => {
   await at.apply(realMysql('pull', { size: 1, image: 'dev.local/absent:1' }));
   await at.until('pull', 'WaitingForPods', 120, /pull-0.*(ErrImagePull|ImagePullBackOff|ErrImageNeverPull)/);
 });
 
-story('a namespace is deleted with all of its Mysqls', async (at) => {
+e2eTest('a namespace is deleted with all of its Mysqls', async (at) => {
   await at.apply(lightMysql('gone'), realMysql('gone-too', { size: 1 }));
   await at.until('gone', 'WaitingForPods', 60);
   await at.kubectl('delete', 'namespace', at.namespace, '--timeout=120s');
 });
 
-story('two Mysqls of the same name in two namespaces are two clusters', async (at) => {
+e2eTest('two Mysqls of the same name in two namespaces are two clusters', async (at) => {
   const other = `${at.namespace}-2`;
   await kubectl('create', 'namespace', other);
   // it is deleted with the others after all stories

@@ -1,15 +1,15 @@
 /** The function sleeps until something happens: what wakes it, what does not, and what a resync finds. */
 import assert from 'node:assert/strict';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { asleep, atZero, functionPods, resyncNow, scaleAdapter, staysAsleep } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 
 /** Seconds: several times the window, and longer than any pause between looks. */
 const QUIET = 90;
 
-story(
+e2eTest(
   'an event wakes the function from zero; it goes back to zero and stays there beside its clusters',
   async (at) => {
     await atZero();
@@ -17,29 +17,29 @@ story(
     await at.until('a', 'WaitingForPods', 60);
     await at.until('b', 'WaitingForPods', 60);
     // the log is collected a moment later
-    const first = await eventually('the first pass is in the log', 60, async () => at.passes()[0]);
+    const first = await eventually('the first pass is in the log', 60, async () => at.reconciles()[0]);
     assert.match(first.trigger, /^dev\.knative\.apiserver\.ref\.add/);
     await asleep();
-    const settled = await at.get('mysql', 'a');
-    const passes = at.passes().length;
+    const converged = await at.get('mysql', 'a');
+    const reconciles = at.reconciles().length;
     await staysAsleep(QUIET);
-    assert.equal((await at.get('mysql', 'a')).metadata.resourceVersion, settled.metadata.resourceVersion);
-    assert.equal(at.passes().length, passes);
+    assert.equal((await at.get('mysql', 'a')).metadata.resourceVersion, converged.metadata.resourceVersion);
+    assert.equal(at.reconciles().length, reconciles);
   },
 );
 
-story('events about a converged cluster cause no write', async (at) => {
+e2eTest('events about a converged cluster cause no write', async (at) => {
   await at.apply(lightMysql('same'));
   await at.until('same', 'WaitingForPods', 60);
-  await eventually('a pass that found nothing to do', 60, async () => at.passes().at(-1)?.writes === 0);
+  await eventually('a pass that found nothing to do', 60, async () => at.reconciles().at(-1)?.writes === 0);
   const before = await at.get('mysql', 'same');
-  const passes = at.passes().length;
+  const reconciles = at.reconciles().length;
   for (let round = 0; round < 5; round += 1) {
     await at.kubectl('annotate', 'pod', 'same-0', `round=${round}`, '--overwrite');
   }
-  await eventually('they were looked at', 60, async () => at.passes().length > passes);
+  await eventually('they were looked at', 60, async () => at.reconciles().length > reconciles);
   await atZero();
-  const after = at.passes().slice(passes);
+  const after = at.reconciles().slice(reconciles);
   assert.deepEqual(
     after.map(({ writes }) => writes),
     after.map(() => 0),
@@ -47,7 +47,7 @@ story('events about a converged cluster cause no write', async (at) => {
   assert.equal((await at.get('mysql', 'same')).metadata.resourceVersion, before.metadata.resourceVersion);
 });
 
-story('without the event source the function sees nothing, and one resync makes up for it', async (at) => {
+e2eTest('without the event source the function sees nothing, and one resync makes up for it', async (at) => {
   await at.apply(lightMysql('changed', { size: 2 }), lightMysql('deleted'));
   await at.until('changed', 'WaitingForPods', 60);
   await at.until('deleted', 'WaitingForPods', 60);
@@ -55,7 +55,7 @@ story('without the event source the function sees nothing, and one resync makes 
   try {
     // the adapter reports the end of its own pod
     await asleep();
-    const passes = at.passes().length;
+    const reconciles = at.reconciles().length;
     await at.apply(lightMysql('made'));
     await at.kubectl('scale', 'mysql', 'changed', '--replicas=1');
     await at.kubectl('delete', 'mysql', 'deleted');
@@ -73,8 +73,8 @@ story('without the event source the function sees nothing, and one resync makes 
     await atZero();
     const triggers = new Set(
       at
-        .passes()
-        .slice(passes)
+        .reconciles()
+        .slice(reconciles)
         .map(({ trigger }) => trigger),
     );
     assert.deepEqual(
@@ -87,7 +87,7 @@ story('without the event source the function sees nothing, and one resync makes 
   }
 });
 
-story('the CronJob runs by itself and has a look taken at a Mysql that waits', async (at) => {
+e2eTest('the CronJob runs by itself and has a look taken at a Mysql that waits', async (at) => {
   await at.apply(lightMysql('waits'));
   await at.until('waits', 'WaitingForPods', 60);
   const cronJob = (spec: object) =>
@@ -104,18 +104,18 @@ story('the CronJob runs by itself and has a look taken at a Mysql that waits', a
   await cronJob({ suspend: false, schedule: '* * * * *' });
   try {
     await eventually('a pass that the resync asked for', 150, async () =>
-      at.passes().some(({ trigger }) => trigger === 'com.example.mysql.resync'),
+      at.reconciles().some(({ trigger }) => trigger === 'com.example.mysql.resync'),
     );
   } finally {
     await cronJob({ suspend: true, schedule: '*/5 * * * *' });
   }
 });
 
-story('an event that a stranger posts is a hint like any other', async (at) => {
+e2eTest('an event that a stranger posts is a hint like any other', async (at) => {
   await at.apply(lightMysql('hinted'));
   await at.until('hinted', 'WaitingForPods', 60);
   await atZero();
-  const passes = at.passes().length;
+  const reconciles = at.reconciles().length;
   const headers = {
     'ce-specversion': '1.0',
     'ce-id': '1',
@@ -137,7 +137,7 @@ story('an event that a stranger posts is a hint like any other', async (at) => {
     script,
   );
   await at.kubectl('wait', '--for=jsonpath={.status.phase}=Succeeded', '--timeout=60s', 'pod/poster');
-  await eventually('it was looked at', 30, async () => at.passes().length > passes);
-  assert.equal(at.passes()[passes]?.trigger, 'com.example.mysql.nudge');
+  await eventually('it was looked at', 30, async () => at.reconciles().length > reconciles);
+  assert.equal(at.reconciles()[reconciles]?.trigger, 'com.example.mysql.nudge');
   assert.ok((await functionPods()).length > 0);
 });

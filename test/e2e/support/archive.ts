@@ -1,9 +1,9 @@
 /** How far the binary log of a Mysql is archived. */
 import { ANNOTATION } from '../../../src/api/names.ts';
-import { parseRecord } from '../../../src/backup/status/record.ts';
-import type { Story } from './story.ts';
+import { parseArchiverStatus } from '../../../src/backup/status/archiver-status.ts';
+import type { E2eTest } from './e2e.ts';
 
-export async function recordOf(at: Story, name: string) {
+export async function archiverStatusOf(at: E2eTest, name: string) {
   const cronJob = await at.get('cronjob', `${name}-backup`);
-  return parseRecord(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
+  return parseArchiverStatus(cronJob?.metadata.annotations?.[ANNOTATION.archived]);
 }

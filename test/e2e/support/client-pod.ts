@@ -1,13 +1,13 @@
 /** The pod `clients`, with a program of the tests in it. That runs in the function's image, which has Node. */
 import { build } from 'esbuild';
+import type { E2eTest } from './e2e.ts';
 import { kubectlWith } from './kubectl.ts';
 import { suite } from './names.ts';
 import { firstNode } from './nodes.ts';
-import type { Story } from './story.ts';
 
 /** Returns the arguments of kubectl that run the program. `secret` becomes the environment. */
 export async function clientPod(
-  at: Story,
+  at: E2eTest,
   program: string,
   { secret = '', others = [] as object[] } = {},
 ): Promise<string[]> {

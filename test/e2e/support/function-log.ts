@@ -8,7 +8,7 @@ import { kubectl, kubectlLines } from './kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE } from './names.ts';
 
 /** One pass, as the function logs it. */
-export interface PassLine {
+export interface ReconcileLine {
   readonly time: string;
   /** `namespace/name`. */
   readonly cluster: string;
@@ -74,8 +74,8 @@ export function collectLog(file: string): { readonly stop: () => Promise<void> }
 }
 
 /** Lines about Mysqls of this namespace so far, oldest first. */
-export const passesIn = (file: string, namespace: string): PassLine[] =>
+export const reconcilesIn = (file: string, namespace: string): ReconcileLine[] =>
   (existsSync(file) ? readFileSync(file, 'utf8') : '')
     .split('\n')
     .filter((line) => line.includes(`"cluster":"${namespace}/`))
-    .map((line) => JSON.parse(line) as PassLine);
+    .map((line) => JSON.parse(line) as ReconcileLine);

@@ -1,18 +1,18 @@
 /** How stories reach the members, with kubectl alone: signals, local statements, and questions about their roles. */
 import assert from 'node:assert/strict';
+import type { E2eTest } from './e2e.ts';
 import { eventually } from './kubectl.ts';
-import type { Story } from './story.ts';
 
 /** Runs a bash script in the member's container. */
-export const inMember = (at: Story, pod: string, script: string, ...args: readonly string[]) =>
+export const inMember = (at: E2eTest, pod: string, script: string, ...args: readonly string[]) =>
   at.kubectl('exec', pod, '-c', 'mysqld', '--', 'bash', '-c', script, 'bash', ...args);
 
 /** Sends a signal to mysqld itself, for a crash or a stall. The pod's PID 1 keeps running. */
-export const signal = (at: Story, pod: string, name: 'KILL' | 'STOP' | 'CONT'): Promise<string> =>
+export const signal = (at: E2eTest, pod: string, name: 'KILL' | 'STOP' | 'CONT'): Promise<string> =>
   inMember(at, pod, 'kill -"$1" "$(</var/run/mysqld/mysqld.pid)"', name);
 
 /** Runs a statement on the server of this pod, with the local account. */
-export const local = (at: Story, pod: string, statement: string): Promise<string> =>
+export const local = (at: E2eTest, pod: string, statement: string): Promise<string> =>
   inMember(
     at,
     pod,
@@ -20,7 +20,7 @@ export const local = (at: Story, pod: string, statement: string): Promise<string
     statement,
   );
 
-export const primaryOf = async (at: Story, name: string): Promise<string> => {
+export const primaryOf = async (at: E2eTest, name: string): Promise<string> => {
   const { status } = await at.get('mysql', name);
   assert.ok(status.primary, `${name} has no primary`);
   return status.primary;
@@ -30,7 +30,7 @@ export const podsOf = (name: string, count: number): string[] =>
   Array.from({ length: count }, (_, ordinal) => `${name}-${ordinal}`);
 
 /** The members whose own server says that it takes writes. A member that does not answer counts as read-only. */
-export async function writable(at: Story, pods: readonly string[]): Promise<string[]> {
+export async function writable(at: E2eTest, pods: readonly string[]): Promise<string[]> {
   const answers = await Promise.all(
     pods.map((pod) =>
       local(at, pod, 'SELECT @@super_read_only').then(
@@ -43,13 +43,13 @@ export async function writable(at: Story, pods: readonly string[]): Promise<stri
 }
 
 /** The number of container restarts. It is 0 after a create, and stays 0 when run.sh starts mysqld again in place. */
-export const restarts = async (at: Story): Promise<number> => {
+export const restarts = async (at: E2eTest): Promise<number> => {
   const pods = await at.list('pod', 'app=mysql');
   return pods.reduce((sum, { status }) => sum + (status.containerStatuses?.[0]?.restartCount ?? 0), 0);
 };
 
 /** Throws unless all members soon hold the same rows. */
-export async function assertSameRows(at: Story, pods: readonly string[]): Promise<void> {
+export async function assertSameRows(at: E2eTest, pods: readonly string[]): Promise<void> {
   await eventually('all members hold the same rows', 60, async () => {
     const sums = await Promise.all(
       pods.map((pod) => local(at, pod, 'SELECT COUNT(*), SUM(id) FROM app.rows_')),
@@ -59,11 +59,11 @@ export async function assertSameRows(at: Story, pods: readonly string[]): Promis
 }
 
 /** Until the members have confirmed that a failover needs no function. */
-export const routesItself = (at: Story, name: string) =>
+export const routesItself = (at: E2eTest, name: string) =>
   at.kubectl('wait', `mysql/${name}`, '--for=jsonpath={.status.routing.mode}=Member', '--timeout=180s');
 
 /** A switchover that leaves no preference behind. It watches, because polling would take CPU from what is measured. */
-export async function switchTo(at: Story, name: string, ordinal: number): Promise<void> {
+export async function switchTo(at: E2eTest, name: string, ordinal: number): Promise<void> {
   const prefer = (primary: number | null) =>
     at.kubectl('patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec: { primary } }));
   await Promise.all([

@@ -1,6 +1,7 @@
 /** A real S3 server in a story's namespace: versitygw over a folder of its pod, where a bucket is a folder. */
+
+import type { E2eTest } from './e2e.ts';
 import { suite } from './names.ts';
-import type { Story } from './story.ts';
 
 const KEY = { AWS_ACCESS_KEY_ID: 'backup', AWS_SECRET_ACCESS_KEY: 'a-secret-of-the-test' };
 const BUCKET = 'backups';
@@ -9,14 +10,14 @@ const BUCKET = 'backups';
 export const credentials = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData: KEY };
 
 /** Stops or continues the server of a store that `canHang`. Its connections stay open. */
-export const signalStore = (at: Story, name: 'STOP' | 'CONT'): Promise<string> =>
+export const signalStore = (at: E2eTest, name: 'STOP' | 'CONT'): Promise<string> =>
   at.kubectl(
     ...['exec', 's3', '-c', 'shell', '--', 'bash', '-c'],
     `for p in /proc/[0-9]*; do [ "$(<$p/comm)" != versitygw ] || exec bash -c "kill -${name} \${p##*/}"; done; exit 1`,
   );
 
 /** Starts the server and returns the `store` for specs. */
-export async function s3In(at: Story, { canHang = false } = {}): Promise<object> {
+export async function s3In(at: E2eTest, { canHang = false } = {}): Promise<object> {
   const shell = {
     name: 'shell',
     image: suite().mysqlImage,

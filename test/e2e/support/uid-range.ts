@@ -1,8 +1,8 @@
 /** What OpenShift's restricted-v2 does to the operator's pods in a story's namespace: ids that are absent are assigned, and others must be in a range. */
 import { issue } from '../../../src/controller/issuer.ts';
+import type { E2eTest } from './e2e.ts';
 import { eventually, kubectl } from './kubectl.ts';
 import { suite } from './names.ts';
-import type { Story } from './story.ts';
 
 export const FIRST_UID = 1_000_650_000;
 
@@ -16,7 +16,7 @@ https.createServer({ key: process.env.KEY, cert: process.env.CERT }, async (requ
   response.end(JSON.stringify({ apiVersion, kind, response: { uid, allowed: true, patchType: 'JSONPatch', patch: btoa(JSON.stringify(patch)) } }));
 }).listen(8443)`;
 
-export async function enforceUidRange(at: Story): Promise<AsyncDisposable> {
+export async function enforceUidRange(at: E2eTest): Promise<AsyncDisposable> {
   const { namespace } = at;
   const pair = await issue({
     name: 'ids',

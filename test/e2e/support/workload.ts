@@ -3,9 +3,9 @@
  * row that is on the list but not in the table afterwards was lost.
  */
 
+import type { E2eTest } from './e2e.ts';
 import { eventually } from './kubectl.ts';
 import { suite } from './names.ts';
-import type { Story } from './story.ts';
 
 export interface Workload {
   /** Begins to append rows. Resolves when the first one is acknowledged. */
@@ -48,7 +48,7 @@ done
 disconnect`;
 
 /** Makes the application for the Mysql `name` of a story. The Mysql and its Secret must exist. */
-export async function workloadOn(at: Story, name: string): Promise<Workload> {
+export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
   const client = `client-${name}`;
   await at.apply(clientPod(client, name));
   await at.kubectl('wait', '--for=condition=Ready', `pod/${client}`, '--timeout=60s');

@@ -1,14 +1,14 @@
 /** The two promises of CHANGELOG.md, against the released build itself. */
 import assert from 'node:assert/strict';
 import { missing } from '../../support/requires.ts';
-import { recordOf } from '../support/archive.ts';
+import { archiverStatusOf } from '../support/archive.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { inMember, podsOf, primaryOf, signal } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
-import { type Story, story } from '../support/story.ts';
 import {
   allSettled,
   hasMemberRouting,
@@ -23,7 +23,7 @@ const AS_APPLICATION = `printf %s "$3" >/tmp/ca.crt
 MYSQL_PWD=$2 timeout 10 mysql --no-defaults --default-character-set=utf8mb4 -h "$1" -u app --ssl-mode=VERIFY_IDENTITY --ssl-ca=/tmp/ca.crt -NBe "$4" orders`;
 
 /** A client with what the user's Secret says now. It verifies the server. */
-async function applicationOf(at: Story, name: string) {
+async function applicationOf(at: E2eTest, name: string) {
   const { data } = await at.get('secret', `${name}-app`);
   const login = [data.host, data.password, data['ca.crt']].map((value) => atob(value));
   const sql = async (text: string) =>
@@ -32,7 +32,7 @@ async function applicationOf(at: Story, name: string) {
   return sql;
 }
 
-story(
+e2eTest(
   'this build takes over from the released one without a restart, and restores from its bucket to a point in time',
   async (at) => {
     await installReleased();
@@ -45,7 +45,7 @@ story(
     const archived = async () => {
       const executed = await sql("SELECT REPLACE(@@global.gtid_executed, '\\n', '')");
       await eventually('the archive has everything', 180, async () => {
-        const { gtids } = (await recordOf(at, 'shop')) ?? {};
+        const { gtids } = (await archiverStatusOf(at, 'shop')) ?? {};
         return (await sql(`SELECT GTID_SUBSET('${executed}', '${gtids}')`)) === '1';
       });
     };

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { STANDBY_USER } from '../../mysqld/standby.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { local } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { allSettled, installReleased, members } from './takeover.ts';
 
-story(
+e2eTest(
   'a standalone Mysql keeps serving, a follower keeps following, and a sleeping one wakes only for a client',
   async (at) => {
     await installReleased();
@@ -23,12 +23,12 @@ story(
     await at.apply(realMysql('west', { size: 1, follow }));
     await at.until('west', 'Following', 300);
     await untilState(at, 'nap', 'Asleep');
-    const settled = () => allSettled(at, ['east', 'west', 'nap'], { west: 'Following', nap: 'Asleep' });
-    await settled();
+    const converged = () => allSettled(at, ['east', 'west', 'nap'], { west: 'Following', nap: 'Asleep' });
+    await converged();
     const pods = await members(at);
 
     await install(suite().overlay);
-    await settled();
+    await converged();
     assert.deepEqual(await members(at), pods);
     await local(at, 'east-0', 'INSERT INTO app.t VALUES (1)');
     await eventually(

@@ -2,14 +2,14 @@
 
 import { basename, join } from 'node:path';
 import { checkOut } from '../../support/release.ts';
+import type { E2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { routesItself } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { buildImage, install, writeOverlay } from '../support/operator.ts';
-import type { Story } from '../support/story.ts';
 
 /** Each pod of a member with what changes when it is replaced or started anew. */
-export async function members(at: Story) {
+export async function members(at: E2eTest) {
   const pods = await at.list('pod', 'app=mysql');
   return pods
     .filter(({ metadata }) => metadata.labels['statefulset.kubernetes.io/pod-name'])
@@ -27,20 +27,20 @@ const fieldsOf = (value: unknown, path = ''): readonly string[] => {
   return Object.entries(value).flatMap(([key, child]) => fieldsOf(child, `${path}.${key}`));
 };
 
-export async function statusFields(at: Story) {
+export async function statusFields(at: E2eTest) {
   const mysqls = await at.list('mysql');
   return mysqls.flatMap(({ metadata, status }) => fieldsOf(status, metadata.name)).sort();
 }
 
 /** Whether the members of this group move their role labels, as those of the first releases cannot. Waits until they have confirmed it. */
-export async function hasMemberRouting(at: Story, name: string): Promise<boolean> {
+export async function hasMemberRouting(at: E2eTest, name: string): Promise<boolean> {
   if (!(await at.get('mysql', name)).status.routing) return false;
   await routesItself(at, name);
   return true;
 }
 
 /** The values of this Mysql's Secrets by their name, without the members' token. */
-export async function secretsOf(at: Story, name: string): Promise<Record<string, Record<string, string>>> {
+export async function secretsOf(at: E2eTest, name: string): Promise<Record<string, Record<string, string>>> {
   const secrets = await at.list('secret', `mysql.example.com/cluster=${name}`);
   return Object.fromEntries(
     secrets
@@ -56,20 +56,20 @@ let looks = 0;
  * those that are not to be Healthy.
  */
 export async function allSettled(
-  at: Story,
+  at: E2eTest,
   names: readonly string[],
   states: Readonly<Record<string, string>> = {},
 ): Promise<void> {
   await eventually('a pass over each Mysql that writes nothing', 180, async () => {
     looks += 1;
-    const known = at.passes().length;
+    const known = at.reconciles().length;
     await at.kubectl('annotate', '--overwrite', 'mysql', '--all', `test/look=${looks}`);
     await eventually('a pass over each Mysql', 60, async () => {
-      const seen = at.passes().slice(known);
+      const seen = at.reconciles().slice(known);
       return names.every((name) => seen.some(({ cluster }) => cluster.endsWith(`/${name}`)));
     });
     return at
-      .passes()
+      .reconciles()
       .slice(known)
       .every(
         ({ cluster, state, writes }) => state === (states[basename(cluster)] ?? 'Healthy') && writes === 0,

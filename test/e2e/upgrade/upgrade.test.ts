@@ -3,15 +3,15 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { missing } from '../../support/requires.ts';
+import { e2eTest } from '../support/e2e.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
 import { s3In } from '../support/s3.ts';
-import { story } from '../support/story.ts';
 import { samplesOf } from './samples.ts';
 import { allSettled, hasMemberRouting, installReleased, members, statusFields } from './takeover.ts';
 
 describe('an upgrade', () => {
-  story(
+  e2eTest(
     'and the way back disturb no pod and lose no field of the status',
     async (at) => {
       const { release, before } = await installReleased();

@@ -1,16 +1,16 @@
 /** It uses only what the first release could do, so that --from may name any. */
 import assert from 'node:assert/strict';
+import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { assertSameRows, inMember, local, podsOf, primaryOf } from '../support/members.ts';
 import { suite } from '../support/names.ts';
 import { install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
-import { story } from '../support/story.ts';
 import { allSettled, installReleased, members, secretsOf } from './takeover.ts';
 
 const AS_ROOT = 'MYSQL_PWD=$1 timeout 10 mysql --no-defaults -h m -u root -NBe "$2"';
 
-story(
+e2eTest(
   'the volumes, Secret and Mysql of a release serve under this build, in its old pods and in new ones',
   async (at) => {
     await installReleased();

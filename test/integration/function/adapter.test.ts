@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
-import { nudge, type Sent } from './server.ts';
+import { notify, type Sent } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 
 const FOLDER = new URL('../../support/fixtures/adapter/', import.meta.url);
@@ -22,11 +22,11 @@ after(() => world[Symbol.asyncDispose]());
 
 /** Sends one request; gives the passes and the writes that follow. */
 async function effectOf(sent: Sent) {
-  const before = { passes: world.passes.length, requests: world.requests.length };
+  const before = { reconciles: world.reconciles.length, requests: world.requests.length };
   const { status, body } = await world.post(sent);
   return {
     answer: `${status}${body}`,
-    passes: world.passes.slice(before.passes).map(({ key, pass }) => `${key} ${pass.state}`),
+    reconciles: world.reconciles.slice(before.reconciles).map(({ key, result }) => `${key} ${result.state}`),
     writes: world.requests.slice(before.requests).filter(({ method }) => method !== 'GET').length,
   };
 }
@@ -42,7 +42,7 @@ test('the captured requests cover both modes, both kinds and all verbs', () => {
 describe('a request of the adapter for a Mysql that does not exist', () => {
   for (const { name, sent } of ofKind('Mysql')) {
     test(`leads to one pass and no write: ${name}`, async () => {
-      assert.deepEqual(await effectOf(sent), { answer: '204', passes: ['default/fx Gone'], writes: 0 });
+      assert.deepEqual(await effectOf(sent), { answer: '204', reconciles: ['default/fx Gone'], writes: 0 });
     });
   }
 });
@@ -53,14 +53,18 @@ test('one event for a new Mysql is enough to make it Healthy', async () => {
   assert.equal((await world.post(add?.sent ?? assert.fail())).status, 204);
   await world.until('default/fx', 'Healthy');
   // more events until a pass finds nothing to do and nothing to wait for
-  const quiet = () => world.passes.at(-1)?.pass;
-  while (quiet()?.again || quiet()?.writes !== 0) await world.post(nudge('default/fx'));
+  const quiet = () => world.reconciles.at(-1)?.result;
+  while (quiet()?.again || quiet()?.writes !== 0) await world.post(notify('default/fx'));
 });
 
 describe('a request of the adapter for a Healthy Mysql', () => {
   for (const { name, sent } of ofKind('Mysql')) {
     test(`leads to one pass and no write, although its body is old: ${name}`, async () => {
-      assert.deepEqual(await effectOf(sent), { answer: '204', passes: ['default/fx Healthy'], writes: 0 });
+      assert.deepEqual(await effectOf(sent), {
+        answer: '204',
+        reconciles: ['default/fx Healthy'],
+        writes: 0,
+      });
     });
   }
 
@@ -69,14 +73,14 @@ describe('a request of the adapter for a Healthy Mysql', () => {
     const headers = { ...pod?.sent.headers, 'Ce-Name': 'fx-1' };
     assert.deepEqual(await effectOf({ ...pod?.sent, headers }), {
       answer: '204',
-      passes: ['default/fx Healthy'],
+      reconciles: ['default/fx Healthy'],
       writes: 0,
     });
   });
 
   for (const { name, sent } of ofKind('Pod')) {
     test(`leads to no pass when it is about a pod of no Mysql: ${name}`, async () => {
-      assert.deepEqual(await effectOf(sent), { answer: '204', passes: [], writes: 0 });
+      assert.deepEqual(await effectOf(sent), { answer: '204', reconciles: [], writes: 0 });
     });
   }
 });

@@ -6,7 +6,7 @@ import { setImmediate as turn } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { refKey } from '../../../src/api/names.ts';
 import { Permanent, Retryable } from '../../../src/errors.ts';
-import { type Answer, aServer, nudge, settled } from './server.ts';
+import { type Answer, aServer, converged, notify } from './server.ts';
 
 const MIB = 1_024 * 1_024;
 const structured = (subject: string) =>
@@ -21,7 +21,7 @@ async function aRecorder() {
   const looked: string[] = [];
   const server = await aServer(async (ref) => {
     looked.push(refKey(ref));
-    return settled;
+    return converged;
   });
   return { looked, server, [Symbol.asyncDispose]: () => server[Symbol.asyncDispose]() };
 }
@@ -29,7 +29,7 @@ async function aRecorder() {
 describe('events', () => {
   test('an event in binary mode is answered 204 without a body once its pass has ended', async () => {
     await using recorder = await aRecorder();
-    assertAnswer(await recorder.server.post(nudge('shop/orders')), 204);
+    assertAnswer(await recorder.server.post(notify('shop/orders')), 204);
     assert.deepEqual(recorder.looked, ['shop/orders']);
   });
 
@@ -47,29 +47,29 @@ describe('events', () => {
 
   test('an event that concerns no Mysql is answered 204 without a pass', async () => {
     await using recorder = await aRecorder();
-    assertAnswer(await recorder.server.post(nudge('x', { 'ce-type': 'com.github.push' })), 204);
+    assertAnswer(await recorder.server.post(notify('x', { 'ce-type': 'com.github.push' })), 204);
     assert.deepEqual(recorder.looked, []);
   });
 
   test('an event may hold an object of the largest size that etcd takes', async () => {
     await using recorder = await aRecorder();
     assertAnswer(
-      await recorder.server.post({ ...nudge('shop/orders'), body: Buffer.alloc(1.5 * MIB, 'a') }),
+      await recorder.server.post({ ...notify('shop/orders'), body: Buffer.alloc(1.5 * MIB, 'a') }),
       204,
     );
   });
 });
 
 describe('a request that is rejected for good', () => {
-  const event = nudge('shop/orders').headers ?? {};
+  const event = notify('shop/orders').headers ?? {};
   const batch = { ...event, 'content-type': 'application/cloudevents-batch+json' };
   const json = { 'content-type': 'application/cloudevents+json' };
   const cases: Record<string, Parameters<Awaited<ReturnType<typeof aServer>>['post']>[0]> = {
     'no CloudEvent': { body: '{}' },
     'an empty request': {},
     'a missing attribute': { headers: { ...event, 'ce-id': '' } },
-    'a subject that names no Mysql': nudge('nothing'),
-    'a subject that leaves its namespace': nudge('shop/../kube-system'),
+    'a subject that names no Mysql': notify('nothing'),
+    'a subject that leaves its namespace': notify('shop/../kube-system'),
     'a batch': { headers: batch, body: `[${structured('shop/a')}]` },
     'a structured event that is not JSON': { headers: json, body: '{' },
     'a structured event that is a list': { headers: json, body: `[${structured('shop/a')}]` },
@@ -83,7 +83,7 @@ describe('a request that is rejected for good', () => {
       headers: { ...event, 'content-encoding': 'gzip' },
       body: 'x',
     },
-    'a path that is not UTF-8': { ...nudge('shop/orders'), path: '/%E0%A4%A' },
+    'a path that is not UTF-8': { ...notify('shop/orders'), path: '/%E0%A4%A' },
   };
   for (const [what, sent] of Object.entries(cases)) {
     test(`is answered 400 without a body, and the reason is in the log: ${what}`, async () => {
@@ -120,7 +120,7 @@ describe('the server', () => {
   test('answers every other method or path with 405', async () => {
     await using recorder = await aRecorder();
     for (const method of ['PUT', 'DELETE', 'PATCH', 'OPTIONS', 'TRACE']) {
-      assertAnswer(await recorder.server.post({ ...nudge('shop/orders'), method }), 405);
+      assertAnswer(await recorder.server.post({ ...notify('shop/orders'), method }), 405);
     }
     assertAnswer(await recorder.server.post({ method: 'GET', path: '/metrics' }), 405);
     assert.deepEqual(recorder.looked, []);
@@ -134,9 +134,9 @@ describe('how a pass ends', () => {
 
   test('a temporary failure is answered 503 with Retry-After, also when the pass could not begin', async () => {
     const failure = new Retryable('conflict');
-    for (const reconcile of [async () => ({ ...settled, failure }), failing(failure)]) {
+    for (const reconcile of [async () => ({ ...converged, failure }), failing(failure)]) {
       await using server = await aServer(reconcile);
-      const answer = await server.post(nudge('shop/orders'));
+      const answer = await server.post(notify('shop/orders'));
       assertAnswer(answer, 503);
       assert.equal(answer.headers['retry-after'], '1');
       assert.equal(server.log[0]?.failure, 'conflict');
@@ -145,22 +145,22 @@ describe('how a pass ends', () => {
 
   test('a permanent failure is answered 204, because the same event again would not help', async () => {
     const failure = new Permanent('exceeded quota');
-    for (const reconcile of [async () => ({ ...settled, failure }), failing(failure)]) {
+    for (const reconcile of [async () => ({ ...converged, failure }), failing(failure)]) {
       await using server = await aServer(reconcile);
-      assertAnswer(await server.post(nudge('shop/orders')), 204);
+      assertAnswer(await server.post(notify('shop/orders')), 204);
       assert.equal(server.log[0]?.failure, 'exceeded quota');
     }
   });
 
   test('an unexpected error is answered 503, never 500, and the log has its stack', async () => {
     await using server = await aServer(failing(new TypeError('x is not a function')));
-    assertAnswer(await server.post(nudge('shop/orders')), 503);
+    assertAnswer(await server.post(notify('shop/orders')), 503);
     assert.match(JSON.stringify(server.log[0]?.err), /TypeError.*delivery\.test\.ts/);
   });
 
   test('every pass is one line in the log: cluster, uid, trigger, state, writes, milliseconds', async () => {
-    await using server = await aServer(async () => ({ ...settled, writes: 3, message: 'all well' }));
-    await server.post(nudge('shop/orders'));
+    await using server = await aServer(async () => ({ ...converged, writes: 3, message: 'all well' }));
+    await server.post(notify('shop/orders'));
     const [line, ...others] = server.log;
     assert.deepEqual(others, []);
     const { cluster, uid, trigger, state, writes, msg } = line ?? {};
@@ -179,9 +179,9 @@ describe('how a pass ends', () => {
   });
 
   test('the line has the id of the trace that Knative sent with the event', async () => {
-    await using server = await aServer(async () => settled);
+    await using server = await aServer(async () => converged);
     const trace = '0af7651916cd43dd8448eb211c80319c';
-    const { headers, ...rest } = nudge('shop/orders');
+    const { headers, ...rest } = notify('shop/orders');
     await server.post({ ...rest, headers: { ...headers, traceparent: `00-${trace}-b7ad6b7169203331-01` } });
     await server.post({ ...rest, headers: { ...headers, traceparent: 'no trace' } });
     assert.deepEqual(
@@ -197,33 +197,33 @@ describe('how a pass ends', () => {
           reject(new Retryable('deadline exceeded', { cause: signal.reason })),
         );
       });
-    await using server = await aServer(reconcile, { passDeadline: 20, mostLooks: 0 });
-    assertAnswer(await server.post(nudge('shop/orders')), 503);
+    await using server = await aServer(reconcile, { reconcileDeadline: 20, maxRequeues: 0 });
+    assertAnswer(await server.post(notify('shop/orders')), 503);
   });
 });
 
 describe('a function that promises to be finished', () => {
   test('answers 204 only when nothing is left to do', async () => {
-    const more = { ...settled, again: true };
-    const refused = { ...settled, failure: new Permanent('the bucket is gone') };
-    for (const [pass, status] of [
-      [settled, 204],
+    const more = { ...converged, again: true };
+    const refused = { ...converged, failure: new Permanent('the bucket is gone') };
+    for (const [result, status] of [
+      [converged, 204],
       [more, 202],
       [refused, 503],
     ] as const) {
-      await using server = await aServer(async () => pass, { promise: 'finished' });
-      const answer = await server.post(nudge('shop/orders'));
+      await using server = await aServer(async () => result, { promise: 'finished' });
+      const answer = await server.post(notify('shop/orders'));
       assertAnswer(answer, status);
       assert.equal(answer.headers['retry-after'], status === 503 ? '1' : undefined);
     }
   });
 
   test('answers 202 after the reply budget, and the pass goes on', async () => {
-    const passes = held();
-    await using server = await aServer(passes.reconcile, { promise: 'finished', replyBudget: 10 });
-    assertAnswer(await server.post(nudge('shop/orders')), 202);
+    const reconciles = held();
+    await using server = await aServer(reconciles.reconcile, { promise: 'finished', replyBudget: 10 });
+    assertAnswer(await server.post(notify('shop/orders')), 202);
     assert.equal(server.log.length, 0);
-    passes.end('shop/orders');
+    reconciles.end('shop/orders');
     assert.equal(await server.close(), true);
     assert.equal(server.log.length, 1);
   });
@@ -243,7 +243,7 @@ function held() {
       begun.push(key);
       await new Promise<void>((resolve) => running.set(key, resolve));
       running.delete(key);
-      return settled;
+      return converged;
     },
     untilBegun: async (key: string, times = 1) => {
       while (begun.filter((one) => one === key).length < times) await turn();
@@ -253,38 +253,38 @@ function held() {
 
 describe('many events', () => {
   test('twenty events at once for one Mysql are two passes, one after the other', async () => {
-    const passes = held();
-    await using server = await aServer(passes.reconcile);
+    const reconciles = held();
+    await using server = await aServer(reconciles.reconcile);
     // all on one connection: when the marker has arrived, so have the events before it
     const socket = connect(server.port, '127.0.0.1');
     for (const subject of [...Array(20).fill('shop/orders'), 'shop/marker']) {
-      const headers = Object.entries(nudge(subject).headers ?? {}).map(
+      const headers = Object.entries(notify(subject).headers ?? {}).map(
         ([name, value]) => `${name}: ${value}\r\n`,
       );
       socket.write(`POST / HTTP/1.1\r\nHost: a\r\n${headers.join('')}\r\n`);
     }
-    await passes.untilBegun('shop/marker');
-    assert.deepEqual(passes.begun, ['shop/orders', 'shop/marker']);
-    passes.end('shop/marker');
-    passes.end('shop/orders');
-    await passes.untilBegun('shop/orders', 2);
-    passes.end('shop/orders');
+    await reconciles.untilBegun('shop/marker');
+    assert.deepEqual(reconciles.begun, ['shop/orders', 'shop/marker']);
+    reconciles.end('shop/marker');
+    reconciles.end('shop/orders');
+    await reconciles.untilBegun('shop/orders', 2);
+    reconciles.end('shop/orders');
     let answers = '';
     for await (const chunk of socket) {
       answers += chunk;
       if (answers.match(/HTTP\/1\.1 204 No Content/g)?.length === 21) break;
     }
-    assert.deepEqual(passes.begun, ['shop/orders', 'shop/marker', 'shop/orders']);
+    assert.deepEqual(reconciles.begun, ['shop/orders', 'shop/marker', 'shop/orders']);
   });
 
   test('a cluster that hangs does not hold up the others', async () => {
     const hanging = Promise.withResolvers<void>();
     await using server = await aServer(async ({ name }) => {
       if (name === 'hangs') await hanging.promise;
-      return settled;
+      return converged;
     });
-    const slow = server.post(nudge('shop/hangs'));
-    for (const name of ['a', 'b', 'c']) assertAnswer(await server.post(nudge(`shop/${name}`)), 204);
+    const slow = server.post(notify('shop/hangs'));
+    for (const name of ['a', 'b', 'c']) assertAnswer(await server.post(notify(`shop/${name}`)), 204);
     hanging.resolve();
     assertAnswer(await slow, 204);
   });
@@ -292,11 +292,11 @@ describe('many events', () => {
 
 describe('the reply budget', () => {
   test('an event is answered 204 when its pass takes longer, and the pass goes on', async () => {
-    const passes = held();
-    await using server = await aServer(passes.reconcile, { replyBudget: 20 });
-    assertAnswer(await server.post(nudge('shop/orders')), 204);
+    const reconciles = held();
+    await using server = await aServer(reconciles.reconcile, { replyBudget: 20 });
+    assertAnswer(await server.post(notify('shop/orders')), 204);
     assert.equal(server.log.length, 0);
-    passes.end('shop/orders');
+    reconciles.end('shop/orders');
     while (server.log.length === 0) await turn();
     assert.equal(server.log[0]?.state, 'Healthy');
   });
@@ -304,21 +304,21 @@ describe('the reply budget', () => {
 
 describe('a server that ends', () => {
   test('finishes the running pass and answers its event, and takes no new one', async () => {
-    const passes = held();
-    const server = await aServer(passes.reconcile);
-    const answer = server.post(nudge('shop/orders'));
-    await passes.untilBegun('shop/orders');
+    const reconciles = held();
+    const server = await aServer(reconciles.reconcile);
+    const answer = server.post(notify('shop/orders'));
+    await reconciles.untilBegun('shop/orders');
     const closed = server.close();
-    await assert.rejects(server.post(nudge('shop/other')), /ECONNREFUSED/);
-    passes.end('shop/orders');
+    await assert.rejects(server.post(notify('shop/other')), /ECONNREFUSED/);
+    reconciles.end('shop/orders');
     assertAnswer(await answer, 204);
     assert.equal(await closed, true);
   });
 
   test('waits for a pass whose event was answered already', async () => {
-    const passes = held();
-    const server = await aServer(passes.reconcile, { replyBudget: 1 });
-    await server.post(nudge('shop/orders'));
+    const reconciles = held();
+    const server = await aServer(reconciles.reconcile, { replyBudget: 1 });
+    await server.post(notify('shop/orders'));
     let ended = false;
     const closed = server.close().then((drained) => {
       ended = true;
@@ -326,20 +326,20 @@ describe('a server that ends', () => {
     });
     await turn();
     assert.equal(ended, false);
-    passes.end('shop/orders');
+    reconciles.end('shop/orders');
     assert.equal(await closed, true);
   });
 
   test('does not wait for a pass beyond the drain deadline', async () => {
-    const passes = held();
-    const server = await aServer(passes.reconcile, { replyBudget: 1, drainDeadline: 10 });
-    await server.post(nudge('shop/orders'));
+    const reconciles = held();
+    const server = await aServer(reconciles.reconcile, { replyBudget: 1, drainDeadline: 10 });
+    await server.post(notify('shop/orders'));
     assert.equal(await server.close(), false);
-    passes.end('shop/orders');
+    reconciles.end('shop/orders');
   });
 
   test('does not wait for a client that never ends its request', async () => {
-    const server = await aServer(async () => settled, { drainDeadline: 10 });
+    const server = await aServer(async () => converged, { drainDeadline: 10 });
     const socket = connect(server.port, '127.0.0.1');
     socket.on('error', () => undefined);
     await new Promise<void>((resolve) =>

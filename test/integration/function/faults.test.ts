@@ -4,17 +4,17 @@ import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Interception, serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { objectsIn } from '../../support/stage.ts';
-import { nudge } from './server.ts';
+import { notify } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 
 /** Posts events until a pass finds nothing to do. Every answer must be 204 or 503, without a body. */
 async function untilQuiet(world: World): Promise<void> {
   for (let sent = 0; sent < 1_000; sent += 1) {
-    const since = world.passes.length;
-    const { status, body } = await world.post(nudge('default/orders'));
+    const since = world.reconciles.length;
+    const { status, body } = await world.post(notify('default/orders'));
     assert.ok(status === 204 || status === 503, `${status}`);
     assert.equal(body, '');
-    const last = world.passes.at(-1)?.pass;
+    const last = world.reconciles.at(-1)?.result;
     if (status === 204 && last?.state === 'Healthy' && last.writes === 0 && !last.again) return;
     // After three failures in a row, the function waits for the next event
     if (status === 204 && last?.again)
@@ -62,12 +62,12 @@ test('events are answered 503 while the API server is gone, and are taken again 
   world.cluster.applyYaml(mysqlYaml('orders'));
   await untilQuiet(world);
   await world.api.close();
-  const answer = await world.post(nudge('default/orders'));
+  const answer = await world.post(notify('default/orders'));
   assert.deepEqual([answer.status, answer.body], [503, '']);
   assert.equal(answer.headers['retry-after'], '1');
   const back = await serveApi(world.cluster.api, { port: world.api.port });
   try {
-    assert.equal((await world.post(nudge('default/orders'))).status, 204);
+    assert.equal((await world.post(notify('default/orders'))).status, 204);
   } finally {
     await back.close();
   }
@@ -81,7 +81,7 @@ test('a write that a quota forbids is told in the status of the Mysql, and its e
         : undefined,
   });
   world.cluster.applyYaml(mysqlYaml('orders'));
-  assert.equal((await world.post(nudge('default/orders'))).status, 204);
+  assert.equal((await world.post(notify('default/orders'))).status, 204);
   await world.until('default/orders', 'Healthy');
   const mysql = world.cluster.api.get(
     world.cluster.api.kindOf('example.com/v1alpha1', 'Mysql'),

@@ -7,7 +7,7 @@ import { runInNewContext } from 'node:vm';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import type { MysqlRef } from '../../../src/api/names.ts';
-import { aServer, nudge, settled } from './server.ts';
+import { aServer, converged, notify } from './server.ts';
 
 const REQUESTS = 2_500;
 /** Bytes that the heap may grow by during all requests. */
@@ -229,7 +229,7 @@ describe('the function’s server', () => {
     const seen = new Map<number, number>();
     await using server = await aServer(async (ref) => {
       looked.push(ref);
-      return settled;
+      return converged;
     });
     const request = fc.oneof({ weight: 19, arbitrary: http }, { weight: 1, arbitrary: noise });
     const property = fc.asyncProperty(request, async (sent) => {
@@ -254,6 +254,6 @@ describe('the function’s server', () => {
       assert.match(`${namespace}/${name}`, /^[a-z0-9-]{1,63}\/[a-z0-9.-]{1,253}$/);
     assert.ok((seen.get(204) ?? 0) > 100 && (seen.get(400) ?? 0) > 500, JSON.stringify([...seen]));
     assert.ok(looked.length > 20, `${looked.length} reached a pass`);
-    assert.equal((await server.post(nudge('shop/orders'))).status, 204);
+    assert.equal((await server.post(notify('shop/orders'))).status, 204);
   });
 });

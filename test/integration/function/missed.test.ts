@@ -25,13 +25,13 @@ test("an event about the adapter's pod reconciles the Mysqls that nobody has see
   );
   assert.equal((await world.post(about('pods', 'mysql-operator', ADAPTER))).status, 204);
   await world.until('default/first', 'Healthy');
-  await eventually('it rests', 30, async () => world.passes.at(-1)?.pass.again === false);
+  await eventually('it rests', 30, async () => world.reconciles.at(-1)?.result.again === false);
 
-  const since = world.passes.length;
+  const since = world.reconciles.length;
   world.cluster.applyYaml(mysqlYaml('second'));
   await world.post(about('pods', 'mysql-operator', ADAPTER));
   await world.until('default/second', 'Healthy');
-  assert.deepEqual(new Set(world.passes.slice(since).map(({ key }) => key)), new Set(['default/second']));
+  assert.deepEqual(new Set(world.reconciles.slice(since).map(({ key }) => key)), new Set(['default/second']));
 });
 
 test('a deleted Service comes back at its event, whichever Mysql its name belongs to', async () => {
@@ -44,7 +44,7 @@ test('a deleted Service comes back at its event, whichever Mysql its name belong
     await eventually(
       'it rests',
       30,
-      async () => world.passes.findLast(({ key }) => key === `default/${name}`)?.pass.again === false,
+      async () => world.reconciles.findLast(({ key }) => key === `default/${name}`)?.result.again === false,
     );
   }
   for (const name of ['a', 'a-read', 'a-nodes', 'b-read']) {

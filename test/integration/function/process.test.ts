@@ -5,7 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { describe, test } from 'node:test';
 import { serveCluster } from '../../../src/dev/fakes/served.ts';
 import { type Child, runFunction } from './child.ts';
-import { nudge, send } from './server.ts';
+import { notify, send } from './server.ts';
 
 const portOf = async (child: Child): Promise<number> => Number((await child.until(/"port":(\d+)/))[1]);
 
@@ -46,7 +46,7 @@ describe('the process of the function, at its start', () => {
     const port = await portOf(child);
     const ready = await send(port, { method: 'GET', path: '/healthz' });
     assert.deepEqual([ready.status, ready.body], [200, '']);
-    assert.equal((await send(port, nudge('default/orders'))).status, 503);
+    assert.equal((await send(port, notify('default/orders'))).status, 503);
   });
 });
 
@@ -63,7 +63,7 @@ describe('the process of the function, at its end', () => {
       });
       await using child = runFunction('reconcile', { api: served.api.url, env: { PORT: '0' } });
       const port = await portOf(child);
-      const answer = send(port, nudge('default/orders'));
+      const answer = send(port, notify('default/orders'));
       await asked.promise;
       child.process.kill(signal);
       // once it takes no more connections, it has got the signal

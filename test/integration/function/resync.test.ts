@@ -10,9 +10,9 @@ import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Retryable } from '../../../src/errors.ts';
-import { addSettled } from '../../support/many.ts';
+import { addConverged } from '../../support/many.ts';
 import { runFunction } from './child.ts';
-import { nudge } from './server.ts';
+import { notify } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 
 const signal = AbortSignal.timeout(30_000);
@@ -22,13 +22,13 @@ async function aWorldWith(...names: string[]): Promise<World> {
   const world = await aWorld();
   for (const name of names) {
     world.cluster.applyYaml(mysqlYaml(name));
-    await world.post(nudge(`default/${name}`));
+    await world.post(notify(`default/${name}`));
   }
   for (const name of names) await world.until(`default/${name}`, 'Healthy');
   for (const name of names) {
     // the function may still look again: post events until a pass finds nothing to do
-    while (world.passes.findLast(({ key }) => key === `default/${name}`)?.pass.again)
-      await world.post(nudge(`default/${name}`));
+    while (world.reconciles.findLast(({ key }) => key === `default/${name}`)?.result.again)
+      await world.post(notify(`default/${name}`));
   }
   return world;
 }
@@ -133,12 +133,12 @@ test('the resync posts no more events at once than it may, and none is lost', as
 test('the resync reports and counts an event that could not be delivered, and posts the others', async () => {
   await using world = await aWorld();
   for (const name of ['a', 'b', 'c']) world.cluster.applyYaml(mysqlYaml(name));
-  const told: string[] = [];
+  const reported: string[] = [];
   const { result } = await run(world, {
     post: async ({ name }) => (name === 'b' ? 'the answer was 503' : undefined),
-    onUndelivered: ({ name }, why) => told.push(`${name}: ${why}`),
+    onUndelivered: ({ name }, why) => reported.push(`${name}: ${why}`),
   });
-  assert.deepEqual(told, ['b: the answer was 503']);
+  assert.deepEqual(reported, ['b: the answer was 503']);
   assert.deepEqual(result, { mysqls: 3, settled: 0, delivered: 2, undelivered: 1, late: 0 });
 });
 
@@ -177,9 +177,17 @@ test('the process of the resync posts to the sink, prints one line and exits 0',
   });
   assert.equal(await child.ended, 0);
   assert.deepEqual(sink.subjects, ['default/a']);
-  const { mysqls, settled, delivered, undelivered, msg, seconds, peakMiB } = JSON.parse(child.output());
+  const {
+    mysqls,
+    settled: converged,
+    delivered,
+    undelivered,
+    msg,
+    seconds,
+    peakMiB,
+  } = JSON.parse(child.output());
   assert.deepEqual(
-    { mysqls, settled, delivered, undelivered, msg },
+    { mysqls, settled: converged, delivered, undelivered, msg },
     { mysqls: 1, settled: 0, delivered: 1, undelivered: 0, msg: 'resync ended' },
   );
   assert.ok(seconds > 0 && peakMiB > 0);
@@ -214,7 +222,7 @@ test('the process of the resync says in one line that the sink or the API server
 test('the resync reads ten thousand Mysqls with thirty thousand pods in a heap that could not hold them all', async () => {
   const cluster = new EmbeddedCluster();
   cluster.installCrd();
-  addSettled(cluster.api, 10_000);
+  addConverged(cluster.api, 10_000);
   await using cleanup = new AsyncDisposableStack();
   const api = await serveApi(cluster.api);
   cleanup.defer(() => api.close());
@@ -225,8 +233,8 @@ test('the resync reads ten thousand Mysqls with thirty thousand pods in a heap t
     env: { K_SINK: sink.url, NODE_OPTIONS: '--max-old-space-size=48 --max-semi-space-size=4' },
   });
   assert.equal(await child.ended, 0, child.output());
-  const { mysqls, settled, delivered } = JSON.parse(child.output());
+  const { mysqls, settled: converged, delivered } = JSON.parse(child.output());
   assert.equal(mysqls, 10_000);
   // the others had their hourly turn
-  assert.ok(settled > 8_500 && delivered === mysqls - settled, child.output());
+  assert.ok(converged > 8_500 && delivered === mysqls - converged, child.output());
 });

@@ -1,11 +1,11 @@
 /** The function's own HTTP server with a reconcile of the test, and a client that shows answers as they are on the wire. */
 import { request } from 'node:http';
-import type { Pass } from '../../../src/controller/pass.ts';
+import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { createLog } from '../../../src/runtime/log.ts';
-import type { Reconcile } from '../../../src/runtime/server/pass-log.ts';
+import type { Reconcile } from '../../../src/runtime/server/reconcile-log.ts';
 import { type ServerOptions, startServer } from '../../../src/runtime/server/start.ts';
 
-export const settled: Pass = {
+export const converged: ReconcileResult = {
   state: 'Healthy',
   message: '',
   uid: 'u',
@@ -27,7 +27,7 @@ export interface Sent {
   readonly body?: string | Buffer;
 }
 
-export const nudge = (subject: string, headers: Record<string, string> = {}): Sent => ({
+export const notify = (subject: string, headers: Record<string, string> = {}): Sent => ({
   headers: {
     'ce-specversion': '1.0',
     'ce-id': '1',
@@ -74,11 +74,11 @@ export async function aServer(
     port: 0,
     host: '127.0.0.1',
     replyBudget: 2_000,
-    passDeadline: 20_000,
+    reconcileDeadline: 20_000,
     drainDeadline: 5_000,
     concurrency: 16,
-    lookAgainAfter: 500,
-    mostLooks: 240,
+    requeueAfter: 500,
+    maxRequeues: 240,
     ...options,
     reconcile,
   });

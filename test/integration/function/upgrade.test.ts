@@ -7,13 +7,13 @@ import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import type { MysqlSpec } from '../../../src/api/mysql.ts';
 import type { reconcile } from '../../../src/controller/reconcile.ts';
-import { doubtAbout } from '../../../src/controller/resync/settled.ts';
+import { doubtAbout } from '../../../src/controller/resync/converged.ts';
 import { Summaries } from '../../../src/controller/resync/summary.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Copy } from '../../simulation/mutants/mutate.ts';
 import { deleteObject, editObject } from '../../support/hands.ts';
 import { checkOut, RELEASED } from '../../support/release.ts';
-import { aSettledStage, aStage, REF, type Stage, signal } from '../../support/stage.ts';
+import { aConvergedStage, aStage, REF, type Stage, signal } from '../../support/stage.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 const copy = new Copy(ROOT);
@@ -28,16 +28,21 @@ copy.remove({
 const reconcileIn = async (root: string): Promise<typeof reconcile> =>
   (await import(join(root, 'src/controller/reconcile.ts'))).reconcile;
 const next = await reconcileIn(copy.folder);
-const released = await reconcileIn(checkOut(RELEASED, join(ROOT, '.cache')));
+const releasedReconcile = await reconcileIn(checkOut(RELEASED, join(ROOT, '.cache')));
+/** The released build has another name for one setting. */
+const released: typeof reconcile = (ref, ports, abort) => {
+  const settings = { ...ports.settings, nudgeUrl: ports.settings.notifyUrl };
+  return releasedReconcile(ref, { ...ports, settings }, abort);
+};
 after(() => copy[Symbol.dispose]());
 
-const upgraded = (stage: Stage): Promise<string> => settledBy(next, stage);
+const upgraded = (stage: Stage): Promise<string> => convergedBy(next, stage);
 
-async function settledBy(operator: typeof reconcile, stage: Stage): Promise<string> {
-  for (let passes = 0; passes < 300; passes += 1) {
-    const pass = await operator(REF, stage.ports, signal());
+async function convergedBy(operator: typeof reconcile, stage: Stage): Promise<string> {
+  for (let reconciles = 0; reconciles < 300; reconciles += 1) {
+    const result = await operator(REF, stage.ports, signal());
     stage.cluster.settle();
-    if (!pass.again && pass.writes === 0) return pass.state;
+    if (!result.again && result.writes === 0) return result.state;
     stage.advance(500);
   }
   throw new Error('it does not settle');
@@ -90,34 +95,34 @@ describe(`an upgrade from ${RELEASED}`, () => {
       );
       for (const spec of specs) {
         stage.apply(spec);
-        await settledBy(released, stage);
+        await convergedBy(released, stage);
       }
       stage.advance(60_000);
-      assert.equal(await settledBy(released, stage), state);
+      assert.equal(await convergedBy(released, stage), state);
       const untouched = () => [uidsOf(stage), stage.live('Secret', 'db-credentials').data];
       const before = untouched();
-      assert.equal((await stage.settled()).state, state);
+      assert.equal((await stage.converged()).state, state);
       assert.deepEqual(untouched(), before);
-      assert.equal(await settledBy(released, stage), state);
+      assert.equal(await convergedBy(released, stage), state);
       assert.deepEqual(untouched(), before);
     });
 });
 
 describe('an upgrade of the operator', () => {
   test('replaces no pod, there and back, and the resync lets the function sleep', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const before = uidsOf(stage);
     for (let times = 0; times < 2; times += 1) {
       assert.equal(await upgraded(stage), 'Healthy');
       assert.equal(stage.live('StatefulSet').spec.template.spec.terminationGracePeriodSeconds, 121);
       assert.equal(doubt(stage), undefined);
-      await stage.settled();
+      await stage.converged();
     }
     assert.deepEqual(uidsOf(stage), before);
   });
 
   test('gives a pod the new template when it restarts anyway', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     await upgraded(stage);
     deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-2' });
     stage.advance(1_000);
@@ -129,7 +134,7 @@ describe('an upgrade of the operator', () => {
   });
 
   test('replaces no pod while all of them start, as after a reboot of the nodes', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     for (const name of ['db-0', 'db-1', 'db-2'])
       deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name }, 0);
     stage.advance(0);
@@ -141,13 +146,13 @@ describe('an upgrade of the operator', () => {
   });
 
   test('replaces no pod while the cluster wakes from hibernation', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     stage.apply({ size: 0 });
-    await stage.settled();
+    await stage.converged();
     stage.apply({ size: 3 });
-    for (let passes = 0; uidsOf(stage).length < 3; passes += 1) {
-      assert.ok(passes < 20);
-      await stage.pass();
+    for (let reconciles = 0; uidsOf(stage).length < 3; reconciles += 1) {
+      assert.ok(reconciles < 20);
+      await stage.reconcile();
       stage.advance(300);
     }
     const before = uidsOf(stage);
@@ -156,7 +161,7 @@ describe('an upgrade of the operator', () => {
   });
 
   test('waits with the new template until the controller has looked at the last one', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     const before = uidsOf(stage);
     const { generation } = stage.live('StatefulSet').metadata;
     stage.intercept = ({ method, path }) =>
@@ -177,35 +182,35 @@ describe('an upgrade of the operator', () => {
   });
 
   test('does not keep a later change, or a restart that somebody asks for, from any pod', async () => {
-    await using stage = await aSettledStage();
+    await using stage = await aConvergedStage();
     await upgraded(stage);
     const before = uidsOf(stage);
     stage.apply({ image: 'mysql:8.4.9' });
     await upgraded(stage);
     assert.deepEqual(imagesOf(stage), new Set(['mysql:8.4.9']));
-    await stage.settled();
+    await stage.converged();
     const changed = uidsOf(stage);
     assert.ok(before.every((uid) => !changed.includes(uid)));
     restart(stage);
     assert.equal(doubt(stage), 'a pod is outdated');
-    await stage.settled();
+    await stage.converged();
     assert.ok(uidsOf(stage).every((uid) => !changed.includes(uid)));
     assert.equal(doubt(stage), undefined);
   });
 
   test('in the middle of a rollout replaces each pod once', async () => {
-    for (let passes = 0; passes < 40; passes += 8) {
-      await using stage = await aSettledStage();
+    for (let reconciles = 0; reconciles < 40; reconciles += 8) {
+      await using stage = await aConvergedStage();
       const seen = new Set(uidsOf(stage));
       stage.apply({ image: 'mysql:8.4.9' });
-      for (let pass = 0; pass < passes; pass += 1) {
-        await stage.pass();
+      for (let round = 0; round < reconciles; round += 1) {
+        await stage.reconcile();
         stage.advance(300);
         for (const uid of uidsOf(stage)) seen.add(uid);
       }
       await upgraded(stage);
       for (const uid of uidsOf(stage)) seen.add(uid);
-      assert.deepEqual([passes, seen.size, ...imagesOf(stage)], [passes, 6, 'mysql:8.4.9']);
+      assert.deepEqual([reconciles, seen.size, ...imagesOf(stage)], [reconciles, 6, 'mysql:8.4.9']);
       assert.equal(doubt(stage), undefined);
     }
   });
@@ -213,13 +218,13 @@ describe('an upgrade of the operator', () => {
 
 describe('a pod that was made while somebody had edited the StatefulSet', () => {
   for (const [when, settle] of [
-    ['', (stage: Stage) => stage.settled()],
+    ['', (stage: Stage) => stage.converged()],
     [', also when the operator is upgraded then', upgraded],
   ] as const)
     test(`gets the image of the spec again${when}`, async () => {
-      await using stage = await aSettledStage();
+      await using stage = await aConvergedStage();
       stage.apply({ paused: true });
-      await stage.settled();
+      await stage.converged();
       editImage(stage, 'mysql:8.4-debug');
       deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-2' });
       for (let seconds = 0; seconds < 60; seconds += 1) stage.advance(1_000);

@@ -2,7 +2,7 @@
 
 import { refKey } from '../../../src/api/names.ts';
 import { startFunction } from '../../../src/controller/function.ts';
-import type { Pass } from '../../../src/controller/pass.ts';
+import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { type ServedCluster, serveCluster } from '../../../src/dev/fakes/served.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
@@ -13,9 +13,9 @@ export interface World extends ServedCluster {
   readonly post: (sent: Sent) => Promise<Answer>;
   /** All requests to the API server, in order. */
   readonly requests: { readonly method: string; readonly path: string }[];
-  readonly passes: { readonly key: string; readonly pass: Pass }[];
+  readonly reconciles: { readonly key: string; readonly result: ReconcileResult }[];
   /** Resolves once a pass over the Mysql has ended in this state. The first `since` passes do not count. */
-  readonly until: (key: string, state: Pass['state'], since?: number) => Promise<void>;
+  readonly until: (key: string, state: ReconcileResult['state'], since?: number) => Promise<void>;
 }
 
 /** Modelled servers are this many times as quick as real ones. */
@@ -35,7 +35,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
   const { cluster, client } = served;
   cleanup.defer(cluster.run());
 
-  const passes: World['passes'] = [];
+  const reconciles: World['reconciles'] = [];
   const watchers = new Set<() => void>();
   const server = await startFunction({
     config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20' }, undefined),
@@ -43,8 +43,8 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
     members: cluster.members,
     log: createLog('silent'),
     host: '127.0.0.1',
-    onPass: (ref, pass) => {
-      passes.push({ key: refKey(ref), pass });
+    onReconcile: (ref, result) => {
+      reconciles.push({ key: refKey(ref), result });
       for (const watcher of watchers) watcher();
     },
   });
@@ -53,7 +53,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
   const until: World['until'] = (key, state, since = 0) =>
     new Promise((resolve) => {
       const watcher = () => {
-        if (!passes.slice(since).some((one) => one.key === key && one.pass.state === state)) return;
+        if (!reconciles.slice(since).some((one) => one.key === key && one.result.state === state)) return;
         watchers.delete(watcher);
         resolve();
       };
@@ -64,7 +64,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
   return {
     ...served,
     requests,
-    passes,
+    reconciles,
     until,
     post: (sent) => send(server.port, sent),
     [Symbol.asyncDispose]: () => resources.disposeAsync(),

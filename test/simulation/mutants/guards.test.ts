@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { guards } from './guards.ts';
-import { PLANS, without } from './mutate.ts';
+import { SCENARIOS, without } from './mutate.ts';
 import { SAMPLE } from './sample.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -19,7 +19,7 @@ describe('the list of guards', () => {
       assert.notEqual(mutated, source);
       if (guard.file.endsWith('.ts')) stripTypeScriptTypes(mutated);
       for (const killer of guard.killers)
-        assert.ok(killer.startsWith(PLANS) || existsSync(join(ROOT, killer)), `there is no ${killer}`);
+        assert.ok(killer.startsWith(SCENARIOS) || existsSync(join(ROOT, killer)), `there is no ${killer}`);
     });
   }
 

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import type { Guard } from './areas/guard.ts';
 
 /** Begins a killer that is a choice of plans: `plans WORKLOADS KINDS`. */
-export const PLANS = 'plans ';
+export const SCENARIOS = 'plans ';
 /** Milliseconds: a mutant that makes its tests hang is found too. */
 const DEADLINE = 60_000;
 
@@ -50,19 +50,19 @@ export class Copy implements Disposable {
   }
 
   #run(killer: string): Promise<number> {
-    const [, only, kinds] = killer.startsWith(PLANS) ? killer.split(' ') : [];
-    const patience = killer.startsWith('test/mysqld/') ? 10 : 1;
+    const [, only, kinds] = killer.startsWith(SCENARIOS) ? killer.split(' ') : [];
+    const timeScale = killer.startsWith('test/mysqld/') ? 10 : 1;
     const args =
       only && kinds
         ? ['test/simulation/runner/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
-        : ['--test', `--test-timeout=${20_000 * patience}`, killer];
+        : ['--test', `--test-timeout=${20_000 * timeScale}`, killer];
     // a test runner inside a test runner would report to the outer one
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const child = spawn(process.execPath, args, {
       cwd: this.folder,
       env,
       stdio: 'ignore',
-      timeout: DEADLINE * patience,
+      timeout: DEADLINE * timeScale,
     });
     return new Promise((resolve, reject) => {
       child.once('error', reject);

@@ -1,7 +1,7 @@
 /** Backups with and without the archive, and a restore from them. */
 import { claimName } from '../../../src/api/names.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { DB } from '../plans/workloads.ts';
+import { DB } from '../scenarios/workloads.ts';
 import type { Feature, Workload } from './feature.ts';
 import { BUCKET } from './oracles.ts';
 import type { Outage } from './outages.ts';

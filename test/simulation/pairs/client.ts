@@ -1,7 +1,7 @@
 /** An application: it connects through the primary Service, writes one row, and remembers the rows that were acknowledged. */
 import { groupName } from '../../../src/controller/desired/secret.ts';
-import { DB } from '../plans/workloads.ts';
-import type { World } from '../plans/world.ts';
+import { DB } from '../scenarios/workloads.ts';
+import type { World } from '../scenarios/world.ts';
 import { clockTime, mysqlIn } from './site.ts';
 
 export interface Write {

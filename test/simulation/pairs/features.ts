@@ -1,6 +1,6 @@
 /** The features that are combined in pairs. One more entry in FEATURES combines it with all others. */
 import { podName } from '../../../src/api/names.ts';
-import { DB } from '../plans/workloads.ts';
+import { DB } from '../scenarios/workloads.ts';
 import { archive, restore, snapshots } from './backups.ts';
 import type { Feature, Workload } from './feature.ts';
 import { loss } from './loss.ts';

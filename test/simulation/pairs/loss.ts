@@ -1,6 +1,6 @@
 /** Members are lost, the user accepts that when the status offers it, and they return. */
 import { ANNOTATION, claimName, podName } from '../../../src/api/names.ts';
-import { DB } from '../plans/workloads.ts';
+import { DB } from '../scenarios/workloads.ts';
 import type { Feature, Workload } from './feature.ts';
 import type { Run } from './run.ts';
 import { conditionIn, mysqlIn, SECOND, serversIn } from './site.ts';
@@ -26,7 +26,7 @@ const losing =
   ({ keepGroup, areAhead }: Circumstances) =>
   (): Workload => {
     const lost = new Set<string>();
-    const givenUp = new Set<string>();
+    const declaredLost = new Set<string>();
     let isAway = false;
 
     function cutOff({ world }: Run): void {
@@ -45,11 +45,11 @@ const losing =
         const others = serversIn(run.world).filter(({ pod }) => !names.includes(pod));
         const rows = new Set(others.flatMap(({ volume }) => Object.values(volume.rows ?? {})));
         run.client.keepOnly(({ row }) => rows.has(row));
-        for (const name of names) givenUp.add(name);
+        for (const name of names) declaredLost.add(name);
         run.annotate(ANNOTATION.acceptDataLoss, names.join());
       }
       const [errant = ''] = offered(run, ANNOTATION.rebuild);
-      if (givenUp.has(errant)) run.annotate(ANNOTATION.rebuild, errant);
+      if (declaredLost.has(errant)) run.annotate(ANNOTATION.rebuild, errant);
     }
 
     async function loseOthers(run: Run): Promise<void> {

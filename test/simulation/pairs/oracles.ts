@@ -1,11 +1,11 @@
 /** What must hold at every step. The oracles read rows, from the servers and from the bucket, and none of the operator's GTID sets. */
 import { awakeServiceName, primaryServiceName } from '../../../src/api/names.ts';
 import { readSettings } from '../../../src/backup/job/settings.ts';
-import { choose } from '../../../src/backup/restore/choose.ts';
+import { planRestore } from '../../../src/backup/restore/plan.ts';
 import { replay } from '../../../src/dev/fakes/backup/index.ts';
 import { endpointsOf } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { DB, KEYS } from '../plans/workloads.ts';
-import type { World } from '../plans/world.ts';
+import { DB, KEYS } from '../scenarios/workloads.ts';
+import type { World } from '../scenarios/world.ts';
 import { type Client, inWords, type Write } from './client.ts';
 import { restorableBy } from './rpo.ts';
 import { clockTime, isProtected, isStopped, MINUTE, mysqlIn, statusInWords } from './site.ts';
@@ -105,7 +105,7 @@ export class Oracles {
       store: cluster.buckets.copy().open(env),
       signal: new AbortController().signal,
     };
-    const rows = await choose(job, new Date(time.now))
+    const rows = await planRestore(job, new Date(time.now))
       .then((choice) => replay(job.settings, job.store, choice))
       .then(
         ({ data }) => new Set(Object.values(data.rows ?? {})),

@@ -1,7 +1,7 @@
 /** Trouble on the way to the bucket. */
 import { Retryable } from '../../../src/errors.ts';
-import type { Step } from '../plans/archivist.ts';
-import type { Perturbation, World } from '../plans/world.ts';
+import type { Step } from '../scenarios/archivist.ts';
+import type { Perturbation, World } from '../scenarios/world.ts';
 import { MINUTE } from './site.ts';
 
 export type Outage = 'archiver-away' | 'store-away' | 'store-hangs';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Random, SEED } from '../../support/random.ts';
-import { DB } from '../plans/workloads.ts';
+import { DB } from '../scenarios/workloads.ts';
 import { FEATURES } from './features.ts';
 import { BUCKET } from './oracles.ts';
 import { Run } from './run.ts';

@@ -1,8 +1,8 @@
 /** One scenario under way: the user's manifest, the client, the clock, and the oracles at every step. */
 import { API_VERSION, KIND } from '../../../src/api/names.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { DB, KEYS } from '../plans/workloads.ts';
-import { World } from '../plans/world.ts';
+import { DB, KEYS } from '../scenarios/workloads.ts';
+import { World } from '../scenarios/world.ts';
 import { Client } from './client.ts';
 import { Oracles } from './oracles.ts';
 import { Outages } from './outages.ts';

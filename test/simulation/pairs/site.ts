@@ -3,8 +3,8 @@ import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
 import { API_VERSION, KIND } from '../../../src/api/names.ts';
 import { at } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
-import { DB } from '../plans/workloads.ts';
-import type { World } from '../plans/world.ts';
+import { DB } from '../scenarios/workloads.ts';
+import type { World } from '../scenarios/world.ts';
 
 export const [SECOND, MINUTE, HOUR] = [1_000, 60_000, 3_600_000];
 

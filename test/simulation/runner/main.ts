@@ -2,10 +2,10 @@
 import { availableParallelism } from 'node:os';
 import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
-import { KINDS } from '../plans/kinds.ts';
-import { WORKLOADS, workloadOf } from '../plans/workloads.ts';
-import { runAll } from './crew.ts';
-import { kindOf, plansOf, type Result, run, SEQUENCES, sequences, thinned } from './plan.ts';
+import { KINDS } from '../scenarios/kinds.ts';
+import { WORKLOADS, workloadOf } from '../scenarios/workloads.ts';
+import { runAll } from './pool.ts';
+import { kindOf, type Result, run, SEQUENCES, scenariosOf, sequences, thinned } from './scenario.ts';
 import { tableOf, tallyBy } from './table.ts';
 
 const HELP = `npm run plans -- [options]
@@ -81,7 +81,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
   );
   const has = (name: string) => options.kinds === undefined && (names === undefined || names.includes(name));
   const all = [
-    ...(await plansOf({ workloads, kinds, combined, seed })),
+    ...(await scenariosOf({ workloads, kinds, combined, seed })),
     ...sequences(has(SEQUENCES) ? count : 0, seed),
     ...(has(PAIRS) ? pairs() : []),
   ];
@@ -105,7 +105,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
   results.sort((a, b) => (order.get(a.id) ?? 0) - (order.get(b.id) ?? 0));
   if (options.json) {
     const summary = {
-      plans: results.length,
+      scenarios: results.length,
       divergences: diverging().length,
       byKind: tallyBy(results, (_, kind) => kind),
       seconds: seconds(),

@@ -1,8 +1,8 @@
 /** A table of workloads × kinds: how many plans ran, and how many of them diverged. */
-import type { Result } from './plan.ts';
+import type { Result } from './scenario.ts';
 
 export interface Tally {
-  plans: number;
+  scenarios: number;
   divergences: number;
 }
 
@@ -14,9 +14,9 @@ export const tallyBy = (
   for (const { id, faults } of results) {
     const [workload = '', kind = ''] = id.split('/');
     const key = keyOf(workload, kind);
-    const tally = tallies[key] ?? { plans: 0, divergences: 0 };
+    const tally = tallies[key] ?? { scenarios: 0, divergences: 0 };
     tallies[key] = tally;
-    tally.plans += 1;
+    tally.scenarios += 1;
     if (faults.length > 0) tally.divergences += 1;
   }
   return tallies;
@@ -53,5 +53,5 @@ export function tableOf(results: readonly Result[]): string {
 
 const inWords = (tally: Tally | undefined): string => {
   if (!tally) return '-';
-  return tally.divergences > 0 ? `${tally.plans} (${tally.divergences}!)` : `${tally.plans}`;
+  return tally.divergences > 0 ? `${tally.scenarios} (${tally.divergences}!)` : `${tally.scenarios}`;
 };

@@ -1,6 +1,6 @@
 /** A thread that runs plans one after the other. */
 import { parentPort } from 'node:worker_threads';
-import { run } from './plan.ts';
+import { run } from './scenario.ts';
 
 parentPort?.on('message', async (ids: readonly string[]) => {
   for (const id of ids) parentPort?.postMessage(await run(id));

@@ -3,7 +3,7 @@
 import { API_VERSION, KIND, LABEL, type MysqlRef, podName, refKey } from '../../../src/api/names.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { forbidden } from '../plans/oracles.ts';
+import { forbidden } from '../scenarios/oracles.ts';
 import { stateOf } from './turns.ts';
 
 export class Auditor {

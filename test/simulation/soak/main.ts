@@ -30,7 +30,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   const report = await soak({
     minutes,
     mysqls: wholeNumber('mysqls', values.mysqls),
-    patience: wholeNumber('patience', values.patience),
+    timeout: wholeNumber('patience', values.patience),
     seed: wholeNumber('seed', values.seed, 0),
     rest: 15,
     progress: (text) => console.error(`[${Math.round((performance.now() - started) / 1_000)}s] ${text}`),

@@ -10,7 +10,7 @@ import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
 import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { resyncEvery } from '../../../src/dev/fakes/resync-job.ts';
 import { serveCluster } from '../../../src/dev/fakes/served.ts';
-import { NUDGE } from '../../../src/runtime/event/concern.ts';
+import { NOTIFICATION } from '../../../src/runtime/event/concern.ts';
 import { poster } from '../../../src/runtime/event/post.ts';
 import { applyMysql, primaryOf } from '../../support/hands.ts';
 import { Random } from '../../support/random.ts';
@@ -26,7 +26,7 @@ export interface SoakOptions {
   readonly mysqls: number;
   readonly seed: number;
   /** Seconds that a Mysql may take to come to rest after the last act of a turn. */
-  readonly patience: number;
+  readonly timeout: number;
   /** Seconds after the last act. Then the function must write nothing more: its writes are counted for as long again. */
   readonly rest: number;
   readonly progress: (text: string) => void;
@@ -63,7 +63,7 @@ const SPEED = 10;
 /** Milliseconds. */
 const RESYNC_EVERY = 20_000;
 const TURN_EVERY = 250;
-const LOOK_EVERY = 200;
+const CHECK_EVERY = 200;
 const SAMPLE_EVERY = 5_000;
 /** Shares of all events, and of all requests of the function. */
 const LOST = 0.02;
@@ -77,7 +77,7 @@ const NAMESPACES = 4;
 const SPEC: JsonObject = { size: 3, image: 'mysql:8.4' };
 
 export async function soak(options: SoakOptions): Promise<SoakReport> {
-  const { mysqls, patience, rest, progress } = options;
+  const { mysqls, timeout, rest, progress } = options;
   await using cleanup = new AsyncDisposableStack();
   const random = new Random(options.seed);
   const refs = Array.from(
@@ -120,7 +120,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   };
   const postByHand = poster({
     sink: new URL(server.sink),
-    type: NUDGE,
+    type: NOTIFICATION,
     from: 'soak',
     clock: () => new Date(),
   });
@@ -140,11 +140,11 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
       const seconds = (performance.now() - begun) / 1_000;
       const unrest = auditor.unrest(ref) || (also() ? '' : 'something else is not as it was');
       if (!unrest) return seconds;
-      if (seconds > patience) {
-        missed.push(`${refKey(ref)} after "${after}", ${patience} s: ${unrest}`);
+      if (seconds > timeout) {
+        missed.push(`${refKey(ref)} after "${after}", ${timeout} s: ${unrest}`);
         return undefined;
       }
-      await pause(LOOK_EVERY);
+      await pause(CHECK_EVERY);
     }
   };
 
@@ -185,17 +185,17 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
       spec,
       random,
       pause: (milliseconds) => pause(milliseconds),
-      hint: () => void postByHand(ref, AbortSignal.timeout(patience * 1_000)),
+      enqueue: () => void postByHand(ref, AbortSignal.timeout(timeout * 1_000)),
       eventually: async (condition) => {
-        const end = performance.now() + patience * 1_000;
-        while (!condition() && performance.now() < end) await pause(LOOK_EVERY);
+        const end = performance.now() + timeout * 1_000;
+        while (!condition() && performance.now() < end) await pause(CHECK_EVERY);
         return condition();
       },
     });
     const seconds = await untilAtRest(ref, turn.name, also ?? undefined);
     if (seconds !== undefined) took.push(seconds);
   };
-  let told = 0;
+  let reported = 0;
   while (elapsed() < options.minutes) {
     const ref = random.pick(refs);
     const key = refKey(ref);
@@ -207,10 +207,10 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
     const writer = random.pick(refs);
     const primary = primaryOf(cluster, writer);
     if (primary) cluster.model.write(primary, groupName(writer.namespace, writer.name));
-    if (Math.floor(elapsed()) > told) {
-      told = Math.floor(elapsed());
+    if (Math.floor(elapsed()) > reported) {
+      reported = Math.floor(elapsed());
       progress(
-        `minute ${told}: ${took.length} turns ended, ${busy.size} under way, ${missed.length} missed, ${samples.at(-1)?.measured.rss ?? '?'} MiB`,
+        `minute ${reported}: ${took.length} turns ended, ${busy.size} under way, ${missed.length} missed, ${samples.at(-1)?.measured.rss ?? '?'} MiB`,
       );
     }
     await pause(TURN_EVERY);

@@ -17,7 +17,7 @@ export interface Scene {
   /** Milliseconds. */
   readonly pause: (milliseconds: number) => Promise<void>;
   /** Posts an event for the Mysql by hand, after a change that causes no event. */
-  readonly hint: () => void;
+  readonly enqueue: () => void;
   /** Waits for the condition. False: it took longer than a Mysql may take to come to rest. */
   readonly eventually: (condition: () => boolean) => Promise<boolean>;
 }
@@ -155,7 +155,7 @@ export const TURNS: readonly Turn[] = [
     name: 'children deleted by hand',
     weight: 1,
     act: async (scene) => {
-      const { cluster, ref, random, hint } = scene;
+      const { cluster, ref, random, enqueue } = scene;
       const [apiVersion, kind, name] = random.pick([
         ['v1', 'Service', `${ref.name}-read`],
         ['v1', 'ConfigMap', `${ref.name}-config`],
@@ -163,7 +163,7 @@ export const TURNS: readonly Turn[] = [
         ['apps/v1', 'StatefulSet', ref.name],
       ]);
       deleteObject(cluster, apiVersion, kind, { namespace: ref.namespace, name });
-      hint();
+      enqueue();
       const served = cluster.api.kindOf(apiVersion, kind);
       return () => cluster.api.find(served, ref.namespace, name) !== undefined;
     },
@@ -172,7 +172,7 @@ export const TURNS: readonly Turn[] = [
     name: 'edited by hand',
     weight: 1,
     act: async (scene) => {
-      const { cluster, ref, hint } = scene;
+      const { cluster, ref, enqueue } = scene;
       editObject(cluster, 'v1', 'Service', ref, { spec: { selector: { app: 'other' } } });
       editObject(
         cluster,
@@ -181,7 +181,7 @@ export const TURNS: readonly Turn[] = [
         { namespace: ref.namespace, name: podName(ref.name, 0) },
         { metadata: { labels: { [LABEL.role]: null, [LABEL.reads]: 'true' } } },
       );
-      hint();
+      enqueue();
       const service = cluster.api.kindOf('v1', 'Service');
       return () =>
         textAt(cluster.api.find(service, ref.namespace, ref.name), 'spec', 'selector', 'app') !== 'other';
@@ -210,8 +210,8 @@ export const TURNS: readonly Turn[] = [
       cluster.model.writeErrant(errant);
       cluster.model.kill(errant);
       const mysql = cluster.api.kindOf(API_VERSION, KIND);
-      const told = () => stateOf(cluster.api.find(mysql, ref.namespace, ref.name)) === 'Errant';
-      if (!(await eventually(told))) return () => false;
+      const reported = () => stateOf(cluster.api.find(mysql, ref.namespace, ref.name)) === 'Errant';
+      if (!(await eventually(reported))) return () => false;
       applyMysql(cluster, ref, spec, { [ANNOTATION.rebuild]: errant.pod });
     },
   },

@@ -9,7 +9,7 @@ import { toStoreError } from '../../../backup/store/answer.ts';
 import { storeFrom } from '../../../backup/store/from-env.ts';
 import type { Origin } from '../../../backup/store/origin.ts';
 import { type Store, StoreError } from '../../../backup/store/store.ts';
-import { inFolder, inMemory, type Memory, type Shelf } from '../store/index.ts';
+import { type BlobStorage, inFolder, inMemory, type Memory } from '../store/index.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -35,7 +35,7 @@ export class Buckets {
   readonly #folder: string | undefined;
   /** By bucket, when there is no folder. */
   readonly #memory: Map<string, Memory>;
-  readonly #shelves = new Map<string, Shelf>();
+  readonly #buckets = new Map<string, BlobStorage>();
 
   /** Undefined: in memory. Then every bucket exists. */
   constructor(folder?: string, memory: Map<string, Memory> = new Map()) {
@@ -63,26 +63,26 @@ export class Buckets {
       .filter(Boolean)
       .map((name) => `${name}/`)
       .join('');
-    return storeOn(this.#shelfOf(bucket), { prefix, bucket, refusal, origin });
+    return storeOn(this.#storageOf(bucket), { prefix, bucket, refusal, origin });
   }
 
   /** Undefined: there is no such bucket. */
-  find(bucket: string): Shelf | undefined {
-    return this.#isAbsent(bucket) || BY_BUCKET[0]?.[0].test(bucket) ? undefined : this.#shelfOf(bucket);
+  find(bucket: string): BlobStorage | undefined {
+    return this.#isAbsent(bucket) || BY_BUCKET[0]?.[0].test(bucket) ? undefined : this.#storageOf(bucket);
   }
 
   #isAbsent(bucket: string): boolean {
     return this.#folder !== undefined && !existsSync(join(this.#folder, bucket));
   }
 
-  #shelfOf(bucket: string): Shelf {
-    const known = this.#shelves.get(bucket);
+  #storageOf(bucket: string): BlobStorage {
+    const known = this.#buckets.get(bucket);
     if (known) return known;
     const memory: Memory = this.#memory.get(bucket) ?? new Map();
     this.#memory.set(bucket, memory);
-    const shelf = this.#folder === undefined ? inMemory(memory) : inFolder(join(this.#folder, bucket));
-    this.#shelves.set(bucket, shelf);
-    return shelf;
+    const storage = this.#folder === undefined ? inMemory(memory) : inFolder(join(this.#folder, bucket));
+    this.#buckets.set(bucket, storage);
+    return storage;
   }
 }
 
@@ -93,32 +93,32 @@ interface Place {
   readonly origin: Origin;
 }
 
-function storeOn(shelf: Shelf, { bucket, prefix, refusal, origin }: Place): Store {
+function storeOn(storage: BlobStorage, { bucket, prefix, refusal, origin }: Place): Store {
   const ask = (method: string, key: string): string => {
     if (refusal && (method !== 'GET' || !refusal.writesOnly)) {
       throw toStoreError(`${method} ${bucket}/${prefix}${key}`, refusal, origin);
     }
     return prefix + key;
   };
-  const write: Store['upload'] = async (key, body) => void (await shelf.write(ask('PUT', key), body));
+  const write: Store['upload'] = async (key, body) => void (await storage.write(ask('PUT', key), body));
   return {
     put: (key, body, signal) => write(key, Readable.from([body]), signal),
     upload: write,
     async *get(key) {
       const name = ask('GET', key);
-      if (!(await shelf.find(name)))
+      if (!(await storage.find(name)))
         throw new StoreError('missing', `GET ${bucket}/${name}: there is no such object`);
-      yield* shelf.read(name);
+      yield* storage.read(name);
     },
     async *list(wanted, _signal, after = '') {
       const from = ask('GET', wanted);
-      const names = (await shelf.names()).filter((name) => name.startsWith(from) && name > prefix + after);
+      const names = (await storage.names()).filter((name) => name.startsWith(from) && name > prefix + after);
       for (const name of names.sort()) {
-        const found = await shelf.find(name);
+        const found = await storage.find(name);
         if (found) yield { key: name.slice(prefix.length), bytes: found.bytes, at: found.at };
       }
     },
-    delete: async (key) => shelf.remove(ask('DELETE', key)),
+    delete: async (key) => storage.remove(ask('DELETE', key)),
     // an object comes whole or not at all
     sweep: async () => {},
   };

@@ -10,9 +10,9 @@ import { sourcesIn } from '../../../backup/archiver/sources.ts';
 import { Catalogue } from '../../../backup/repository/catalogue.ts';
 import { LogCatalogue } from '../../../backup/repository/log-catalogue.ts';
 import { parseManifest } from '../../../backup/repository/manifest.ts';
-import { parseOutcome } from '../../../backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
-import { historyOf, UNMARKED, withoutMarks } from '../../../mysql/history.ts';
+import { timelineOf, UNMARKED, withoutMarkers } from '../../../mysql/timeline.ts';
 import { logOf } from '../archive.ts';
 import { EmbeddedCluster, type EmbeddedOptions } from '../cluster.ts';
 import { type JsonObject, nameOf, objectsAt, textAt } from '../kubernetes/index.ts';
@@ -33,7 +33,7 @@ async function aWorld(options: EmbeddedOptions = {}) {
     cluster.settle();
   };
   /** Goes on from one event to the next, and gives the Jobs' work its turn in between. */
-  const pass = async (milliseconds: number) => {
+  const reconcile = async (milliseconds: number) => {
     const end = now + milliseconds;
     do {
       now = Math.min(end, Math.max(now, cluster.nextDue ?? end));
@@ -47,7 +47,7 @@ async function aWorld(options: EmbeddedOptions = {}) {
   const server = (): Server => model.server('default', 'db-0') ?? assert.fail('there is no db-0');
   const write = () => assert.ok(model.write(server(), GROUP));
   apply(aSet);
-  await pass(model.times.start);
+  await reconcile(model.times.start);
   model.bootstrap(server());
   write();
   apply({
@@ -57,7 +57,7 @@ async function aWorld(options: EmbeddedOptions = {}) {
     stringData: { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' },
   });
   /** Why the newest pod of a Job ended, or what it did. */
-  const lastWords = (job: string): string => {
+  const terminationMessage = (job: string): string => {
     const pod = pods(job).at(-1);
     const statuses = ['initContainerStatuses', 'containerStatuses'].flatMap((at) =>
       objectsAt(pod, 'status', at),
@@ -71,7 +71,7 @@ async function aWorld(options: EmbeddedOptions = {}) {
     });
     cluster.settle();
   };
-  return { cluster, model, jobs, apply, pass, pods, server, write, lastWords, remove };
+  return { cluster, model, jobs, apply, reconcile, pods, server, write, terminationMessage, remove };
 }
 
 const claim = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
@@ -91,7 +91,7 @@ const aSet = {
   },
 };
 
-interface Wish {
+interface Requested {
   readonly bucket?: string;
   readonly env?: Readonly<Record<string, string>>;
   readonly image?: string;
@@ -100,7 +100,7 @@ interface Wish {
 function aJob(
   name: string,
   kind: 'backup' | 'verify' | 'restore',
-  { bucket = 'backups', env = {}, image }: Wish = {},
+  { bucket = 'backups', env = {}, image }: Requested = {},
 ) {
   const variables = { CLUSTER_NAMESPACE: 'default', CLUSTER_NAME: 'db', STORE_BUCKET: bucket, ...env };
   const secret = (key: string) => ({
@@ -151,11 +151,11 @@ const LONG = 60_000;
 
 test('a backup holds the data of an ONLINE member, and the volume of a new cluster gets it back', async () => {
   const world = await aWorld();
-  const { apply, pass, server, write, lastWords, remove, jobs, pods, model } = world;
+  const { apply, reconcile, server, write, terminationMessage, remove, jobs, pods, model } = world;
   apply(aJob('backup', 'backup'));
-  await pass(LONG);
-  const outcome = parseOutcome(lastWords('backup'));
-  assert.ok(outcome && 'backup' in outcome, lastWords('backup'));
+  await reconcile(LONG);
+  const outcome = parseTerminationMessage(terminationMessage('backup'));
+  assert.ok(outcome && 'backup' in outcome, terminationMessage('backup'));
   assert.match(outcome.backup.name, /^20260101T\d{6}Z-[a-z0-9]{4}$/);
   assert.equal(outcome.first, outcome.backup.time);
   write();
@@ -164,69 +164,71 @@ test('a backup holds the data of an ONLINE member, and the volume of a new clust
   remove('v1', 'PersistentVolumeClaim', 'data-db-0');
   apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
   apply(aJob('restore', 'restore'));
-  await pass(8_000);
+  await reconcile(8_000);
   assert.equal(jobs.percentAt(textAt(pods('restore')[0], 'status', 'podIP') ?? ''), 50);
-  await pass(LONG);
-  const restored = parseOutcome(lastWords('restore'));
-  assert.ok(restored && 'restored' in restored, lastWords('restore'));
+  await reconcile(LONG);
+  const restored = parseTerminationMessage(terminationMessage('restore'));
+  assert.ok(restored && 'restored' in restored, terminationMessage('restore'));
   apply(aSet);
-  await pass(model.times.start);
+  await reconcile(model.times.start);
   const { executed } = server().volume;
-  assert.equal(formatGtidSet(withoutMarks(executed)), `${GROUP}:1`);
-  assert.notEqual(historyOf(executed), UNMARKED);
+  assert.equal(formatGtidSet(withoutMarkers(executed)), `${GROUP}:1`);
+  assert.notEqual(timelineOf(executed), UNMARKED);
   assert.equal(server().volume.version, '8.4.0');
 });
 
 test('a restore never touches data, unless an earlier run of its own has put it there', async () => {
-  const { apply, pass, lastWords, remove, model } = await aWorld();
+  const { apply, reconcile, terminationMessage, remove, model } = await aWorld();
   apply(aJob('backup', 'backup'));
-  await pass(LONG);
+  await reconcile(LONG);
   apply(aJob('over', 'restore'));
-  await pass(LONG);
-  assert.match(lastWords('over'), /^adopt\.sh: the volume holds data already/);
+  await reconcile(LONG);
+  assert.match(terminationMessage('over'), /^adopt\.sh: the volume holds data already/);
   remove('apps/v1', 'StatefulSet', 'db');
   remove('v1', 'PersistentVolumeClaim', 'data-db-0');
   apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
   for (const run of ['first', 'second']) {
     apply(aJob(run, 'restore'));
-    await pass(LONG);
-    assert.match(lastWords(run), /^\{"restored":/);
+    await reconcile(LONG);
+    assert.match(terminationMessage(run), /^\{"restored":/);
   }
   assert.equal(Object.values(model.volumes).filter(({ restored }) => restored).length, 1);
 });
 
 test('what a restore cannot have is refused before anything is downloaded, and a time in the future also when it has passed', async () => {
-  const { apply, pass, lastWords, model } = await aWorld();
+  const { apply, reconcile, terminationMessage, model } = await aWorld();
   apply(aJob('backup', 'backup'));
-  await pass(LONG);
+  await reconcile(LONG);
   const TARGET_TIME = new Date(model.now + 3_600_000).toISOString();
   for (const run of ['first', 'second']) {
     apply(aJob(run, 'restore', { env: { TARGET_TIME } }));
-    await pass(2_500);
-    assert.match(lastWords(run), /"RestoreFailed",.*is the time zone right/);
-    await pass(3_600_000);
+    await reconcile(2_500);
+    assert.match(terminationMessage(run), /"RestoreFailed",.*is the time zone right/);
+    await reconcile(3_600_000);
   }
 });
 
 test('a backup that is verified can be read', async () => {
-  const { apply, pass, lastWords } = await aWorld();
+  const { apply, reconcile, terminationMessage } = await aWorld();
   apply(aJob('early', 'verify', { env: { ADOPT: 'verify' } }));
-  await pass(LONG);
+  await reconcile(LONG);
   assert.match(
-    lastWords('early'),
+    terminationMessage('early'),
     /"VerifyFailed","message":"there are no backups in backups\/default\/db: /,
   );
   apply(aJob('backup', 'backup'));
-  await pass(LONG);
+  await reconcile(LONG);
   apply(aJob('verify', 'verify', { env: { ADOPT: 'verify' } }));
-  await pass(LONG);
-  const outcome = parseOutcome(lastWords('verify'));
-  assert.ok(outcome && 'verified' in outcome, lastWords('verify'));
+  await reconcile(LONG);
+  const outcome = parseTerminationMessage(terminationMessage('verify'));
+  assert.ok(outcome && 'verified' in outcome, terminationMessage('verify'));
 });
 
 test('a restore to a moment takes the backup before it and the log up to there, and tells what is missing', async () => {
   const buckets = new Buckets();
-  const { cluster, apply, pass, write, lastWords, remove, server, model } = await aWorld({ buckets });
+  const { cluster, apply, reconcile, write, terminationMessage, remove, server, model } = await aWorld({
+    buckets,
+  });
   const store = buckets.open({
     STORE_BUCKET: 'backups',
     AWS_ACCESS_KEY_ID: 'me',
@@ -263,20 +265,20 @@ test('a restore to a moment takes the backup before it and the log up to there, 
   const restored = async (name: string, time: string): Promise<readonly [words: string, data: string]> => {
     apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'data-db-0' }, spec: claim });
     apply(aJob(name, 'restore', { env: { TARGET_TIME: time } }));
-    await pass(LONG);
+    await reconcile(LONG);
     const executed = parseGtidSet(Object.values(model.volumes).at(-1)?.executed ?? '');
     remove('v1', 'PersistentVolumeClaim', 'data-db-0');
-    return [lastWords(name), formatGtidSet(withoutMarks(executed))];
+    return [terminationMessage(name), formatGtidSet(withoutMarkers(executed))];
   };
   apply(aJob('backup', 'backup'));
   await archived();
-  await pass(LONG);
+  await reconcile(LONG);
   const second = await archived();
-  await pass(LONG);
+  await reconcile(LONG);
   const third = await archived();
   write();
   apply(aJob('later', 'backup'));
-  await pass(LONG);
+  await reconcile(LONG);
   remove('apps/v1', 'StatefulSet', 'db');
   remove('v1', 'PersistentVolumeClaim', 'data-db-0');
 
@@ -296,50 +298,50 @@ describe('a backup', () => {
     ['full', /InsufficientStorage/],
   ] as const)
     test(`into a bucket whose name begins with ${bucket} is refused in the words of the real client`, async () => {
-      const { apply, pass, lastWords } = await aWorld();
+      const { apply, reconcile, terminationMessage } = await aWorld();
       apply(aJob('backup', 'backup', { bucket: `${bucket}-one` }));
-      await pass(LONG);
-      const outcome = parseOutcome(lastWords('backup'));
-      assert.ok(outcome && 'failed' in outcome, lastWords('backup'));
+      await reconcile(LONG);
+      const outcome = parseTerminationMessage(terminationMessage('backup'));
+      assert.ok(outcome && 'failed' in outcome, terminationMessage('backup'));
       assert.equal(outcome.failed.reason, 'StoreRefused');
       assert.match(outcome.failed.message, why);
     });
 
   test('with wrong credentials is refused, and so is one without', async () => {
-    const { apply, pass, lastWords, remove } = await aWorld();
+    const { apply, reconcile, terminationMessage, remove } = await aWorld();
     const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' } };
     apply({ ...secret, stringData: { AWS_ACCESS_KEY_ID: 'wrong', AWS_SECRET_ACCESS_KEY: 'secret' } });
     apply(aJob('wrong', 'backup', { env: { CREDENTIALS_SECRET: 's3' } }));
-    await pass(LONG);
-    assert.match(lastWords('wrong'), /StoreRefused.*Correct AWS_ACCESS_KEY_ID in the Secret s3/);
+    await reconcile(LONG);
+    assert.match(terminationMessage('wrong'), /StoreRefused.*Correct AWS_ACCESS_KEY_ID in the Secret s3/);
     remove('v1', 'Secret', 's3');
     apply(aJob('none', 'backup', { env: { CREDENTIALS_SECRET: 's3' } }));
-    await pass(LONG);
-    assert.match(lastWords('none'), /StoreRefused.*the Secret s3 does not exist/);
+    await reconcile(LONG);
+    assert.match(terminationMessage('none'), /StoreRefused.*the Secret s3 does not exist/);
   });
 
   test('that is killed midway leaves no backup', async () => {
-    const { apply, pass, pods, lastWords, remove } = await aWorld();
+    const { apply, reconcile, pods, terminationMessage, remove } = await aWorld();
     apply(aJob('backup', 'backup'));
-    await pass(10_000);
+    await reconcile(10_000);
     const [pod] = pods('backup');
     assert.equal(textAt(pod, 'status', 'phase'), 'Running');
     remove('v1', 'Pod', nameOf(pod ?? {}), 0);
-    await pass(LONG);
+    await reconcile(LONG);
     apply(aJob('verify', 'verify', { env: { ADOPT: 'verify' } }));
-    await pass(LONG);
-    assert.match(lastWords('verify'), /there are no backups/);
+    await reconcile(LONG);
+    assert.match(terminationMessage('verify'), /there are no backups/);
   });
 
   test('waits while no member is ONLINE', async () => {
-    const { apply, pass, model, server, pods, lastWords } = await aWorld();
+    const { apply, reconcile, model, server, pods, terminationMessage } = await aWorld();
     model.leave(server());
     apply(aJob('backup', 'backup'));
-    await pass(LONG);
+    await reconcile(LONG);
     assert.equal(textAt(pods('backup')[0], 'status', 'phase'), 'Pending');
     model.bootstrap(server());
-    await pass(LONG);
-    assert.match(lastWords('backup'), /^\{"backup":/);
+    await reconcile(LONG);
+    assert.match(terminationMessage('backup'), /^\{"backup":/);
   });
 
   test('lies in a folder when buckets have one, and a bucket without a folder is missing', {
@@ -348,13 +350,13 @@ describe('a backup', () => {
     const buckets = mkdtempSync(join(tmpdir(), 'buckets-'));
     context.after(() => rmSync(buckets, { recursive: true }));
     mkdirSync(join(buckets, 'mine'));
-    const { apply, pass, lastWords } = await aWorld({ buckets: new Buckets(buckets) });
+    const { apply, reconcile, terminationMessage } = await aWorld({ buckets: new Buckets(buckets) });
     apply(aJob('backup', 'backup', { bucket: 'mine', env: { STORE_PREFIX: 'prod' } }));
     apply(aJob('other', 'backup', { bucket: 'other' }));
     // files take real time, which no turn of the modelled clock waits for
-    while (!lastWords('backup') || !lastWords('other')) {
+    while (!terminationMessage('backup') || !terminationMessage('other')) {
       context.signal.throwIfAborted();
-      await pass(100);
+      await reconcile(100);
     }
     const folder = join(buckets, 'mine/prod/default/db/backups');
     // a backup is a folder, beside the file of the first request, which tries whether the store takes writes
@@ -363,21 +365,21 @@ describe('a backup', () => {
     );
     const manifest = parseManifest(name, readFileSync(join(folder, name, 'manifest.json'), 'utf8'));
     assert.equal(manifest.gtidExecuted, `${GROUP}:1`);
-    assert.match(lastWords('other'), /NoSuchBucket/);
+    assert.match(terminationMessage('other'), /NoSuchBucket/);
   });
 });
 
 test('a restore can take the data of another server', async () => {
-  const { apply, pass, lastWords, remove, model, server } = await aWorld();
+  const { apply, reconcile, terminationMessage, remove, model, server } = await aWorld();
   const data = { ...aJob('copy', 'restore', { env: { DONORS: 'db.default.svc:3306', CLONE_USER: 'me' } }) };
   const [volume] = data.spec.template.spec.volumes;
   Object.assign(volume ?? {}, { persistentVolumeClaim: { claimName: 'other' } });
   apply({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'other' }, spec: claim });
   apply(data);
-  await pass(LONG);
-  assert.equal(lastWords('copy'), '');
+  await reconcile(LONG);
+  assert.equal(terminationMessage('copy'), '');
   const executed = parseGtidSet(Object.values(model.volumes).at(-1)?.executed ?? '');
-  assert.equal(formatGtidSet(withoutMarks(executed)), `${GROUP}:1`);
+  assert.equal(formatGtidSet(withoutMarkers(executed)), `${GROUP}:1`);
   assert.ok(server());
   remove('v1', 'PersistentVolumeClaim', 'other');
 });

@@ -1,8 +1,8 @@
 /** Runs the pods of backup Jobs. Their containers do their work one after the other, in the time of the modelled servers. */
 
 import { LABEL } from '../../../api/names.ts';
-import { failureOf, formatOutcome } from '../../../backup/job/failure.ts';
-import type { FailureReason, Outcome } from '../../../backup/status/outcome.ts';
+import { failureOf, formatTerminationMessage } from '../../../backup/job/failure.ts';
+import type { FailureReason, TerminationMessage } from '../../../backup/status/termination-message.ts';
 import { Retryable } from '../../../errors.ts';
 import {
   type Ended,
@@ -201,7 +201,8 @@ class Run implements Running {
       this.logs[called] = `${this.logs[called] ?? ''}${time} ${text}\n`;
     };
     const isProgram = textsAt(container, 'command')[0] === 'node';
-    const tell = (outcome: Outcome | undefined) => (outcome ? formatOutcome(outcome) : '');
+    const tell = (outcome: TerminationMessage | undefined) =>
+      outcome ? formatTerminationMessage(outcome) : '';
     try {
       const outcome = await step.run({
         model,
@@ -222,8 +223,8 @@ class Run implements Running {
       else this.#end(0, tell(outcome));
     } catch (error) {
       say((error as Error).message);
-      const isPatient = model.now - this.#begun < this.#scaled(step.patience ?? 0);
-      if (error instanceof Retryable && isPatient) this.#after(PAUSE, step);
+      const mayRetry = model.now - this.#begun < this.#scaled(step.timeout ?? 0);
+      if (error instanceof Retryable && mayRetry) this.#after(PAUSE, step);
       else
         this.#end(1, isProgram ? tell(failureOf(error, failure)) : `${name}.sh: ${(error as Error).message}`);
     }

@@ -12,11 +12,11 @@ import { LogCatalogue } from '../../../backup/repository/log-catalogue.ts';
 import type { Manifest } from '../../../backup/repository/manifest.ts';
 import { folderOf, newName } from '../../../backup/repository/names.ts';
 import { prune } from '../../../backup/repository/prune.ts';
-import { type Choice, choose, inWords } from '../../../backup/restore/choose.ts';
 import { Selection } from '../../../backup/restore/cutoff.ts';
 import { Log } from '../../../backup/restore/log.ts';
 import { obstacleToOpening } from '../../../backup/restore/obstacle.ts';
-import type { Outcome } from '../../../backup/status/outcome.ts';
+import { inWords, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
+import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
 import { count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
@@ -46,7 +46,7 @@ export interface Left {
   /** About the server that the data comes from, or that is to open it. */
   facts?: Facts;
   data?: Data;
-  outcome?: Outcome;
+  outcome?: TerminationMessage;
   /** When a moment was first asked for. */
   asked?: { readonly target: number | undefined; readonly at: Date };
 }
@@ -61,8 +61,8 @@ export interface Step {
   /** Milliseconds. Measured with 2 GB on two cores. */
   readonly takes: number;
   /** A Retryable that it throws before this many milliseconds have passed is no failure: it tries again. */
-  readonly patience?: number;
-  readonly run: (desk: Desk) => Promise<Outcome | undefined>;
+  readonly timeout?: number;
+  readonly run: (desk: Desk) => Promise<TerminationMessage | undefined>;
   /** What the container does afterwards. */
   readonly next?: Step;
 }
@@ -73,8 +73,8 @@ const OBJECT = 'model.json';
 /** By the name of the command or the script. */
 export const STEPS: Readonly<Record<string, Step>> = {
   passwd: { takes: 100, run: async () => undefined },
-  check: { takes: 1_000, patience: 600_000, run: check },
-  clone: { takes: 6_000, patience: 60_000, run: clone },
+  check: { takes: 1_000, timeout: 600_000, run: check },
+  clone: { takes: 6_000, timeout: 60_000, run: clone },
   upload: { takes: 6_000, run: upload },
   facts: { takes: 1_000, run: facts },
   fetch: { takes: 1_000, run: find, next: { takes: 12_000, run: fetchBackup } },
@@ -129,7 +129,7 @@ async function seed(): Promise<undefined> {
   throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
 }
 
-async function upload({ env, store, left, mark, now, say }: Desk): Promise<Outcome> {
+async function upload({ env, store, left, mark, now, say }: Desk): Promise<TerminationMessage> {
   const { cluster, keep, place } = readSettings(env);
   const { facts: known = new Map<string, string>(), data } = left;
   const started = new Date(known.get('STARTED') ?? now);
@@ -196,11 +196,11 @@ async function find(desk: Desk): Promise<undefined> {
   await chosen(desk);
 }
 
-async function chosen({ env, store, left, now }: Desk): Promise<Choice> {
+async function chosen({ env, store, left, now }: Desk): Promise<RestorePlan> {
   const settings = readSettings(env);
   const { targetTime: target } = settings;
   if (left.asked?.target !== target || !left.asked) left.asked = { target, at: now };
-  const choice = await choose({ settings, store, signal }, left.asked.at);
+  const choice = await planRestore({ settings, store, signal }, left.asked.at);
   const obstacle = obstacleToOpening(choice.backup, left.facts ?? new Map());
   if (obstacle) throw new Permanent(obstacle);
   return choice;
@@ -226,15 +226,15 @@ async function fetchBackup(desk: Desk): Promise<undefined> {
 export async function replay(
   settings: ReturnType<typeof readSettings>,
   store: Store,
-  { backup, pieces, cutoff }: Choice,
+  { backup, segments, cutoff }: RestorePlan,
 ): Promise<{ readonly data: Data; readonly selection: Selection }> {
   const key = new Catalogue(store, settings.cluster).key(backup.name, OBJECT);
   const base = JSON.parse(await text(store.get(key, signal))) as Data;
   const log = new Log({ settings, store, signal });
   const rows = { ...base.rows };
   const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
-  for (const piece of pieces) {
-    const lines = (await text(log.read(piece, (stored) => stored))).split('\n').filter(Boolean);
+  for (const segment of segments) {
+    const lines = (await text(log.read(segment, (stored) => stored))).split('\n').filter(Boolean);
     for (const [gtid = '', time, row] of lines.map((line) => line.split(' '))) {
       const [source = '', number] = gtid.split(':');
       const transaction = { source, number: Number(number), committedAt: Number(time), origin: 1 };
@@ -245,7 +245,14 @@ export async function replay(
   return { data: { ...base, executed, ...(Object.keys(rows).length > 0 && { rows }) }, selection };
 }
 
-async function adopt({ env, model, volume, cluster, left, say }: Desk): Promise<Outcome | undefined> {
+async function adopt({
+  env,
+  model,
+  volume,
+  cluster,
+  left,
+  say,
+}: Desk): Promise<TerminationMessage | undefined> {
   if (!left.data) throw new Permanent('the volume holds no copy of a server');
   if (env.ADOPT === 'verify') {
     say('the backup is good');

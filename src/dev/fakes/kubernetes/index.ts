@@ -1,7 +1,7 @@
 /** A Kubernetes cluster in one process, its API with and without HTTP, and helpers for the objects in it. */
 
 export { Api } from './api/api.ts';
-export type { Exec, ExecOrder, ExecRun } from './api/exec.ts';
+export type { Exec, ExecRequest, ExecRun } from './api/exec.ts';
 export { at, copy, isObject, type Json, type JsonObject, sorted, textAt } from './api/json.ts';
 export { apiVersionOf, type Kind, resourceKey } from './api/kinds.ts';
 export { isFromHere } from './api/loopback.ts';

@@ -12,7 +12,7 @@ export interface CallOptions {
   /** Resolves with true when everything is in the bucket. Never rejects. */
   readonly call: (mysql: MysqlRef) => Promise<boolean>;
   /** Tells the operator that the calls have failed for long. */
-  readonly nudge: (namespace: string, cluster: string) => void;
+  readonly notify: (namespace: string, cluster: string) => void;
 }
 
 interface Calls {
@@ -30,7 +30,7 @@ const EVERY = 10_000;
 const LATE = 600_000;
 
 /** The returned function checks all primaries once; call it at regular times with the time in milliseconds. */
-export function callingForArchive({ model, archived, call, nudge }: CallOptions): (now: number) => void {
+export function callingForArchive({ model, archived, call, notify }: CallOptions): (now: number) => void {
   const all = new Map<string, Calls>();
 
   const check = async (mysql: MysqlRef, now: number): Promise<void> => {
@@ -47,10 +47,10 @@ export function callingForArchive({ model, archived, call, nudge }: CallOptions)
     calls.lateAt ??= now + LATE;
     if (now >= calls.lateAt) {
       calls.lateAt = Number.POSITIVE_INFINITY;
-      nudge(mysql.namespace, mysql.name);
+      notify(mysql.namespace, mysql.name);
     }
     if (!(await call(mysql))) return;
-    if (calls.lateAt === Number.POSITIVE_INFINITY) nudge(mysql.namespace, mysql.name);
+    if (calls.lateAt === Number.POSITIVE_INFINITY) notify(mysql.namespace, mysql.name);
     calls.done = executed;
     calls.lateAt = undefined;
   };

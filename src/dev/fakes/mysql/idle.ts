@@ -13,14 +13,14 @@ interface Count {
 export class IdleWatch {
   readonly #model: GroupModel;
   readonly #settingsOf: (server: Server) => string;
-  readonly #nudge: (server: Server) => void;
+  readonly #notify: (server: Server) => void;
   readonly #counts = new WeakMap<Server, Count>();
 
   /** `settingsOf`: the key `sleep` of its ConfigMap. */
-  constructor(model: GroupModel, settingsOf: (server: Server) => string, nudge: (server: Server) => void) {
+  constructor(model: GroupModel, settingsOf: (server: Server) => string, notify: (server: Server) => void) {
     this.#model = model;
     this.#settingsOf = settingsOf;
-    this.#nudge = nudge;
+    this.#notify = notify;
     model.onChange((server) => this.review(server));
   }
 
@@ -66,6 +66,6 @@ export class IdleWatch {
     const usedBy = users.map(([user]) => user).join(' ');
     const isNews = idle !== (server.idleness.idle ?? '') || usedBy !== (server.idleness.used_by ?? '');
     server.idleness = { sleep: settings, idle, used_by: usedBy };
-    if (isNews) this.#nudge(server);
+    if (isNews) this.#notify(server);
   }
 }

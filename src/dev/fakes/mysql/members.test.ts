@@ -37,15 +37,15 @@ function threeMembers(image = 'mysql:8.4') {
   });
   if (!a || !b || !c) throw new Error('three');
   const server = (member: Member) => model.serverAt(member.address) ?? assert.fail();
-  return { model, members, a, b, c, server, pass: (ms: number) => model.advance(model.now + ms) };
+  return { model, members, a, b, c, server, reconcile: (ms: number) => model.advance(model.now + ms) };
 }
 
 test('reports come in the order of the members; a member that does not answer is reported with the reason', async () => {
-  const { model, members, a, b, c, server, pass } = threeMembers();
+  const { model, members, a, b, c, server, reconcile } = threeMembers();
   const nowhere: Member = { name: 'db-9', ordinal: 9, address: '10.0.0.9', host: 'db-9.db-nodes' };
   const starting = await members.report([a], access, signal);
   assert.deepEqual(starting, [{ answered: false, name: 'db-0', why: 'does not listen yet' }]);
-  pass(model.times.start);
+  reconcile(model.times.start);
   await members.bootstrap(a, access, { expected: '' }, signal);
   model.write(server(a), GROUP);
   model.hang(server(c));
@@ -97,8 +97,8 @@ test('reports come in the order of the members; a member that does not answer is
 });
 
 test('a member with other transactions than expected does not start a group', async () => {
-  const { model, members, a, server, pass } = threeMembers();
-  pass(model.times.start);
+  const { model, members, a, server, reconcile } = threeMembers();
+  reconcile(model.times.start);
   model.writeErrant(server(a));
   await assert.rejects(members.bootstrap(a, access, { expected: '' }, signal), Retryable);
   assert.equal(server(a).state, 'OFFLINE');
@@ -107,12 +107,12 @@ test('a member with other transactions than expected does not start a group', as
 });
 
 test('an order that is given twice is carried out once', async () => {
-  const { model, members, a, b, server, pass } = threeMembers();
-  pass(model.times.start);
+  const { model, members, a, b, server, reconcile } = threeMembers();
+  reconcile(model.times.start);
   for (const _ of [1, 2]) await members.bootstrap(a, access, { expected: '' }, signal);
   for (const _ of [1, 2]) await members.join(b, access, [a], signal);
   assert.equal(server(a).view?.members.length, 2);
-  pass(model.times.recover);
+  reconcile(model.times.recover);
   for (const _ of [1, 2]) await members.setPrimary(a, access, server(b).volume.uuid, signal);
   assert.equal(server(b).role, 'PRIMARY');
   for (const _ of [1, 2]) await members.leave(b, access, signal);
@@ -125,29 +125,29 @@ test('an order to a member that does not answer may be tried again', async () =>
 });
 
 test('only an ONLINE member can be made the primary', async () => {
-  const { model, members, a, b, server, pass } = threeMembers();
-  pass(model.times.start);
+  const { model, members, a, b, server, reconcile } = threeMembers();
+  reconcile(model.times.start);
   await members.bootstrap(a, access, { expected: '' }, signal);
   await assert.rejects(members.setPrimary(a, access, server(b).volume.uuid, signal), Retryable);
 });
 
 test('a rebuilt member leaves the group first, and then has the data of the donor', async () => {
-  const { model, members, a, b, server, pass } = threeMembers();
-  pass(model.times.start);
+  const { model, members, a, b, server, reconcile } = threeMembers();
+  reconcile(model.times.start);
   await members.bootstrap(a, access, { expected: '' }, signal);
   model.write(server(a), GROUP);
   await members.join(b, access, [a], signal);
-  pass(model.times.recover);
+  reconcile(model.times.recover);
   await members.rebuild(b, access, a, signal);
   assert.equal(server(a).view?.members.length, 1);
-  pass(model.times.clone + model.times.start);
+  reconcile(model.times.clone + model.times.start);
   const [report] = await members.report([b], access, signal);
   assert.ok(report?.answered && report.state === 'OFFLINE' && report.executed === `${GROUP}:1`);
 });
 
 test('MySQL 5.7 neither clones nor switches its primary by an order', async () => {
-  const { model, members, a, b, server, pass } = threeMembers('mysql:5.7');
-  pass(model.times.start);
+  const { model, members, a, b, server, reconcile } = threeMembers('mysql:5.7');
+  reconcile(model.times.start);
   await members.bootstrap(a, access, { expected: '' }, signal);
   await assert.rejects(members.rebuild(b, access, a, signal), Permanent);
   await assert.rejects(members.setPrimary(a, access, server(a).volume.uuid, signal), Permanent);

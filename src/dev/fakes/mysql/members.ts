@@ -29,7 +29,7 @@ export class ModelMembers implements Members {
   async bootstrap(
     member: Member,
     _access: Access,
-    { expected, history, standalone, readOnly }: BeginningData,
+    { expected, history: timeline, standalone, readOnly }: BeginningData,
   ): Promise<void> {
     const server = this.#connect(member);
     // A group that has started since the decision may have new transactions already: `expected` need not match, and nothing is left to do.
@@ -40,7 +40,7 @@ export class ModelMembers implements Members {
         `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
       );
     }
-    if (history) this.#model.mark(server, history);
+    if (timeline) this.#model.mark(server, timeline);
     if (dialectFor(server.version).hasMemberActions) this.#model.fence(server, readOnly ?? false);
     this.#model.bootstrap(server, standalone);
   }

@@ -28,11 +28,11 @@ function aModel({
     return server;
   };
   const servers = Array.from({ length: size }, (_, ordinal) => start(ordinal));
-  const pass = (milliseconds: number) => model.advance(model.now + milliseconds);
+  const reconcile = (milliseconds: number) => model.advance(model.now + milliseconds);
   const seeds = servers.map((server) => server.host);
   const server = (ordinal: number): Server => servers[ordinal] ?? assert.fail(`no db-${ordinal}`);
-  pass(model.times.start);
-  return { model, start, server, servers, pass, seeds };
+  reconcile(model.times.start);
+  return { model, start, server, servers, reconcile, seeds };
 }
 
 /** All members are ONLINE; db-0 is the primary. */
@@ -41,7 +41,7 @@ function aGroup(options: Parameters<typeof aModel>[0] = {}) {
   const [first, ...others] = world.servers;
   world.model.bootstrap(first ?? assert.fail());
   for (const server of others) world.model.join(server, world.seeds);
-  world.pass(world.model.times.recover);
+  world.reconcile(world.model.times.recover);
   return world;
 }
 
@@ -53,10 +53,10 @@ const executed = (...transactions: number[]) => parseGtidSet(transactions.map((n
 
 describe('a modelled server', () => {
   test('answers after its start, OFFLINE and read-only', () => {
-    const { model, start, pass } = aModel({ size: 0 });
+    const { model, start, reconcile } = aModel({ size: 0 });
     const server = start(0);
     assert.equal(server.answers, false);
-    pass(model.times.start);
+    reconcile(model.times.start);
     assert.deepEqual([server.answers, server.state, server.believesWritable], [true, 'OFFLINE', false]);
   });
 
@@ -95,17 +95,17 @@ describe('a modelled server', () => {
 
 describe('forming a group', () => {
   test('the member that bootstraps is writable at once; a joiner recovers before it is ONLINE', () => {
-    const { model, server, servers, seeds, pass } = aModel();
+    const { model, server, servers, seeds, reconcile } = aModel();
     model.bootstrap(server(0));
     model.join(server(1), seeds);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'RECOVERING SECONDARY', 'OFFLINE']);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE SECONDARY', 'OFFLINE']);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE']);
   });
 
   test('every change of the membership is a new view, the same for all members', () => {
-    const { model, server, servers, pass, seeds } = aModel();
+    const { model, server, servers, reconcile, seeds } = aModel();
     const seen = new Set<string | undefined>();
     const look = () => {
       const ids = new Set(servers.flatMap(({ view }) => view?.id ?? []));
@@ -118,19 +118,19 @@ describe('forming a group', () => {
     look();
     model.join(server(2), seeds);
     look();
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     model.leave(server(2));
     look();
     assert.equal(seen.size, 4);
   });
 
   test('a joiner that recovers from binary logs also gets the transactions that are written meanwhile', () => {
-    const { model, server, seeds, pass } = aModel();
+    const { model, server, seeds, reconcile } = aModel();
     model.bootstrap(server(0));
     model.write(server(0), GROUP);
     model.join(server(1), seeds);
     model.write(server(0), GROUP);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(server(1).volume.executed, executed(1, 2));
   });
 
@@ -163,11 +163,11 @@ describe('forming a group', () => {
   });
 
   test('a joiner whose donors go away before it has recovered is in ERROR', () => {
-    const { model, server, seeds, pass } = aModel();
+    const { model, server, seeds, reconcile } = aModel();
     model.bootstrap(server(0));
     model.join(server(1), seeds);
     model.stop(server(0));
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual([server(1).state, server(1).trouble], ['ERROR', 'found no member to recover from']);
   });
 });
@@ -184,18 +184,18 @@ describe('a clone', () => {
   }
 
   test('is needed when the group has purged transactions; the joiner then restarts in place and waits for a new START', () => {
-    const { model, server, seeds, pass } = aCloner();
+    const { model, server, seeds, reconcile } = aCloner();
     const { uuid } = server(1).volume;
     assert.deepEqual([server(1).state, server(1).cloning], ['RECOVERING', true]);
-    pass(model.times.clone);
+    reconcile(model.times.clone);
     assert.deepEqual([server(1).answers, server(0).view?.members.length], [false, 1]);
-    pass(model.times.start);
+    reconcile(model.times.start);
     assert.deepEqual([server(1).answers, server(1).state, server(1).cloning], [true, 'OFFLINE', false]);
     assert.deepEqual(server(1).volume.executed, executed(1));
     assert.equal(server(1).volume.uuid, uuid);
     model.join(server(1), seeds);
     assert.equal(server(1).cloning, false);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.equal(server(1).state, 'ONLINE');
   });
 
@@ -216,81 +216,81 @@ describe('a clone', () => {
   });
 
   test('fails when its donor goes away', () => {
-    const { model, server, pass } = aCloner();
+    const { model, server, reconcile } = aCloner();
     model.stop(server(0));
-    pass(model.times.clone);
+    reconcile(model.times.clone);
     assert.equal(server(1).state, 'ERROR');
     assert.match(server(1).trouble, /donor went away/);
   });
 
   test('that a restart interrupts leaves the joiner without data', () => {
-    const { model, server, pass } = aCloner();
+    const { model, server, reconcile } = aCloner();
     model.kill(server(1));
-    pass(model.times.clone + model.times.start);
+    reconcile(model.times.clone + model.times.start);
     assert.deepEqual([server(1).state, server(1).answers], ['OFFLINE', true]);
     assert.deepEqual(server(1).volume.executed, executed());
   });
 
   test('removes errant transactions', () => {
-    const { model, server, seeds, pass } = aGroup();
+    const { model, server, seeds, reconcile } = aGroup();
     model.leave(server(2));
     model.writeErrant(server(2));
     model.join(server(2), seeds);
     assert.match(server(2).trouble, /transactions that the group does not have/);
     model.clone(server(2), server(1));
-    pass(model.times.clone + model.times.start);
+    reconcile(model.times.clone + model.times.start);
     model.join(server(2), seeds);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(states([server(2)]), ['ONLINE SECONDARY']);
   });
 });
 
 describe('failover', () => {
   test('a killed primary is UNREACHABLE after 5 s, expelled and replaced after 6.5 s, and no acknowledged write is lost', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     assert.equal(model.write(server(0), GROUP), true);
     model.kill(server(0));
-    pass(4_999);
+    reconcile(4_999);
     assert.deepEqual(seenBy(model, server(1)), ['ONLINE', 'ONLINE', 'ONLINE']);
-    pass(1);
+    reconcile(1);
     assert.deepEqual(seenBy(model, server(1)), ['UNREACHABLE', 'ONLINE', 'ONLINE']);
-    pass(1_499);
+    reconcile(1_499);
     assert.deepEqual(states(servers), ['OFFLINE', 'ONLINE SECONDARY', 'ONLINE SECONDARY']);
-    pass(1);
+    reconcile(1);
     assert.deepEqual(states(servers), ['OFFLINE', 'ONLINE PRIMARY', 'ONLINE SECONDARY']);
     assert.equal(model.lostWrites('shop', 'db'), '');
     assert.deepEqual(model.violations, []);
   });
 
   test('a speed factor makes a failover quicker', () => {
-    const { model, server, pass } = aGroup({ speed: 10 });
+    const { model, server, reconcile } = aGroup({ speed: 10 });
     model.kill(server(0));
-    pass(650);
+    reconcile(650);
     assert.deepEqual(states([server(1)]), ['ONLINE PRIMARY']);
   });
 
   test('a restarted member takes no part in a view that forms before it is expelled', () => {
-    const { model, server, start, pass, seeds } = aGroup();
+    const { model, server, start, reconcile, seeds } = aGroup();
     model.kill(server(1));
-    pass(model.times.start);
+    reconcile(model.times.start);
     const fourth = start(3);
-    pass(model.times.start);
+    reconcile(model.times.start);
     model.join(fourth, seeds);
     assert.deepEqual([server(1).state, server(1).view], ['OFFLINE', undefined]);
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.equal(server(0).view?.members.includes(server(1)), false);
   });
 
   test('a restarted member can join again only after it was expelled', () => {
-    const { model, server, seeds, pass } = aGroup();
+    const { model, server, seeds, reconcile } = aGroup();
     model.kill(server(0));
-    pass(model.times.start);
+    reconcile(model.times.start);
     assert.deepEqual([server(0).answers, server(0).state], [true, 'OFFLINE']);
     model.join(server(0), seeds);
     assert.match(server(0).trouble, /earlier incarnation/);
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     model.join(server(0), seeds);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(states([server(0)]), ['ONLINE SECONDARY']);
   });
 
@@ -299,7 +299,7 @@ describe('failover', () => {
     gone.model.vanish(gone.server(0));
     assert.equal(gone.model.server('shop', 'db-0'), undefined);
     assert.deepEqual(states([gone.server(1)]), ['ONLINE SECONDARY']);
-    gone.pass(gone.model.times.expel);
+    gone.reconcile(gone.model.times.expel);
     assert.deepEqual(states([gone.server(1)]), ['ONLINE PRIMARY']);
 
     const stopped = aGroup();
@@ -308,23 +308,23 @@ describe('failover', () => {
   });
 
   test('a new primary executes the transactions that it had only received', () => {
-    const { model, server, pass } = aGroup();
+    const { model, server, reconcile } = aGroup();
     model.lag(server(1));
     model.write(server(0), GROUP);
     assert.deepEqual(server(1).volume.executed, executed());
     model.kill(server(0));
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.deepEqual(server(1).volume.executed, executed(1));
   });
 
   test('set_as_primary moves the primary without a new view, to ONLINE members only', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     const before = server(0).view?.id;
     assert.equal(model.setPrimary(server(0), server(2).volume.uuid), true);
     assert.deepEqual(states(servers), ['ONLINE SECONDARY', 'ONLINE SECONDARY', 'ONLINE PRIMARY']);
     assert.equal(server(0).view?.id, before);
     model.kill(server(1));
-    pass(model.times.start);
+    reconcile(model.times.start);
     assert.equal(model.setPrimary(server(0), server(1).volume.uuid), false);
     assert.equal(model.setPrimary(server(0), 'nobody'), false);
   });
@@ -340,8 +340,8 @@ describe('a survivor without a majority', () => {
   }
 
   test('says ONLINE and PRIMARY, sees the others UNREACHABLE, and acknowledges nothing', () => {
-    const { model, server, pass } = aSurvivor();
-    pass(model.times.expel);
+    const { model, server, reconcile } = aSurvivor();
+    reconcile(model.times.expel);
     assert.deepEqual(states([server(0)]), ['ONLINE PRIMARY']);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'UNREACHABLE', 'UNREACHABLE']);
     assert.equal(server(0).believesWritable, true);
@@ -349,71 +349,71 @@ describe('a survivor without a majority', () => {
   });
 
   test('admits no restarted member', () => {
-    const { model, server, pass, seeds } = aSurvivor();
-    pass(model.times.expel);
+    const { model, server, reconcile, seeds } = aSurvivor();
+    reconcile(model.times.expel);
     model.join(server(1), seeds);
     assert.match(server(1).trouble, /cannot reach a member of the group/);
   });
 
   test('of a group of one whose joiner died before a view showed it says the same, sees nobody else, and is started anew', () => {
-    const { model, server, pass, seeds } = aModel({ size: 3 });
+    const { model, server, reconcile, seeds } = aModel({ size: 3 });
     model.bootstrap(server(0));
     model.join(server(1), seeds);
     model.killWhileJoining(server(1));
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.deepEqual(states([server(0)]), ['ONLINE PRIMARY']);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE']);
     assert.equal(model.write(server(0), GROUP), false);
     model.join(server(2), seeds);
     assert.match(server(2).trouble, /cannot reach a member of the group/);
-    pass(model.times.unreachableMajority);
+    reconcile(model.times.unreachableMajority);
     assert.deepEqual(states([server(0)]), ['OFFLINE']);
   });
 
   test('gives up after the timeout, and can then bootstrap', () => {
-    const { model, server, pass, seeds } = aSurvivor();
-    pass(model.times.unreachable + model.times.unreachableMajority);
+    const { model, server, reconcile, seeds } = aSurvivor();
+    reconcile(model.times.unreachable + model.times.unreachableMajority);
     assert.equal(server(0).state, 'ERROR');
     assert.deepEqual(seenBy(model, server(0)), ['ERROR', 'UNREACHABLE', 'UNREACHABLE']);
     model.bootstrap(server(0));
     model.join(server(1), seeds);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(states([server(0), server(1)]), ['ONLINE PRIMARY', 'ONLINE SECONDARY']);
   });
 
   test('that gave up is expelled when the others come back, also after a pause, and can then join again', () => {
-    const { model, server, pass, seeds } = aGroup();
+    const { model, server, reconcile, seeds } = aGroup();
     const others = [server(1), server(2)];
     for (const other of others) model.pause(other);
-    pass(model.times.unreachable + model.times.unreachableMajority);
+    reconcile(model.times.unreachable + model.times.unreachableMajority);
     model.pause(server(0));
     model.resume(server(0));
-    pass(model.times.unreachable);
+    reconcile(model.times.unreachable);
     for (const other of others) model.resume(other);
     assert.deepEqual(seenBy(model, server(1)).toSorted(), ['ONLINE', 'ONLINE', 'UNREACHABLE']);
     model.join(server(0), seeds);
     assert.match(server(0).trouble, /an earlier incarnation is still in the group/);
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.deepEqual(states(others), ['ONLINE PRIMARY', 'ONLINE SECONDARY']);
     model.join(server(0), seeds);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(seenBy(model, server(1)), ['ONLINE', 'ONLINE', 'ONLINE']);
   });
 
   test('expels one silent member when the other one comes back', () => {
-    const { model, server, pass } = aGroup();
+    const { model, server, reconcile } = aGroup();
     model.kill(server(1));
     model.cut(server(2));
-    pass(model.times.expel + 1_000);
+    reconcile(model.times.expel + 1_000);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'UNREACHABLE', 'UNREACHABLE']);
     model.heal(server(2));
-    pass(model.times.expel - model.times.unreachable);
+    reconcile(model.times.expel - model.times.unreachable);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE']);
   });
 
   test('leaves its group when it is ordered to', () => {
-    const { model, server, pass } = aSurvivor();
-    pass(model.times.expel);
+    const { model, server, reconcile } = aSurvivor();
+    reconcile(model.times.expel);
     model.leave(server(0));
     assert.deepEqual([server(0).state, server(0).view], ['OFFLINE', undefined]);
   });
@@ -421,86 +421,86 @@ describe('a survivor without a majority', () => {
 
 describe('silence that ends', () => {
   test('a paused primary wakes with its old view for about 3 s, then it is in ERROR; its writes are never acknowledged', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     model.pause(server(0));
     assert.equal(server(0).answers, false);
-    pass(10_000);
+    reconcile(10_000);
     model.resume(server(0));
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE PRIMARY', 'ONLINE SECONDARY']);
     assert.equal(server(0).believesWritable, true);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE', 'ONLINE']);
     assert.equal(model.write(server(0), GROUP), false);
     assert.equal(model.write(server(1), GROUP), true);
-    pass(2_999);
+    reconcile(2_999);
     assert.equal(server(0).state, 'ONLINE');
-    pass(1);
+    reconcile(1);
     assert.equal(server(0).state, 'ERROR');
     assert.deepEqual(model.violations, []);
   });
 
   test('a paused member that wakes before it is expelled gets the transactions that it missed', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     model.pause(server(2));
     model.write(server(0), GROUP);
-    pass(model.times.unreachable);
+    reconcile(model.times.unreachable);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE', 'UNREACHABLE']);
     model.resume(server(2));
-    pass(60_000);
+    reconcile(60_000);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE SECONDARY', 'ONLINE SECONDARY']);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE', 'ONLINE']);
     assert.deepEqual(server(2).volume.executed, executed(1));
   });
 
   test('a paused member that wakes after another one has left gets the new view', () => {
-    const { model, server, servers, pass } = aGroup({ size: 4 });
+    const { model, server, servers, reconcile } = aGroup({ size: 4 });
     model.pause(server(3));
     model.leave(server(2));
     model.resume(server(3));
-    pass(60_000);
+    reconcile(60_000);
     assert.equal(server(3).view?.id, server(0).view?.id);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE SECONDARY', 'OFFLINE', 'ONLINE SECONDARY']);
   });
 
   test('a group whose members were all paused goes on as before', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     for (const one of servers) model.pause(one);
-    pass(60_000);
+    reconcile(60_000);
     for (const one of servers) model.resume(one);
-    pass(60_000);
+    reconcile(60_000);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE SECONDARY', 'ONLINE SECONDARY']);
     assert.equal(model.write(server(0), GROUP), true);
   });
 
   test('a primary that is cut off is replaced, fences itself after the timeout, and can come back', () => {
-    const { model, server, servers, pass, seeds } = aGroup();
+    const { model, server, servers, reconcile, seeds } = aGroup();
     model.cut(server(0));
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     assert.deepEqual(states(servers), ['ONLINE PRIMARY', 'ONLINE PRIMARY', 'ONLINE SECONDARY']);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'UNREACHABLE', 'UNREACHABLE']);
     assert.equal(model.write(server(0), GROUP), false);
     assert.deepEqual(model.violations, []);
-    pass(model.times.unreachableMajority);
+    reconcile(model.times.unreachableMajority);
     assert.equal(server(0).state, 'ERROR');
     model.join(server(0), seeds);
     assert.match(server(0).trouble, /cannot reach/);
     model.heal(server(0));
     model.join(server(0), seeds);
-    pass(model.times.recover);
+    reconcile(model.times.recover);
     assert.deepEqual(states([server(0)]), ['ONLINE SECONDARY']);
   });
 
   test('a member that was cut off and expelled is in ERROR as soon as it can talk again', () => {
-    const { model, server, pass } = aGroup();
+    const { model, server, reconcile } = aGroup();
     model.cut(server(2));
-    pass(model.times.expel);
+    reconcile(model.times.expel);
     model.heal(server(2));
     assert.equal(server(2).state, 'ERROR');
   });
 
   test('a server that hangs does not answer, and its group does not notice', () => {
-    const { model, server, pass } = aGroup();
+    const { model, server, reconcile } = aGroup();
     model.hang(server(1));
-    pass(60_000);
+    reconcile(60_000);
     assert.equal(server(1).answers, false);
     assert.deepEqual(seenBy(model, server(0)), ['ONLINE', 'ONLINE', 'ONLINE']);
     model.hang(server(1), false);
@@ -510,14 +510,14 @@ describe('silence that ends', () => {
 
 describe('full outage', () => {
   test('a secondary may have more transactions than the primary, which died before it committed them', () => {
-    const { model, server, servers, pass } = aGroup();
+    const { model, server, servers, reconcile } = aGroup();
     model.write(server(0), GROUP);
     model.lag(server(1));
     model.pause(server(2));
     model.write(server(0), GROUP);
     model.writeUnfinished(server(0), GROUP);
     for (const one of servers) model.kill(one);
-    pass(model.times.start);
+    reconcile(model.times.start);
     assert.deepEqual(states(servers), ['OFFLINE', 'OFFLINE', 'OFFLINE']);
     assert.deepEqual(server(0).transactions, executed(1, 2));
     assert.deepEqual(server(1).volume.executed, executed(1));

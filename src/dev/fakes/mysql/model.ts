@@ -4,8 +4,8 @@
  */
 import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
 import { contains, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import { newHistory } from '../../../mysql/history.ts';
 import type { SetUsers } from '../../../mysql/members.ts';
+import { newTimeline } from '../../../mysql/timeline.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { Joining } from './joining.ts';
@@ -145,7 +145,7 @@ export class GroupModel {
     const there = this.#volumes.get(uid);
     if (there) return there.restored;
     const before = parseGtidSet(executed);
-    const data = union(before, parseGtidSet(`${newHistory(new Date(this.now), before, uid)}:1`));
+    const data = union(before, parseGtidSet(`${newTimeline(new Date(this.now), before, uid)}:1`));
     const volume = { ...newVolume(this.#uuid()), executed: data, purged: data, version, restored: true };
     this.#volumes.set(uid, rows ? { ...volume, rows } : volume);
     this.#transactions.beginWith(namespace, name, data);
@@ -276,9 +276,9 @@ export class GroupModel {
 
   // --- orders, as a client of the server gives them --------------------------------------------------------------------------------
 
-  /** An empty transaction with the GTID of a mark (src/mysql/history.ts). */
-  mark(server: Server, history: string): void {
-    this.#transactions.mark(server, `${history}:1`, this.now);
+  /** An empty transaction with the GTID of a mark (src/mysql/timeline.ts). */
+  mark(server: Server, timeline: string): void {
+    this.#transactions.mark(server, `${timeline}:1`, this.now);
   }
 
   /** START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group that nobody can join. */

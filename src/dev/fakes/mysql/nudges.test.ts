@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GroupModel } from './model.ts';
-import { nudging } from './nudges.ts';
+import { notifying } from './nudges.ts';
 
 /** Two members of shop/db. `look` moves time, lets the watches check their servers, and gives the nudges that they post. */
 function aWorld() {
   const model = new GroupModel();
   let sent: string[] = [];
-  const probe = nudging({
+  const probe = notifying({
     model,
     send: (namespace, name) => sent.push(`${namespace}/${name}`),
   });

@@ -1,9 +1,9 @@
 /** Stands for the watch in each pod: it posts a nudge when its member has another role, sees a peer UNREACHABLE, or is not ONLINE. */
-import { NUDGE } from '../../../runtime/event/concern.ts';
+import { NOTIFICATION } from '../../../runtime/event/concern.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
 
-export interface NudgeOptions {
+export interface NotificationOptions {
   readonly model: GroupModel;
   /** Posts a nudge for the Mysql. It handles its own failures: a nudge may be lost. */
   readonly send: (namespace: string, cluster: string) => void;
@@ -14,7 +14,7 @@ const REPEAT = 10_000;
 const REPEAT_MOST = 300_000;
 
 /** The returned function checks all servers once; call it at regular times with the time in milliseconds. */
-export function nudging({ model, send }: NudgeOptions): (now: number) => void {
+export function notifying({ model, send }: NotificationOptions): (now: number) => void {
   const said = new Map<Server, { what: string; at: number; pause: number }>();
   const servers = new Set<Server>();
   model.onChange((server) => servers.add(server));
@@ -39,9 +39,13 @@ export function nudging({ model, send }: NudgeOptions): (now: number) => void {
 }
 
 /** The headers that the watch in a real pod sends (src/mysql/scripts/agent-lib.sh). */
-export const nudgeHeaders = (namespace: string, cluster: string, id: string): Record<string, string> => ({
+export const notificationHeaders = (
+  namespace: string,
+  cluster: string,
+  id: string,
+): Record<string, string> => ({
   'ce-specversion': '1.0',
-  'ce-type': NUDGE,
+  'ce-type': NOTIFICATION,
   'ce-source': `/mysql/${namespace}/${cluster}`,
   'ce-id': id,
   'ce-subject': `${namespace}/${cluster}`,

@@ -18,26 +18,26 @@ function threeServers() {
       volume: pod,
     });
   const [a, b, c] = [start('db-0'), start('db-1'), start('db-2')];
-  const pass = (milliseconds: number) => model.advance(model.now + milliseconds);
-  pass(model.times.start);
-  return { model, a, b, c, pass };
+  const reconcile = (milliseconds: number) => model.advance(model.now + milliseconds);
+  reconcile(model.times.start);
+  return { model, a, b, c, reconcile };
 }
 
 function aPartitionedGroup() {
   const world = threeServers();
-  const { model, a, b, c, pass } = world;
+  const { model, a, b, c, reconcile } = world;
   model.bootstrap(a);
   for (const server of [b, c]) model.join(server, [a.host]);
-  pass(model.times.recover);
+  reconcile(model.times.recover);
   model.write(a, GROUP, 'before');
   model.partition([b, c]);
   return world;
 }
 
 test('a majority behind a partition keeps its group and answers nobody, and the minority gives up', () => {
-  const { model, a, b, c, pass } = aPartitionedGroup();
+  const { model, a, b, c, reconcile } = aPartitionedGroup();
   assert.equal(model.write(a, GROUP, 'refused'), false);
-  pass(30_000);
+  reconcile(30_000);
   assert.deepEqual([a.state, b.role, c.role], ['ERROR', 'PRIMARY', 'SECONDARY']);
   assert.deepEqual([a.answers, b.answers, c.answers], [true, false, false]);
   model.leave(a);
@@ -46,17 +46,17 @@ test('a majority behind a partition keeps its group and answers nobody, and the 
 });
 
 test('a partition that heals before the expulsion leaves the group as it was', () => {
-  const { model, a, b, pass } = aPartitionedGroup();
-  pass(1_000);
+  const { model, a, b, reconcile } = aPartitionedGroup();
+  reconcile(1_000);
   model.healPartition('shop', 'db');
-  pass(30_000);
+  reconcile(30_000);
   assert.equal(model.write(a, GROUP, 'after'), true);
   assert.deepEqual(b.rows, ['before', 'after']);
 });
 
 test('two groups give one GTID to different rows, and a member that joins keeps its own', () => {
-  const { model, a, b, pass } = aPartitionedGroup();
-  pass(30_000);
+  const { model, a, b, reconcile } = aPartitionedGroup();
+  reconcile(30_000);
   model.leave(a);
   model.bootstrap(a);
   model.write(a, GROUP, 'here');
@@ -67,7 +67,7 @@ test('two groups give one GTID to different rows, and a member that joins keeps 
   assert.deepEqual(model.violations, ['shop/db: db-0 and db-1 are both writable']);
   model.leave(a);
   model.join(a, [b.host]);
-  pass(model.times.recover);
+  reconcile(model.times.recover);
   assert.deepEqual([a.state, a.rows, b.rows], ['ONLINE', ['before', 'here'], ['before', 'there']]);
 });
 

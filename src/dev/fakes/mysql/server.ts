@@ -62,7 +62,7 @@ export class Server {
   state: MemberState = 'OFFLINE';
   view: View | undefined;
   /** The view in which it waited for a majority until it gave up. In ERROR, it still lists the members of that view as UNREACHABLE. */
-  givenUp: View | undefined;
+  declaredLost: View | undefined;
   cloning = false;
   clonedAt: number | undefined;
   trouble = '';
@@ -163,9 +163,9 @@ export class Server {
     const { view } = this;
     if (view) return view.members.map((one) => peer(one, this.#sees(one, now, unreachableAfter), view));
     if (this.state !== 'ERROR') return [];
-    const { givenUp } = this;
-    const lost = givenUp?.members.filter((one) => one !== this) ?? [];
-    return [peer(this, 'ERROR'), ...lost.map((one) => peer(one, 'UNREACHABLE', givenUp))];
+    const { declaredLost } = this;
+    const lost = declaredLost?.members.filter((one) => one !== this) ?? [];
+    return [peer(this, 'ERROR'), ...lost.map((one) => peer(one, 'UNREACHABLE', declaredLost))];
   }
 
   /**
@@ -194,7 +194,7 @@ export class Server {
     this.life += 1;
     this.state = 'OFFLINE';
     this.view = undefined;
-    this.givenUp = undefined;
+    this.declaredLost = undefined;
     this.outvoted = false;
     this.cloning = false;
     this.trouble = '';

@@ -119,7 +119,7 @@ export class Views {
     this.#time.after(this.#times.unreachableMajority, () => {
       if (server.life !== life || server.view !== view || !stuck()) return;
       this.fail(server, 'could not reach a majority of the group');
-      server.givenUp = view;
+      server.declaredLost = view;
       this.#changed(server);
     });
   }

@@ -10,7 +10,7 @@ import {
   at,
   type Ended,
   type Environments,
-  type ExecOrder,
+  type ExecRequest,
   type ExecRun,
   type JsonObject,
   type MountedFiles,
@@ -108,7 +108,7 @@ export class PodProcesses implements Running {
   }
 
   /** Undefined: there is no such container, or it does not run. */
-  exec({ container: name, command, tty }: ExecOrder): ExecRun | undefined {
+  exec({ container: name, command, tty }: ExecRequest): ExecRun | undefined {
     const containers = objectsAt(this.#options.pod, 'spec', 'containers');
     const container = name ? containers.find((one) => textAt(one, 'name') === name) : containers[0];
     if (!container || !this.#container?.running) return undefined;
@@ -208,7 +208,7 @@ export class PodProcesses implements Running {
       await probing;
       if (signal.aborted) return;
       this.ready = false;
-      this.failure = (await this.#told()) || `it ended with ${code ?? 'a signal'}`;
+      this.failure = (await this.#reported()) || `it ended with ${code ?? 'a signal'}`;
       this.#options.changed();
       await pause(backoff, undefined, { signal, ref: false }).catch(() => undefined);
     }
@@ -227,7 +227,7 @@ export class PodProcesses implements Running {
       this.#container = this.#run(container, textsAt(container, 'command'));
       const exitCode = (await this.#container.ended) ?? 137;
       if (this.#leaving.signal.aborted) return;
-      ended.push({ exitCode, message: await this.#told(), at: Date.now() });
+      ended.push({ exitCode, message: await this.#reported(), at: Date.now() });
       changed();
       if (exitCode !== 0) return;
     }
@@ -275,7 +275,7 @@ export class PodProcesses implements Running {
     await writeFile(join(folder, 'termination-log'), '');
   }
 
-  #told(): Promise<string> {
+  #reported(): Promise<string> {
     return readFile(join(this.#options.folder, 'termination-log'), 'utf8');
   }
 

@@ -6,7 +6,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   type Environments,
-  type ExecOrder,
+  type ExecRequest,
   type ExecRun,
   type JsonObject,
   type MountedFiles,
@@ -96,8 +96,8 @@ export class Processes implements Runtime, AsyncDisposable {
   }
 
   /** What `kubectl exec` does. */
-  exec(order: ExecOrder): ExecRun | undefined {
-    return [...this.#pods].findLast((one) => one.isOf(order.namespace, order.pod))?.exec(order);
+  exec(request: ExecRequest): ExecRun | undefined {
+    return [...this.#pods].findLast((one) => one.isOf(request.namespace, request.pod))?.exec(request);
   }
 
   removeVolume(uid: string): void {

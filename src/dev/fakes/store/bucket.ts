@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { element, Refusal } from './refusal.ts';
-import type { Kept, Shelf } from './shelf.ts';
+import type { BlobStorage, Kept } from './storage.ts';
 
 export interface Call {
   readonly method: string;
@@ -26,13 +26,13 @@ const PARTS = '.parts/';
 const LEAST_PART = 5 * 1024 * 1024;
 
 export class Bucket {
-  readonly #shelf: Shelf;
+  readonly #storage: BlobStorage;
   readonly #pageSize: number;
   readonly #uploads = new Map<string, { readonly key: string; readonly begun: Date }>();
   #begun = 0;
 
-  constructor(shelf: Shelf, pageSize: number) {
-    this.#shelf = shelf;
+  constructor(storage: BlobStorage, pageSize: number) {
+    this.#storage = storage;
     this.#pageSize = pageSize;
   }
 
@@ -53,7 +53,7 @@ export class Bucket {
       case 'PUT object':
         return this.#put(key, call);
       case 'DELETE object':
-        await this.#shelf.remove(key);
+        await this.#storage.remove(key);
         return { status: 204 };
       case 'POST object uploads':
         return this.#begin(key);
@@ -80,11 +80,11 @@ export class Bucket {
       if (wanted !== undefined && wanted !== md5.digest('base64'))
         throw new Refusal(400, 'BadDigest', 'The Content-MD5 you specified did not match what we received.');
     };
-    return { status: 200, headers: { etag: etagOf(await this.#shelf.write(name, hashed())) } };
+    return { status: 200, headers: { etag: etagOf(await this.#storage.write(name, hashed())) } };
   }
 
   async #get({ key, headers }: Call): Promise<Reply> {
-    const found = await this.#shelf.find(key);
+    const found = await this.#storage.find(key);
     if (!found) throw new Refusal(404, 'NoSuchKey', 'The specified key does not exist.');
     const etag = etagOf(found);
     if (headers['if-match'] !== undefined && headers['if-match'] !== etag)
@@ -104,7 +104,7 @@ export class Bucket {
         'last-modified': found.at.toUTCString(),
         ...(headers.range && { 'content-range': `bytes ${from}-${found.bytes - 1}/${found.bytes}` }),
       },
-      body: this.#shelf.read(key, from),
+      body: this.#storage.read(key, from),
     };
   }
 
@@ -112,13 +112,13 @@ export class Bucket {
     const prefix = query.get('prefix') ?? '';
     const token = query.get('continuation-token');
     const after = token ? Buffer.from(token, 'base64').toString() : (query.get('start-after') ?? '');
-    const names = (await this.#shelf.names())
+    const names = (await this.#storage.names())
       .filter((name) => name.startsWith(prefix) && name > after && !name.startsWith(PARTS))
       .sort();
     const page = names.slice(0, this.#pageSize);
     const entries = await Promise.all(
       page.map(async (name) => {
-        const found = await this.#shelf.find(name);
+        const found = await this.#storage.find(name);
         const key = query.get('encoding-type') === 'url' ? encodeURIComponent(name) : name;
         // removed since the names were read
         if (!found) return '';
@@ -163,7 +163,7 @@ export class Bucket {
       etag: /<ETag>(.*?)</.exec(part)?.[1]?.replaceAll('&quot;', '"'),
     }));
     for (const [index, { name, etag }] of wanted.entries()) {
-      const part = await this.#shelf.find(name);
+      const part = await this.#storage.find(name);
       if (!part || etagOf(part) !== etag)
         throw new Refusal(400, 'InvalidPart', 'One or more of the specified parts could not be found.');
       if (part.bytes < LEAST_PART && index < wanted.length - 1)
@@ -173,19 +173,19 @@ export class Bucket {
           'Your proposed upload is smaller than the minimum allowed size',
         );
     }
-    const shelf = this.#shelf;
+    const storage = this.#storage;
     const whole = async function* () {
-      for (const { name } of wanted) yield* shelf.read(name);
+      for (const { name } of wanted) yield* storage.read(name);
     };
-    const kept = await shelf.write(key, whole());
+    const kept = await storage.write(key, whole());
     await this.#forget(id);
     return xml('CompleteMultipartUploadResult', element('Key', key), element('ETag', etagOf(kept)));
   }
 
   async #forget(id: string): Promise<void> {
     this.#uploads.delete(id);
-    for (const name of await this.#shelf.names())
-      if (name.startsWith(`${PARTS}${id}/`)) await this.#shelf.remove(name);
+    for (const name of await this.#storage.names())
+      if (name.startsWith(`${PARTS}${id}/`)) await this.#storage.remove(name);
   }
 }
 

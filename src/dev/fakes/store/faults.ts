@@ -21,7 +21,7 @@ export interface Asked {
   readonly query: URLSearchParams;
 }
 
-export interface Order {
+export interface Injection {
   /** How many requests fail. Default: one. */
   readonly times?: number;
   /** Which requests fail. Default: all. */
@@ -38,20 +38,20 @@ export const REFUSALS = {
 } as const satisfies Record<string, readonly [status: number, code: string, message: string]>;
 
 export class Faults {
-  #orders: { readonly fault: Fault; readonly when: (request: Asked) => boolean; left: number }[] = [];
+  #injections: { readonly fault: Fault; readonly when: (request: Asked) => boolean; left: number }[] = [];
 
-  order(fault: Fault, { times = 1, when = () => true }: Order): void {
-    this.#orders.push({ fault, when, left: times });
+  injection(fault: Fault, { times = 1, when = () => true }: Injection): void {
+    this.#injections.push({ fault, when, left: times });
   }
 
   /** The first order that is open and matches. */
   next(request: Asked): Fault | undefined {
-    const order = this.#orders.find(({ left, when }) => left > 0 && when(request));
-    if (order) order.left -= 1;
-    return order?.fault;
+    const injection = this.#injections.find(({ left, when }) => left > 0 && when(request));
+    if (injection) injection.left -= 1;
+    return injection?.fault;
   }
 
   end(): void {
-    this.#orders = [];
+    this.#injections = [];
   }
 }

@@ -7,17 +7,17 @@ import { text } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Bucket, type Reply } from './bucket.ts';
-import { type Asked, type Fault, Faults, type Order, REFUSALS } from './faults.ts';
+import { type Asked, type Fault, Faults, type Injection, REFUSALS } from './faults.ts';
 import { admit, type Key } from './guard.ts';
 import { element, Refusal } from './refusal.ts';
 import { Roles } from './roles.ts';
-import { inFolder, inMemory, type Shelf } from './shelf.ts';
+import { type BlobStorage, inFolder, inMemory } from './storage.ts';
 
 export interface StoreOptions {
   /** Where the objects lie as files, under their keys. Default: in memory. */
   readonly folder?: string;
   /** Serves these buckets to everybody, whatever the key, instead of one bucket. Undefined: there is no such bucket. */
-  readonly buckets?: (name: string) => Shelf | undefined;
+  readonly buckets?: (name: string) => BlobStorage | undefined;
   /** Default: any free one. */
   readonly port?: number;
   readonly region?: string;
@@ -34,11 +34,11 @@ export interface FakeStore extends AsyncDisposable {
   /** The environment that leads a client to this store. */
   readonly env: Readonly<Record<string, string>>;
   /** The objects themselves, to look at and to damage. */
-  readonly shelf: Shelf;
+  readonly storage: BlobStorage;
   /** All requests that came, in order. */
   readonly requests: readonly Asked[];
   /** Lets the next request fail, or those that the order describes. */
-  fail(fault: Fault, order?: Order): void;
+  fail(fault: Fault, injection?: Injection): void;
   /** Ends all orders. */
   heal(): void;
   close(): Promise<void>;
@@ -49,9 +49,9 @@ const KEY = { id: 'key', secret: 'secret' } as const;
 
 export async function serveStore(options: StoreOptions = {}): Promise<FakeStore> {
   const { region = 'us-east-1', tls } = options;
-  const shelf = options.folder === undefined ? inMemory() : inFolder(options.folder);
-  const open = (found: Shelf) => new Bucket(found, options.pageSize ?? 1_000);
-  const own = open(shelf);
+  const storage = options.folder === undefined ? inMemory() : inFolder(options.folder);
+  const open = (found: BlobStorage) => new Bucket(found, options.pageSize ?? 1_000);
+  const own = open(storage);
   /** Those of `options.buckets` that were asked for. A bucket knows the uploads that are under way. */
   const others = new Map<string, Bucket>();
   const find = (name: string): Bucket | undefined => {
@@ -125,9 +125,9 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
       AWS_SECRET_ACCESS_KEY: KEY.secret,
       AWS_EC2_METADATA_DISABLED: 'true',
     },
-    shelf,
+    storage,
     requests,
-    fail: (fault, order = {}) => faults.order(fault, order),
+    fail: (fault, injection = {}) => faults.injection(fault, injection),
     heal: () => faults.end(),
     close,
     [Symbol.asyncDispose]: close,

@@ -101,7 +101,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
     rows.length = Math.min(rows.length, MOST_ROWS);
     tell();
   };
-  const told = ({ type, subject, status, milliseconds }: Answered): Row => ({
+  const reported = ({ type, subject, status, milliseconds }: Answered): Row => ({
     what: 'request',
     colour: status === 204 ? 'dim' : 'red',
     subject: inWords(type, subject),
@@ -179,7 +179,7 @@ export async function servePage(options: PageOptions): Promise<Page> {
       },
       answered: (one) => {
         sleep.answered(Date.now());
-        add(told(one));
+        add(reported(one));
       },
     }),
   ];

@@ -1,7 +1,7 @@
 /** Describes for a person how the containers of backup Jobs have ended. */
 
 import { LABEL } from '../../../api/names.ts';
-import { parseOutcome } from '../../../backup/status/outcome.ts';
+import { parseTerminationMessage } from '../../../backup/status/termination-message.ts';
 import { at, type JsonObject, nameOf, namespaceOf, objectsAt, textAt } from '../../fakes/kubernetes/index.ts';
 
 export interface StepEnd {
@@ -37,7 +37,7 @@ const endedIn = (pod: JsonObject | undefined): JsonObject[] =>
     .filter(({ state }) => at(state, 'terminated') !== undefined);
 
 function wordsFor(message: string): string {
-  const outcome = parseOutcome(message);
+  const outcome = parseTerminationMessage(message);
   if (!outcome) return message;
   if ('failed' in outcome) return `${outcome.failed.reason}: ${outcome.failed.message}`;
   if ('verified' in outcome) return `backup ${outcome.verified.name} can be restored`;

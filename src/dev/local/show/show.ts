@@ -1,7 +1,7 @@
 /** Prints one line for everything that happens: text for a person, or JSON. */
 import { styleText } from 'node:util';
 import { clusterOfService, type MysqlRef, refKey } from '../../../api/names.ts';
-import type { Pass } from '../../../controller/pass.ts';
+import type { ReconcileResult } from '../../../controller/result.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
 import type { StepEnd } from './runs.ts';
@@ -66,7 +66,7 @@ export class Show {
     });
   }
 
-  nudge(ref: MysqlRef, status: number): void {
+  notification(ref: MysqlRef, status: number): void {
     const key = refKey(ref);
     this.#row('nudge', 'dim', `Mysql ${key}`, `→ ${status || 'no answer'}`, { nudge: key, status });
   }
@@ -79,7 +79,7 @@ export class Show {
     this.#row('write', 'cyan', object, verb, { write: verb, object });
   }
 
-  pass(ref: MysqlRef, { state, message, writes, failure }: Pass): void {
+  reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
     // the event of a Service also asks for a Mysql of the Service's own name
     if (state === 'Gone' && clusterOfService(ref.name) !== ref.name) return;
     const key = refKey(ref);

@@ -21,9 +21,9 @@ export const binlog: readonly Guard[] = [
   {
     name: 'silent-log',
     against: 'the archive waits for a member that has vanished, while others could tell the same',
-    file: 'src/mysql/binlog/patience.ts',
+    file: 'src/mysql/binlog/timeout.ts',
     find: 'setTimeout(giveUp, silence)',
     replace: 'undefined',
-    killers: ['src/mysql/binlog/patience.test.ts'],
+    killers: ['src/mysql/binlog/timeout.test.ts'],
   },
 ];

@@ -6,16 +6,16 @@ export const events: readonly Guard[] = [
     name: 'one-pass-at-a-time',
     against: 'two passes over one Mysql run at once',
     file: 'src/runtime/server/queue.ts',
-    find: 'if (!line.running) this.#workers.add(line.ref.namespace, line);',
-    replace: 'this.#workers.add(line.ref.namespace, line);',
+    find: 'if (!entry.running) this.#workers.add(entry.ref.namespace, entry);',
+    replace: 'this.#workers.add(entry.ref.namespace, entry);',
     killers: ['src/runtime/server/queue.test.ts'],
   },
   {
     name: 'coalescing',
     against: 'each of a hundred events costs a pass',
     file: 'src/runtime/server/queue.ts',
-    find: 'if (!line.waiting) {',
-    replace: 'if (line) {',
+    find: 'if (!entry.waiting) {',
+    replace: 'if (entry) {',
     killers: ['src/runtime/server/queue.test.ts'],
   },
   {
@@ -61,10 +61,10 @@ export const events: readonly Guard[] = [
   {
     name: 'looks-end',
     against: 'a Mysql that waits for a person keeps the function awake for ever',
-    file: 'src/runtime/server/patience.ts',
-    find: '|| so.looks >= mostLooks',
+    file: 'src/runtime/server/requeue.ts',
+    find: '|| so.requeues >= maxRequeues',
     replace: '',
-    killers: ['src/runtime/server/patience.test.ts', 'src/runtime/server/queue.test.ts'],
+    killers: ['src/runtime/server/requeue.test.ts', 'src/runtime/server/queue.test.ts'],
   },
   {
     name: 'retry-code',
@@ -117,9 +117,9 @@ export const events: readonly Guard[] = [
   {
     name: 'resync-doubt',
     against: 'a failover whose events were all lost is not seen by the resync',
-    file: 'src/controller/resync/settled.ts',
+    file: 'src/controller/resync/converged.ts',
     find: 'if (summary.changedAt > lastChange(status) + SLACK_MS)',
     replace: 'if (summary.changedAt < 0)',
-    killers: ['src/controller/resync/settled.test.ts'],
+    killers: ['src/controller/resync/converged.test.ts'],
   },
 ];

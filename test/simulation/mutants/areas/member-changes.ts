@@ -5,16 +5,16 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'errant-kept-out',
     against: 'a member with transactions of its own joins',
-    file: 'src/controller/decide/duties.ts',
-    find: '!isErrant(standing);',
+    file: 'src/controller/decide/non-disruptive.ts',
+    find: '!isErrant(view);',
     replace: 'true;',
-    killers: ['src/controller/decide/errant.test.ts', 'src/controller/decide/duties.test.ts'],
+    killers: ['src/controller/decide/errant.test.ts', 'src/controller/decide/non-disruptive.test.ts'],
   },
   {
     name: 'refused-rests',
     against:
       'a member that the group refuses every time is told to join for ever, and the function never sleeps',
-    file: 'src/controller/decide/duties.ts',
+    file: 'src/controller/decide/non-disruptive.ts',
     find: '      !mustWait(answer) &&\n',
     replace: '',
     killers: ['src/controller/decide/joining.test.ts'],
@@ -22,10 +22,10 @@ export const memberChanges: readonly Guard[] = [
   {
     name: 'listed-incarnation',
     against: 'a restarted member is told to join while the group still lists it from before',
-    file: 'src/controller/decide/duties.ts',
-    find: '      !standing.listed &&\n',
+    file: 'src/controller/decide/non-disruptive.ts',
+    find: '      !view.listed &&\n',
     replace: '',
-    killers: ['src/controller/decide/duties.test.ts', 'src/controller/decide/joining.test.ts'],
+    killers: ['src/controller/decide/non-disruptive.test.ts', 'src/controller/decide/joining.test.ts'],
   },
   {
     name: 'leave-first',
@@ -103,7 +103,7 @@ export const memberChanges: readonly Guard[] = [
     name: 'primary-last',
     against: 'a rollout deletes the primary without a switchover',
     file: 'src/controller/decide/rolling-out.ts',
-    find: 'outdated.findLast((standing) => standing.ordinal !== primary?.ordinal)',
+    find: 'outdated.findLast((view) => view.ordinal !== primary?.ordinal)',
     replace: 'outdated[0]',
     killers: ['src/controller/decide/rolling-out.test.ts'],
   },

@@ -3,8 +3,8 @@ import type { Guard } from './guard.ts';
 
 const GROUP = [
   'src/mysql/group.test.ts',
-  'src/controller/facts/standing.test.ts',
-  'src/controller/decide/duties.test.ts',
+  'src/controller/facts/member-view.test.ts',
+  'src/controller/decide/non-disruptive.test.ts',
 ];
 
 export const membership: readonly Guard[] = [
@@ -27,25 +27,25 @@ export const membership: readonly Guard[] = [
   {
     name: 'own-word',
     against: 'a server that was restarted stays in the Services while the others still list it',
-    file: 'src/controller/facts/standing.ts',
-    find: '!pod || givenUp || (answer && !inSomeGroup(answer)) ? undefined',
-    replace: '!pod || givenUp ? undefined',
+    file: 'src/controller/facts/member-view.ts',
+    find: '!pod || declaredLost || (answer && !inSomeGroup(answer)) ? undefined',
+    replace: '!pod || declaredLost ? undefined',
     killers: GROUP,
   },
   {
     name: 'blind-labels',
     against: 'the Services lose their members when nobody answers us',
-    file: 'src/controller/decide/duties.ts',
-    find: 'return standing.answer && !up ? NONE : undefined;',
+    file: 'src/controller/decide/non-disruptive.ts',
+    find: 'return view.answer && !up ? NONE : undefined;',
     replace: 'return up ? undefined : NONE;',
-    killers: ['src/controller/decide/duties.test.ts'],
+    killers: ['src/controller/decide/non-disruptive.test.ts'],
   },
   {
     name: 'live-membership',
     against: 'an outage is judged by spec.size: a member that holds the last writes is not asked',
     file: 'src/controller/facts/facts.ts',
-    find: 'standings.filter((standing) => standing.ordinal < replicas)',
-    replace: 'standings.filter((standing) => standing.ordinal < mysql.spec.size)',
+    find: 'memberViews.filter((view) => view.ordinal < replicas)',
+    replace: 'memberViews.filter((view) => view.ordinal < mysql.spec.size)',
     killers: [
       'src/controller/decide/full-outage.test.ts',
       'src/controller/decide/scaling.test.ts',

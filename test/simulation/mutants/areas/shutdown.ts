@@ -32,7 +32,7 @@ export const shutdown: readonly Guard[] = [
     name: 'shutdown-called-off',
     against: 'the primary stays read-only after a hibernation that was called off',
     file: 'src/controller/decide/decide.ts',
-    find: '...resumed, ',
+    find: '...resumed,',
     replace: '',
     killers: STOPPED,
   },

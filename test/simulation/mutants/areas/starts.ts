@@ -54,7 +54,7 @@ export const starts: readonly Guard[] = [
     name: 'only-for-a-donor',
     against: 'an image whose members cannot join is rolled out to the others',
     file: 'src/controller/decide/missing-donor.ts',
-    find: 'needsClone(standing.trouble) &&',
+    find: 'needsClone(view.trouble) &&',
     replace: '',
     killers: ['src/controller/decide/missing-donor.test.ts'],
   },

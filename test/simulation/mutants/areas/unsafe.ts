@@ -14,7 +14,7 @@ export const unsafe: readonly Guard[] = [
     name: 'unsafe-carried',
     against: 'the next segment hides a conversion, and the Mysql is Protected without a backup of it',
     file: 'src/backup/archiver/points.ts',
-    find: 'unsafe: piece.unsafe,',
+    find: 'unsafe: segment.unsafe,',
     replace: '',
     killers: ['src/backup/archiver/unsafe.test.ts'],
   },

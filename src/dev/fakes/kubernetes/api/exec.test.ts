@@ -4,10 +4,10 @@ import { once } from 'node:events';
 import { describe, test } from 'node:test';
 import { WebSocket } from 'ws';
 import { Api } from './api.ts';
-import type { ExecOrder, ExecRun } from './exec.ts';
+import type { ExecRequest, ExecRun } from './exec.ts';
 import { serveApi } from './server.ts';
 
-const run = ({ command: [program = '', ...args] }: ExecOrder): ExecRun => {
+const run = ({ command: [program = '', ...args] }: ExecRequest): ExecRun => {
   const child = spawn(program, args);
   const ended = new Promise<number>((resolve) => child.once('close', (code) => resolve(code ?? 137)));
   return {
@@ -27,17 +27,17 @@ async function exec(input: string, ...command: readonly string[]): Promise<Reado
     `ws://127.0.0.1:${server.port}/api/v1/namespaces/default/pods/db-0/exec?${query}`,
     'v5.channel.k8s.io',
   );
-  const told: Record<number, string> = {};
+  const reported: Record<number, string> = {};
   client.on('open', () => {
     client.send(Buffer.from(`\0${input}`));
     client.send(Buffer.of(255, 0));
   });
   client.on('message', (message: Buffer) => {
-    told[message[0] ?? 0] = (told[message[0] ?? 0] ?? '') + message.subarray(1);
+    reported[message[0] ?? 0] = (reported[message[0] ?? 0] ?? '') + message.subarray(1);
   });
   await new Promise((resolve) => client.once('close', resolve));
   await server.close();
-  return told;
+  return reported;
 }
 
 describe('exec', () => {

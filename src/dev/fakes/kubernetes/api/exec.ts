@@ -4,7 +4,7 @@ import type { Readable, Writable } from 'node:stream';
 import { type WebSocket, WebSocketServer } from 'ws';
 import { isFromHere } from './loopback.ts';
 
-export interface ExecOrder {
+export interface ExecRequest {
   readonly namespace: string;
   readonly pod: string;
   /** Undefined: the first one. */
@@ -23,7 +23,7 @@ export interface ExecRun {
 }
 
 /** Undefined: there is no such container. */
-export type Exec = (order: ExecOrder) => ExecRun | undefined;
+export type Exec = (request: ExecRequest) => ExecRun | undefined;
 
 const PATH = /^\/api\/v1\/namespaces\/([^/]+)\/pods\/([^/]+)\/exec$/;
 const STREAM = { stdin: 0, stdout: 1, stderr: 2, status: 3, close: 255 } as const;

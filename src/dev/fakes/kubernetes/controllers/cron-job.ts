@@ -147,6 +147,6 @@ export class CronJobController {
 function isWanted(cronJob: JsonObject, due: Date, now: Date): boolean {
   const since =
     textAt(cronJob, 'status', 'lastScheduleTime') ?? textAt(cronJob, 'metadata', 'creationTimestamp') ?? '';
-  const patience = Number(at(cronJob, 'spec', 'startingDeadlineSeconds') ?? Number.POSITIVE_INFINITY);
-  return due.getTime() > Date.parse(since) && now.getTime() - due.getTime() <= patience * 1_000;
+  const timeout = Number(at(cronJob, 'spec', 'startingDeadlineSeconds') ?? Number.POSITIVE_INFINITY);
+  return due.getTime() > Date.parse(since) && now.getTime() - due.getTime() <= timeout * 1_000;
 }

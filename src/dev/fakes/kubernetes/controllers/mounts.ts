@@ -12,12 +12,12 @@ export function filesOf(
   const filesFrom = (source: JsonObject): [string, Buffer][] => {
     if (source.downwardAPI)
       return objectsAt(source, 'downwardAPI', 'items').map((item) => labelFile(pod, item));
-    const [kind, wish] = source.configMap
+    const [kind, request] = source.configMap
       ? (['ConfigMap', at(source, 'configMap')] as const)
       : (['Secret', at(source, 'secret')] as const);
-    const object = find(kind, textAt(wish, 'secretName') ?? textAt(wish, 'name') ?? '');
+    const object = find(kind, textAt(request, 'secretName') ?? textAt(request, 'name') ?? '');
     const values = (at(object, 'data') ?? {}) as Readonly<Record<string, string>>;
-    const items = objectsAt(wish, 'items').map((item) => [textAt(item, 'key'), textAt(item, 'path')]);
+    const items = objectsAt(request, 'items').map((item) => [textAt(item, 'key'), textAt(item, 'path')]);
     const paths = items.length > 0 ? items : Object.keys(values).map((key) => [key, key]);
     return paths.flatMap(([key = '', path = '']): [string, Buffer][] => {
       const value = values[key];

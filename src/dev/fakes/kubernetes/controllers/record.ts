@@ -23,12 +23,12 @@ export function record(
   const kind = api.kindOf('v1', 'Event');
   const namespace = namespaceOf(about);
   const now = timestamp(at);
-  const told = api
+  const reported = api
     .list(kind, namespace)
     .find((one) => one.message === message && textAt(one, 'involvedObject', 'uid') === uidOf(about));
-  if (told) {
-    const again = { ...told, count: Number(told.count) + 1, lastTimestamp: now };
-    api.update(kind, namespace, nameOf(told), again, { manager });
+  if (reported) {
+    const again = { ...reported, count: Number(reported.count) + 1, lastTimestamp: now };
+    api.update(kind, namespace, nameOf(reported), again, { manager });
     return;
   }
   const event = {

@@ -1,0 +1,173 @@
+/** One pass over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
+
+import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
+import type { GtidSet } from '../../mysql/gtid.ts';
+import type { Access, Member, Members } from '../../mysql/members.ts';
+import type { Post } from '../../runtime/event/post.ts';
+import type { ReconcileResult } from '../../runtime/server/result.ts';
+import { Catalogue } from '../repository/catalogue.ts';
+import { LogCatalogue } from '../repository/log-catalogue.ts';
+import { type ArchiverStatus, archiverStatusOn, formatArchiverStatus } from '../status/archiver-status.ts';
+import { StoreError } from '../store/store.ts';
+import { type BucketPorts, bucketOf } from './bucket.ts';
+import type { Log } from './log.ts';
+import {
+  concernsBackup,
+  concernsRestore,
+  concernsStatus,
+  isNews,
+  statusAfter,
+  statusOfFailure,
+} from './note.ts';
+import { type Restorable, recoveryAfter } from './recovery.ts';
+import { type Shipment, type Shipped, ship } from './ship.ts';
+import { sourcesIn } from './sources.ts';
+import { readWanted, type Wanted } from './wanted.ts';
+
+export interface Ports extends BucketPorts {
+  readonly members: Pick<Members, 'report'>;
+  readonly clock: () => Date;
+  /** What a member's log has beyond `have`, up to about `limit` bytes. */
+  readonly read: (member: Member, access: Access, have: GtidSet, limit: number, signal: AbortSignal) => Log;
+  /** To the reconcile function. */
+  readonly notify: Post;
+}
+
+/** Milliseconds for the record. It is written after the pass was given up, too. */
+const NOTE_DEADLINE = 5_000;
+
+/** Throws Retryable or Permanent when the Mysql cannot be read, or the record not be written. */
+export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
+  const began = ports.clock();
+  const wanted = await readWanted(ref, ports.cluster, signal);
+  if (!wanted)
+    return runArchiver({ state: 'NotWanted', message: 'binlog archiving is not enabled for this Mysql' });
+  const { mysql, access, members, archiverStatus: before } = wanted;
+  const { uid } = mysql.metadata;
+  if ((mysql.spec.size === 0 || isAsleep(mysql)) && members.length === 0)
+    return runArchiver({ uid, state: 'Hibernated', message: 'there are no members' });
+  const ask = async () => access && sourcesIn(members, await ports.members.report(members, access, signal));
+  const sources = await ask();
+  if (!access || !sources) {
+    const failure = new Retryable('no group is available to read the binary log from');
+    return runArchiver({ uid, state: 'Waiting', message: failure.message, failure });
+  }
+
+  let after: ArchiverStatus;
+  let result: ReconcileResult;
+  try {
+    const shipped = await bring(wanted, access, { sources, ask }, ports, signal);
+    const { isDone, segments, point, restorable } = shipped;
+    after = { ...statusAfter(shipped, before, began, ports.clock()), ...restorable };
+    result = runArchiver({
+      uid,
+      state: isDone ? 'Archived' : 'Archiving',
+      message: `the binary log is archived up to ${point.last}${isDone ? '' : ', and there is more'}`,
+      writes: segments,
+      again: !isDone,
+    });
+  } catch (error) {
+    const failure = toFailure(error, signal);
+    const isRefused = error instanceof StoreError && error.reason === 'refused';
+    after = statusOfFailure(failure, isRefused, before, began);
+    result = runArchiver({ uid, state: 'Failed', message: failure.message, failure });
+  }
+  const limit = AbortSignal.timeout(NOTE_DEADLINE);
+  // while the cluster hibernates, the operator waits for the newest record
+  if (isNews(after, before) || mysql.spec.size === 0) await note(after, wanted, ports.cluster, limit);
+  const needsBackup = concernsBackup(after, before, mysql.status);
+  const isConcern =
+    needsBackup ||
+    concernsStatus(after, before, mysql.status, result.failure) ||
+    concernsRestore(after, mysql, began);
+  const undelivered = wanted.cronJob && isConcern ? await ports.notify(ref, limit) : undefined;
+  if (!needsBackup || undelivered === undefined || result.failure) return result;
+  // after a success, the primary would not call again until somebody writes
+  const failure = new Retryable(`a backup is due, and the operator could not be told: ${undelivered}`);
+  return { ...result, message: failure.message, failure };
+}
+
+async function bring(
+  { mysql, backup, archiverStatus }: Wanted,
+  access: Access,
+  { sources, ask }: Pick<Shipment, 'sources' | 'ask'>,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Shipped & { readonly restorable: Restorable }> {
+  const { clock, read } = ports;
+  const ref = refOf(mysql);
+  const { store, key } = await bucketOf(ref.namespace, backup, ports, signal);
+  const catalogues = { log: new LogCatalogue(store, ref), backups: new Catalogue(store, ref) };
+  const shipped = await ship(
+    {
+      cluster: ref,
+      store,
+      key,
+      ...catalogues,
+      sources,
+      ask,
+      read: (member, ...rest) => read(member, access, ...rest),
+      clock,
+      around: new Date(archiverStatus?.last || clock()),
+      mayLeaveGap: sources.members.length >= mysql.spec.size || hasWaited(archiverStatus, clock()),
+    },
+    signal,
+  );
+  const last = mysql.status?.backup?.lastSuccessfulBackup?.name;
+  return {
+    ...shipped,
+    restorable: await recoveryAfter(shipped, archiverStatus ?? {}, last, catalogues, signal),
+  };
+}
+
+/** Milliseconds that a member may take to come back. */
+const RETURN = 600_000;
+
+const hasWaited = (archiverStatus: ArchiverStatus | undefined, now: Date): boolean =>
+  archiverStatus?.failed?.reason === 'ArchiveFailed' &&
+  now.getTime() - Date.parse(archiverStatus.failed.at) > RETURN;
+
+/** Throws Retryable when another function has written a record since this pass began: the next pass will know what that one did. */
+async function note(
+  archiverStatus: ArchiverStatus,
+  { mysql, cronJob, archiverStatus: before }: Wanted,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<void> {
+  const { namespace, name } = refOf(mysql);
+  const annotations = { [ANNOTATION.archived]: formatArchiverStatus(archiverStatus) };
+  const write = async (live: Wanted['cronJob']): Promise<void> => {
+    if (live) await cluster.patchMetadata(identityOf('CronJob', live), { annotations }, signal);
+  };
+  try {
+    await write(cronJob);
+  } catch (error) {
+    if (!(error instanceof Retryable)) throw error;
+    // mostly it was the controller of CronJobs, which notes when it has started a Job
+    const live = await cluster.get('CronJob', namespace, backupName(name), signal);
+    if (JSON.stringify(archiverStatusOn(live)) !== JSON.stringify(before)) throw error;
+    await write(live);
+  }
+}
+
+/** Throws every error that nobody expects. */
+function toFailure(error: unknown, signal: AbortSignal): Failure {
+  if (error instanceof Retryable || error instanceof Permanent) return error;
+  if (error instanceof StoreError)
+    return new (error.reason === 'refused' ? Permanent : Retryable)(error.message, { cause: error });
+  if (signal.aborted) return new Retryable('archiving timed out', { cause: error });
+  throw error;
+}
+
+const runArchiver = (
+  result: Pick<ReconcileResult, 'state' | 'message'> & Partial<ReconcileResult>,
+): ReconcileResult => ({
+  uid: undefined,
+  writes: 0,
+  again: false,
+  failure: undefined,
+  ...result,
+});

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import fc from '../../../test/support/property.ts';
+import { newestBefore } from './plan.ts';
+
+const HOUR = 3_600_000;
+
+/** Runs of up to a day, which may overlap. Hours since 1970. */
+const runs = fc.array(fc.record({ start: fc.nat(200), hours: fc.nat(24) }), { maxLength: 12 }).map((all) =>
+  all
+    .sort((a, b) => a.start - b.start)
+    .map(({ start, hours }) => ({
+      started: new Date(start * HOUR),
+      time: new Date((start + hours) * HOUR).toISOString(),
+      gtidExecuted: '',
+    })),
+);
+
+test('the newest backup that holds nothing later is found, also when runs overlap', async () => {
+  await fc.assert(
+    fc.asyncProperty(runs, fc.option(fc.nat(230), { nil: undefined }), async (all, hour) => {
+      const until = hour === undefined ? Number.POSITIVE_INFINITY : hour * HOUR;
+      const found = await newestBefore({ until: until * 1_000 }, all, async (run) => run);
+      const best = all
+        .map(({ time }) => time)
+        .filter((time) => Date.parse(time) <= until)
+        .sort()
+        .at(-1);
+      assert.equal(found?.time, best);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+test('of many backups only the manifests of the last day before the target are read', async () => {
+  const daily = Array.from({ length: 1_000 }, (_, day) => ({
+    started: new Date(day * 24 * HOUR),
+    time: new Date((day * 24 + 1) * HOUR).toISOString(),
+    gtidExecuted: '',
+  }));
+  let read = 0;
+  const found = await newestBefore({ until: 500 * 24 * HOUR * 1_000 }, daily, async (run) => {
+    read += 1;
+    return run;
+  });
+  assert.equal(found, daily[499]);
+  assert.ok(read <= 3, `${read}`);
+});

@@ -1,0 +1,82 @@
+/** Orders to members. Each kind of order is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
+import { Retryable } from '../../errors.ts';
+import { inSomeGroup } from '../../mysql/group.ts';
+import type { Access, BeginningData, Member, Members, ReadOnly, WantedUsers } from '../../mysql/members.ts';
+import type { Safeguards } from './safeguards.ts';
+
+interface Commands {
+  /** Starts a group. */
+  readonly bootstrap: { readonly member: Member; readonly data: BeginningData };
+  readonly join: { readonly member: Member; readonly seeds: readonly Member[] };
+  readonly rebuild: { readonly member: Member; readonly donor: Member };
+  readonly leave: { readonly member: Member };
+  readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
+  readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
+  readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
+}
+type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
+export type Command = CommandOf<keyof Commands>;
+
+/** Who takes orders, and by what accounts. */
+export interface Connections {
+  readonly members: Members;
+  readonly access: Access;
+  /** Every member that has an address. */
+  readonly all: readonly Member[];
+}
+
+interface Definition<O> extends Safeguards {
+  /** Throws Retryable or Permanent. */
+  carryOut(command: O, connections: Connections, signal: AbortSignal): Promise<void>;
+}
+
+const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
+  bootstrap: {
+    disruptive: true,
+    async carryOut({ member, data }, connections, signal) {
+      await refuseWhenGrouped(connections, signal);
+      await connections.members.bootstrap(member, connections.access, data, signal);
+    },
+  },
+  join: {
+    carryOut: ({ member, seeds }, { members, access }, signal) => members.join(member, access, seeds, signal),
+  },
+  rebuild: {
+    disruptive: true,
+    carryOut: ({ member, donor }, { members, access }, signal) =>
+      members.rebuild(member, access, donor, signal),
+  },
+  leave: {
+    disruptive: true,
+    carryOut: ({ member }, { members, access }, signal) => members.leave(member, access, signal),
+  },
+  setPrimary: {
+    disruptive: true,
+    byRevision: true,
+    carryOut: ({ via, uuid }, { members, access }, signal) => members.setPrimary(via, access, uuid, signal),
+  },
+  setReadOnly: {
+    disruptive: true,
+    carryOut: ({ primary, readOnly }, { members, access }, signal) =>
+      members.setReadOnly(primary, access, readOnly, signal),
+  },
+  setUsers: {
+    // it may drop a database
+    disruptive: true,
+    carryOut: ({ primary, wanted }, { members, access }, signal) =>
+      members.setUsers(primary, access, wanted, signal),
+  },
+};
+
+export const isCommand = (action: { readonly do: string }): action is Command => action.do in COMMANDS;
+
+export const definitionOfCommand = <D extends keyof Commands>(
+  command: CommandOf<D>,
+): Definition<CommandOf<D>> => COMMANDS[command.do];
+
+/** The last look before a group is started: somebody else may have started it since. */
+async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {
+  const reports = await members.report(all, access, signal);
+  const grouped = reports.find((report) => report.answered && inSomeGroup(report));
+  if (grouped) throw new Retryable(`${grouped.name} is in a group by now: not starting another one`);
+}

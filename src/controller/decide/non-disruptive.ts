@@ -1,0 +1,284 @@
+/**
+ * Work that is harmless whatever the state is. All of these are done in every pass, in this order. Paused allows none of them, an invalid spec
+ * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
+ */
+
+import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { endOf } from '../../api/ended.ts';
+import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { fieldOf, presentUsers } from '../../api/users.ts';
+import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
+import type { Action } from '../actions/action.ts';
+import { backupDueNow, backupNow, isPremature } from '../desired/backup-now.ts';
+import { binding } from '../desired/binding.ts';
+import { changeTo } from '../desired/change.ts';
+import { changes } from '../desired/changes.ts';
+import { withTrackedMetadata } from '../desired/common-metadata.ts';
+import { withDigest } from '../desired/digest.ts';
+import { followSettings, isSourceDeclaredLost } from '../desired/follow.ts';
+import { type AllowedWork, owned } from '../desired/owned.ts';
+import { isOurs } from '../desired/owner.ts';
+import { isTooEarly } from '../desired/revisions.ts';
+import type { DesiredSettings, Membership } from '../desired/settings.ts';
+import { markedNames } from '../facts/claims.ts';
+import type { Facts } from '../facts/facts.ts';
+import { holdsBackPods } from '../facts/leftovers.ts';
+import { isErrant, type MemberView } from '../facts/member-view.ts';
+import { mustWait } from '../facts/refusals.ts';
+import { isWakeUnrecorded } from '../facts/sleep.ts';
+import { noteConfig } from './configuring.ts';
+import { revokeRouting, unmarkRebuilt } from './declared-lost.ts';
+import { setFence } from './fencing.ts';
+import { noteFollow } from './following.ts';
+import { keepMetadata } from './metadata.ts';
+import { memberToRebuild } from './rebuilding.ts';
+import { dropNote, isHeldBack } from './sleep-note.ts';
+import { route } from './sleep-routes.ts';
+import { isOnlyDonor } from './standalone.ts';
+import { dropAcceptance } from './unsafe.ts';
+
+interface Plan {
+  readonly membership: Membership;
+  /** The state may change within seconds. */
+  readonly isUnderWay: boolean;
+  readonly settings: DesiredSettings;
+}
+type Step = (facts: Facts, plan: Plan) => readonly Action[];
+
+/** Pods carry the labels that the Services select by: the roles that the group's majority sees. */
+const relabel: Step = (facts) =>
+  // the primary first: kube-proxy may take up the next change only a second later
+  [...new Set([facts.primary ?? [], facts.memberViews].flat())].flatMap((view): Action[] => {
+    const wanted = wantedLabels(facts, view);
+    const { pod } = view;
+    if (!wanted || !pod) return [];
+    const live = pod.metadata.labels ?? {};
+    const labels = { [LABEL.role]: wanted.role, [LABEL.reads]: wanted.reads };
+    return Object.entries(labels).every(([key, value]) => (live[key] ?? null) === value)
+      ? []
+      : [{ do: 'relabel', target: identityOf('Pod', pod), labels }];
+  });
+
+interface Wanted {
+  readonly role: 'primary' | 'secondary' | null;
+  readonly reads: 'true' | null;
+}
+const NONE: Wanted = { role: null, reads: null };
+
+/**
+ * In a group, the majority decides. Without a group, a member that answers and is not up loses its labels. A member that is silent or says
+ * that it is up keeps them: our own blindness must not take a Service down. A member that was given up never has any.
+ */
+function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
+  if (view.declaredLost) return NONE;
+  if (!facts.group) {
+    const up = view.answer?.state === 'ONLINE' || view.answer?.state === 'RECOVERING';
+    return view.answer && !up ? NONE : undefined;
+  }
+  if (!view.inGroup || view.state !== 'ONLINE') return NONE;
+  const isPrimary = view.ordinal === facts.primary?.ordinal;
+  return {
+    role: isPrimary ? 'primary' : 'secondary',
+    reads: !isPrimary || facts.online.length === 1 ? 'true' : null,
+  };
+}
+
+/** Owned objects that are missing or not as desired are written. An object of somebody else is left alone. */
+const applyOwned: Step = (facts, { membership, settings }) => {
+  const { mysql, children } = facts.observed;
+  return changes(facts.observed, membership, settings).filter(
+    (change) =>
+      !facts.foreign.some(({ what }) => what === `${change.kind} ${change.object.metadata.name}`) &&
+      !isHeldBack(facts, change) &&
+      !(change.kind === 'Role' && revokeRouting(facts, { membership }).length > 0) &&
+      !(
+        change.kind === 'StatefulSet' &&
+        (holdsBackPods(facts) || isTooEarly(mysql, children.statefulSet, change.object as StatefulSet))
+      ),
+  );
+};
+
+/** Objects that the spec no longer asks for. The doorbell stays while the Services lead to it. */
+const remove: Step = ({ observed: { mysql, children, sleepNote } }) =>
+  owned.flatMap(([child, { kind, isWanted }]): Action[] => {
+    const live = child === 'doorbell' && sleepNote ? undefined : children[child];
+    return live && !(isWanted?.(mysql) ?? true) && isOurs(mysql, live)
+      ? [{ do: 'delete', target: identityOf(kind, live) }]
+      : [];
+  });
+
+/** Milliseconds. A member that has not joined by then may never come. */
+const MEMBERS_FIRST = 300_000;
+
+/**
+ * The first backup, and one after a gap in the archive, do not wait for the schedule. But new members go first, because each member serves a single
+ * clone at a time.
+ */
+const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
+  const { mysql, jobs, children, dueBackup, at } = observed;
+  if (online.length === 0 || !dueBackup || dueBackup.job) return [];
+  if (isPremature(dueBackup, at)) return [];
+  if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
+  const isRunning = jobs.pods.some(
+    (pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0,
+  );
+  // a run may have ended since the status was written
+  const good = protection.status?.lastSuccessfulBackup;
+  if (isRunning || backupDueNow(mysql, children.backupJob, good, at)?.name !== dueBackup.name) return [];
+  const object = children.backupJob && backupNow(mysql, children.backupJob, dueBackup.name);
+  return object ? [{ do: 'create', kind: 'Job', object }] : [];
+};
+
+/**
+ * The pod of a run keeps its scratch volume, which is as large as the data. It goes once the status tells what the run has done. Only of the last
+ * failure the pod stays until a later run succeeds: its log may tell more than its last words.
+ */
+const tidy: Step = ({ observed: { mysql, jobs } }) => {
+  const { seenUntil = '', lastSuccessfulBackup: good, lastVerified: verified } = mysql.status?.backup ?? {};
+  const runs = jobs.pods.filter(
+    (pod) =>
+      pod.metadata.labels?.[LABEL.job] !== 'restore' && endOf(pod) > 0 && !pod.metadata.deletionTimestamp,
+  );
+  const lastFailure = runs
+    .filter(({ status }) => status?.phase === 'Failed')
+    .toSorted((a, b) => endOf(b) - endOf(a))[0];
+  const mendedAt = Math.max(...[good?.time, verified?.time].map(millisOf));
+  const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && endOf(pod) > mendedAt;
+  return runs
+    .filter((pod) => endOf(pod) <= (Date.parse(seenUntil) || 0) && !isWorthReading(pod))
+    .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
+};
+
+/**
+ * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
+ * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
+ */
+const join: Step = (facts) => {
+  const { online, staying } = facts;
+  const seeds = online.flatMap((view) => view.member ?? []);
+  if (seeds.length === 0) return [];
+  const commands = staying.flatMap((view): Action[] => {
+    const { answer, member } = view;
+    const mayJoin =
+      answer &&
+      !view.listed &&
+      !view.deleting &&
+      (answer.state === 'OFFLINE' || answer.state === 'ERROR') &&
+      !answer.cloning &&
+      !view.halfCloned &&
+      view !== memberToRebuild(facts) &&
+      !mustWait(answer) &&
+      !markedNames(facts.claims).includes(view.name) &&
+      !isErrant(view);
+    return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
+  });
+  if (!isOnlyDonor(facts)) return commands;
+  return staying.some(({ state }) => state === 'RECOVERING') ? [] : commands.slice(0, 1);
+};
+
+/** Databases and users go to the primary when the spec or a password has changed. */
+const setUsers: Step = ({ users, primary, readOnly }) =>
+  users && !users.areSet && !readOnly && primary?.answer && !primary.answer.fenced && primary.member
+    ? [{ do: 'setUsers', primary: primary.member, wanted: users.wanted }]
+    : [];
+
+/**
+ * Secrets for applications. A new one is there at once, so that pods which need it can start. A changed password is told only once the server
+ * takes it, so that no application fails with it.
+ */
+const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
+  presentUsers(mysql).flatMap((user): Action[] => {
+    const password = users?.wanted.users.find(({ name }) => name === user.name)?.password;
+    if (!password) return [];
+    const wanted = binding(mysql, user, password, children.tls);
+    const live = bindings[wanted.metadata.name];
+    // one that an earlier Mysql left behind is in the way for some seconds: to create is to try again until it is gone
+    if (!live || !isOurs(mysql, live)) {
+      const object = withDigest(wanted);
+      return [
+        {
+          do: 'create',
+          kind: 'Secret',
+          object: { ...object, metadata: withTrackedMetadata(mysql, object.metadata) },
+        },
+      ];
+    }
+    const isTaken = users.areSet && !(fieldOf('users', user) in users.refused);
+    const change = isTaken && changeTo(mysql, 'Secret', wanted, live);
+    return change ? [change] : [];
+  });
+
+/** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
+function completedAnnotations({
+  group,
+  online,
+  acceptance,
+  rebuildRequest,
+  tables,
+  size,
+  observed,
+}: Facts): readonly string[] {
+  const rebuilt = online.some((one) => one.name === rebuildRequest && !tables.differing.includes(one));
+  const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
+  const awaitsPromotion =
+    isSourceDeclaredLost(observed.mysql) && followSettings(observed.mysql) !== undefined;
+  return [
+    ...(group && acceptance && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
+    ...(rebuilt ? [ANNOTATION.rebuild] : []),
+    ...(isWoken && ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) ? [ANNOTATION.wake] : []),
+  ];
+}
+
+/**
+ * Annotations that have done their work are removed. On the Mysql itself only once its status tells who serves: the removal changes the
+ * resourceVersion, and a status write in the same pass would conflict.
+ */
+const cleanUp: Step = (facts) => {
+  const { observed, primary, online } = facts;
+  const { status } = observed.mysql;
+  const isReported = status?.primary === primary?.name && status?.nodes?.length === online.length;
+  const completed = isReported && !isWakeUnrecorded(facts) ? completedAnnotations(facts) : [];
+  return completed.length > 0 ? [without(completed, identityOf('Mysql', observed.mysql))] : [];
+};
+
+const without = (keys: readonly string[], target: Identity): Action => ({
+  do: 'annotate',
+  target,
+  annotations: Object.fromEntries(keys.map((key) => [key, null])),
+});
+
+const steps: readonly Step[] = [
+  relabel,
+  revokeRouting,
+  route,
+  dropNote,
+  applyOwned,
+  remove,
+  bind,
+  keepMetadata,
+  backUp,
+  tidy,
+  unmarkRebuilt,
+  join,
+  setFence,
+  setUsers,
+  noteConfig,
+  noteFollow,
+  cleanUp,
+  dropAcceptance,
+];
+
+/** Those that write objects. */
+const OBJECTS: ReadonlySet<Step> = new Set([applyOwned, remove, bind, keepMetadata, backUp]);
+
+/** `allowed`: the duties that go on in this state. */
+export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>
+  allowed === 'none'
+    ? []
+    : steps.filter((step) => allowed === 'all' || !OBJECTS.has(step)).flatMap((step) => step(facts, plan));
+
+/** Whether annotations wait to be removed in a later pass. */
+export const hasCompletedAnnotations = (facts: Facts, allowed: AllowedWork): boolean =>
+  allowed !== 'none' && completedAnnotations(facts).length > 0;

@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, gtids, ownGtids, uuidOf } from '../../../test/support/cluster.ts';
+import { isEmpty } from '../../mysql/gtid.ts';
+import { factsOf } from './facts.ts';
+
+const view = (cluster: ClusterBuilder, ordinal: number) => {
+  const found = factsOf(cluster.observed()).memberViews.find((one) => one.ordinal === ordinal);
+  assert.ok(found);
+  return found;
+};
+
+describe('the standing of a member', () => {
+  test('is OFFLINE after a restart, although the group still lists it as ONLINE', () => {
+    const back = view(aCluster().online().offline(2), 2);
+    assert.deepEqual(
+      { state: back.state, listed: back.listed, inGroup: back.inGroup, steady: back.steady },
+      { state: 'OFFLINE', listed: true, inGroup: false, steady: false },
+    );
+  });
+
+  test('follows the majority when the member tells of an older view', () => {
+    const late = view(
+      aCluster()
+        .online()
+        .inView('view:2', [1, 2], { primary: 0, sees: { 0: 'ONLINE' } }),
+      0,
+    );
+    assert.deepEqual(
+      { state: late.state, role: late.role, inGroup: late.inGroup },
+      { state: 'ONLINE', role: 'PRIMARY', inGroup: true },
+    );
+  });
+
+  test('follows the majority when the member does not answer us, but then it is not steady', () => {
+    const mute = view(aCluster().online().silent(0), 0);
+    assert.deepEqual(
+      { state: mute.state, role: mute.role, steady: mute.steady },
+      { state: 'ONLINE', role: 'PRIMARY', steady: false },
+    );
+  });
+
+  test('is not steady while the pod is being deleted', () => {
+    assert.equal(view(aCluster().online().pod(1, { deleting: true }), 1).steady, false);
+  });
+
+  test('is not listed when the group lists the member by its old volume', () => {
+    // A new volume means a new server UUID under the same host name.
+    const fresh = aCluster()
+      .online()
+      .offline(2, '', { uuid: uuidOf(7) });
+    assert.equal(view(fresh, 2).listed, false);
+  });
+
+  test('tells a missing pod, a pod that is not ready and a silent server apart', () => {
+    const cluster = aCluster().withoutPod(0).pod(1, { phase: 'Pending' }).silent(2);
+    const states = factsOf(cluster.observed()).memberViews.map(({ state }) => state);
+    assert.deepEqual(states, ['Missing', 'NotReady', 'Unanswering']);
+  });
+});
+
+describe('a transaction', () => {
+  test('is errant when only a member outside the group has it', () => {
+    const cluster = aCluster()
+      .inView('v', [0, 1])
+      .offline(2, `${gtids('1-9')},${ownGtids(2, '1')}`);
+    assert.deepEqual([...view(cluster, 2).errantTransactions.keys()], [uuidOf(2)]);
+    const all = factsOf(aCluster().online().observed()).memberViews;
+    assert.ok(all.every(({ errantTransactions }) => isEmpty(errantTransactions)));
+  });
+
+  test('is not judged while the group still lists the restarted member that has it', () => {
+    const back = view(aCluster().online().offline(2, ownGtids(2, '1')), 2);
+    assert.ok(isEmpty(back.errantTransactions));
+  });
+
+  test('is not errant when the group has received it', () => {
+    // Received transactions are certified, only not applied yet.
+    const cluster = aCluster()
+      .inView('v', [0, 1], { executed: gtids('1-9') })
+      .offline(2, gtids('1-10'));
+    assert.equal(isEmpty(view(cluster, 2).errantTransactions), false);
+    const { reports, ...rest } = cluster.observed();
+    const received = reports.map((report) =>
+      report.name === 'db-0' ? { ...report, received: gtids('10') } : report,
+    );
+    const facts = factsOf({ ...rest, reports: received });
+    assert.ok(isEmpty(facts.memberViews[2]?.errantTransactions ?? new Map([['none', []]])));
+  });
+});
+
+describe('a GTID set that cannot be read', () => {
+  test('counts as no answer', () => {
+    // Taken for an empty set, the transactions of the member could be lost.
+    const odd = view(aCluster().offline(1, 'what is this'), 1);
+    assert.equal(odd.answer, undefined);
+    assert.equal(odd.state, 'Unanswering');
+    assert.match(odd.trouble, /cannot be read/);
+  });
+});
+
+describe('a pod', () => {
+  test('is outdated only when the StatefulSet controller has looked at the current template', () => {
+    const cluster = aCluster().pod(1, { outdated: true });
+    assert.equal(view(cluster, 1).outdated, true);
+    assert.equal(view(cluster, 0).outdated, false);
+    assert.equal(view(cluster.notRolledOut(), 1).outdated, false);
+  });
+
+  test('beyond the replicas has a standing but is no member', () => {
+    const shrunk = aCluster().child('statefulSet', (set) =>
+      set.spec ? { ...set, spec: { ...set.spec, replicas: 2 } } : set,
+    );
+    const facts = factsOf(shrunk.observed());
+    assert.equal(facts.memberViews.length, 3);
+    assert.equal(facts.members.length, 2);
+  });
+});

@@ -1,0 +1,68 @@
+/**
+ * Can the resync prove, without asking any member, that a Mysql is settled? Pure. A needless doubt costs one event and a pass that writes
+ * nothing. After a wrong proof, the Mysql would wait for up to an hour, until it has its turn anyway (schedule.ts).
+ */
+import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import { ANNOTATION, podName } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import type { Summary } from './summary.ts';
+
+/** What the user has asked for and the function has not answered yet. */
+export function unanswered({
+  metadata: { generation, annotations = {} },
+  status,
+}: Mysql): string | undefined {
+  if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';
+  return [ANNOTATION.rebuild, ANNOTATION.acceptDataLoss, ANNOTATION.wake].some((key) => key in annotations)
+    ? 'an annotation waits'
+    : undefined;
+}
+
+/** Why the Mysql may need a look; undefined when it is proven settled. */
+export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date): string | undefined {
+  const { metadata, spec, status = {} } = mysql;
+  const { name, uid } = metadata;
+  const asked = unanswered(mysql);
+  if (asked) return asked;
+  if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
+  if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
+  if (status.sleep?.idle) return 'it is idle and awake';
+  const size = isAsleep(mysql) ? 0 : spec.size;
+  if (spec.sleep && spec.size > 0 && !summary?.hasDoorbell) return 'its doorbell is not ready';
+  if (spec.primary !== undefined && size > 0 && status.primary !== podName(name, spec.primary)) {
+    return 'its primary is not the preferred one';
+  }
+  // are the live objects as the status says?
+  if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
+  if (summary.convergedReplicas !== size) return 'its StatefulSet is at work';
+  if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
+  if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
+  if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
+  if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';
+  // when a server restarted inside its pod and every nudge was lost, only this shows that there was a failover
+  if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
+  if (now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS)
+    return 'a volume is being expanded';
+  // the event of a deleted Job tells its Mysql only by the name
+  if (status.pendingJobs) return 'a Job was pending';
+  const { backup } = status;
+  if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
+  // silence must be told, and no event comes of it
+  if (condition(status, 'Protected')?.status !== 'False') {
+    if (backup?.due && now > new Date(backup.due)) return 'its backup is late';
+    if (backup?.behindSince) return 'its archive lacked something';
+  }
+  return undefined;
+}
+
+/** Milliseconds. The readiness probe reports a member a little later than the member itself does. */
+const SLACK_MS = 60_000;
+
+/** Milliseconds. Claims send no events. By then a stuck expansion is reported, and it must not wake the function for ever. */
+const EXPANSION_MS = 1_800_000;
+
+const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
+
+const lastChange = ({ conditions = [] }: MysqlStatus): number =>
+  Math.max(0, ...conditions.map(({ lastTransitionTime }) => Date.parse(lastTransitionTime) || 0));

@@ -1,0 +1,86 @@
+/** Where the fake keeps its bytes: in memory, or as files in a folder, where a person can look at them. */
+import { createReadStream, createWriteStream } from 'node:fs';
+import { mkdir, readdir, rename, rm, stat } from 'node:fs/promises';
+import { dirname, join, relative } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+
+export interface Kept {
+  readonly bytes: number;
+  readonly at: Date;
+  /** Another one after each write. */
+  readonly tag: string;
+}
+
+export interface BlobStorage {
+  /** Appears whole or not at all. */
+  write(name: string, body: AsyncIterable<Uint8Array>): Promise<Kept>;
+  /** From byte `from` up to, but without, `to`. */
+  read(name: string, from?: number, to?: number): AsyncIterable<Uint8Array>;
+  find(name: string): Promise<Kept | undefined>;
+  remove(name: string): Promise<void>;
+  names(): Promise<readonly string[]>;
+}
+
+/** By name. */
+export type Memory = Map<string, Kept & { readonly content: Buffer }>;
+
+export function inMemory(all: Memory = new Map()): BlobStorage {
+  let writes = 0;
+  return {
+    async write(name, body) {
+      const content = await buffer(body);
+      writes += 1;
+      const kept = { content, bytes: content.length, at: new Date(), tag: `write-${writes}` };
+      all.set(name, kept);
+      return kept;
+    },
+    async *read(name, from, to) {
+      const content = all.get(name)?.content.subarray(from, to);
+      if (content?.length) yield content;
+    },
+    find: async (name) => all.get(name),
+    remove: async (name) => void all.delete(name),
+    names: async () => [...all.keys()],
+  };
+}
+
+/** As on most file systems, there can be no `a` beside an `a/b`. */
+export function inFolder(folder: string): BlobStorage {
+  const find = async (name: string): Promise<Kept | undefined> => {
+    const found = await stat(join(folder, name), { bigint: true }).catch(() => undefined);
+    if (!found?.isFile()) return undefined;
+    // a new file takes the old one's place, so its number is another one
+    return { bytes: Number(found.size), at: found.mtime, tag: `${found.ino}-${found.mtimeNs}` };
+  };
+  let writes = 0;
+  return {
+    async write(name, body) {
+      const path = join(folder, name);
+      writes += 1;
+      const half = join(folder, `${HALF}${process.pid}-${writes}`);
+      await mkdir(dirname(path), { recursive: true });
+      try {
+        await pipeline(body, createWriteStream(half));
+        await rename(half, path);
+      } finally {
+        await rm(half, { force: true });
+      }
+      return (await find(name)) as Kept;
+    },
+    async *read(name, from = 0, to = Number.POSITIVE_INFINITY) {
+      if (to > from) yield* createReadStream(join(folder, name), { start: from, end: to - 1 });
+    },
+    find,
+    remove: (name) => rm(join(folder, name), { force: true }),
+    async names() {
+      const entries = await readdir(folder, { recursive: true, withFileTypes: true });
+      return entries
+        .filter((entry) => entry.isFile() && !entry.name.startsWith(HALF))
+        .map((entry) => relative(folder, join(entry.parentPath, entry.name)));
+    },
+  };
+}
+
+/** What a file is called while it is written. */
+const HALF = '.half-';

@@ -1,0 +1,67 @@
+/**
+ * How often the function looks at a Mysql again without an event. Such looks only follow a change while the function's pod runs anyway.
+ * Their number is limited: when a change takes longer, nudges and the resync wake the function.
+ */
+import type { ReconcileResult } from './result.ts';
+
+export interface RequeuePolicy {
+  /** Milliseconds from the pass of a hint to the first look after it. */
+  readonly requeueAfter: number;
+  /** The most looks in a row without a hint in between. */
+  readonly maxRequeues: number;
+}
+
+/** What happened since the last hint. */
+export interface RequeueCounts {
+  readonly requeues: number;
+  /** Passes in a row that failed Retryable. */
+  readonly failures: number;
+  /** Passes in a row that changed nothing and failed Permanent. */
+  readonly refusals: number;
+}
+
+export interface NextRequeue extends RequeueCounts {
+  /** Milliseconds until this look. */
+  readonly after: number;
+}
+
+export const NO_REQUEUES: RequeueCounts = { requeues: 0, failures: 0, refusals: 0 };
+
+/**
+ * How often the function itself tries a failed pass again. Mostly the sender of the event does that. But a look has no sender, and a pass
+ * may fail after its event was answered.
+ */
+const MOST_FAILURES = 3;
+/**
+ * After this many passes that changed nothing while something was refused, the function stops looking: most likely the change cannot go on
+ * without what was refused. If it can, there was time enough for a failover, and events still wake the function.
+ */
+const MOST_REFUSALS = 60;
+/** Factor from one pause to the next: half a second grows to five seconds in about 150 looks, which take five minutes. */
+const GROWTH = 1.015;
+/** Milliseconds. */
+const LONGEST = 5_000;
+
+/** Milliseconds. Such looks are not counted. */
+const URGENT = 50;
+
+/** The next look after `pass`; undefined when the function can wait for the next hint. */
+export function nextRequeue(
+  result: ReconcileResult,
+  so: RequeueCounts,
+  { requeueAfter, maxRequeues }: RequeuePolicy,
+): NextRequeue | undefined {
+  const failures = result.failure?.name === 'Retryable' ? so.failures + 1 : 0;
+  const refusals = result.failure?.name === 'Permanent' && result.writes === 0 ? so.refusals + 1 : 0;
+  const wanted = (result.again && refusals <= MOST_REFUSALS) || (failures > 0 && failures <= MOST_FAILURES);
+  if (!wanted || so.requeues >= maxRequeues) return undefined;
+  if (result.isUrgent && !result.failure)
+    return { ...NO_REQUEUES, requeues: so.requeues, after: Math.min(URGENT, requeueAfter) };
+  const pause = failures > 0 ? requeueAfter * 2 ** (failures - 1) : requeueAfter * GROWTH ** so.requeues;
+  return {
+    after: Math.min(pause, Math.max(LONGEST, requeueAfter)),
+    requeues: so.requeues + 1,
+    failures,
+    refusals,
+  };
+}

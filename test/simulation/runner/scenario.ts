@@ -1,0 +1,85 @@
+/** A plan is a workload with a fault at one point. Its id says everything about it: `create/crash-after/write=7`. */
+import { PAIRS, play, scenarioOf } from '../pairs/scenarios.ts';
+import { COMBINED, KINDS, Point, type ScenarioKind } from '../scenarios/kinds.ts';
+import { baselineOf, check } from '../scenarios/run.ts';
+import { incremental, sequenceOf } from '../scenarios/sequences.ts';
+import { WORKLOADS, type Workload, workloadOf } from '../scenarios/workloads.ts';
+
+export interface Chosen {
+  readonly workloads: readonly Workload[];
+  readonly kinds: readonly ScenarioKind[];
+  /** How many combined plans each workload gets. */
+  readonly combined: number;
+  readonly seed: number;
+}
+
+export interface Result {
+  readonly id: string;
+  /** Everything that is wrong; empty: the plan ended as it should. */
+  readonly faults: readonly string[];
+}
+
+/** The ids of sequences of specs begin with this, where other ids have workload and kind. */
+const SEQUENCE = 'sequence/incremental';
+/** Their name for `--only`. */
+export const SEQUENCES = 'sequence';
+
+/** The ids of `count` random sequences of specs. */
+export const sequences = (count: number, seed: number): string[] =>
+  Array.from({ length: count }, (_, index) => `${SEQUENCE}/seed=${seed + index}`);
+
+export function kindOf(name: string): ScenarioKind {
+  const found = KINDS.find((kind) => kind.name === name);
+  if (!found) throw new Error(`there is no kind ${name}: ${KINDS.map((one) => one.name).join(', ')}`);
+  return found;
+}
+
+/** The ids of all plans, workload by workload. */
+export async function scenariosOf({ workloads, kinds, combined, seed }: Chosen): Promise<string[]> {
+  const ids: string[] = [];
+  for (const workload of workloads) {
+    for (const kind of kinds) {
+      const points =
+        kind === COMBINED
+          ? Array.from({ length: combined }, (_, index) => `seed=${seed + index}`)
+          : kind.points(await baselineOf(workload, kind.requeues));
+      ids.push(...points.map((point) => `${workload.name}/${kind.name}/${point}`));
+    }
+  }
+  return ids;
+}
+
+/** Runs one plan. Throws for an invalid id. */
+export async function run(id: string, trace?: (line: string) => void): Promise<Result> {
+  const [name = '', kindName = '', text = ''] = id.split('/');
+  if (name === PAIRS) {
+    const scenario = scenarioOf(id);
+    return checked(id, () => play(scenario, trace));
+  }
+  const point = new Point(text);
+  if (`${name}/${kindName}` === SEQUENCE) {
+    const sequence = sequenceOf(point.number('seed'));
+    return checked(id, () => incremental(sequence, trace));
+  }
+  const kind = kindOf(kindName);
+  const requeues = kind.requeues ?? true;
+  const baseline = await baselineOf(workloadOf(name), requeues);
+  const perturbations = kind.at(point, baseline);
+  return checked(id, () => check(name, { perturbations, requeues, trace }));
+}
+
+async function checked(id: string, check: () => Promise<string[]>): Promise<Result> {
+  try {
+    return { id, faults: await check() };
+  } catch (error) {
+    return { id, faults: [`the harness gave up: ${error instanceof Error ? error.stack : String(error)}`] };
+  }
+}
+
+/** At most `limit` ids, evenly chosen, so that all kinds and workloads are among them. */
+export const thinned = (ids: readonly string[], limit: number): string[] =>
+  ids.length <= limit
+    ? [...ids]
+    : Array.from({ length: limit }, (_, index) => ids[Math.floor((index * ids.length) / limit)] ?? '');
+
+export const allWorkloads: readonly Workload[] = WORKLOADS;

@@ -1,0 +1,28 @@
+/** A fixed choice of plans, evenly from all workloads and kinds. `npm run plans` runs all of them. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { KINDS } from '../scenarios/kinds.ts';
+import { WORKLOADS } from '../scenarios/workloads.ts';
+import { type Result, run, scenariosOf, sequences, thinned } from './scenario.ts';
+
+const SCENARIOS = 150;
+
+describe('scenarios', () => {
+  test(`${SCENARIOS} plans with faults end as if nothing had gone wrong`, async () => {
+    const all = [
+      ...(await scenariosOf({ workloads: WORKLOADS, kinds: KINDS, combined: 100, seed: 1 })),
+      ...sequences(1_000, 1),
+    ];
+    assert.ok(all.length >= 10_000, `${all.length} plans in all`);
+    const ids = thinned(all, SCENARIOS);
+    assert.equal(new Set(ids).size, SCENARIOS);
+    const results: Result[] = [];
+    // in this thread, which has the undisturbed runs already: other test files keep the other cores busy
+    for (const id of ids) results.push(await run(id));
+    assert.equal(results.length, SCENARIOS);
+    assert.deepEqual(
+      results.filter(({ faults }) => faults.length > 0),
+      [],
+    );
+  });
+});

@@ -1,0 +1,97 @@
+/** One process of the archive function: its real passes, on virtual time. It can be killed at any moment. */
+
+import type { MysqlRef } from '../../../src/api/names.ts';
+import { archive } from '../../../src/backup/archiver/run.ts';
+import type { Store } from '../../../src/backup/store/store.ts';
+import { archiveOn } from '../../../src/dev/fakes/archive.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
+import type { Cluster } from '../../../src/kubernetes/cluster.ts';
+import { type Around, interceptCluster, interceptMembers } from './calls.ts';
+
+/** One thing that a pass asks of the API server, a member, the store or the other function. */
+export interface Step {
+  readonly ref: MysqlRef;
+  /** For a person: `get Mysql db`, `put shop/db/log/…`. */
+  readonly what: string;
+  readonly isOfStore: boolean;
+}
+
+export interface ArchivistOptions {
+  readonly time: VirtualTime;
+  readonly embedded: EmbeddedCluster;
+  readonly cluster: Cluster;
+  /** Called around each step. */
+  readonly around: <T>(step: Step, go: () => Promise<T>) => Promise<T>;
+  readonly notify: (ref: MysqlRef) => void;
+  /** Resolves when the work has ended, and nothing else happens any more at this moment. */
+  readonly quiet: (work: Promise<unknown>) => Promise<void>;
+}
+
+const signal = new AbortController().signal;
+
+export class Archivist {
+  readonly #options: ArchivistOptions;
+  #alive = true;
+
+  constructor(options: ArchivistOptions) {
+    this.#options = options;
+  }
+
+  kill(): void {
+    this.#alive = false;
+  }
+
+  /** True: everything is in the bucket. */
+  async reconcile(ref: MysqlRef): Promise<boolean> {
+    const { time, embedded, cluster, around, notify } = this.#options;
+    const step = async <T>(what: string, go: () => Promise<T>, isOfStore = false): Promise<T> => {
+      const whileAlive = () => (this.#alive ? go() : new Promise<T>(() => undefined));
+      const done = await around({ ref, what, isOfStore }, whileAlive);
+      return this.#alive ? done : new Promise(() => undefined);
+    };
+    const ofPort: Around = ({ verb, what }, go) => step(`${verb} ${what}`, () => go());
+    const passed = archive(
+      ref,
+      {
+        ...archiveOn(embedded),
+        clock: () => new Date(time.now),
+        cluster: interceptCluster(cluster, ofPort),
+        members: interceptMembers(embedded.members, ofPort),
+        open: (env) =>
+          inSteps(this.#punctual(embedded.buckets.open(env)), (what, go) => step(what, go, true)),
+        notify: async () => void (await step('nudge', async () => notify(ref))),
+      },
+      signal,
+    );
+    return passed.then(
+      ({ failure, again }) => !failure && !again,
+      () => false,
+    );
+  }
+
+  /** Compression takes another thread, and another time in each run. Its end waits for everything else, so that the same plan gives the same run. */
+  #punctual(store: Store): Store {
+    return {
+      ...store,
+      upload: async (...object) => {
+        const done = store.upload(...object);
+        await this.#options.quiet(done);
+        return done;
+      },
+    };
+  }
+}
+
+const inSteps = (store: Store, step: <T>(what: string, go: () => Promise<T>) => Promise<T>): Store => ({
+  put: (key, ...rest) => step(`put ${key}`, () => store.put(key, ...rest)),
+  upload: (key, ...rest) => step(`upload ${key}`, () => store.upload(key, ...rest)),
+  delete: (key, ...rest) => step(`delete ${key}`, () => store.delete(key, ...rest)),
+  sweep: (prefix, ...rest) => step(`sweep ${prefix}`, () => store.sweep(prefix, ...rest)),
+  async *get(key, ...rest) {
+    yield* await step(`get ${key}`, async () => store.get(key, ...rest));
+  },
+  async *list(prefix, ...rest) {
+    yield* await step(`list ${prefix}`, async () => store.list(prefix, ...rest));
+  },
+});

@@ -1,0 +1,162 @@
+/** One process of the function: the real HTTP app, queue and passes, on virtual time. It can be killed at any moment. */
+
+import { type MysqlRef, refKey } from '../../../src/api/names.ts';
+import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
+import type { AskDoorbell } from '../../../src/controller/observe/doorbells.ts';
+import { Recent } from '../../../src/controller/observe/recent.ts';
+import { reconcile } from '../../../src/controller/reconcile.ts';
+import type { ReconcileResult } from '../../../src/controller/result.ts';
+import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
+import type { Cluster } from '../../../src/kubernetes/cluster.ts';
+import type { Members } from '../../../src/mysql/members.ts';
+import { createLog } from '../../../src/runtime/log.ts';
+import { createApp } from '../../../src/runtime/server/app.ts';
+import { Queue } from '../../../src/runtime/server/queue.ts';
+import { logged } from '../../../src/runtime/server/reconcile-log.ts';
+import type { ReconcileResult as ServedResult } from '../../../src/runtime/server/result.ts';
+import { exchange } from '../../support/in-process.ts';
+import { samePair } from '../../support/pair.ts';
+import { type Around, type Call, type Go, interceptCluster, interceptMembers } from './calls.ts';
+
+export interface Sent {
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/** How the harness watches one pass. */
+export interface Watched {
+  /** Called around each call of the pass. */
+  readonly around: Around;
+  readonly end: (result: ReconcileResult) => void;
+}
+
+export interface InstanceOptions {
+  readonly time: VirtualTime;
+  readonly cluster: Cluster;
+  readonly members: Members;
+  readonly doorbell: AskDoorbell;
+  readonly settings: DesiredSettings;
+  /** False: the function never looks again by itself, as if its pod went away after every answer. */
+  readonly requeues: boolean;
+  readonly begin: (ref: MysqlRef) => Watched;
+  /** Called when a hint has to wait longer than promised. */
+  readonly onLate: (what: string) => void;
+}
+
+/** Milliseconds: the defaults of the function (src/runtime/config.ts). */
+export const REPLY_BUDGET = 2_000;
+const REQUEUE_AFTER = 500;
+const MAX_REQUEUES = 240;
+const CONCURRENCY = 16;
+/** Milliseconds of real time, which no plan takes: plans have deadlines of their own. */
+const RECONCILE_DEADLINE = 3_600_000;
+
+const log = createLog('silent');
+/** A call of a process that was killed never ends. */
+const never = <T>(): Promise<T> => new Promise(() => undefined);
+
+export class Instance {
+  readonly #options: InstanceOptions;
+  readonly #app: ReturnType<typeof createApp>;
+  readonly #killed = Promise.withResolvers<number>();
+  readonly #planned = new Set<() => void>();
+  readonly #recent = new Recent();
+  #alive = true;
+
+  constructor(options: InstanceOptions) {
+    this.#options = options;
+    const { time } = options;
+    const later = (delay: number, run: () => void): (() => void) => {
+      const callOff = time.after(delay, () => {
+        this.#planned.delete(callOff);
+        run();
+      });
+      this.#planned.add(callOff);
+      return () => {
+        this.#planned.delete(callOff);
+        callOff();
+      };
+    };
+    const queue = new PunctualQueue(options, {
+      concurrency: CONCURRENCY,
+      requeueAfter: REQUEUE_AFTER,
+      maxRequeues: options.requeues ? MAX_REQUEUES : 0,
+      later,
+      run: logged((ref, signal) => this.#reconcile(ref, signal), log, RECONCILE_DEADLINE),
+    });
+    this.#app = createApp({ queue, log, replyBudget: REPLY_BUDGET, later });
+  }
+
+  /** The status of the answer; 0: the process was killed before it answered. */
+  async post({ headers, body }: Sent): Promise<number> {
+    if (!this.#alive) return 0;
+    const lowered = Object.fromEntries(
+      Object.entries(headers).map(([name, value]) => [name.toLowerCase(), value]),
+    );
+    const answer = exchange(this.#app, { method: 'POST', url: '/', headers: lowered, body });
+    return Promise.race([answer.then(({ status }) => status), this.#killed.promise]);
+  }
+
+  kill(): void {
+    this.#alive = false;
+    for (const callOff of this.#planned) callOff();
+    this.#killed.resolve(0);
+  }
+
+  async #reconcile(ref: MysqlRef, signal: AbortSignal): Promise<ReconcileResult> {
+    const { time, cluster, members, settings, begin } = this.#options;
+    const { around, end } = begin(ref);
+    const whileAlive: Around = async <T>(call: Call, go: Go<T>) => {
+      if (!this.#alive) return never<T>();
+      const done = await around(call, (instead) => (this.#alive ? go(instead) : never<T>()));
+      return this.#alive ? done : never<T>();
+    };
+    const ports = {
+      cluster: interceptCluster(cluster, whileAlive),
+      members: interceptMembers(members, whileAlive),
+      clock: () => new Date(time.now),
+      issue: samePair,
+      settings,
+      ownImage: async () => 'mysql-operator',
+      doorbell: this.#options.doorbell,
+      recent: this.#recent,
+    };
+    const result = await reconcile(ref, ports, signal);
+    end(result);
+    return result;
+  }
+}
+
+/** Reports a hint that had to wait although no pass over its own Mysql was under way: then another Mysql held it up. */
+class PunctualQueue extends Queue {
+  readonly #time: VirtualTime;
+  readonly #enqueued: Map<string, number>;
+  readonly #running: Set<string>;
+
+  constructor({ time, onLate }: InstanceOptions, options: ConstructorParameters<typeof Queue>[0]) {
+    const enqueued = new Map<string, number>();
+    const running = new Set<string>();
+    super({
+      ...options,
+      run: async (ref, trigger) => {
+        const key = refKey(ref);
+        const waited = time.now - (enqueued.get(key) ?? time.now);
+        enqueued.delete(key);
+        if (waited > 0)
+          onLate(`${key} waited ${waited} ms for its pass although none of its own was running`);
+        running.add(key);
+        return options.run(ref, trigger).finally(() => running.delete(key));
+      },
+    });
+    this.#time = time;
+    this.#enqueued = enqueued;
+    this.#running = running;
+  }
+
+  override async enqueue(ref: MysqlRef, trigger: string): Promise<ServedResult> {
+    const key = refKey(ref);
+    const begun = this.#time.now;
+    if (!this.#running.has(key)) this.#enqueued.set(key, this.#enqueued.get(key) ?? begun);
+    return super.enqueue(ref, trigger);
+  }
+}

@@ -1,0 +1,253 @@
+/**
+ * The kinds of plans. Each kind knows the points of a workload at which its fault can happen, and makes it happen at one of them. The id of
+ * a plan names the point: `write=7`, `pass=3,back=2`, `seed=42`.
+ */
+
+import { Random } from '../../support/random.ts';
+import {
+  adapterDown,
+  archivedTwiceAt,
+  archiveKilledAt,
+  crashAt,
+  duplicated,
+  FAULTS,
+  type Fault,
+  failingAt,
+  interleaved,
+  interruptedAt,
+  jobsLostAt,
+  LATE_FAULTS,
+  lost,
+  overtaken,
+  replayedAt,
+  staleRead,
+  staleReconcile,
+  storeRefusesAt,
+  TROUBLES,
+  type Trouble,
+  troubledAt,
+} from './perturbations.ts';
+import { routedByMembers } from './routing.ts';
+import type { Recorded } from './run.ts';
+import type { Perturbation } from './world.ts';
+
+export interface ScenarioKind {
+  readonly name: string;
+  /** For the help and the docs. */
+  readonly about: string;
+  /** False: the function never looks again by itself during the workload, as if its pod went away after every answer. */
+  readonly requeues?: false;
+  /** All points at which the fault can happen in this workload. */
+  readonly points: (baseline: Recorded) => readonly string[];
+  readonly at: (point: Point, baseline: Recorded) => readonly Perturbation[];
+}
+
+/** The part of a plan's id after the kind. */
+export class Point {
+  readonly text: string;
+  readonly #values: ReadonlyMap<string, string>;
+
+  constructor(text: string) {
+    this.text = text;
+    this.#values = new Map(text.split(',').map((part) => part.split('=', 2) as [string, string]));
+  }
+
+  number(name: string): number {
+    const value = Number(this.#values.get(name));
+    if (!Number.isInteger(value))
+      throw new Error(`the plan's point must have ${name}=<number>: ${this.text}`);
+    return value;
+  }
+
+  oneOf<T extends string>(name: string, choices: readonly T[]): T {
+    const found = choices.find((choice) => choice === this.#values.get(name));
+    if (!found) throw new Error(`${name} must be one of ${choices.join(', ')}: ${this.text}`);
+    return found;
+  }
+}
+
+const upTo = (count: number): number[] => [...Array(count).keys()];
+const seeds = (count: number): string[] => upTo(count).map((seed) => `seed=${seed}`);
+const writesOf = ({ moments }: Recorded): number => moments.filter(({ call }) => call.write).length;
+/** How many changes of the API server a stale read may miss. */
+const LAGS = [1, 2, 4, 8, 16];
+/** The same, when only one read of the pass is stale. */
+const LAG_OF_ONE = 6;
+/** Random subsets and schedules of each workload. */
+const SEEDS = 20;
+const MEMBERS = 3;
+/** How many faults happen together in a plan of kind `combined`. */
+const MOST_COMBINED = 4;
+
+const KINDS_ALONE: readonly ScenarioKind[] = [
+  {
+    name: 'crash-before',
+    about: 'the function dies before a write',
+    points: (baseline) => upTo(writesOf(baseline)).map((write) => `write=${write}`),
+    at: (point) => [crashAt(point.number('write'), 'before')],
+  },
+  {
+    name: 'crash-after',
+    about: 'the function dies after a write and before its reply',
+    points: (baseline) => upTo(writesOf(baseline)).map((write) => `write=${write}`),
+    at: (point) => [crashAt(point.number('write'), 'after')],
+  },
+  {
+    name: 'lost',
+    about: 'one event is lost, or a random half of them',
+    points: ({ events }) => [...upTo(events).map((event) => `event=${event}`), ...seeds(SEEDS)],
+    at: losing,
+  },
+  {
+    name: 'lost-asleep',
+    about: 'the same, and the function never looks again by itself',
+    requeues: false,
+    points: ({ events }) => [...upTo(events).map((event) => `event=${event}`), ...seeds(SEEDS)],
+    at: losing,
+  },
+  {
+    name: 'duplicated',
+    about: 'one event comes twice at once',
+    points: ({ events }) => upTo(events).map((event) => `event=${event}`),
+    at: (point) => [duplicated(point.number('event'))],
+  },
+  {
+    name: 'reordered',
+    about: 'one event comes after the next one',
+    points: ({ events }) => upTo(events).map((event) => `event=${event}`),
+    at: (point) => [overtaken(point.number('event'))],
+  },
+  {
+    name: 'replayed',
+    about: 'all earlier events come once more, the oldest last',
+    points: ({ events }) => upTo(events).map((event) => `event=${event}`),
+    at: (point) => [replayedAt(point.number('event'))],
+  },
+  {
+    name: 'stale-pass',
+    about: 'all reads of one pass are out of date',
+    points: ({ fresh }) => fresh.flatMap((reconcile) => LAGS.map((back) => `pass=${reconcile},back=${back}`)),
+    at: (point) => [staleReconcile(point.number('pass'), point.number('back'))],
+  },
+  {
+    name: 'stale-read',
+    about: 'one read is out of date, the others are not',
+    points: (baseline) =>
+      freshCalls(baseline)
+        .filter(({ call }) => call.port === 'cluster' && !call.write)
+        .map(({ number }) => `call=${number},back=${LAG_OF_ONE}`),
+    at: (point) => [staleRead(point.number('call'), point.number('back'))],
+  },
+  {
+    name: 'interrupted',
+    about: 'another process makes a whole pass just before one call',
+    points: (baseline) => freshCalls(baseline).map(({ number }) => `call=${number}`),
+    at: (point) => [interruptedAt(point.number('call'))],
+  },
+  {
+    name: 'interleaved',
+    about: 'two processes get every event, and chance says whose call goes on',
+    points: () => seeds(SEEDS),
+    at: (point) => [interleaved(new Random(point.text))],
+  },
+  {
+    name: 'fault',
+    about: `one call fails: ${[...FAULTS, ...LATE_FAULTS].join(', ')}`,
+    points: (baseline) =>
+      freshCalls(baseline).flatMap(({ number, call }) =>
+        faultsFor(number, call.write).map((fault) => `call=${number},with=${fault}`),
+      ),
+    at: (point) => [failingAt(point.number('call'), point.oneOf('with', [...FAULTS, ...LATE_FAULTS]))],
+  },
+  {
+    name: 'member',
+    about: `one member ${TROUBLES.join(', ')} for a while, from a pass on`,
+    points: ({ fresh }) =>
+      fresh.flatMap((reconcile) =>
+        TROUBLES.map(
+          (trouble, index) => `pass=${reconcile},member=${(reconcile + index) % MEMBERS},trouble=${trouble}`,
+        ),
+      ),
+    at: (point) => [
+      troubledAt(point.number('pass'), point.number('member'), point.oneOf<Trouble>('trouble', TROUBLES)),
+    ],
+  },
+  {
+    name: 'member-routing',
+    about:
+      'elected primaries move the role labels too, at once or late, and one member is paused for a while',
+    points: () => seeds(SEEDS),
+    at: (point, { fresh }) => {
+      const random = new Random(point.text);
+      return [routedByMembers(random), troubledAt(random.pick(fresh), random.below(MEMBERS), 'is-paused')];
+    },
+  },
+  {
+    name: 'job-lost',
+    about: 'the pods of all Jobs are gone without a word when a pass begins',
+    points: ({ fresh, counts }) =>
+      Object.keys(counts).some((what) => what.startsWith('added jobs'))
+        ? fresh.map((reconcile) => `pass=${reconcile}`)
+        : [],
+    at: (point) => [jobsLostAt(point.number('pass'))],
+  },
+  {
+    name: 'archive-killed',
+    about: 'the archive function dies before one of its steps',
+    points: ({ steps }) => steps.map((_, step) => `step=${step}`),
+    at: (point) => [archiveKilledAt(point.number('step'))],
+  },
+  {
+    name: 'archive-twice',
+    about: 'another archive function does all the work just before one of its steps',
+    points: ({ steps }) => steps.map((_, step) => `step=${step}`),
+    at: (point) => [archivedTwiceAt(point.number('step'))],
+  },
+  {
+    name: 'store-refuses',
+    about: 'the store refuses the binary log for a while, from one of its requests on',
+    points: ({ steps }) => steps.flatMap(({ isOfStore }, step) => (isOfStore ? [`step=${step}`] : [])),
+    at: (point) => [storeRefusesAt(point.number('step'))],
+  },
+  {
+    name: 'adapter-down',
+    about: 'the adapter is down for the whole workload, with or without the probes',
+    points: () => ['probes=heard', 'probes=lost'],
+    at: (point) => [adapterDown(point.oneOf('probes', ['heard', 'lost']) === 'lost')],
+  },
+];
+
+export const COMBINED: ScenarioKind = {
+  name: 'combined',
+  about: 'two to four of all these at once, as a seed says',
+  points: () => [],
+  at: (point, baseline) => {
+    const random = new Random(point.text);
+    return upTo(2 + random.below(MOST_COMBINED - 1)).flatMap(() => {
+      const kind = random.pick(KINDS_ALONE.filter(({ requeues }) => requeues !== false));
+      const points = kind.points(baseline);
+      return points.length > 0 ? kind.at(new Point(random.pick(points)), baseline) : [];
+    });
+  },
+};
+
+export const KINDS: readonly ScenarioKind[] = [...KINDS_ALONE, COMBINED];
+
+function losing(point: Point): readonly Perturbation[] {
+  if (point.text.startsWith('event=')) {
+    const event = point.number('event');
+    return [lost((number) => number === event)];
+  }
+  const random = new Random(point.text);
+  return [lost(() => random.chance(0.5))];
+}
+
+/** Leaves out passes that read the same as the pass before and did nothing: a fault in them has the same effect as one in that pass. */
+const freshCalls = ({ moments, fresh }: Recorded) => {
+  const reconciles = new Set(fresh);
+  return moments.filter(({ reconcile }) => reconciles.has(reconcile));
+};
+
+/** A write fails in every way in turn. All failed reads have the same effect, so each read fails in only one of the ways. */
+const faultsFor = (number: number, write: boolean): readonly Fault[] =>
+  write ? [...FAULTS, ...LATE_FAULTS] : [FAULTS[number % FAULTS.length] ?? 'reset'];

@@ -1,0 +1,236 @@
+/** The faults, one function for each: at a call, with an event, with a process, with a member. */
+
+import type { MysqlRef } from '../../../src/api/names.ts';
+import { StoreError } from '../../../src/backup/store/store.ts';
+import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
+import { Retryable } from '../../../src/errors.ts';
+import { toFailure } from '../../../src/kubernetes/request.ts';
+import type { Random } from '../../support/random.ts';
+import type { Go } from './calls.ts';
+import type { Moment, Perturbation, World } from './world.ts';
+
+const never = <T>(): Promise<T> => new Promise(() => undefined);
+
+// --- the process -------------------------------------------------------------------------------------------------------------------
+
+/** The function dies at a write: before it is sent, or after it was done and before the answer comes. */
+export const crashAt = (write: number, when: 'before' | 'after'): Perturbation => ({
+  call: async (moment, go, world) => {
+    if (moment.write !== write) return go();
+    if (when === 'after') await go();
+    world.crash();
+    return never();
+  },
+});
+
+/** Just before this call, another process makes a whole pass over the same Mysql. */
+export const interruptedAt = (call: number): Perturbation => ({
+  call: async ({ number, ref }, go, world) => {
+    if (number === call) await world.reconcileOfTwin(ref);
+    return go();
+  },
+});
+
+/** Two processes get every event, and chance decides whose call is next. */
+export const interleaved = (random: Random): Perturbation => ({
+  twins: true,
+  schedule: (waiting) => random.below(waiting),
+});
+
+// --- calls -------------------------------------------------------------------------------------------------------------------------
+
+export const FAULTS = ['409', '429', '500', '503', 'timeout', 'reset'] as const;
+/** Only for writes: the write was done, and the function does not know it. */
+export const LATE_FAULTS = ['timeout-after', 'reset-after'] as const;
+export type Fault = (typeof FAULTS)[number] | (typeof LATE_FAULTS)[number];
+
+/** Milliseconds: longer than an observation stays good for orders, shorter than the deadline of a pass. */
+const TIMEOUT = 6_000;
+
+export const failingAt = (call: number, fault: Fault): Perturbation => ({
+  call: async (moment, go, world) => {
+    if (moment.number !== call) return go();
+    if (fault.endsWith('-after')) await go();
+    if (fault.startsWith('timeout')) await world.time.sleep(TIMEOUT);
+    throw failureOf(fault);
+  },
+});
+
+function failureOf(fault: Fault): Error {
+  switch (fault) {
+    case '409':
+    case '429':
+    case '500':
+    case '503':
+      return toFailure('plan', Number(fault), JSON.stringify({ message: 'as the plan says' }));
+    case 'timeout':
+    case 'timeout-after':
+      return new Retryable('deadline exceeded, as the plan says');
+    case 'reset':
+    case 'reset-after':
+      return new Retryable('socket hang up, as the plan says');
+    default:
+      return fault satisfies never;
+  }
+}
+
+/** A read gets an old state: `back` changes of the API server ago. */
+const fromThePast = <T>({ call }: Moment, go: Go<T>, { past }: World, back: number): Promise<T> =>
+  call.port === 'cluster' && !call.write ? go(past.before(back)) : go();
+
+export const staleRead = (call: number, back: number): Perturbation => ({
+  call: (moment, go, world) => (moment.number === call ? fromThePast(moment, go, world, back) : go()),
+});
+
+export const staleReconcile = (reconcile: number, back: number): Perturbation => ({
+  call: (moment, go, world) => (moment.reconcile === reconcile ? fromThePast(moment, go, world, back) : go()),
+});
+
+// --- events ------------------------------------------------------------------------------------------------------------------------
+
+export const lost = (isLost: (event: number) => boolean): Perturbation => ({
+  event: async (number, deliver) => (isLost(number) ? 204 : deliver()),
+});
+
+export const duplicated = (event: number): Perturbation => ({
+  event: async (number, deliver) => {
+    if (number !== event) return deliver();
+    const [first] = await Promise.all([deliver(), deliver()]);
+    return first;
+  },
+});
+
+/** Milliseconds after which a held event comes although no other event has overtaken it. */
+const OVERTAKEN = 3_000;
+
+/** The next event overtakes this one. */
+export function overtaken(event: number): Perturbation {
+  let held: (() => Promise<number>) | undefined;
+  const release = async () => {
+    const deliver = held;
+    held = undefined;
+    await deliver?.();
+  };
+  return {
+    event: async (number, deliver, world) => {
+      if (number === event) {
+        held = deliver;
+        world.time.after(OVERTAKEN, () => void release());
+        return 204;
+      }
+      const status = await deliver();
+      await release();
+      return status;
+    },
+  };
+}
+
+/** After the event, all earlier ones come again, the oldest last. */
+export const replayedAt = (event: number): Perturbation => ({
+  event: async (number, deliver, world) => {
+    const status = await deliver();
+    if (number === event) for (const old of world.events.slice(0, event).reverse()) void world.deliver(old);
+    return status;
+  },
+});
+
+/** The events of the adapter are lost, and with `probesToo` the nudges as well. */
+export const adapterDown = (probesToo: boolean): Perturbation => ({
+  event: async (number, deliver, world) =>
+    probesToo || world.events[number]?.headers['Ce-Kind'] ? 204 : deliver(),
+});
+
+// --- the archive function ----------------------------------------------------------------------------------------------------------
+
+/** It dies before this step. */
+export const archiveKilledAt = (step: number): Perturbation => ({
+  archive: async (number, _step, go, world) => {
+    if (number !== step) return go();
+    world.crashArchive();
+    return never();
+  },
+});
+
+/** Just before this step, another process archives the same log. */
+export const archivedTwiceAt = (step: number): Perturbation => ({
+  archive: async (number, { ref }, go, world) => {
+    if (number === step) await world.archiveOfTwin(ref);
+    return go();
+  },
+});
+
+/** Milliseconds: the primary calls several times in vain. */
+const REFUSED = 25_000;
+
+/** From this step on, the store refuses everything for a while. */
+export function storeRefusesAt(step: number): Perturbation {
+  let end = 0;
+  return {
+    archive: async (number, { isOfStore }, go, world) => {
+      if (number === step) end = world.time.now + REFUSED;
+      if (isOfStore && world.time.now < end) throw new StoreError('refused', 'the plan refuses');
+      return go();
+    },
+  };
+}
+
+// --- members -----------------------------------------------------------------------------------------------------------------------
+
+export const TROUBLES = ['hangs', 'is-slow', 'is-paused', 'is-killed', 'is-cut-off'] as const;
+export type Trouble = (typeof TROUBLES)[number];
+
+/** Milliseconds: long enough that the group expels the member, and shorter than a step of a workload. */
+const TROUBLED = 9_000;
+/** Milliseconds that a member takes to answer: just too slow. */
+const SLOW = 1_000;
+
+/** The fault begins with a pass and ends after a while. */
+export function troubledAt(reconcile: number, ordinal: number, trouble: Trouble): Perturbation {
+  let slowUntil = 0;
+  return {
+    reconcile: (number, ref, world) => {
+      if (number !== reconcile) return;
+      const server = memberOf(ref, ordinal, world);
+      if (!server) return;
+      world.trace(`!!    ${server.pod} ${trouble}`);
+      if (trouble === 'is-slow') slowUntil = world.time.now + TROUBLED;
+      else begin(server, trouble, world);
+    },
+    call: async ({ call }, go, world) => {
+      if (call.port === 'members' && world.time.now < slowUntil) await world.time.sleep(SLOW);
+      return go();
+    },
+  };
+}
+
+/** All nodes with Jobs die when a pass begins. */
+export const jobsLostAt = (reconcile: number): Perturbation => ({
+  reconcile: (number, _ref, world) => {
+    if (number === reconcile) world.loseJobs();
+  },
+});
+
+const memberOf = (ref: MysqlRef, ordinal: number, world: World): Server | undefined => {
+  const servers = world.cluster.model.clusterOf(ref.namespace, ref.name);
+  return servers.find(({ pod }) => pod === `${ref.name}-${ordinal}`);
+};
+
+function begin(server: Server, trouble: Exclude<Trouble, 'is-slow'>, world: World): void {
+  const { model } = world.cluster;
+  const later = (end: () => void) => void world.time.after(TROUBLED, end);
+  switch (trouble) {
+    case 'hangs':
+      model.hang(server);
+      return later(() => model.hang(server, false));
+    case 'is-paused':
+      model.pause(server);
+      return later(() => model.resume(server));
+    case 'is-killed':
+      return model.kill(server);
+    case 'is-cut-off':
+      model.cut(server);
+      return later(() => model.heal(server));
+    default:
+      return trouble satisfies never;
+  }
+}

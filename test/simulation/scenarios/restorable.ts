@@ -1,0 +1,41 @@
+/** Whether a restore would bring back all that the clusters have. What it would take from the bucket is chosen by the real program. */
+
+import { isArchived, type Mysql } from '../../../src/api/mysql.ts';
+import { refKey, refOf } from '../../../src/api/names.ts';
+import { readSettings } from '../../../src/backup/job/settings.ts';
+import { planRestore } from '../../../src/backup/restore/plan.ts';
+import { formatGtidSet, type GtidSet, parseGtidSet, subtract, union } from '../../../src/mysql/gtid.ts';
+import { KEYS } from './workloads.ts';
+import type { World } from './world.ts';
+
+/** Everything that would be missing. A Mysql that does not say that it is protected may lack anything. */
+export async function notRestorable(world: World): Promise<string[]> {
+  const missing: string[] = [];
+  for (const mysql of world.mysqls() as unknown as Mysql[]) {
+    const ref = refOf(mysql);
+    const primary = world.primary(ref);
+    if (!primary || !isArchived(mysql) || !isProtected(mysql)) continue;
+    const lost = formatGtidSet(subtract(primary.volume.executed, await restorable(mysql, world)));
+    if (lost) missing.push(`${refKey(ref)} says that it is protected, but a restore would lack ${lost}`);
+  }
+  return missing;
+}
+
+const isProtected = ({ status }: Mysql): boolean =>
+  status?.conditions?.some((one) => one.type === 'Protected' && one.status === 'True') ?? false;
+
+async function restorable({ metadata, spec }: Mysql, { cluster, time }: World): Promise<GtidSet> {
+  const env = {
+    ...KEYS,
+    STORE_BUCKET: spec.backup?.store.bucket,
+    CLUSTER_NAMESPACE: metadata.namespace,
+    CLUSTER_NAME: metadata.name,
+  };
+  const { signal } = new AbortController();
+  const store = cluster.buckets.open(env);
+  const { backup, segments } = await planRestore(
+    { settings: readSettings(env), store, signal },
+    new Date(time.now),
+  );
+  return union(parseGtidSet(backup.gtidExecuted), ...segments.map(({ added }) => parseGtidSet(added)));
+}

@@ -1,0 +1,112 @@
+/** Runs a workload with or without a fault: its steps, then one resync until everything is at rest, then all events once more. */
+
+import type { Step } from './archivist.ts';
+import { endState } from './mask.ts';
+import { type Baseline, countsOf, faultsOf } from './oracles.ts';
+import type { Rest } from './rest.ts';
+import { notRestorable } from './restorable.ts';
+import { type Workload, workloadOf } from './workloads.ts';
+import { type Moment, type Perturbation, World } from './world.ts';
+
+export interface Recorded extends Baseline {
+  readonly moments: readonly Moment[];
+  readonly events: number;
+  readonly steps: readonly Step[];
+  /** Numbers of the passes before which something had changed. */
+  readonly fresh: readonly number[];
+}
+
+export interface RunOptions {
+  readonly perturbations?: readonly Perturbation[];
+  readonly requeues?: boolean;
+  readonly trace?: ((line: string) => void) | undefined;
+}
+
+/** Milliseconds that a step may take, and the rest after the resync. */
+const STEP = 60_000;
+const END = 600_000;
+
+const rests = new Map<string, Promise<Rest>>();
+const recorded = new Map<string, Promise<Recorded>>();
+
+/** The undisturbed run; with `looks` false, the function never looks again by itself. All other runs are compared with its end. */
+export function baselineOf(workload: Workload, requeues = true): Promise<Recorded> {
+  const key = `${workload.name} ${requeues}`;
+  const known = recorded.get(key) ?? record(workload, requeues);
+  recorded.set(key, known);
+  return known;
+}
+
+async function record(workload: Workload, requeues: boolean): Promise<Recorded> {
+  const world = await play(workload, { requeues });
+  const restless = await rested(world);
+  const baseline = requeues
+    ? { end: endState(world), counts: countsOf(world) }
+    : await baselineOf(workload, true);
+  const faults = [
+    ...restless,
+    ...faultsOf(world, workload, baseline),
+    ...(await notRestorable(world)),
+    ...(await replayed(world)),
+  ];
+  if (faults.length > 0) throw new Error(`${workload.name}, undisturbed: ${faults.join('; ')}`);
+  return {
+    end: baseline.end,
+    counts: baseline.counts,
+    moments: world.moments,
+    events: world.events.length,
+    steps: world.steps,
+    fresh: world.fresh,
+  };
+}
+
+/** Everything that is wrong with a run with a fault. */
+export async function check(name: string, options: RunOptions): Promise<string[]> {
+  const workload = workloadOf(name);
+  const baseline = await baselineOf(workload);
+  const world = await play(workload, options);
+  const restless = await rested(world);
+  const faults = [...faultsOf(world, workload, baseline), ...(await notRestorable(world))];
+  return [...restless, ...faults, ...(await replayed(world))];
+}
+
+async function play(workload: Workload, options: RunOptions): Promise<World> {
+  const world = new World({ ...options, from: await restBefore(workload) });
+  await world.workload(async () => {
+    for (const { say, act, most = STEP } of workload.steps) {
+      world.trace(`==    ${say}`);
+      act(world);
+      await world.run(most);
+    }
+  });
+  return world;
+}
+
+/** After one resync, the world must come to rest by itself. */
+async function rested(world: World): Promise<string[]> {
+  world.trace('==    one resync');
+  world.resync();
+  return (await world.run(END)) ? [] : [`not at rest ${END / 1_000} s after the resync`];
+}
+
+async function replayed(world: World): Promise<string[]> {
+  world.trace('==    all events once more');
+  const before = world.writes;
+  await world.replay();
+  const writes = world.writes - before;
+  return writes === 0 ? [] : [`${writes} writes when all events were replayed over the converged Mysql`];
+}
+
+function restBefore(workload: Workload): Promise<Rest> {
+  const known = rests.get(workload.name) ?? converge(workload);
+  rests.set(workload.name, known);
+  return known;
+}
+
+async function converge(workload: Workload): Promise<Rest> {
+  const world = new World();
+  workload.before(world);
+  if (!(await world.run(END)))
+    throw new Error(`${workload.name}: what is there before does not come to rest`);
+  return world.rest();
+}

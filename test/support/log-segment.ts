@@ -1,0 +1,42 @@
+/** A piece of a cluster's log, for tests: what they do not say is filled in. */
+import { Readable } from 'node:stream';
+import type { Job } from '../../src/backup/job/job.ts';
+import { Meter, toStored } from '../../src/backup/repository/chunk.ts';
+import type { Key } from '../../src/backup/repository/encryption.ts';
+import type { Segment } from '../../src/backup/repository/index-file.ts';
+import { LogCatalogue } from '../../src/backup/repository/log-catalogue.ts';
+
+export const TIMELINE = '0193a2b4-7c00-7000-8000-000000000001';
+
+export const aSegment = (fields: Partial<Segment> = {}): Segment => ({
+  format: 1,
+  name: '20261218T052200123Z-ab12',
+  cluster: 'shop/db',
+  history: TIMELINE,
+  server: '9.7.4',
+  before: `${TIMELINE}:1`,
+  added: '3e11fa47-71ca-11e1-9e33-c80aa9429562:1-5',
+  first: '2026-12-18T05:21:00.123456Z',
+  last: '2026-12-18T05:21:59.000001Z',
+  since: '2026-12-18T03:00:41Z',
+  rawBytes: 1_234,
+  bytes: 567,
+  sha256: '0'.repeat(64),
+  ...fields,
+});
+
+/** Brings a binlog file to the bucket, as the archive does. What `fields` do not say of it is filled in. `key`: the piece is encrypted with it. */
+export async function archived(
+  { store, settings, signal }: Pick<Job, 'store' | 'settings' | 'signal'>,
+  file: Uint8Array,
+  fields: Partial<Segment>,
+  key?: Key,
+): Promise<Segment> {
+  const log = new LogCatalogue(store, settings.cluster);
+  const meter = new Meter();
+  const segment = aSegment({ ...fields, ...(key && { encryption: { key: key.fingerprint } }) });
+  await store.upload(log.key(segment), meter.through(toStored(Readable.from([file]), key)), signal);
+  const whole = { ...segment, rawBytes: file.length, ...meter.result() };
+  await log.complete(whole, signal);
+  return whole;
+}
