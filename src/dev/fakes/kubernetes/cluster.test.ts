@@ -62,6 +62,29 @@ describe('a pod without a runtime', () => {
     );
   });
 
+  test('runs on while a sidecar lacks its image or gets another one', () => {
+    const { apply, pod } = aCluster();
+    const withSidecar = (image: string) => {
+      apply(
+        aPod({
+          containers: [
+            { name: 'a', image: 'web' },
+            { name: 'b', image },
+          ],
+        }),
+      );
+      const containers = objectsAt(pod(), 'status', 'containerStatuses').map(
+        (one) => `${textAt(one, 'state', 'waiting', 'reason') ?? 'runs'} ${one.restartCount}`,
+      );
+      return [textAt(pod(), 'status', 'phase'), isReady(pod()), ...containers];
+    };
+    assert.deepEqual(withSidecar('proxy:bad'), ['Pending', false, 'runs 0', 'ImagePullBackOff 0']);
+    assert.deepEqual(withSidecar('proxy:1'), ['Running', true, 'runs 0', 'runs 0']);
+    assert.deepEqual(withSidecar('proxy:2'), ['Running', true, 'runs 0', 'runs 1']);
+    assert.deepEqual(withSidecar('proxy:bad'), ['Running', false, 'runs 0', 'ImagePullBackOff 1']);
+    assert.deepEqual(withSidecar('proxy:2'), ['Running', true, 'runs 0', 'runs 2']);
+  });
+
   test('waits on its node for a missing Secret, tells it in an Event, and starts when the Secret is there', () => {
     const { apply, pod, events } = aCluster();
     const secret = { secretName: 'mine', items: [{ key: 'password', path: 'p' }] };

@@ -27,7 +27,7 @@ export { follow } from './api/watch.ts';
 export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';
 export { type Environments, environmentsOf } from './controllers/environment.ts';
 export { filesOf, type MountedFiles } from './controllers/mounts.ts';
-export type { Ended, Running, Runtime } from './controllers/runtime.ts';
+export type { Ended, Running, Runtime, SidecarState } from './controllers/runtime.ts';
 export { earliest } from './controllers/work.ts';
 export { endpointsOf } from './endpoints.ts';
 export { parseManifest } from './manifest.ts';

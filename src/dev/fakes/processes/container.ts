@@ -4,6 +4,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { setTimeout as pause } from 'node:timers/promises';
 
 export interface ContainerOptions {
   readonly command: readonly string[];
@@ -34,6 +35,12 @@ export function spawnGuarded(
   return child;
 }
 
+const [FIRST_BACKOFF_MS, LONGEST_BACKOFF_MS] = [10_000, 300_000];
+
+/** Milliseconds until a container that has ended is started again, after a wait of `last`. */
+export const nextBackoff = (last: number): number =>
+  Math.min(Math.max(2 * last, FIRST_BACKOFF_MS), LONGEST_BACKOFF_MS);
+
 export class Container {
   /** Resolves with the exit code of the first process; null: a signal ended it. */
   readonly ended: Promise<number | null>;
@@ -58,6 +65,16 @@ export class Container {
   /** To the first process. */
   signal(name: NodeJS.Signals): void {
     if (this.running) this.#child.kill(name);
+  }
+
+  /** SIGTERM, and SIGKILL when its time is over. */
+  async stop(seconds: number): Promise<void> {
+    if (!this.running) return;
+    if (seconds > 0) {
+      this.signal('SIGTERM');
+      await Promise.race([this.ended, pause(seconds * 1_000, undefined, { ref: false })]);
+    }
+    await this.kill();
   }
 
   /** Ends every process at once, as when a container dies. */

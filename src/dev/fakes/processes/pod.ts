@@ -18,13 +18,15 @@ import {
   namespaceOf,
   objectsAt,
   type Running,
+  type SidecarState,
   textAt,
   textsAt,
 } from '../kubernetes/index.ts';
-import { Container, killGroup, spawnGuarded } from './container.ts';
+import { Container, killGroup, nextBackoff, spawnGuarded } from './container.ts';
 import { Mount } from './mount.ts';
 import { HERE, type PortBook } from './ports.ts';
 import type { ProcessesOptions } from './runtime.ts';
+import { Sidecar } from './sidecar.ts';
 
 export interface PodOptions
   extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'reach' | 'env'> {
@@ -65,8 +67,8 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 const MEMORY = 512 * 2 ** 20;
 /** Characters of a log that are kept. */
 const LOG = 1_000_000;
-/** Milliseconds until a container that has ended is started again; doubled each time. */
-const [BACKOFF, LONGEST_BACKOFF] = [10_000, 300_000];
+/** Characters at the end of its log that stand for the termination message of a sidecar. */
+const LAST_WORDS = 2_048;
 
 export class PodProcesses implements Running {
   readonly volume: string;
@@ -82,6 +84,8 @@ export class PodProcesses implements Running {
   #isGone = false;
   #cleared: Promise<void> | undefined;
   #container: Container | undefined;
+  readonly #sidecars = new Map<string, Sidecar>();
+  readonly #prepared = Promise.withResolvers<void>();
   /** For a doorbell: the local address of its Service. */
   #primary: string | undefined;
   /** What `kubectl exec` runs here. */
@@ -97,6 +101,7 @@ export class PodProcesses implements Running {
       this.failure = String(error);
       options.changed();
     });
+    this.#leaving.signal.addEventListener('abort', () => this.#prepared.resolve());
   }
 
   isOf(namespace: string, name: string): boolean {
@@ -111,7 +116,8 @@ export class PodProcesses implements Running {
   exec({ container: name, command, tty }: ExecRequest): ExecRun | undefined {
     const containers = objectsAt(this.#options.pod, 'spec', 'containers');
     const container = name ? containers.find((one) => textAt(one, 'name') === name) : containers[0];
-    if (!container || !this.#container?.running) return undefined;
+    const isRunning = this.#sidecars.get(name ?? '')?.isRunning ?? this.#container?.running;
+    if (!container || !isRunning) return undefined;
     // also as in --socket=/var/run/…
     const whole = command.map((part) =>
       part.replace(/^(--[\w-]+=)?(\/.*)$/s, (_, option = '', path) => option + this.#here(container, path)),
@@ -134,6 +140,26 @@ export class PodProcesses implements Running {
     return { stdin, stdout, stderr, ended, kill: () => killGroup(child) };
   }
 
+  /** Only the operator's own programs are on this machine. */
+  runSidecar(name: string, image: string | undefined): SidecarState | undefined {
+    const { pod, changed } = this.#options;
+    const container = objectsAt(pod, 'spec', 'containers').find((one) => one.name === name);
+    const command = textsAt(container, 'command');
+    if (!container || !command.some((part) => Object.hasOwn(PROGRAMS, part))) return undefined;
+    const sidecar =
+      this.#sidecars.get(name) ??
+      new Sidecar({
+        isPrepared: this.#prepared.promise,
+        start: () => this.#run(container, command),
+        lastWords: () => this.logOf(name).slice(-LAST_WORDS),
+        graceSeconds: this.#grace,
+        changed,
+      });
+    this.#sidecars.set(name, sidecar);
+    if (!this.#leaving.signal.aborted) sidecar.runFrom(image);
+    return sidecar;
+  }
+
   refresh(): void {
     for (const [volume, files] of Object.entries(this.#options.files())) {
       const known = this.#mounts.get(volume) ?? new Mount(join(this.#options.folder, volume));
@@ -153,24 +179,30 @@ export class PodProcesses implements Running {
 
   vanish(): void {
     this.#leaving.abort();
-    void this.#container?.kill().then(() => this.#clear());
-    if (!this.#container) void this.#clear();
+    void Promise.all([this.#container?.kill(), this.#endSidecars(0)]).then(() => this.#clear());
   }
 
-  /** As the kubelet ends a pod: the hook, then SIGTERM, and SIGKILL when its time is over. Without the hook, no other member takes anything over. */
+  /**
+   * As the kubelet ends a pod: all containers at once, each by its hook, SIGTERM, and SIGKILL when its time is over. Without the hook, no other
+   * member takes anything over.
+   */
   async end({ hasHook = true, seconds = this.#grace } = {}): Promise<void> {
     this.#leaving.abort();
     const { pod } = this.#options;
     const [container] = objectsAt(pod, 'spec', 'containers');
     const running = this.#container;
+    const sidecarsEnded = this.#endSidecars(seconds);
     if (running?.running) {
       const hook = textsAt(container, 'lifecycle', 'preStop', 'exec', 'command');
       if (hasHook && hook.length > 0) await this.#run(container ?? {}, hook).ended;
-      running.signal('SIGTERM');
-      await Promise.race([running.ended, pause(seconds * 1_000, undefined, { ref: false })]);
-      await running.kill();
+      await running.stop(seconds);
     }
+    await sidecarsEnded;
     await this.#clear();
+  }
+
+  #endSidecars(seconds: number): Promise<unknown> {
+    return Promise.all([...this.#sidecars.values()].map((sidecar) => sidecar.end(seconds)));
   }
 
   get #grace(): number {
@@ -197,8 +229,9 @@ export class PodProcesses implements Running {
   async #serve(): Promise<void> {
     const { signal } = this.#leaving;
     const [container = {}] = objectsAt(this.#options.pod, 'spec', 'containers');
-    for (let backoff = BACKOFF; !signal.aborted; backoff = Math.min(2 * backoff, LONGEST_BACKOFF)) {
+    for (let backoff = nextBackoff(0); !signal.aborted; backoff = nextBackoff(backoff)) {
       await this.#prepare();
+      this.#prepared.resolve();
       if (signal.aborted) return;
       const running = this.#run(container, textsAt(container, 'command'));
       this.#container = running;

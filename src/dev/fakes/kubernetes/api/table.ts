@@ -80,7 +80,7 @@ const BUILT_IN: Readonly<Record<string, readonly PrintedColumn[]>> = {
       return `${all.filter((one) => at(one, 'ready') === true).length}/${count('spec', 'containers')(pod, new Date(0))}`;
     }),
     column('Status', podStatus),
-    column('Restarts', (pod) => at(pod, 'status', 'containerStatuses', '0', 'restartCount') ?? 0, {
+    column('Restarts', restartsOf, {
       type: 'integer',
     }),
     column('IP', path('status', 'podIP'), { priority: 1 }),
@@ -158,6 +158,13 @@ const BUILT_IN: Readonly<Record<string, readonly PrintedColumn[]>> = {
   ],
 };
 
+function restartsOf(pod: JsonObject): number {
+  return objectsAt(pod, 'status', 'containerStatuses').reduce(
+    (sum, one) => sum + Number(one.restartCount ?? 0),
+    0,
+  );
+}
+
 function podStatus(pod: JsonObject): Json {
   if (at(pod, 'metadata', 'deletionTimestamp')) return 'Terminating';
   const inits = objectsAt(pod, 'status', 'initContainerStatuses');
@@ -166,8 +173,8 @@ function podStatus(pod: JsonObject): Json {
     const reason = reasonOf(inits[done]);
     return `Init:${reason && reason !== 'PodInitializing' ? reason : `${done}/${inits.length}`}`;
   }
-  const [container] = objectsAt(pod, 'status', 'containerStatuses');
-  return reasonOf(container) ?? textAt(pod, 'status', 'phase') ?? 'Unknown';
+  const reason = objectsAt(pod, 'status', 'containerStatuses').map(reasonOf).find(Boolean);
+  return reason ?? textAt(pod, 'status', 'phase') ?? 'Unknown';
 }
 
 /** Why a container waits, or how it has ended; undefined: it runs. */

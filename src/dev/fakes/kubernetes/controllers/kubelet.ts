@@ -9,9 +9,10 @@ import { isLeaving, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects
 import { environmentsOf } from './environment.ts';
 import { claimNameOf, makeEphemeralClaims, mayUse } from './ephemeral-claims.ts';
 import { filesOf, mountFailure } from './mounts.ts';
-import { hasEnded, isOurs, lacksImage, type PodPlace, podStatus } from './pod-status.ts';
+import { hasEnded, isOurs, isToEnd, lacksImage, type PodPlace, podStatus } from './pod-status.ts';
 import { record } from './record.ts';
 import type { Ended, Running, Runtime } from './runtime.ts';
+import { syncSidecars } from './sidecars.ts';
 import { Work } from './work.ts';
 
 const MANAGER = { manager: 'kubelet' };
@@ -100,7 +101,8 @@ export class Kubelet {
     if (typeof running === 'string') return { is: 'placed', address, ready: false, trouble: running };
     const ready = !lacksImage(pod) && (running?.ready ?? true);
     const ended = running ? running.ended : this.#endOfNothing(pod);
-    return { is: 'placed', address, ready, failure: running?.failure, ended };
+    const sidecars = ended || lacksImage(pod) ? undefined : syncSidecars(pod, running, this.#clock());
+    return { is: 'placed', address, ready, failure: running?.failure, ended, sidecars };
   }
 
   /** A text: why the containers cannot start. */
@@ -121,8 +123,7 @@ export class Kubelet {
 
   /** Containers that are to end, and that no runtime runs, have succeeded at once. */
   #endOfNothing(pod: JsonObject): Ended[] | undefined {
-    const policy = textAt(pod, 'spec', 'restartPolicy');
-    if (policy !== 'Never' && policy !== 'OnFailure') return undefined;
+    if (!isToEnd(pod)) return undefined;
     const containers = [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')];
     return containers.map(() => ({ exitCode: 0, message: '', at: this.#clock().getTime() }));
   }

@@ -4,6 +4,7 @@ import { conditionOf, objectsAt, timestamp } from '../api/objects.ts';
 import { imageTrouble } from './images.ts';
 import { progressOf } from './progress.ts';
 import type { Ended } from './runtime.ts';
+import { CRASHING, CREATING, failedWith } from './sidecars.ts';
 
 export type PodPlace =
   | { readonly is: 'unschedulable'; readonly why: string }
@@ -15,10 +16,12 @@ export type PodPlace =
       readonly ready: boolean;
       /** A container cannot be made, for example because it lacks a Secret. */
       readonly trouble?: string | undefined;
-      /** Its containers end each time they are started, with these words. */
+      /** Its first container ends each time it is started, with these words. */
       readonly failure?: string | undefined;
       /** Its containers do their work and end: those that have ended. */
       readonly ended?: readonly Ended[] | undefined;
+      /** The statuses of all containers but the first. Undefined: they are as the first. */
+      readonly sidecars?: readonly JsonObject[] | undefined;
     };
 
 /** The kubelet leaves pods of another scheduler alone. */
@@ -32,13 +35,16 @@ export const hasEnded = (pod: JsonObject): boolean => ['Succeeded', 'Failed'].in
 
 const troubleOf = (container: JsonObject) => imageTrouble(textAt(container, 'image') ?? '');
 
-export const lacksImage = (pod: JsonObject): boolean =>
-  [...objectsAt(pod, 'spec', 'initContainers'), ...objectsAt(pod, 'spec', 'containers')].some(
+export const isToEnd = (pod: JsonObject): boolean =>
+  ['Never', 'OnFailure'].includes(textAt(pod, 'spec', 'restartPolicy') ?? '');
+
+/** Then nothing of it runs. A pod that serves does without the image of a sidecar. */
+export function lacksImage(pod: JsonObject): boolean {
+  const needed = objectsAt(pod, 'spec', 'containers').slice(0, isToEnd(pod) ? undefined : 1);
+  return [...objectsAt(pod, 'spec', 'initContainers'), ...needed].some(
     (container) => troubleOf(container) !== undefined,
   );
-
-const CREATING = { reason: 'ContainerCreating' };
-const CRASHING = { reason: 'CrashLoopBackOff', message: 'back-off 5m0s restarting failed container' };
+}
 
 export function podStatus(pod: JsonObject, place: PodPlace, now: Date): JsonObject {
   const condition = (type: string, holds: boolean, more: JsonObject = {}): Json => {
@@ -54,7 +60,7 @@ export function podStatus(pod: JsonObject, place: PodPlace, now: Date): JsonObje
       conditions: [condition('PodScheduled', false, { reason: 'Unschedulable', message })],
     };
   }
-  const { address, ready = false, trouble, failure, ended } = place.is === 'placed' ? place : {};
+  const { address, ready = false, trouble, failure, ended, sidecars } = place.is === 'placed' ? place : {};
   const creating = trouble ? { reason: 'CreateContainerConfigError', message: trouble } : CREATING;
   const startTime = textAt(pod, 'status', 'startTime') ?? timestamp(now);
   const running = address !== undefined && !lacksImage(pod) && !trouble;
@@ -69,22 +75,24 @@ export function podStatus(pod: JsonObject, place: PodPlace, now: Date): JsonObje
     const { phase, isInitialized, ...statuses } = progressOf(pod, ended, Date.parse(startTime));
     return { phase, ...placed, conditions: conditions(isInitialized, phase === 'Running'), ...statuses };
   }
+  const statuses = objectsAt(pod, 'spec', 'containers').map((container) => ({
+    name: at(container, 'name') ?? '',
+    image: at(container, 'image') ?? '',
+    imageID: '',
+    restartCount: failure ? 5 : 0,
+    ready,
+    started: running && !failure,
+    ...(failure ? failedWith(failure) : {}),
+    state:
+      running && !failure
+        ? { running: { startedAt: startTime } }
+        : { waiting: failure ? CRASHING : ((address ? troubleOf(container) : undefined) ?? creating) },
+  }));
+  const haveAllRun = sidecars?.every((one) => one.started || one.lastState) ?? true;
   return {
-    phase: running ? 'Running' : 'Pending',
+    phase: running && haveAllRun ? 'Running' : 'Pending',
     ...placed,
-    conditions: conditions(true, ready),
-    containerStatuses: objectsAt(pod, 'spec', 'containers').map((container) => ({
-      name: at(container, 'name') ?? '',
-      image: at(container, 'image') ?? '',
-      imageID: '',
-      restartCount: failure ? 5 : 0,
-      ready,
-      started: running && !failure,
-      ...(failure ? { lastState: { terminated: { exitCode: 1, reason: 'Error', message: failure } } } : {}),
-      state:
-        running && !failure
-          ? { running: { startedAt: startTime } }
-          : { waiting: failure ? CRASHING : ((address ? troubleOf(container) : undefined) ?? creating) },
-    })),
+    conditions: conditions(true, ready && (sidecars?.every((one) => one.ready) ?? true)),
+    containerStatuses: sidecars ? [...statuses.slice(0, 1), ...sidecars] : statuses,
   };
 }

@@ -35,17 +35,30 @@ export interface Ended {
   readonly at: number;
 }
 
+/** A container beside the first one. */
+export interface SidecarState {
+  readonly isRunning: boolean;
+  readonly restarts: number;
+  /** What it said when it last ended by itself. */
+  readonly failure?: string | undefined;
+}
+
 /** The containers of one pod. */
 export interface Running {
-  /** Whether they serve. It becomes the pod's condition Ready. */
+  /** Whether the first one serves. The pod is Ready when the others run, too. */
   readonly ready: boolean;
-  /** What they say when they end, for containers that end each time they are started. Undefined for all others. */
+  /** What the first one says when it ends, if it ends each time it is started. Undefined for all others. */
   readonly failure?: string | undefined;
   /**
    * For containers that do their work and end: how those have ended that have, in the order in which they run. Undefined: they run until
    * somebody stops them.
    */
   readonly ended?: readonly Ended[] | undefined;
+  /**
+   * This container is to run from this image, and from no other; without one it is to end. The kubelet says so again after each change.
+   * Undefined: the runtime has nothing to run for it, and it counts as running.
+   */
+  runSidecar?(name: string, image: string | undefined): SidecarState | undefined;
   /** Their ConfigMaps and Secrets may hold something else now. */
   refresh?(): void;
   /** Asks them to end, as SIGTERM does. True: they have ended. Otherwise the kubelet asks again after each change. */

@@ -1,0 +1,75 @@
+/** A container beside the first one of its pod. It is started again when it ends, and replaced when its image changes. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { SidecarState } from '../kubernetes/index.ts';
+import { type Container, nextBackoff } from './container.ts';
+
+export interface SidecarOptions {
+  /** The pod's folders and ports are there. */
+  readonly isPrepared: Promise<unknown>;
+  readonly start: () => Container;
+  readonly lastWords: () => string;
+  readonly graceSeconds: number;
+  readonly changed: () => void;
+}
+
+export class Sidecar implements SidecarState {
+  failure: string | undefined;
+  readonly #options: SidecarOptions;
+  #image: string | undefined;
+  #container: Container | undefined;
+  /** The last one that was told to end. */
+  #ending: Container | undefined;
+  #starts = 0;
+  /** Aborted when the pod no longer wants the current image. */
+  #wanted = new AbortController();
+  /** The containers of all images so far have ended. */
+  #over: Promise<unknown>;
+
+  constructor(options: SidecarOptions) {
+    this.#options = options;
+    this.#over = options.isPrepared;
+  }
+
+  get isRunning(): boolean {
+    return this.#container?.running ?? false;
+  }
+
+  get restarts(): number {
+    return Math.max(0, this.#starts - 1);
+  }
+
+  /** Undefined: it has no image that could run. */
+  runFrom(image: string | undefined): void {
+    if (image === this.#image) return;
+    this.#image = image;
+    void this.end(this.#options.graceSeconds);
+    if (!image) return;
+    this.#wanted = new AbortController();
+    const { signal } = this.#wanted;
+    this.#over = this.#over.then(() => this.#keepRunning(signal));
+  }
+
+  /** SIGTERM, and SIGKILL after so many seconds. */
+  async end(seconds: number): Promise<void> {
+    this.#wanted.abort();
+    this.#ending = this.#container ?? this.#ending;
+    this.#container = undefined;
+    this.failure = undefined;
+    await Promise.all([this.#ending?.stop(seconds), this.#over]);
+  }
+
+  async #keepRunning(signal: AbortSignal): Promise<void> {
+    const { start, lastWords, changed } = this.#options;
+    for (let backoff = 0; !signal.aborted; backoff = nextBackoff(backoff)) {
+      const container = start();
+      this.#container = container;
+      this.#starts += 1;
+      changed();
+      const code = await container.ended;
+      if (signal.aborted) return;
+      this.failure = lastWords() || `it ended with ${code ?? 'a signal'}`;
+      changed();
+      await pause(backoff, undefined, { signal, ref: false }).catch(() => undefined);
+    }
+  }
+}
