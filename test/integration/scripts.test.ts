@@ -538,48 +538,4 @@ describe('watch.sh, the watch in a member’s pod', () => {
     await watch.looks(50);
     assert.equal(posts.nudge, 3);
   });
-
-  /**
-   * The signal that ends a server whose group has so many members, and is halted (1) or not (0) in one look after the other, over and over again.
-   * SIGKILL comes from the watch. SIGTERM comes after eight looks or 200 questions, if the server still runs then.
-   */
-  const endOf = async (members: number, looks: string): Promise<NodeJS.Signals> => {
-    using pod = aPod();
-    await using cleanup = new AsyncDisposableStack();
-    pod.mount({ 'nudge-url': 'http://127.0.0.1:9/' });
-    const MYSQL = join(pod.folder, 'mysql');
-    writeFileSync(
-      MYSQL,
-      `#!/bin/bash
-      looks=${looks} look=0
-      for question in {1..200}; do [ "$look" -lt 8 ] || break; read -r query; case $query in
-        *Gr_last_consensus*) echo "\${looks:look++ % \${#looks}:1}" ;;
-        *) printf 'ONLINE\tPRIMARY\t0\t${members}\n' ;;
-      esac; done
-      kill "$(<"$RUN/mysqld.pid")"`,
-    );
-    chmodSync(MYSQL, 0o755);
-    const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
-    cleanup.defer(() => void socket.close());
-    const mysqld = spawn('sleep', ['60']);
-    const ended = once(mysqld, 'exit');
-    writeFileSync(join(pod.run, 'mysqld.pid'), `${mysqld.pid}\n`);
-    const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
-      env: { ...pod.env, MYSQL, TICK_SECONDS: '0.01' },
-      stdio: 'ignore',
-    });
-    cleanup.defer(async () => {
-      if (watch.kill('SIGTERM')) await once(watch, 'exit');
-    });
-    const [, signal] = await ended;
-    return signal;
-  };
-
-  test('kills a server that is alone in a halted group, but not one that agrees now and then or has company', async () => {
-    assert.deepEqual(await Promise.all([endOf(1, '1'), endOf(1, '1110'), endOf(2, '1')]), [
-      'SIGKILL',
-      'SIGTERM',
-      'SIGTERM',
-    ]);
-  });
 });

@@ -1,16 +1,18 @@
 /**
- * A member's pod as processes of this machine: the scripts of the ConfigMap around a real mysqld. Each pod has its own port on loopback. That
+ * A member's pod as processes of this machine: the scripts of the ConfigMap around a real mysqld, and the agent. Each pod has its own port on loopback. That
  * is enough for a group, because Group Replication skips a seed only when both address and port are its own.
  */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../src/api/secrets.ts';
 import type { Pair } from '../../src/controller/desired/pair.ts';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
+import { programPath } from '../../src/dev/paths.ts';
 import { initCnf, myCnf } from '../../src/mysql/config.ts';
 import type { Access, Member } from '../../src/mysql/members.ts';
 import type { Config } from '../../src/mysql/options.ts';
@@ -21,6 +23,9 @@ import { INSTALLED, type Installation } from './installation.ts';
 
 /** Small servers, because several of them share one machine. */
 const SMALL = ['innodb_buffer_pool_size=32M', 'loose_innodb_redo_log_capacity=16M', 'max_connections=40'];
+
+/** Or each agent would strip the types of its source anew. */
+const NODE_COMPILE_CACHE = join(tmpdir(), 'node-compile-cache');
 
 /** What a pod gets from its volume claim, ConfigMap, Secret and environment. */
 export interface PodOptions {
@@ -48,9 +53,10 @@ export class Pod {
   settings: readonly string[] = [];
   /** Environment variables that only this pod has. */
   variables: NodeJS.ProcessEnv = {};
-  /** Everything that the scripts and the server have printed. */
+  /** Everything that the scripts, the server and the agent have printed. */
   log = '';
   #container: Container | undefined;
+  #agent: Container | undefined;
 
   constructor(options: PodOptions) {
     const { ordinal, folder, port, xcomPort } = options;
@@ -170,6 +176,29 @@ export class Pod {
       },
       cgroup: this.cgroup?.processes,
     });
+    if (name === 'run.sh') this.startAgent(environment);
+  }
+
+  /** Kills the agent that runs, if any. The server runs on. */
+  startAgent(environment: NodeJS.ProcessEnv = {}): void {
+    void this.#agent?.kill();
+    this.#agent = new Container({
+      command: [process.execPath, programPath('agent')],
+      env: { NODE_COMPILE_CACHE, ...this.#environment, ...environment },
+      log: (text) => {
+        this.log += text;
+      },
+    });
+  }
+
+  /** Resolves with its exit code. */
+  async stopAgent(name: 'SIGTERM' | 'SIGKILL' = 'SIGKILL'): Promise<number | null> {
+    this.#agent?.signal(name);
+    return (await this.#agent?.ended) ?? null;
+  }
+
+  get agentPid(): number | undefined {
+    return this.#agent?.pid;
   }
 
   /** Runs the container of a Job to its end. Resolves with what the kubelet then reads as the reason; throws it when the script failed. */
@@ -230,12 +259,14 @@ export class Pod {
   /** Sends a signal to PID 1 and resolves with its exit code. */
   async stop(name: 'SIGTERM' | 'SIGINT' = 'SIGTERM'): Promise<number | null> {
     this.#container?.signal(name);
-    return (await this.#container?.ended) ?? null;
+    const code = (await this.#container?.ended) ?? null;
+    await this.#agent?.kill();
+    return code;
   }
 
   /** Kills every process at once, as when a container dies. */
   async kill(): Promise<void> {
-    await this.#container?.kill();
+    await Promise.all([this.#container?.kill(), this.#agent?.kill()]);
   }
 
   /** A connection of root's. */

@@ -9,6 +9,10 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   runtime: 'api kubernetes',
   doorbell: 'api runtime',
 
+  'agent/tasks': 'api mysql',
+  'agent/adapters': 'api kubernetes mysql runtime agent/tasks',
+  agent: 'agent/*',
+
   'backup/store': '',
   'backup/status': 'api kubernetes mysql',
   'backup/repository': 'api mysql backup/store',
@@ -28,16 +32,22 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api backup/status',
-  '../functions': 'api kubernetes mysql runtime doorbell backup/* controller/*',
+  '../functions': 'api kubernetes mysql runtime doorbell agent/* backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',
   'dev/fakes/kubernetes': 'kubernetes',
   'dev/fakes/store': '',
-  'dev/fakes': 'api kubernetes mysql runtime backup/* dev/paths.ts dev/fakes/*',
+  'dev/fakes': 'api kubernetes mysql runtime agent/tasks backup/* dev/paths.ts dev/fakes/*',
   'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/paths.ts dev/fakes/*',
   tools: 'api runtime dev/fakes/*',
 };
 
 /** These use no files, network or processes. */
-export const PURE = ['controller/desired', 'controller/facts', 'controller/decide', 'controller/report'];
+export const PURE = [
+  'agent/tasks',
+  'controller/desired',
+  'controller/facts',
+  'controller/decide',
+  'controller/report',
+];

@@ -9,6 +9,14 @@ export interface Dialect {
   readonly recoveryAccount: (user: string, password: string) => string;
   /** Rows (id, host, state, role): the group as this member sees it. */
   readonly peers: string;
+  /** PRIMARY, SECONDARY or NULL: an expression for a query that aggregates replication_group_members. */
+  readonly ownRole: string;
+  /** One value: 1 when the group has agreed on nothing for three periods. Undefined where the server does not tell. */
+  readonly halted: string | undefined;
+  /** Whether a read can be made to pass through the majority (group_replication_consistency). */
+  readonly hasConsistentReads: boolean;
+  /** Whether performance_schema counts the errors of each session. */
+  readonly countsErrors: boolean;
   /** One row (view): the member's VIEW_ID. */
   readonly view: string;
   /**

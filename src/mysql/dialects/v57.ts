@@ -12,6 +12,12 @@ export const v57: Dialect = {
     " IF(s.VARIABLE_VALUE IN ('', 'UNDEFINED'), NULL, IF(m.MEMBER_ID = s.VARIABLE_VALUE, 'PRIMARY', 'SECONDARY')) AS role" +
     ' FROM performance_schema.replication_group_members m' +
     " LEFT JOIN performance_schema.global_status s ON s.VARIABLE_NAME = 'group_replication_primary_member'",
+  ownRole:
+    "(SELECT IF(VARIABLE_VALUE IN ('', 'UNDEFINED'), NULL, IF(VARIABLE_VALUE = @@server_uuid, 'PRIMARY', 'SECONDARY'))" +
+    " FROM performance_schema.global_status WHERE VARIABLE_NAME = 'group_replication_primary_member')",
+  halted: undefined,
+  hasConsistentReads: false,
+  countsErrors: false,
   view: 'SELECT VIEW_ID AS view FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid',
   clone: undefined,
   forgetTransactions: undefined,

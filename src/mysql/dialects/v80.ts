@@ -11,6 +11,8 @@ export const v80 = (patch: number): Dialect => ({
   ...v84,
   versions: `8.0.${patch}`,
   forgetTransactions: 'RESET MASTER',
+  halted: undefined,
+  hasConsistentReads: patch >= 14,
   ...(patch < 17 ? { clone: undefined, forgetTransactions: undefined } : {}),
   ...(patch < 21 ? { users: undefined } : {}),
   ...(patch < 22 ? { refusal: v57.refusal, startError: undefined, waitsForRoom: undefined } : {}),

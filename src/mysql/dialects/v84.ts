@@ -25,6 +25,13 @@ export const v84: Dialect = {
   peers:
     'SELECT MEMBER_ID AS id, MEMBER_HOST AS host, MEMBER_STATE AS state, MEMBER_ROLE AS role' +
     ' FROM performance_schema.replication_group_members',
+  ownRole: "MAX(IF(MEMBER_ID = @@server_uuid, NULLIF(MEMBER_ROLE, ''), NULL))",
+  // in each period, of one second by default, an idle member also sends something that the group must agree on
+  halted:
+    "SELECT COUNT(*) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Gr_last_consensus_end_timestamp'" +
+    ' AND TIMESTAMPDIFF(SECOND, VARIABLE_VALUE, UTC_TIMESTAMP()) > 3 * @@group_replication_flow_control_period',
+  hasConsistentReads: true,
+  countsErrors: true,
   view: 'SELECT VIEW_ID AS view FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid',
   clone:
     "SELECT s.STATE AS state, s.PID AS pid, p.STATE AS dropping, @@global.gtid_executed = '' AS bare," +

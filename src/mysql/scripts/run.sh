@@ -84,12 +84,12 @@ keep_first_error() { # passes on the log of a mysqld that has failed before: `ku
   done
 }
 refuses_setting() { [[ $(<"$RUN/error") =~ [Uu]nknown\ (variable|option|suffix|collation|default)|while\ setting|an\ argument ]]; }
-keep_watching() { # Without watch.sh nobody knows whether this member serves: start it again, whatever ended it
+keep_running() { # keep_running SCRIPT: starts it again, whatever ended it
   local pid=''
   trap 'kill "$pid" 2>/dev/null; exit 0' TERM
   while :; do
-    bash "$SCRIPTS/watch.sh" & pid=$!
-    wait "$pid"; say "watch.sh ended with $?: starting it again"
+    bash "$SCRIPTS/$1" & pid=$!
+    wait "$pid"; say "$1 ended with $?: starting it again"
     read -r -t 1 _ <> <(:) # a sleep without a program
   done
 }
@@ -128,7 +128,9 @@ bash "$SCRIPTS/init.sh" & wait $!; made=$?
 [ "$made" = 0 ] || exit 1
 write_config >"$RUN/my.cnf"
 keep_config || exit 1
-keep_watching & watch_pid=$!
+rm -rf "$RUN/requests" "$RUN/stopping" # of the container before this one
+keep_running tools.sh & tools_pid=$!
+keep_running watch.sh & watch_pid=$!
 crashes=()
 while :; do
   kills=$(memory_kills) why=''
@@ -151,7 +153,7 @@ while :; do
   [ "${#crashes[@]}" -le "$MOST_CRASHES" ] || break
   ! refuses_setting || break
 done
-kill "$watch_pid" 2>/dev/null
+kill "$tools_pid" "$watch_pid" 2>/dev/null
 rm -f "$STATE"
 [ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then

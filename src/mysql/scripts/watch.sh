@@ -11,7 +11,6 @@ set -uo pipefail
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-offline.sh"
-. "$SCRIPTS/agent-stall.sh"
 . "$SCRIPTS/agent-archive.sh"
 . "$SCRIPTS/agent-notify.sh"
 . "$SCRIPTS/agent-passwords.sh"
@@ -41,7 +40,6 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   route_to_primary
   confirm_time_zones
   leave_offline_mode
-  kill_if_stalled
   write_probe_state
   close_stale_sessions
   trigger_archive

@@ -5,8 +5,8 @@ import { build, type Plugin } from 'esbuild';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
-/** What the image holds: the functions, the program of the Jobs that make and fetch backups, and the doorbell. */
-export const PROGRAMS = [...FUNCTIONS, 'backup', 'doorbell'] as const;
+/** What the image holds: the functions, the program of the Jobs that make and fetch backups, the doorbell and the member agent. */
+export const PROGRAMS = [...FUNCTIONS, 'backup', 'doorbell', 'agent'] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**
@@ -31,6 +31,7 @@ export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
   resync: 200_000,
   backup: 150_000,
   doorbell: 10_000,
+  agent: 120_000,
   aws: 500_000,
   azure: 700_000,
   mysql2: 500_000,

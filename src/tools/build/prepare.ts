@@ -28,6 +28,7 @@ async function main(): Promise<void> {
     resync: 'functions/resync/main.ts',
     backup: 'functions/backup/main.ts',
     doorbell: 'functions/doorbell/main.ts',
+    agent: 'functions/agent/main.ts',
   };
   const [plugin] = await Promise.all([
     pluginPackage(root, project.version),

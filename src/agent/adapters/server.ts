@@ -1,0 +1,109 @@
+/** The member's own server, over its socket. It knows the local account by the uid that connects (auth_socket), so no password can leak. */
+import { existsSync } from 'node:fs';
+import { dialectFor } from '../../mysql/dialect.ts';
+import type { Dialect } from '../../mysql/dialects/dialect.ts';
+import type { MemberRole, MemberState } from '../../mysql/members.ts';
+import type { Texts } from '../../mysql/protocol/values.ts';
+import { IS_STANDALONE } from '../../mysql/standalone.ts';
+import type { StatusPort } from '../tasks/loop.ts';
+import type { PublishPort } from '../tasks/publisher.ts';
+import { Disconnected, messageOf, type Status } from '../tasks/task.ts';
+import { inSession, literal, type Row, Session, type Sql } from './sql.ts';
+
+/** Milliseconds for a statement of a tick, and by default for one in the background. */
+const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
+
+const statusQuery = ({ ownRole }: Dialect): string =>
+  `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
+  ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
+
+/**
+ * As `Sql`, it is the one session that the agent keeps, for quick statements within a tick. After a timeout, all of them fail at once until the next
+ * status connects again, so a server that hangs costs a tick one timeout.
+ */
+export class Server implements Sql, StatusPort, PublishPort {
+  /** `SELECT @@version`, as of the last connection. */
+  version = '';
+  dialect: Dialect = dialectFor('');
+  readonly #socket: string;
+  readonly #log: (message: string) => void;
+  #session: Session | undefined;
+  #connection = 0;
+  #lastRefusal = '';
+
+  constructor(socket: string, log: (message: string) => void) {
+    this.#socket = socket;
+    this.#log = log;
+  }
+
+  async status(): Promise<Status> {
+    let row: Row | undefined;
+    try {
+      if (!this.#session?.isOpen) await this.#connect();
+      [row] = await this.rows(statusQuery(this.dialect));
+    } catch (error) {
+      this.#session?.close();
+      this.#noteRefusal(error);
+    }
+    const standalone = row?.state === 'OFFLINE' && row.marked === '1';
+    return {
+      state: standalone ? 'ONLINE' : ((row?.state as MemberState | undefined) ?? 'DOWN'),
+      role: standalone ? 'PRIMARY' : ((row?.role as MemberRole | null | undefined) ?? undefined),
+      total: standalone ? 1 : Number(row?.total ?? 0),
+      unreachable: Number(row?.unreachable ?? 0),
+      standalone,
+      version: row ? this.version : '',
+      connection: this.#connection,
+    };
+  }
+
+  /** As user variables of this session: that works on a read-only server and a full volume (src/mysql/agent.ts reads them). */
+  async setPublished(texts: Texts): Promise<void> {
+    const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${literal(text)}`);
+    await this.results(`SET @agent = 1${assignments.join('')}`);
+  }
+
+  /** A session of its own, for work in the background. */
+  inSession<Value>(
+    signal: AbortSignal | undefined,
+    work: (sql: Sql) => Promise<Value>,
+    timeout: number = BACKGROUND_TIMEOUT,
+  ): Promise<Value> {
+    return inSession({ socketPath: this.#socket, user: 'mysql', timeout, signal }, work);
+  }
+
+  async results(statements: string, timeout?: number): Promise<Row[][]> {
+    return this.#current.results(statements, timeout);
+  }
+
+  async rows(statements: string, timeout?: number): Promise<Row[]> {
+    return this.#current.rows(statements, timeout);
+  }
+
+  async value(statements: string, timeout?: number): Promise<string | undefined> {
+    return this.#current.value(statements, timeout);
+  }
+
+  close(): void {
+    this.#session?.close();
+  }
+
+  get #current(): Session {
+    if (!this.#session) throw new Disconnected('the server has not started');
+    return this.#session;
+  }
+
+  async #connect(): Promise<void> {
+    if (!existsSync(this.#socket)) throw new Disconnected('the server has no socket');
+    this.#session = await Session.open({ socketPath: this.#socket, user: 'mysql', timeout: TICK_TIMEOUT });
+    this.#connection += 1;
+    this.version = (await this.value('SELECT @@version')) ?? '';
+    this.dialect = dialectFor(this.version);
+  }
+
+  #noteRefusal(error: unknown): void {
+    if (error instanceof Disconnected || messageOf(error) === this.#lastRefusal) return;
+    this.#lastRefusal = messageOf(error);
+    this.#log(`the server refuses the agent: ${this.#lastRefusal}`);
+  }
+}

@@ -1,0 +1,13 @@
+/** How one value that the agent publishes is written as text, and read back. */
+export interface Codec<Value> {
+  write(value: Value): string;
+  /** Undefined: the text does not parse. It is never empty. */
+  read(text: string): Value | undefined;
+}
+
+export const plainText: Codec<string> = { write: (value) => value, read: (text) => text };
+
+export const oneOf = <const Word extends string>(...words: readonly Word[]): Codec<Word> => ({
+  write: (word) => word,
+  read: (text) => words.find((word) => word === text),
+});

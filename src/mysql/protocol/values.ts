@@ -1,0 +1,38 @@
+/**
+ * What the member agent knows and SQL does not tell. Agents of earlier releases go on writing these texts and earlier operators read them, so a
+ * format never changes: a new one needs a new name.
+ */
+import { type Codec, plainText } from './codec.ts';
+
+const CODECS = {
+  /** `ok`, or why the member cannot move the role labels. */
+  routing: plainText,
+} as const;
+
+export type ValueName = keyof typeof CODECS;
+export type Values = {
+  readonly [Name in ValueName]: (typeof CODECS)[Name] extends Codec<infer Value> ? Value : never;
+};
+/** By name, as the server shows them. */
+export type Texts = Readonly<Record<string, string>>;
+
+const codecs: { readonly [Name in ValueName]: Codec<Values[Name]> } = CODECS;
+
+/** The empty text withdraws a value. */
+export const writeValue = <Name extends ValueName>(name: Name, value: Values[Name] | undefined): string =>
+  value === undefined ? '' : codecs[name].write(value);
+
+/** Undefined: it is not published, withdrawn or unreadable. */
+export function readValue<Name extends ValueName>(
+  texts: Texts | undefined,
+  name: Name,
+): Values[Name] | undefined {
+  const text = texts?.[name];
+  return text ? codecs[name].read(text) : undefined;
+}
+
+/** Names that this release does not know are those of a later one, and are no fault. */
+export const unreadableIn = (texts: Texts | undefined): ValueName[] =>
+  (Object.keys(CODECS) as ValueName[]).filter(
+    (name) => texts?.[name] && readValue(texts, name) === undefined,
+  );

@@ -1,0 +1,85 @@
+/** Runs one task of the member agent in virtual time, against a port that the test makes. */
+import { Publisher } from '../../src/agent/tasks/publisher.ts';
+import type { Context, Status, Task } from '../../src/agent/tasks/task.ts';
+import { VirtualTime } from '../../src/dev/fakes/time/virtual-time.ts';
+
+const ONLINE = {
+  state: 'ONLINE',
+  total: 3,
+  unreachable: 0,
+  standalone: false,
+  version: '8.4.2',
+  connection: 1,
+} as const;
+export const PRIMARY: Status = { ...ONLINE, role: 'PRIMARY' };
+export const SECONDARY: Status = { ...ONLINE, role: 'SECONDARY' };
+export const STANDALONE: Status = { ...PRIMARY, total: 1, standalone: true };
+export const OFFLINE: Status = { ...ONLINE, state: 'OFFLINE', role: undefined, total: 1 };
+export const DOWN: Status = { ...OFFLINE, state: 'DOWN', total: 0, version: '' };
+
+const drained = () => new Promise(setImmediate);
+
+export class TaskRun {
+  readonly time = new VirtualTime(Date.UTC(2026, 0, 1));
+  readonly logged: string[] = [];
+  publisher = new Publisher();
+  readonly #make: (context: Context, publisher: Publisher) => Task;
+  readonly #memory = new Map<string, unknown>();
+  #task: Task | undefined;
+  #count = 0;
+
+  constructor(make: (context: Context, publisher: Publisher) => Task) {
+    this.#make = make;
+  }
+
+  /** As after a kill: only what the task has remembered is left, and its sleeps never end. */
+  restart(): void {
+    this.publisher = new Publisher();
+    this.#task = undefined;
+    this.#count = 0;
+  }
+
+  /** One tick a second. Work in the background goes on in between. */
+  async ticks(count: number, status: Status): Promise<void> {
+    this.#task ??= this.#make(this.#context(), this.publisher);
+    for (let left = count; left > 0; left -= 1) {
+      await this.#task({ ...status, now: this.time.now, isFull: this.#count++ % 5 === 0 });
+      await this.pass(1_000);
+    }
+  }
+
+  async pass(duration: number): Promise<void> {
+    const until = this.time.now + duration;
+    await drained();
+    for (let next = this.time.next; next !== undefined && next <= until; next = this.time.next) {
+      this.time.advance(next);
+      await drained();
+    }
+    this.time.advance(until);
+  }
+
+  #context(): Context {
+    const { time, publisher } = this;
+    const { publish, published, notify } = publisher;
+    const sleep = (duration: number, signal?: AbortSignal) =>
+      new Promise<void>((resolve, reject) => {
+        time.after(duration, () => {
+          if (this.publisher !== publisher) return;
+          if (signal?.aborted) reject(signal.reason);
+          else resolve();
+        });
+      });
+    return {
+      clock: { now: () => time.now, date: () => time.now, sleep },
+      repeat: 10_000,
+      log: (message) => void this.logged.push(message),
+      publish,
+      published,
+      notify,
+      remembered: <Value>(name: string) => ({
+        get: () => structuredClone(this.#memory.get(name)) as Value | undefined,
+        set: (value: Value | undefined) => void this.#memory.set(name, structuredClone(value)),
+      }),
+    };
+  }
+}
