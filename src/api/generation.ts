@@ -1,6 +1,6 @@
 /**
- * Notes on each owned object from which generation of the spec it was applied. A pass reads the Mysql first and its objects later. When
- * another pass applies a newer spec in between, the first pass would undo that, and no precondition of its writes would stop it.
+ * Notes on each owned object from which generation of the spec it was applied. A reconcile reads the Mysql first and its objects later. When
+ * another reconcile applies a newer spec in between, the first reconcile would undo that, and no precondition of its writes would stop it.
  */
 import type { KubernetesObject } from './live.ts';
 import type { Mysql } from './mysql.ts';

@@ -55,7 +55,7 @@ export const LABEL = {
 export const ANNOTATION = {
   /** On an owned object: a digest of what was applied last, so that a field that is no longer wanted counts as a difference too. */
   applied: 'mysql.example.com/applied',
-  /** On an owned object: the generation of the Mysql from which it was applied last. It shows a pass that it has read an older one. */
+  /** On an owned object: the generation of the Mysql from which it was applied last. It shows a reconcile that it has read an older one. */
   generation: 'mysql.example.com/generation',
   /** On Secrets and volume claims: the keys that spec.commonMetadata has put there, so that they can be removed again. */
   commonMetadata: 'mysql.example.com/common-metadata',
@@ -72,7 +72,7 @@ export const ANNOTATION = {
   /** On the StatefulSet: the phase of its sleep (sleep.ts). */
   sleep: 'mysql.example.com/sleep',
   /**
-   * On a volume claim: when its member was given up. The group that was started without this member gives the GTIDs of its last
+   * On a volume claim: when its member was declared lost. The group that was started without this member gives the GTIDs of its last
    * transactions to other transactions. So the member's GTIDs prove nothing until it is cloned.
    */
   givenUp: 'mysql.example.com/given-up',

@@ -30,7 +30,7 @@ export interface FunctionOptions {
   readonly progress?: Progress;
   /** The same for doorbells. */
   readonly doorbell?: AskDoorbell;
-  /** Called after every pass, to show it. */
+  /** Called after every reconcile, to show it. */
   readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
 

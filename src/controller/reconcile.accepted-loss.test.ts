@@ -68,7 +68,7 @@ async function assertKeptOut(stage: Stage, state = 'Errant'): Promise<void> {
   assert.ok(write(stage, 0));
 }
 
-describe('members that were given up and have kept their group', () => {
+describe('members that were declared lost and have kept their group', () => {
   test('are stopped and kept out, and each is a member again once it is rebuilt', async () => {
     await using stage = await afterTheLoss();
     assert.deepEqual(routers(stage), ['db-0']);

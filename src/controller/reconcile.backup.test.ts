@@ -65,7 +65,7 @@ describe('a Mysql with backups', () => {
   });
 });
 
-/** Makes passes, half a second apart. */
+/** Reconciles, half a second apart. */
 async function until(stage: Stage, isSo: () => boolean): Promise<void> {
   for (let reconciles = 0; !isSo(); reconciles += 1) {
     assert.ok(reconciles < 100, JSON.stringify(stage.live('Mysql').status));

@@ -1,4 +1,4 @@
-/** A member that was given up stays known, whatever becomes of the Mysql: the group has reused its GTIDs. */
+/** A member that was declared lost stays known, whatever becomes of the Mysql: the group has reused its GTIDs. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
@@ -14,7 +14,7 @@ async function reconciles(stage: Stage, count: number): Promise<void> {
   }
 }
 
-/** All members were lost, db-2 was given up, and the group was started without it. */
+/** All members were lost, db-2 was declared lost, and the group was started without it. */
 async function withoutDb2(): Promise<Stage> {
   const stage = await aConvergedStage();
   const { api, model } = stage.cluster;
@@ -41,7 +41,7 @@ async function assertKeptOut(stage: Stage): Promise<void> {
   assert.match(result.message, /db-2 was declared lost/);
 }
 
-describe('a member that was given up is kept out when it comes back', () => {
+describe('a member that was declared lost is kept out when it comes back', () => {
   test('after a hibernation', async () => {
     await using stage = await withoutDb2();
     stage.apply({ size: 0 });

@@ -98,7 +98,7 @@ describe('a cluster ends as it should after', () => {
     assert.deepEqual(stage.cluster.model.violations, []);
   });
 
-  test('a pass that ran out of time', async () => {
+  test('a reconcile that ran out of time', async () => {
     await using stage = await aStage();
     stage.apply();
     const over = new AbortController();

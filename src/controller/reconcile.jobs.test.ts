@@ -35,7 +35,7 @@ function run({ cluster }: Stage, kind: string, job: string): void {
   cluster.settle();
 }
 
-/** One event, and then only the looks that the function asks for before it scales to zero. */
+/** One event, and then only the reconciles that the function asks for before it scales to zero. */
 async function oneEvent(stage: Stage): Promise<void> {
   for (let seconds = 0; (await stage.reconcile()).again && seconds < 25; seconds += 5) stage.advance(5_000);
 }

@@ -5,7 +5,7 @@ import { LABEL } from '../api/names.ts';
 import { Recent } from './observe/recent.ts';
 import { reconcile } from './reconcile.ts';
 
-/** One process of the function, which remembers what its passes have read. */
+/** One process of the function, which remembers what its reconciles have read. */
 function processOf(stage: Stage) {
   const ports = { ...stage.ports, recent: new Recent() };
   return async () => {
@@ -17,7 +17,7 @@ function processOf(stage: Stage) {
   };
 }
 
-/** The primary's server was killed, and one pass has seen it. */
+/** The primary's server was killed, and one reconcile has seen it. */
 async function aFailover() {
   const stage = await aConvergedStage();
   const reconcile = processOf(stage);

@@ -1,4 +1,4 @@
-/** People change a settled cluster by hand, or its spec: what the next passes write. */
+/** People change a converged cluster by hand, or its spec: what the next reconciles write. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
@@ -40,7 +40,7 @@ describe('a change by hand', () => {
     assert.equal(stage.live('Service').spec.selector.app, 'mysql');
   });
 
-  test('is followed by another look after it was undone', async () => {
+  test('is followed by another reconcile after it was undone', async () => {
     await using stage = await aConvergedStage();
     const { api } = stage.cluster;
     api.delete(api.kindOf('v1', 'Service'), REF.namespace, 'db-read');
@@ -108,7 +108,7 @@ describe('a change by hand', () => {
 });
 
 describe('a changed spec', () => {
-  test('that asks for nothing new costs one status write, and no further look', async () => {
+  test('that asks for nothing new costs one status write, and no further reconcile', async () => {
     await using stage = await aConvergedStage();
     stage.apply({ primary: 0 });
     const result = await stage.reconcile();

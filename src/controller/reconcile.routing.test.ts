@@ -78,7 +78,7 @@ describe('member routing', () => {
   });
 });
 
-test('the pass that orders a switchover also moves the labels, those of the new primary first', async () => {
+test('the reconcile that orders a switchover also moves the labels, those of the new primary first', async () => {
   await using stage = await aConvergedStage();
   const { members } = stage.cluster;
   const setPrimary = members.setPrimary.bind(members);

@@ -280,7 +280,7 @@ describe('a group of one that is halted by a member that died while it joined', 
   });
 });
 
-describe('a pass', () => {
+describe('a reconcile', () => {
   test('returns a failure that may pass rather than a refusal', async () => {
     await using stage = await aStage();
     stage.apply();

@@ -1,6 +1,6 @@
 /**
- * One pass over one Mysql: observe → facts → decide → apply → report. It is level-triggered: it does not know which event woke it, and writes
- * nothing when the Mysql is settled. After a crash at any point the next pass judges anew what it finds. All that a pass leaves to the next one
+ * One reconcile of one Mysql: observe → facts → decide → apply → report. It is level-triggered: it does not know which event woke it, and writes
+ * nothing when the Mysql is converged. After a crash at any point the next reconcile judges anew what it finds. All that a reconcile leaves to the next one
  * is what it has just read, to spare the API server (observe/recent.ts).
  */
 
@@ -23,7 +23,7 @@ export interface Ports extends Sources {
   readonly settings: DesiredSettings;
 }
 
-/** Throws Retryable or Permanent when it could not even look; failures after that are in the Pass. */
+/** Throws Retryable or Permanent when it could not even look; failures after that are in the Reconcile. */
 export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
   let seen = await decideOnce(ref, ports, signal);
   // While a group changes its view, the members' answers contradict each other. Look once more before reporting, or each election shows up
@@ -58,7 +58,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     message: decision.message,
     uid: facts.observed.mysql.metadata.uid,
     writes: applied.writes + relabelled + reported.writes,
-    // The effect of an action shows only in another look; a written status needs none. And the last look must have read everything
+    // The effect of an action shows only in another reconcile; a written status needs none. And the last reconcile must have read everything
     again:
       isUnderWay ||
       facts.tables.isUndecided ||
@@ -71,7 +71,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       (reported.writes > 0 && ['VersionChanged', 'BackupOutdated'].includes(facts.protection.reason)) ||
       isPremature(facts.observed.dueBackup, facts.at),
     failure: worst([...applied.failures, ...reported.failures]),
-    // while a pod is awaited, its event comes sooner than a look
+    // while a pod is awaited, its event comes sooner than a reconcile
     ...(isClientWaiting(facts) && (canPeek || applied.writes + reported.writes > 0)
       ? { isUrgent: true }
       : {}),
@@ -80,7 +80,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   };
 }
 
-/** Clients cannot write until the labels have moved, so that does not wait for the status and the next pass. That pass repeats what fails here. */
+/** Clients cannot write until the labels have moved, so that does not wait for the status and the next reconcile. That reconcile repeats what fails here. */
 async function followNewPrimary(
   { facts, decision }: Seen,
   ports: Ports,
@@ -114,7 +114,7 @@ const onlyFollows = ({ facts, decision }: Seen): boolean =>
   !facts.awaitsController &&
   decision.actions.every((action) => action.do === 'relabel' || action.do === 'join');
 
-/** Keeps what the next passes may rest on. Nothing is kept of a Mysql at rest: the resync wakes the function for thousands of them. */
+/** Keeps what the next reconciles may rest on. Nothing is kept of a Mysql at rest: the resync wakes the function for thousands of them. */
 function remember(seen: Seen, { mysql }: ReportResult, moreToCome: boolean, { recent }: Ports): void {
   const { observed } = seen.facts;
   if (!onlyFollows(seen)) return recent?.forget(mysql.metadata.uid);

@@ -1,4 +1,4 @@
-/** One look at one Mysql, from reading to writing, as the server and the log see it. */
+/** One reconcile of one Mysql, from reading to writing, as the server and the log see it. */
 import type { State } from '../api/reasons.ts';
 import type { ReconcileResult as ServedResult } from '../runtime/server/result.ts';
 

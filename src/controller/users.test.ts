@@ -143,7 +143,7 @@ describe('a user of the spec', () => {
   });
 });
 
-test('five hundred users have their Secrets after a few passes, and then cost no write', async () => {
+test('five hundred users have their Secrets after a few reconciles, and then cost no write', async () => {
   await using stage = await aStage();
   const users = Array.from({ length: 500 }, (_, at) => ({ name: `u${at}` }));
   stage.apply({ users });

@@ -11,7 +11,7 @@ export interface BellOptions {
 
 /** Milliseconds. One loop dials for all clients. */
 const DIAL_EVERY = 50;
-/** Milliseconds between nudges, doubled each time: any of them may be lost. */
+/** Milliseconds between notifications, doubled each time: any of them may be lost. */
 const [FIRST_PAUSE, LONGEST_PAUSE] = [1_000, 15_000];
 
 export class Bell {

@@ -18,7 +18,7 @@ async function portOf(server: Server): Promise<number> {
   return (server.address() as AddressInfo).port;
 }
 
-/** A primary that greets and echoes once it is `up`, and a function that refuses the first nudge. */
+/** A primary that greets and echoes once it is `up`, and a function that refuses the first notification. */
 async function aDoorbell(settings: Partial<Settings> = {}) {
   const world = { up: false, dials: 0, notifications: [] as IncomingHttpHeaders[] };
   const primary = createServer((socket) => {
@@ -57,7 +57,7 @@ async function aDoorbell(settings: Partial<Settings> = {}) {
   });
 }
 
-test('it holds clients in silence, repeats a lost nudge, and then relays every byte', async () => {
+test('it holds clients in silence, repeats a lost notification, and then relays every byte', async () => {
   await using it = await aDoorbell();
   const clients = Array.from({ length: 20 }, it.dial);
   await eventually('it nudges again', 30, async () => it.notifications.length >= 2);

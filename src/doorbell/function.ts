@@ -18,7 +18,7 @@ export const notify = ({ notifyUrl, mysql }: Settings): Promise<boolean> =>
     'ce-subject': mysql,
   });
 
-/** No nudge: its answer would wait for the reconcile that asks. */
+/** No notification: its answer would wait for the reconcile that asks. */
 export const reachesFunction = ({ notifyUrl }: Settings): Promise<boolean> =>
   succeeds(new URL('/healthz', notifyUrl).href, 'GET', CHECK_TIMEOUT);
 

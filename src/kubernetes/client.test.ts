@@ -16,7 +16,7 @@ let intercept: ((request: { method: string; path: string }) => Interception | un
 const signal = AbortSignal.timeout(60_000);
 
 before(async () => {
-  // a short history, so that continue tokens expire soon
+  // a short timeline, so that continue tokens expire soon
   embedded = new EmbeddedCluster({ store: new Store(50) });
   embedded.installCrd();
   api = await serveApi(embedded.api, { intercept: (request) => intercept?.(request) });

@@ -199,7 +199,7 @@ export class KubernetesClient implements Cluster {
 
   /**
    * A write on one incarnation of an object. When that is gone, the API server answers 404, or 409 or 422 if another object has the same
-   * name by now (measured). All three are Retryable: another look finds what is there.
+   * name by now (measured). All three are Retryable: another reconcile finds what is there.
    */
   async #guarded(
     live: Identity | undefined,

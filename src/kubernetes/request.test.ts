@@ -133,7 +133,7 @@ describe('a request that is answered 429', () => {
     await assert.rejects(send(get, AbortSignal.timeout(50)), /deadline exceeded/);
   });
 
-  test('is left to the next pass when the server names no pause', async () => {
+  test('is left to the next reconcile when the server names no pause', async () => {
     let served = 0;
     const { send } = await against((_request, response) => {
       served += 1;
@@ -165,7 +165,7 @@ test('a failure quotes the message of the API server, or the answer of a proxy',
   assert.equal(toFailure('GET /x', 502, 'bad gateway').message, 'GET /x: 502 bad gateway');
 });
 
-test('the first pass shares two connections, and later there may be more', async () => {
+test('the first reconcile shares two connections, and later there may be more', async () => {
   const { send, server } = await against(
     (_request, response) => void setTimeout(() => response.end('{}'), 5),
   );

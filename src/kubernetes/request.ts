@@ -28,11 +28,11 @@ interface Answer {
 
 /**
  * The most connections at once. At first there are only two: a cold start loses more time by the CPU of a TLS handshake than by waiting for
- * a free connection. Later there are enough for passes over several Mysqls, with 7 requests side by side each. If that is too much for the
+ * a free connection. Later there are enough for reconciles of several Mysqls, with 7 requests side by side each. If that is too much for the
  * API server, its own fairness limits it.
  */
 const SOCKETS = { atFirst: 2, later: 32 };
-/** After so many requests the cold start is over: one pass needs them. */
+/** After so many requests the cold start is over: one reconcile needs them. */
 const FIRST_REQUESTS = 8;
 
 export function sender(credentials: Credentials): Send {

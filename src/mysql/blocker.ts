@@ -20,7 +20,7 @@ const committing = (seconds: number): string =>
   " AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end'))";
 
 /**
- * What one look at a primary shows, for when no agent tells. The times are those of whole statements, so one old statement in its commit may be
+ * What one check of a primary shows, for when no agent tells. The times are those of whole statements, so one old statement in its commit may be
  * just a big transaction. The count of connections includes this one.
  */
 export async function readBlocker({ server, dialect }: Session): Promise<Blocker | undefined> {

@@ -20,15 +20,15 @@ const memberAt = (ordinal: number): Member => ({
   host: `db-${ordinal}.db-nodes`,
 });
 
-/** With time for a busy machine: an order returns once it is carried out. */
+/** With time for a busy machine: a command returns once it is carried out. */
 const membersAt = (portOf: (member: Member) => number) =>
   new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
 
-/** Orders, and no questions. */
+/** Commands, and no questions. */
 const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
 
 /**
- * Orders a member to join another one, and returns what it is told. `stack` is what servers since 8.0.27 answer when they are asked how they
+ * Commands a member to join another one, and returns what it is told. `stack` is what servers since 8.0.27 answer when they are asked how they
  * talk to their group: first the joiner, then the group.
  */
 async function join(
@@ -106,7 +106,7 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   );
 });
 
-test('a member in ERROR is stopped, then begins a history and starts the group; clients can write nothing in between', async () => {
+test('a member in ERROR is stopped, then begins a timeline and starts the group; clients can write nothing in between', async () => {
   await using server = await scriptedServer('8.4.3', (statement) => {
     if (statement.includes('MEMBER_STATE')) return { id: SCRIPTED_UUID, state: 'ERROR' };
     return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;

@@ -1,4 +1,4 @@
-/** The adapter of the `Members` port, built on mysql2. A pass opens one short-lived TLS connection to each member. */
+/** The adapter of the `Members` port, built on mysql2. A reconcile opens one short-lived TLS connection to each member. */
 
 import { isIPv6 } from 'node:net';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
@@ -33,7 +33,7 @@ export interface MysqlMembersOptions {
   readonly xcomPortOf?: (member: Member) => number;
   /** Milliseconds for connecting and for each report. */
   readonly deadline?: number;
-  /** Milliseconds that a pass waits for a long statement. After that the statement runs on alone, and the next report shows its result. */
+  /** Milliseconds that a reconcile waits for a long statement. After that the statement runs on alone, and the next report shows its result. */
   readonly timeout?: number;
 }
 
@@ -54,7 +54,7 @@ export class MysqlMembers implements Members {
   readonly #xcomPortOf: (member: Member) => number;
   readonly #deadline: number;
   readonly #timeout: number;
-  /** Orders under way, by the member's address. They may outlast the pass that gave them, and no member gets a second one. */
+  /** Commands under way, by the member's address. They may outlast the reconcile that gave them, and no member gets a second one. */
   readonly #underWay = new Map<string, Command>();
 
   constructor({
@@ -233,7 +233,7 @@ export class MysqlMembers implements Members {
     return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
   }
 
-  /** An order to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
+  /** A command to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
   #start(
     command: Command,
     kind: StartKind,
@@ -250,8 +250,8 @@ export class MysqlMembers implements Members {
   }
 
   /**
-   * Gives an order whose statements may take long, and waits for them as long as `patience` allows. After that they continue on their own
-   * connection; the server finishes the current statement even when this process ends. A member that still works on one order gets no
+   * Gives a command whose statements may take long, and waits for them as long as `timeout` allows. After that they continue on their own
+   * connection; the server finishes the current statement even when this process ends. A member that still works on one command gets no
    * second one.
    */
   async #command(
@@ -276,7 +276,7 @@ export class MysqlMembers implements Members {
       await session.server.query("SET SESSION sql_mode = ''");
       await work(session);
     }).finally(() => this.#underWay.delete(key));
-    // after the pass has stopped waiting, a failed start shows in the next report, and any other order is given again
+    // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
     done.catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;
     const timeout = new Promise<void>((resolve) => {
@@ -296,7 +296,7 @@ export class MysqlMembers implements Members {
 const hasStarted = async (session: Session): Promise<boolean> =>
   (await isStarting(session)) || isInGroup(session);
 
-/** Another process of the function may have given the order. The server goes on with it when that process is gone. */
+/** Another process of the function may have given the command. The server goes on with it when that process is gone. */
 async function isStarting({ server }: Session): Promise<boolean> {
   const running = await rows(
     server,
@@ -312,7 +312,7 @@ async function isInGroup(session: Session): Promise<boolean> {
   );
 }
 
-/** Until it is stopped, a member in ERROR refuses to start, to commit a mark and to change its member actions. */
+/** Until it is stopped, a member in ERROR refuses to start, to commit a timeline marker and to change its member actions. */
 async function clearError(session: Session): Promise<void> {
   if ((await ownState(session)) === 'ERROR') await session.server.query('STOP GROUP_REPLICATION');
 }
@@ -321,7 +321,7 @@ const executedOn = async ({ server }: Session): Promise<string> =>
   compact((await rows(server, 'SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
- * Begins a history. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the mark is the
+ * Begins a timeline. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the marker is the
  * only transaction before those of the group.
  */
 async function mark({ server }: Session, timeline: string): Promise<void> {
@@ -348,7 +348,7 @@ async function prepare(session: Session, { replication }: Access, seeds: string)
   );
 }
 
-/** ER_GROUP_REPLICATION_RUNNING: another pass gave the order a moment earlier. */
+/** ER_GROUP_REPLICATION_RUNNING: another reconcile gave the command a moment earlier. */
 const ALREADY_RUNNING = 3093;
 
 async function start({ server }: Session): Promise<void> {

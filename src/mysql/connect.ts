@@ -42,7 +42,7 @@ export class Unproven extends Error {
 }
 
 export async function connect({ name: _, certificates, replyLimit, ...target }: Target): Promise<Connection> {
-  // Loaded on demand: a pass without members does not need the driver, and every millisecond counts in a cold start
+  // Loaded on demand: a reconcile without members does not need the driver, and every millisecond counts in a cold start
   const { createConnection } = await import('mysql2');
   const options = {
     ...target,

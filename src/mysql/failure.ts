@@ -1,4 +1,4 @@
-/** What a failed call to a member means: whether the pass should try again, and in words for a person. */
+/** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
 import { shorten } from '../api/shorten.ts';
 import { type Failure, Permanent, Retryable } from '../errors.ts';
 import { Unproven } from './connect.ts';

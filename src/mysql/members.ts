@@ -3,7 +3,7 @@
  * embedded cluster has a model of Group Replication instead (src/dev/fakes/mysql).
  *
  * Every order is idempotent and bounded. It returns when the server has carried it out, or when a long one (START GROUP_REPLICATION, CLONE)
- * is under way; then the next report shows the result. Orders throw `Retryable` or `Permanent` (src/errors.ts).
+ * is under way; then the next report shows the result. Commands throw `Retryable` or `Permanent` (src/errors.ts).
  */
 
 import type { Blocker } from './blocker.ts';
@@ -118,9 +118,9 @@ export type MemberReport = MemberAnswer | MemberSilence;
 
 /** With what a group begins. */
 export interface BeginningData {
-  /** The gtid_executed on which the decision rests. When the server has another one by now, it starts no group, and the order throws Retryable. */
+  /** The gtid_executed on which the decision rests. When the server has another one by now, it starts no group, and the command throws Retryable. */
   readonly expected: string;
-  /** The history that begins with the group: the member commits its mark first (history.ts). Undefined: the one that the data have goes on. */
+  /** The timeline that begins with the group: the member commits its marker first (timeline.ts). Undefined: the one that the data have goes on. */
   readonly history?: string | undefined;
   /** The member becomes writable without Group Replication. */
   readonly standalone?: true;

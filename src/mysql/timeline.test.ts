@@ -12,7 +12,7 @@ const OTHERS = [
 ].join();
 const markerOf = (timeline: string) => parseGtidSet(`${timeline}:1`);
 
-test('data belong to the history whose mark is the newest', () => {
+test('data belong to the timeline whose marker is the newest', () => {
   const first = newTimeline(NOW, EMPTY, 'a');
   const data = union(parseGtidSet(OTHERS), markerOf(first));
   assert.equal(timelineOf(data), first);
@@ -21,7 +21,7 @@ test('data belong to the history whose mark is the newest', () => {
   assert.equal(timeOf(first), NOW.getTime());
 });
 
-test('a new mark is greater than those that the data have, also when the clock is behind', () => {
+test('a new marker is greater than those that the data have, also when the clock is behind', () => {
   const ahead = newTimeline(new Date(NOW.getTime() + 60_000), EMPTY, 'a');
   assert.ok(newTimeline(NOW, markerOf(ahead), 'a') > ahead);
 });
@@ -36,7 +36,7 @@ test('two that begin at the same moment differ, and the same one is made twice f
     );
 });
 
-test('nothing else is taken for a mark', () => {
+test('nothing else is taken for a marker', () => {
   const timeline = newTimeline(NOW, EMPTY, 'a');
   assert.equal(timelineOf(parseGtidSet(OTHERS)), UNMARKED);
   // somebody may use such a UUID for transactions of his own
@@ -46,7 +46,7 @@ test('nothing else is taken for a mark', () => {
   assert.equal(timeOf(UNMARKED), 0);
 });
 
-test('marks are no data', () => {
+test('markers are no data', () => {
   const all = union(parseGtidSet(OTHERS), markerOf(newTimeline(NOW, EMPTY, 'a')));
   assert.equal(formatGtidSet(withoutMarkers(all)), formatGtidSet(parseGtidSet(OTHERS)));
   assert.equal(withoutMarkers(markerOf(newTimeline(NOW, EMPTY, 'a'))).size, 0);

@@ -1,12 +1,12 @@
 /**
- * Histories. A GTID names one transaction only within one history of the data: after a restore, or after a loss was accepted, the servers give the
- * same GTIDs to other transactions. So each history begins with a mark: an empty transaction, number 1 of a UUID of version 7. The mark goes
- * wherever the data go: with a clone, a backup and a binary log. That UUID begins with the time, so the newest mark is the greatest.
+ * Timelines. A GTID names one transaction only within one timeline of the data: after a restore, or after a loss was accepted, the servers give the
+ * same GTIDs to other transactions. So each timeline begins with a marker: an empty transaction, number 1 of a UUID of version 7. The marker goes
+ * wherever the data go: with a clone, a backup and a binary log. That UUID begins with the time, so the newest marker is the greatest.
  */
 import { hash } from 'node:crypto';
 import type { GtidSet, Interval } from './gtid.ts';
 
-/** The history of data that were made before there were marks. */
+/** The timeline of data that were made before there were markers. */
 export const UNMARKED = '00000000-0000-0000-0000-000000000000';
 
 /** RFC 9562. The UUIDs that MySQL makes for itself are of version 1. */
@@ -15,7 +15,7 @@ const VERSION_7 = /^[0-9a-f]{8}-[0-9a-f]{4}-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a
 const isMarker = ([source, [first, ...more]]: [string, readonly Interval[]]): boolean =>
   VERSION_7.test(source) && first?.[1] === 1 && more.length === 0;
 
-/** The history that data with these transactions belong to. */
+/** The timeline that data with these transactions belong to. */
 export const timelineOf = (data: GtidSet): string =>
   [...data]
     .filter(isMarker)
@@ -23,15 +23,15 @@ export const timelineOf = (data: GtidSet): string =>
     .sort()
     .at(-1) ?? UNMARKED;
 
-/** What clients have written. A server that has only marks holds no data. */
+/** What clients have written. A server that has only markers holds no data. */
 export const withoutMarkers = (data: GtidSet): GtidSet => new Map([...data].filter((one) => !isMarker(one)));
 
-/** When a history began, in milliseconds since 1970; 0 for UNMARKED. */
+/** When a timeline began, in milliseconds since 1970; 0 for UNMARKED. */
 export const timeOf = (timeline: string): number =>
   Number.parseInt(timeline.slice(0, 13).replace('-', ''), 16);
 
 /**
- * A history that begins with these data. Its mark is greater than all that they have, also when the clock is behind. The same arguments give the
+ * A timeline that begins with these data. Its marker is greater than all that they have, also when the clock is behind. The same arguments give the
  * same one; `seed` is what nobody else has at this moment.
  */
 export function newTimeline(now: Date, data: GtidSet, seed: string): string {

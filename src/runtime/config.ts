@@ -17,7 +17,7 @@ interface ServingConfig extends ApiAccess {
 }
 
 export interface Config extends ServingConfig {
-  /** Where members post their nudges. Each cluster's ConfigMap has it. */
+  /** Where members post their notifications. Each cluster's ConfigMap has it. */
   readonly notifyUrl: string;
   /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
   readonly archiveUrl: string;
@@ -120,7 +120,7 @@ const FUNCTION_NUMBERS = {
   },
 } as const satisfies Record<string, NumberVariable>;
 
-/** Differs in what a log takes: a sender waits until all of it is in the bucket, and each pass needs memory. */
+/** Differs in what a log takes: a sender waits until all of it is in the bucket, and each reconcile needs memory. */
 const ARCHIVE_NUMBERS = {
   ...FUNCTION_NUMBERS,
   REPLY_BUDGET_MS: {

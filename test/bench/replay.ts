@@ -46,7 +46,7 @@ const SETTINGS = [
   'loose_innodb_redo_log_capacity = 100M',
 ];
 
-/** On the private server of a Job. Its last words are the milliseconds that the replay took. */
+/** On the private server of a Job. Its termination message is the milliseconds that the replay took. */
 const REPLAY = `set -euo pipefail
 . "$CONFIG/env.sh"
 . "$CONFIG/versions.sh"

@@ -1,4 +1,4 @@
-/** Counts the requests to the API server for one pass, for a new Mysql and for a failover. */
+/** Counts the requests to the API server for one reconcile, for a new Mysql and for a failover. */
 import { refKey } from '../../src/api/names.ts';
 import { notify } from '../integration/function/server.ts';
 import { aWorld, mysqlYaml } from '../integration/function/world.ts';

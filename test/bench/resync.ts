@@ -1,4 +1,4 @@
-/** Runs the resync over many settled Mysqls, as a process. */
+/** Runs the resync over many converged Mysqls, as a process. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';

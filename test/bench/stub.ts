@@ -12,11 +12,11 @@ import { handlerFor, type Store } from '../../src/dev/fakes/kubernetes/index.ts'
 import { addConverged } from '../support/many.ts';
 
 export type Command =
-  /** Creates hibernated Mysqls `n-0/b-0`, `n-1/b-1`, … in 100 namespaces. A pass over one of them needs no member. */
+  /** Creates hibernated Mysqls `n-0/b-0`, `n-1/b-1`, … in 100 namespaces. A reconcile of one of them needs no member. */
   | { readonly do: 'hibernated'; readonly count: number }
-  /** Creates settled Mysqls of three members, for the resync. */
+  /** Creates converged Mysqls of three members, for the resync. */
   | { readonly do: 'settled'; readonly count: number }
-  /** Deletes an object of a Mysql, so that the next pass has something to write. */
+  /** Deletes an object of a Mysql, so that the next reconcile has something to write. */
   | { readonly do: 'disturb'; readonly namespace: string; readonly name: string }
   /** Sets the counts to 0. */
   | { readonly do: 'reset' }

@@ -458,7 +458,7 @@ describe('a preferred primary', () => {
     await assertRefused(create(aMysql({ primary: 3 })), /spec\.primary must be below spec\.size/);
     const mysql = await create(aMysql({ primary: 2 }));
     await assertRefused(change(mysql, { size: 2 }), /spec\.primary must be below spec\.size/);
-    // hibernation keeps the wish
+    // hibernation keeps the request
     assert.equal((await change(mysql, { size: 0 })).spec.primary, 2);
   });
 });

@@ -138,7 +138,7 @@ function comparable({ headers, body, ...request }: Received, bodyOf: (text: stri
   return { ...request, headers: Object.fromEntries(shaped), body: bodyOf(body) };
 }
 
-describe('the captured story', () => {
+describe('the captured scenario', () => {
   test('has a fixture for every step, and no other', () => {
     const names = ['reference', 'resource'].flatMap((mode) => SCENARIO.map((step) => `${mode}-${step}.json`));
     assert.deepEqual(readdirSync(FOLDER).sort(), names.sort());

@@ -10,9 +10,9 @@ export interface Group extends AsyncDisposable {
   readonly all: readonly [Member, Member, Member];
   /** SIGKILL of mysqld, which is started again in place. */
   kill(member: Member): Promise<void>;
-  /** Gives the order to clone into that member, and kills the member during the clone. */
+  /** Gives the command to clone into that member, and kills the member during the clone. */
   killWhileCloning(member: Member, order: () => Promise<void>): Promise<void>;
-  /** Gives the order to join the group of `alone`, and kills the member when that group counts it and does not show it yet. */
+  /** Gives the command to join the group of `alone`, and kills the member when that group counts it and does not show it yet. */
   killWhileJoining(member: Member, alone: Member, order: () => Promise<void>): Promise<void>;
   /** SIGSTOP. */
   pause(member: Member): Promise<void>;

@@ -43,7 +43,7 @@ export function membersKeepTheContract(
     assert.equal(await group.write(a), false);
   });
 
-  test('bootstrap starts a group of one that takes writes, and a second order changes nothing', async () => {
+  test('bootstrap starts a group of one that takes writes, and a second command changes nothing', async () => {
     // The transactions have the group's name in their GTIDs.
     await using group = await makeGroup();
     const [a] = group.all;
@@ -54,7 +54,7 @@ export function membersKeepTheContract(
     assert.deepEqual(self.peers, [{ uuid: self.uuid, host: a.host, state: 'ONLINE', role: 'PRIMARY' }]);
     assert.ok(self.viewId);
     assert.match(self.executed, new RegExp(`^${GROUP_NAME}:1`));
-    // a pass that saw this member before it had a group may give the order: no error, and nothing to do
+    // a reconcile that saw this member before it had a group may give the command: no error, and nothing to do
     await group.members.bootstrap(a, group.access, { expected: '' }, signal);
     assert.equal((await answer(group, a)).viewId, self.viewId);
   });
@@ -66,7 +66,7 @@ export function membersKeepTheContract(
       const { executed: expected } = await answer(group, a);
       await group.members.bootstrap(a, group.access, { expected, standalone: true }, signal);
       await online(group, a);
-      // a late order starts no group under it
+      // a late command starts no group under it
       await group.members.bootstrap(a, group.access, { expected }, signal);
       assert.equal(await group.write(a), true);
       const self = await answer(group, a);
@@ -91,7 +91,7 @@ export function membersKeepTheContract(
     await online(group, a);
   });
 
-  test('a history begins with one mark, however often it is ordered, and every member gets it', async () => {
+  test('a timeline begins with one mark, however often it is ordered, and every member gets it', async () => {
     await using group = await makeGroup();
     const [a, b] = group.all;
     const timeline = newTimeline(new Date(), EMPTY, 'a');
@@ -110,7 +110,7 @@ export function membersKeepTheContract(
       assert.equal(timelineOf(parseGtidSet((await answer(group, member)).executed)), timeline);
   });
 
-  test('join makes a read-only secondary with all data, and a second order changes nothing', async () => {
+  test('join makes a read-only secondary with all data, and a second command changes nothing', async () => {
     // All members see the same view then.
     await using group = await makeGroup();
     const [a, b, c] = group.all;
@@ -195,7 +195,7 @@ export function membersKeepTheContract(
     const [a, b] = group.all;
     await bootstrap(group);
     await group.writeErrant(b);
-    // some servers refuse the order itself, others fail later
+    // some servers refuse the command itself, others fail later
     await retryable(group.members.join(b, group.access, [a], signal));
     const { trouble, state } = await group.until('the refusal is told', 90, async () => {
       const report = await answer(group, b);
@@ -313,7 +313,7 @@ export function membersKeepTheContract(
     assert.equal((await answer(group, a)).peers.length, 3);
   });
 
-  test('a survivor that has given up begins a history and a fenced group, without a restart', async () => {
+  test('a survivor that has given up begins a timeline and a fenced group, without a restart', async () => {
     await using group = await makeGroup();
     const [a, b, c] = group.all;
     await three(group);
@@ -377,7 +377,7 @@ export function membersKeepTheContract(
   });
 
   test('leave makes a member OFFLINE and read-only, and the others elect a primary at once', async () => {
-    // A second order changes nothing.
+    // A second command changes nothing.
     await using group = await makeGroup();
     const [a, b] = group.all;
     await three(group);
@@ -473,7 +473,7 @@ async function bootstrap(group: Group): Promise<void> {
 }
 
 async function join(group: Group, member: Member, seeds: readonly Member[]): Promise<void> {
-  // as passes do, repeat the order until the member is ONLINE
+  // as reconciles do, repeat the command until the member is ONLINE
   await group.until(`${member.name} is ONLINE`, 120, async () => {
     const reported = await answerOrFalse(group, member);
     if (!reported) return false;

@@ -1,5 +1,5 @@
 /**
- * `npm run test:cluster` and `npm run test:mysql`: installs the operator on a real cluster with Knative, tells the stories, and takes it
+ * `npm run test:cluster` and `npm run test:mysql`: installs the operator on a real cluster with Knative, tells the tests, and takes it
  * away again.
  */
 
@@ -138,7 +138,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   return conclude(tally);
 }
 
-/** Whether the name of a story there begins so. The end of a name may be computed, as in create-3. */
+/** Whether the name of a test there begins so. The end of a name may be computed, as in create-3. */
 const hasTest = (file: string, begin: string): boolean =>
   Array.from(
     readFileSync(join(root, file), 'utf8').matchAll(/\bstory\(\s*['`]([^'`$]+)/g),

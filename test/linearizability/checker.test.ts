@@ -1,4 +1,4 @@
-/** Histories whose verdict a person can see. */
+/** Histories whose decision a person can see. */
 import assert from 'node:assert/strict';
 import { before, describe, test } from 'node:test';
 import { Random } from '../support/random.ts';
@@ -11,7 +11,7 @@ const operation = (
   did: { readonly saw?: number; readonly put?: number },
 ): Operation => ({ client: called, register: 7, called, returned, saw: null, put: null, ...did });
 
-describe('the judge', { skip: noChecker }, () => {
+describe('the checker', { skip: noChecker }, () => {
   let checker: Checker;
   before(async () => {
     checker = await aChecker();
@@ -69,7 +69,7 @@ describe('the judge', { skip: noChecker }, () => {
 });
 
 describe('a history without its unknown outcomes', { skip: noChecker }, () => {
-  test('gets the same verdict as before, in 5,000 random histories', async () => {
+  test('gets the same decision as before, in 5,000 random histories', async () => {
     const random = new Random('unknown outcomes');
     const history = Array.from({ length: 5_000 }, (_, register) => randomHistory(register, random)).flat();
     const checker = await aChecker();

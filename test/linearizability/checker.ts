@@ -1,4 +1,4 @@
-/** The judge: porcupine, a linearizability checker for histories (github.com/anishathalye/porcupine). It is a Go program, so it needs Go. */
+/** The checker: porcupine, a linearizability checker for histories (github.com/anishathalye/porcupine). It is a Go program, so it needs Go. */
 
 import { execFile } from 'node:child_process';
 import { goBuild } from '../support/go.ts';
@@ -16,7 +16,7 @@ export interface Checker {
   violated(history: readonly Operation[], drawings?: string): Promise<number[]>;
 }
 
-/** Builds the judge. The first time, this downloads porcupine. */
+/** Builds the checker. The first time, this downloads porcupine. */
 export async function aChecker(): Promise<Checker> {
   const program = await goBuild(new URL('checker', import.meta.url), 'register-checker');
   return {

@@ -20,7 +20,7 @@ export interface RealCluster extends AsyncDisposable {
   connect(): Promise<Connection>;
   /** Makes a fault happen. Resolves when it is over: when the member runs again, or its network is healed. */
   strike(fault: Fault): Promise<void>;
-  /** Resolves when a pass that has begun by then finds all members ONLINE. */
+  /** Resolves when a reconcile that has begun by then finds all members ONLINE. */
   healthy(): Promise<void>;
 }
 

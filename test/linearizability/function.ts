@@ -4,7 +4,7 @@ import type { Ports } from '../../src/controller/reconcile.ts';
 import type { Operator } from '../mysqld/operator.ts';
 import { type Around, interceptCluster, interceptMembers } from '../simulation/scenarios/calls.ts';
 
-/** What happens to the process at one of its next writes or orders. */
+/** What happens to the process at one of its next writes or commands. */
 export interface Blow {
   /** How many writes and orders it still completes. */
   readonly after: number;
@@ -12,7 +12,7 @@ export interface Blow {
   readonly frozen: number | undefined;
 }
 
-/** Milliseconds between two passes, and until another process has started. */
+/** Milliseconds between two reconciles, and until another process has started. */
 const BETWEEN = 300;
 const START = 1_000;
 
@@ -20,7 +20,7 @@ export class AwakeFunction {
   readonly #operator: Operator;
   readonly #tell: (news: string) => void;
   #blow: Blow | undefined;
-  /** What the last pass told, and when it began. */
+  /** What the last reconcile told, and when it began. */
   last = { begun: 0, reported: 'nothing yet' };
 
   constructor(operator: Operator, tell: (news: string) => void) {
@@ -73,7 +73,7 @@ export class AwakeFunction {
       });
       while (!signal.aborted && !gone) {
         const begun = performance.now();
-        // a pass that fails is repeated, as the event would be sent again
+        // a reconcile that fails is repeated, as the event would be sent again
         const result = await this.#operator.reconcile(ports).catch(String);
         const reported = typeof result === 'string' ? result : `${result.state}: ${result.message}`;
         if (reported !== this.last.reported) this.#tell(reported);

@@ -18,7 +18,7 @@ export interface Operation {
 /**
  * The same history without unknown outcomes. Each written value is written once, so whoever saw it proves that its write took effect, and by when.
  * A write that nobody saw may as well never have happened: it is left out. Without this, an outage with dozens of unknown writes would keep
- * the judge busy for hours.
+ * the checker busy for hours.
  */
 export function resolved(history: readonly Operation[]): Operation[] {
   const writers = new Map(history.filter(({ returned }) => returned === null).map((one) => [one.put, one]));

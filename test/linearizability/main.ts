@@ -1,4 +1,4 @@
-/** `npm run register`: faults under load on real servers, and a judge who was not made here. */
+/** `npm run register`: faults under load on real servers, and a checker that was not made here. */
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { noMysqld } from '../mysqld/installation.ts';
 import { noChecker } from './checker.ts';

@@ -1,4 +1,4 @@
-/** Registers on real servers: a short run under faults, and proof that the judge notices when the operator lacks a guard. */
+/** Registers on real servers: a short run under faults, and proof that the checker notices when the operator lacks a guard. */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';

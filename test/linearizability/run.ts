@@ -1,4 +1,4 @@
-/** Rounds of faults on one cluster under load, and the verdict on what the clients saw. */
+/** Rounds of faults on one cluster under load, and the decision on what the clients saw. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';

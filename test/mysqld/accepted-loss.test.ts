@@ -11,7 +11,7 @@ import { freePorts, type Pod } from './pod.ts';
 const rowsOf = async (pod: Pod): Promise<string> =>
   (await pod.sql('SELECT v FROM app.t ORDER BY v')).map(({ v }) => v).join(' ');
 
-test('members that were given up never win, neither as a majority nor by rejoining, until they are rebuilt', {
+test('members that were declared lost never win, neither as a majority nor by rejoining, until they are rebuilt', {
   skip: noMysqld || without('clone', '8.0.17'),
 }, async () => {
   await using machine = await Machine.create();

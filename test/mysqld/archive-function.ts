@@ -147,7 +147,7 @@ export class ArchiveFunction implements AsyncDisposable {
       stdio: ['ignore', 'ignore', 'inherit'],
       env: {
         PORT: `${port}`,
-        // nobody is nudged
+        // nobody is notified
         NUDGE_URL: 'http://127.0.0.1:9/',
         ...variablesOf('archive'),
         ...this.#api.env,

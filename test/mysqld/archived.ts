@@ -115,7 +115,7 @@ export class Archived implements AsyncDisposable {
     stage.advance(Date.now() - stage.ports.clock().getTime());
   }
 
-  /** What was acknowledged before a pass is in the bucket after it. */
+  /** What was acknowledged before a run is in the bucket after it. */
   async bring(): Promise<void> {
     const acknowledged = await executedOn(await this.primary());
     const { state, message } = await this.archive.reconcile();
@@ -127,7 +127,7 @@ export class Archived implements AsyncDisposable {
     return parseGtidSet(this.archive.archiverStatus?.gtids ?? '');
   }
 
-  /** The beginning of the line of pieces that the archive goes on with. */
+  /** The beginning of the line of segments that the archive goes on with. */
   get since(): string {
     return this.archive.archiverStatus?.since ?? assert.fail('there is no record');
   }
@@ -141,7 +141,7 @@ export class Archived implements AsyncDisposable {
     });
   }
 
-  /** Replays all pieces of the present line, and compares. `empty`: with what the line begins. */
+  /** Replays all segments of the present line, and compares. `empty`: with what the line begins. */
   async assertReplays(empty: Pod): Promise<void> {
     const primary = await this.primary();
     await this.bring();

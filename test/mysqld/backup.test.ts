@@ -1,4 +1,4 @@
-/** The whole circle on real servers: a group, its backup in a bucket, a trial, and another group with the same data. */
+/** The whole circle on real servers: a group, its backup in a bucket, a verification, and another group with the same data. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';

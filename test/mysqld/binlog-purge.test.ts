@@ -57,7 +57,7 @@ describe('binary logs', {
   let stall: PromiseWithResolvers<void> | undefined;
   let reconciles: Promise<unknown> = Promise.resolve();
 
-  /** One pass at a time, as in the function. */
+  /** One reconcile at a time, as in the function. */
   function reconcile(): Promise<boolean> {
     const next = reconciles
       .then(async () => {

@@ -9,7 +9,7 @@ export async function executedOn(pod: Pod): Promise<GtidSet> {
   return parseGtidSet(String(executed));
 }
 
-/** What two servers must have in common to hold the same data. They may belong to different histories. */
+/** What two servers must have in common to hold the same data. They may belong to different timelines. */
 export async function contentOf(pod: Pod): Promise<unknown> {
   const [{ tables } = assert.fail()] = await pod.sql(
     'SET SESSION group_concat_max_len = 1000000',

@@ -1,5 +1,5 @@
 /**
- * Whole passes of the function over real servers and the embedded API: what happens to rows when members are lost and come back. In the model
+ * Whole reconciles of the function over real servers and the embedded API: what happens to rows when members are lost and come back. In the model
  * of Group Replication, two transactions with the same GTID are equal. On real servers they may differ.
  */
 import assert from 'node:assert/strict';

@@ -60,7 +60,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     await prepare(pod, bucket.job(request));
     return pod;
   }
-  /** Starts a group. `history`: that of new data. */
+  /** Starts a group. `timeline`: that of new data. */
   async function lead(pod: Pod, timeline?: string): Promise<void> {
     const expected = formatGtidSet(await executedOn(pod));
     await membersOf(pod).bootstrap(
@@ -150,7 +150,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     assert.ok(found.size > 300 && found.size < rows.length);
   }
 
-  test('has what was committed by then, and begins a history of its own', async () => {
+  test('has what was committed by then, and begins a timeline of its own', async () => {
     const [, moment = assert.fail()] = moments;
     const { pod, message } = await bucket.restore({ targetTime: new Date(moment).toISOString() });
     assert.match(message, /^Restored backup .* its last commit, of \S+Z\.$/);

@@ -1,4 +1,4 @@
-/** Whole passes of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
+/** Whole reconciles of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MysqlSpec, MysqlStatus } from '../../src/api/mysql.ts';
@@ -29,7 +29,7 @@ export interface Operator {
   /** What a new process of the function works with. */
   ports(): Ports;
   reconcile(ports: Ports): Promise<ReconcileResult>;
-  /** Runs passes until one reports this state and writes nothing. */
+  /** Runs reconciles until one reports this state and writes nothing. */
   until(state: string): Promise<ReconcileResult>;
 }
 
@@ -93,7 +93,7 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
       xcomPortOf: (member) => podOf(member).xcomPort,
       deadline: 5_000,
     });
-  // an order to join names other members, by the port that members know
+  // a command to join names other members, by the port that members know
   const commands = through('inside');
   const reports = through('outside');
   return {

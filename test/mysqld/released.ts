@@ -17,7 +17,7 @@ import { ROOT } from '../support/run-files.ts';
 export interface Released extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
   readonly servers: Servers;
-  /** The running reconciler's last pass over each Mysql. */
+  /** The running reconciler's last reconcile of each Mysql. */
   readonly reconciles: ReadonlyMap<string, ReconcileResult>;
   upgrade(): Promise<void>;
 }

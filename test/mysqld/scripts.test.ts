@@ -190,7 +190,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('a mysqld or a watch that dies is started again in place; a mysqld that keeps dying ends the container', async () => {
+  test('a mysqld or an agent that dies is started again in place; a mysqld that keeps dying ends the container', async () => {
     const pod = await machine.started(0);
     await pod.signal('SIGKILL');
     await eventually('the crash is told', 30, async () => pod.log.includes('mysqld ended with 137 (1 times'));
@@ -354,7 +354,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
 
   test('a member is ready when it is ONLINE in a group with a majority; the probe costs less than 30 ms of CPU', async (t) => {
     const pod = await machine.started(0);
-    // the watch may have asked for the first time before the server listened
+    // the agent may have asked for the first time before the server listened
     const offline = await eventually('it has been looked at', 20, async () => {
       const reported = await probe(pod);
       return reported.stdout.startsWith('OFFLINE') && reported;
@@ -386,7 +386,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('the watch keeps only one client at a time when the server hangs', async () => {
+  test('the agent keeps only one client at a time when the server hangs', async () => {
     const pod = await machine.started(0);
     await pod.signal('SIGSTOP');
     await eventually('it is noticed', 20, async () => (await probe(pod)).stdout.startsWith('DOWN'));
@@ -424,7 +424,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     const members = membersOf(...pods);
     await members.bootstrap(first.member, ACCESS, { expected: '' }, signal);
     await members.join(second.member, ACCESS, [first.member], signal);
-    // stop.sh counts the members by the agent's last look, as the probe does
+    // stop.sh counts the members by the agent's last check, as the probe does
     await eventually('both are ready', 60, async () => {
       const { ready, stdout } = await probe(first);
       return ready && /0 of 2 unreachable/.test(stdout) && (await probe(second)).ready;
@@ -447,7 +447,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove(pods);
   });
 
-  test('the watch repeats a nudge that nobody took, until somebody takes it', async () => {
+  test('the agent repeats a notification that nobody took, until somebody takes it', async () => {
     const answers: number[] = [];
     let status = 204;
     const server = createServer((_request, response) => {
@@ -471,7 +471,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('the watch posts news and trouble as CloudEvents, lasting trouble less and less often; nobody has to listen', async () => {
+  test('the agent posts news and trouble as CloudEvents, lasting trouble less and less often; nobody has to listen', async () => {
     const events: IncomingHttpHeaders[] = [];
     const server = createServer((request, response) => {
       events.push(request.headers);
@@ -492,7 +492,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
         'content-length': '0',
       },
     );
-    // the first nudge may be about the start of the server; from here on there is no news
+    // the first notification may be about the start of the server; from here on there is no news
     await eventually('its state is known', 20, async () => (await probe(pod)).stdout.startsWith('OFFLINE'));
     await pause(1_500);
     const before = events.length;

@@ -41,7 +41,7 @@ export class Site implements AsyncDisposable {
     );
   }
 
-  /** What the operator has printed: events, passes and their failures. */
+  /** What the operator has printed: events, reconciles and their failures. */
   get output(): string {
     return JSON.stringify(this.#start.lines);
   }

@@ -1,4 +1,4 @@
-/** One member without Group Replication, through whole passes. Each test goes on from the one before it. */
+/** One member without Group Replication, through whole reconciles. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';

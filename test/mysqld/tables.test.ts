@@ -22,7 +22,7 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
   });
   after(() => machine?.[Symbol.asyncDispose]());
 
-  /** `provoke` runs before each look, because a rejection expires within seconds here. */
+  /** `provoke` runs before each check, because a rejection expires within seconds here. */
   const rejection = (expected: RegExp, provoke?: () => Promise<void>) =>
     eventually('the condition', 60, async () => {
       await provoke?.();

@@ -174,9 +174,9 @@ test('the role that the function has in all namespaces allows the search for mis
 });
 
 describe('the role of the archive function', () => {
-  test('allows what a pass reads, and the record', async () => {
+  test('allows what a reconcile reads, and the record', async () => {
     await using bench = await ArchiveBench.create();
-    // what the reconcile function sends when it is nudged is not asked here
+    // what the reconcile function sends when it is notified is not asked here
     bench.losesNotifications = true;
     const { requests } = bench.stage;
     requests.length = 0;

@@ -15,9 +15,9 @@ type StoreEnv = Readonly<Record<string, string>>;
 
 export class ArchiveStage {
   readonly stage: Stage;
-  /** Mysqls for which the reconcile function was nudged. */
+  /** Mysqls for which the reconcile function was notified. */
   readonly notified: string[] = [];
-  /** No nudge arrives. */
+  /** No notification arrives. */
   losesNotifications = false;
   readonly #env: StoreEnv;
   readonly #logs: Pick<Ports, 'members' | 'read'>;
@@ -29,7 +29,7 @@ export class ArchiveStage {
     this.#logs = logs;
   }
 
-  /** Makes a Mysql with backups, and waits until it is settled. Nothing is archived by then. */
+  /** Makes a Mysql with backups, and waits until it is converged. Nothing is archived by then. */
   async begin(spec: Partial<MysqlSpec> = {}, backup: Partial<MysqlSpec['backup']> = {}): Promise<void> {
     const { STORE_BUCKET: bucket = '', STORE_ENDPOINT: endpoint = '' } = this.#env;
     // without it, there is no CronJob that could bear the record
@@ -81,7 +81,7 @@ export class ArchiveStage {
     return new LogCatalogue(this.store, REF);
   }
 
-  /** All pieces of the history that the record tells of. */
+  /** All segments of the timeline that the record tells of. */
   segments(): Promise<readonly Segment[]> {
     return Array.fromAsync(this.log.segments(this.archiverStatus?.history ?? '', new Date(0), signal()));
   }

@@ -35,7 +35,7 @@ export const NOW = new Date('2026-01-02T03:04:05.678Z');
 /** Seconds before NOW, as Kubernetes writes times. */
 export const secondsAgo = (seconds: number): string => timestamp(new Date(NOW.getTime() - seconds * 1_000));
 
-/** A history, and the transaction that marks it. */
+/** A timeline, and the transaction that marks it. */
 export const TIMELINE = '019b7cb1-1200-7aaa-8aaa-aaaaaaaaaaaa';
 export const MARKER = `${TIMELINE}:1`;
 
@@ -51,7 +51,7 @@ const record = (member: number, executed: string): BootstrapRecord => ({
   at: MADE,
 });
 
-/** The same password each time, so that the same cluster gives the same verdict. */
+/** The same password each time, so that the same cluster gives the same decision. */
 export const settings = someSettings(() => 'same');
 
 /** Default: a running, up-to-date pod. */
@@ -226,7 +226,7 @@ export class ClusterBuilder {
     return this;
   }
 
-  /** The status tells who was chosen to start the group, and which history that member is to begin; '': none. */
+  /** The status tells who was chosen to start the group, and which timeline that member is to begin; '': none. */
   bootstrapped(member = 0, executed = '', timeline = TIMELINE): this {
     return this.status({
       bootstrap: { ...record(member, executed), ...(timeline ? { history: timeline } : {}) },
@@ -304,7 +304,7 @@ export class ClusterBuilder {
     return this;
   }
 
-  /** Settled objects are what the operator itself would have applied. */
+  /** Converged objects are what the operator itself would have applied. */
   observed(): Observed {
     const mysql = this.#mysql;
     const replicas = this.#replicas ?? 0;

@@ -1,4 +1,4 @@
-/** A piece of a cluster's log, for tests: what they do not say is filled in. */
+/** A segment of a cluster's log, for tests: what they do not say is filled in. */
 import { Readable } from 'node:stream';
 import type { Job } from '../../src/backup/job/job.ts';
 import { Meter, toStored } from '../../src/backup/repository/chunk.ts';
@@ -25,7 +25,7 @@ export const aSegment = (fields: Partial<Segment> = {}): Segment => ({
   ...fields,
 });
 
-/** Brings a binlog file to the bucket, as the archive does. What `fields` do not say of it is filled in. `key`: the piece is encrypted with it. */
+/** Brings a binlog file to the bucket, as the archive does. What `fields` do not say of it is filled in. `key`: the segment is encrypted with it. */
 export async function archived(
   { store, settings, signal }: Pick<Job, 'store' | 'settings' | 'signal'>,
   file: Uint8Array,

@@ -1,4 +1,4 @@
-/** Writes thousands of settled Mysqls with their objects directly into the store of the API server. */
+/** Writes thousands of converged Mysqls with their objects directly into the store of the API server. */
 
 import { LABEL, ownedLabels, podName } from '../../src/api/names.ts';
 import { type Api, type JsonObject, resourceKey } from '../../src/dev/fakes/kubernetes/index.ts';

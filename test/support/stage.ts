@@ -34,9 +34,9 @@ export interface Stage extends AsyncDisposable {
   apply(spec?: Partial<MysqlSpec>): void;
   /** Moves the time, and lets everything happen that is due by then. */
   advance(milliseconds: number): void;
-  /** One pass, and then all that follows from it in the cluster. */
+  /** One reconcile, and then all that follows from it in the cluster. */
   reconcile(): Promise<ReconcileResult>;
-  /** Makes passes, half a second apart, until one finds nothing to do; returns that one. */
+  /** Reconciles, half a second apart, until one finds nothing to do; returns that one. */
   converged(): Promise<ReconcileResult>;
   server(ordinal: number): Server;
   /** A live object as it is stored. Only assertions read it. */
@@ -126,7 +126,7 @@ export async function aStage(): Promise<Stage> {
 
 export const isWrite = ({ method }: Sent): boolean => method !== 'GET';
 
-/** A stage whose Mysql is settled. The requests until then are not recorded. */
+/** A stage whose Mysql is converged. The requests until then are not recorded. */
 export async function aConvergedStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   const stage = await aStage();
   stage.apply(spec);

@@ -1,9 +1,9 @@
-/** A verdict in few words, so that tests read as what is done: `steps(verdict)` gives `['leave db-1']`. */
+/** A decision in few words, so that tests read as what is done: `steps(decision)` gives `['leave db-1']`. */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Action } from '../../src/controller/actions/action.ts';
 import type { Decision } from '../../src/controller/decide/decision.ts';
 
-/** The steps of a verdict beside those that keep objects and labels in shape: `leave db-1`, `delete Pod/db-2`. */
+/** The steps of a decision beside those that keep objects and labels in shape: `leave db-1`, `delete Pod/db-2`. */
 export const steps = (decision: Decision): readonly string[] =>
   decision.actions.filter((action) => !isWrite(action)).map(inWords);
 

@@ -96,10 +96,10 @@ class Scenario {
     );
   }
 
-  /** The first pass comes before the first backup, also after the volumes went back. */
+  /** The first run comes before the first backup, also after the volumes went back. */
   async backUp(): Promise<void> {
     if (!this.#isEven || this.#isUnnoticed) return;
-    // a copy takes seconds, and a line begins up to two seconds after the pass that begins it
+    // a copy takes seconds, and a chain begins up to two seconds after the run that begins it
     this.bench.stage.advance(2_000);
     this.#backups = [...this.#backups, await this.bench.backup()];
   }

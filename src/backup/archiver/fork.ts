@@ -19,7 +19,7 @@ const SAME_TIMES = '8.0.33';
 const ENOUGH = 4_096;
 
 /**
- * Whether that has happened since this piece was written. `ask`: the members once more, as another function may have archived what was written since they
+ * Whether that has happened since this segment was written. `ask`: the members once more, as another function may have archived what was written since they
  * were asked. Throws what keeps all members from telling.
  */
 export async function hasForked(
@@ -45,7 +45,7 @@ export async function hasForked(
 /** Transactions among which the newest is looked for. Each member counts in a range of its own, so their ends are among these. */
 const CANDIDATES = 10;
 
-/** The newest of these transactions, as far as a log still has it. A line may begin without a transaction of its own: its first piece notes this one. */
+/** The newest of these transactions, as far as a log still has it. A chain may begin without a transaction of its own: its first segment notes this one. */
 export async function newestOf(
   transactions: GtidSet,
   { members }: Sources,

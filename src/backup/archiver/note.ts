@@ -1,4 +1,4 @@
-/** What a pass leaves in the record, and who should hear of it. Pure. */
+/** What a run leaves in the archiver status, and who should hear of it. Pure. */
 
 import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
@@ -11,7 +11,7 @@ import type { Shipped } from './ship.ts';
 
 const NEVER: ArchiverStatus = { history: '', since: '', last: '', gtids: '', at: '' };
 
-/** `began`, `now`: of the pass. */
+/** `began`, `now`: of the run. */
 export function statusAfter(
   { point: { history: timeline, since, last, have, unsafe }, isDone }: Shipped,
   before: ArchiverStatus | undefined,
@@ -48,7 +48,7 @@ export const isNews = (after: ArchiverStatus, before: ArchiverStatus | undefined
 
 /**
  * Whether the reconcile function should look at once. That the archive has begun anew is told until the status says so: a new backup is needed, and an
- * event may be lost. So is that it has caught up. A failure that may pass by itself is no reason: when it lasts, the watch of the primary tells.
+ * event may be lost. So is that it has caught up. A failure that may pass by itself is no reason: when it lasts, the agent of the primary tells.
  */
 export const concernsStatus = (
   after: ArchiverStatus,

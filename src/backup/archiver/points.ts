@@ -14,17 +14,17 @@ import type { Sources } from './sources.ts';
 
 export interface Point {
   readonly history: string;
-  /** When the line of pieces began that goes on here. */
+  /** When the chain of segments began that goes on here. */
   readonly since: string;
   /** All that is archived, or older than `since`. */
   readonly have: GtidSet;
   /** The last commit that is archived. */
   readonly last: string;
-  /** The last archived transaction of this line that is unsafe to replay. */
+  /** The last archived transaction of this chain that is unsafe to replay. */
   readonly unsafe?: Segment['unsafe'];
-  /** Name of the newest piece in the folder. */
+  /** Name of the newest segment in the folder. */
   readonly newest: string | undefined;
-  /** A line begins here: nothing of it is in the bucket yet. */
+  /** A chain begins here: nothing of it is in the bucket yet. */
   readonly isNew: boolean;
 }
 
@@ -36,13 +36,13 @@ export interface Known {
   readonly ask: () => Promise<Sources | undefined>;
   readonly read: ReadLog;
   readonly clock: () => Date;
-  /** When the newest piece was written, as far as anybody knows. */
+  /** When the newest segment was written, as far as anybody knows. */
   readonly around: Date;
 }
 
 /**
- * Best first: behind the newest piece, behind the newest backup, now. Throws StoreError, what keeps the members from telling their logs, and Permanent
- * when the index of the newest piece is damaged.
+ * Best first: behind the newest segment, behind the newest backup, now. Throws StoreError, what keeps the members from telling their logs, and Permanent
+ * when the index of the newest segment is damaged.
  */
 export async function* pointsIn(
   { log, backups, sources, ask, read, clock, around }: Known,
@@ -82,7 +82,7 @@ const BACKUP_AHEAD = 1_999;
 /** The archiver holds no more backups of a bucket in memory. */
 const NEWEST_RUNS = 2_000;
 
-/** Undefined when there is none of this history. */
+/** Undefined when there is none of this timeline. */
 async function newestBackup(backups: Catalogue, timeline: string, signal: AbortSignal) {
   const run = (await backups.runs(signal, NEWEST_RUNS)).findLast(({ complete }) => complete);
   if (!run) return undefined;

@@ -12,7 +12,7 @@ export type Restorable = Pick<ArchiverStatus, 'recovery' | 'missingBackup'>;
 /** Indexes that are read to begin the count: a day of steady writes. Only a backup of an earlier release can have more behind it. */
 const MOST_COUNTED = 2_000;
 
-/** `backup`: the one that the status names. A bucket that cannot tell changes no verdict, and must not stop archiving. */
+/** `backup`: the one that the status names. A bucket that cannot tell changes no decision, and must not stop archiving. */
 export async function recoveryAfter(
   { point, bytes }: Shipped,
   { recovery, missingBackup }: Restorable,

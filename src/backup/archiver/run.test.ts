@@ -25,8 +25,8 @@ async function assertWhole(bench: ArchiveBench, from: Copy): Promise<void> {
   assert.deepEqual(await bench.restored(from), bench.copy().data);
 }
 
-describe('a pass', () => {
-  test('begins a line of pieces, also when nothing was written yet, and tells the operator once', async () => {
+describe('a run', () => {
+  test('begins a chain of segments, also when nothing was written yet, and tells the operator once', async () => {
     await using bench = await ArchiveBench.create();
     const result = await bench.reconcile();
     assert.deepEqual([result.state, result.again, result.failure], ['Archived', false, undefined]);
@@ -113,7 +113,7 @@ describe('a pass', () => {
     await assertWhole(bench, from);
   });
 
-  test('cuts a long log into pieces, and ends when other clusters want their turn', async () => {
+  test('cuts a long log into segments, and ends when other clusters want their turn', async () => {
     await using bench = await ArchiveBench.create();
     const from = await begun(bench);
     bench.transaction = 50 * MIB;
@@ -130,7 +130,7 @@ describe('a pass', () => {
     await assertWhole(bench, from);
   });
 
-  test('writes its record although somebody has changed the CronJob, but not over that of another function', async () => {
+  test('writes its archiver status although somebody has changed the CronJob, but not over that of another function', async () => {
     await using bench = await ArchiveBench.create();
     await begun(bench);
     const { stage, archiverStatus = assert.fail() } = bench;
@@ -318,7 +318,7 @@ describe('the archive', () => {
     await assertWhole(bench, from);
   });
 
-  test('has no gap wherever a pass is cut short', async () => {
+  test('has no gap wherever a run is cut short', async () => {
     await using bench = await ArchiveBench.create();
     const from = await begun(bench);
     for (const fault of ['cut', 'lost'] as const)
@@ -352,7 +352,7 @@ describe('the archive', () => {
       assert.equal((await bench.reconcile()).state, 'Archived');
       return undefined;
     };
-    // the record of the other one stays
+    // the archiver status of the other one stays
     await assert.rejects(bench.reconcile(), { name: 'Retryable' });
     assert.equal((await bench.reconcile()).state, 'Archived');
     assert.equal(bench.archiverStatus?.since, since);

@@ -1,4 +1,4 @@
-/** One pass over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
+/** One run over the log of one Mysql: ask its members, bring to the bucket what is missing there, and note how far that is. */
 
 import { ANNOTATION, backupName, type MysqlRef, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep.ts';
@@ -36,10 +36,10 @@ export interface Ports extends BucketPorts {
   readonly notify: Post;
 }
 
-/** Milliseconds for the record. It is written after the pass was given up, too. */
+/** Milliseconds for the archiver status. It is written after the run was given up, too. */
 const NOTE_DEADLINE = 5_000;
 
-/** Throws Retryable or Permanent when the Mysql cannot be read, or the record not be written. */
+/** Throws Retryable or Permanent when the Mysql cannot be read, or the archiver status not be written. */
 export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
   const began = ports.clock();
   const wanted = await readWanted(ref, ports.cluster, signal);
@@ -130,7 +130,7 @@ const hasWaited = (archiverStatus: ArchiverStatus | undefined, now: Date): boole
   archiverStatus?.failed?.reason === 'ArchiveFailed' &&
   now.getTime() - Date.parse(archiverStatus.failed.at) > RETURN;
 
-/** Throws Retryable when another function has written a record since this pass began: the next pass will know what that one did. */
+/** Throws Retryable when another function has written an archiver status since this run began: the next run will know what that one did. */
 async function note(
   archiverStatus: ArchiverStatus,
   { mysql, cronJob, archiverStatus: before }: Wanted,

@@ -1,4 +1,4 @@
-/** Brings to the bucket what the group has executed and the bucket lacks, piece by piece. */
+/** Brings to the bucket what the group has executed and the bucket lacks, segment by segment. */
 
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
@@ -18,7 +18,7 @@ import type { Source } from './sources.ts';
 export interface Shipment extends Known {
   readonly cluster: MysqlRef;
   readonly store: Store;
-  /** Undefined: pieces are not encrypted. */
+  /** Undefined: segments are not encrypted. */
   readonly key: Key | undefined;
   /** False: a member that is not ONLINE may come back soon, with logs that the others have deleted. */
   readonly mayLeaveGap: boolean;
@@ -34,9 +34,9 @@ export interface Shipped {
   readonly bytes: number;
 }
 
-/** Bytes of log in one piece: as much as a member keeps in one file, which it reads from its start each time. A transaction is never cut. */
+/** Bytes of log in one segment: as much as a member keeps in one file, which it reads from its start each time. A transaction is never cut. */
 const SEGMENT = 128 * 1024 * 1024;
-/** Milliseconds after which no new piece is begun: other clusters want their turn. */
+/** Milliseconds after which no new segment is begun: other clusters want their turn. */
 const TURN = 30_000;
 
 /** Throws StoreError, Retryable and Permanent. */

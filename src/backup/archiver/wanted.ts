@@ -1,4 +1,4 @@
-/** What a pass reads over the API before anything else: whether the log of this Mysql is wanted, and where its members are. */
+/** What a run reads over the API before anything else: whether the log of this Mysql is wanted, and where its members are. */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { isArchived, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
@@ -22,9 +22,9 @@ export interface Wanted {
   readonly access: Access | undefined;
   /** Pods with an address. */
   readonly members: readonly Member[];
-  /** It bears the record. Undefined: the operator has not made it yet. */
+  /** It bears the archiver status. Undefined: the operator has not made it yet. */
   readonly cronJob: Live<CronJob> | undefined;
-  /** Undefined: no pass has ended yet. */
+  /** Undefined: no run has ended yet. */
   readonly archiverStatus: ArchiverStatus | undefined;
 }
 

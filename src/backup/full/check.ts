@@ -10,7 +10,7 @@ import { StoreError } from '../store/store.ts';
 import { askMembers } from './ask.ts';
 import { type Choice, chooseDonors } from './donors.ts';
 
-/** Milliseconds between two looks at the members. */
+/** Milliseconds between two checks of the members. */
 const PAUSE = 1_000;
 
 /** Leaves the members to copy from in job/donors, and the settings to record in job/settings.json. */

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
 import { cut } from './cut.ts';
 
-test('pieces are as long as they may be, and together they are the stream, whatever its chunks', async () => {
+test('chunks are as long as they may be, and together they are the stream, whatever its chunks', async () => {
   await fc.assert(
     fc.asyncProperty(
       fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 20 }),

@@ -1,6 +1,6 @@
-/** Cuts a stream into pieces, without holding more of it than one chunk. */
+/** Cuts a stream into chunks, without holding more of it than one chunk. */
 
-/** Each piece has `size` bytes, the last one may be shorter. A piece must be read to its end before the next one is asked for. */
+/** Each chunk has `size` bytes, the last one may be shorter. A chunk must be read to its end before the next one is asked for. */
 export async function* cut(
   source: AsyncIterable<Uint8Array>,
   size: number,

@@ -1,4 +1,4 @@
-/** The last step of a backup: the copy goes from the volume into the bucket, in one pass, and old backups go. */
+/** The last step of a backup: the copy goes from the volume into the bucket, in one reconcile, and old backups go. */
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';

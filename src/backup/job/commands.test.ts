@@ -13,7 +13,7 @@ import type { Manifest } from '../repository/manifest.ts';
 import { fetchBackup } from '../restore/fetch.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
 
-/** Small pieces, so that a small backup has several. */
+/** Small chunks, so that a small backup has several. */
 const CHUNK_SIZE = 100_000;
 const TABLE = randomBytes(250_000).toString('hex');
 

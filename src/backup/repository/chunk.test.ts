@@ -21,7 +21,7 @@ async function stored(plain: Uint8Array, key: typeof KEY | undefined) {
   return { bytes, expected: { key: 'data-00001.tar.zst', ...meter.result() } };
 }
 
-test('a piece comes back as it went, encrypted or not, in chunks of any size', async () => {
+test('a chunk comes back as it went, encrypted or not, in chunks of any size', async () => {
   await fc.assert(
     fc.asyncProperty(contents, keys, fc.integer({ min: 1, max: 100 }), async (plain, key, size) => {
       const { bytes, expected } = await stored(plain, key);
@@ -56,7 +56,7 @@ test('without a key, any zstd reads an object; with one, nobody finds the data i
   assert.notDeepEqual(one.bytes.subarray(0, 12), other.bytes.subarray(0, 12));
 });
 
-test('an error of the source ends the piece with that error', async () => {
+test('an error of the source ends the chunk with that error', async () => {
   async function* broken() {
     yield Buffer.from('some');
     throw new Error('the disk is gone');

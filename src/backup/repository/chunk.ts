@@ -1,4 +1,4 @@
-/** A piece of the tar stream as the store keeps it: one zstd frame, encrypted when there is a key. */
+/** A chunk of the tar stream as the store keeps it: one zstd frame, encrypted when there is a key. */
 import { createHash } from 'node:crypto';
 import { pipeline } from 'node:stream';
 import { constants, createZstdCompress, createZstdDecompress } from 'node:zlib';

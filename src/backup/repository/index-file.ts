@@ -1,6 +1,6 @@
 /**
- * What a piece of the log says about itself. The index is written after the piece, and a piece counts only when it has one. By the indexes alone, a
- * restore finds the pieces that it needs, and knows that none is missing.
+ * What a segment of the log says about itself. The index is written after the segment, and a segment counts only when it has one. By the indexes alone, a
+ * restore finds the segments that it needs, and knows that none is missing.
  */
 
 import { microsOf } from '../../api/timestamp.ts';
@@ -24,13 +24,13 @@ export interface Segment {
   readonly name: string;
   /** `namespace/name`. */
   readonly cluster: string;
-  /** The UUID that marks this line of data (src/mysql/timeline.ts). */
+  /** The UUID that marks this timeline (src/mysql/timeline.ts). */
   readonly history: string;
   /** Version of the server that gave the log. */
   readonly server: string;
-  /** GTID set: whoever replays this piece must have these transactions. */
+  /** GTID set: whoever replays this segment must have these transactions. */
   readonly before: string;
-  /** GTID set: what is in it. Empty in the first piece after `since`, when nothing had been written by then. */
+  /** GTID set: what is in it. Empty in the first segment after `since`, when nothing had been written by then. */
   readonly added: string;
   /** The earliest and the latest commit in it, to the microsecond, by the clock of the primary. */
   readonly first: string;
@@ -41,12 +41,12 @@ export interface Segment {
    */
   readonly end?: { readonly gtid: string; readonly committedAt: string };
   /**
-   * The archive has no gap since this moment: a backup of then or later reaches every later moment. Pieces with another `since` do not belong to
+   * The archive has no gap since this moment: a backup of then or later reaches every later moment. Segments with another `since` do not belong to
    * these: after a fork, the same GTIDs stand for other transactions.
    */
   readonly since: string;
   /**
-   * The last transaction since `since` that is unsafe to replay, in this piece or before it: so the newest index alone tells the archiver. Earlier releases
+   * The last transaction since `since` that is unsafe to replay, in this segment or before it: so the newest index alone tells the archiver. Earlier releases
    * neither write nor read this, and a restore looks into the log itself.
    */
   readonly unsafe?: Omit<Unsafe, 'table'>;
@@ -59,7 +59,7 @@ export interface Segment {
   readonly encryption?: { readonly key: string };
 }
 
-/** What is in the bucket with this piece, or older than its line. */
+/** What is in the bucket with this segment, or older than its chain. */
 export const archivedBy = ({ before, added }: Pick<Segment, 'before' | 'added'>): GtidSet =>
   union(parseGtidSet(before), parseGtidSet(added));
 
@@ -72,7 +72,7 @@ const isEnd: Check = (value) =>
 const isUnsafe: Check = (value) =>
   value === undefined || (isEnd(value) && isRecord(value) && isFilled(value.kind));
 
-/** Called with the name of the piece beside which the text lies. Throws Permanent. */
+/** Called with the name of the segment beside which the text lies. Throws Permanent. */
 export const parseIndex = parserOf<Segment>('index', 'binlog segment', {
   cluster: isFilled,
   history: matches(/^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/),

@@ -48,7 +48,7 @@ test('a store that always lists from the start is not asked for ever', async () 
   await assert.rejects(log.prune(new Date(0), signal), /more than 10000 timelines/);
 });
 
-test('a pruning that reaches its limit leaves no index without its piece', async () => {
+test('a pruning that reaches its limit leaves no index without its segment', async () => {
   const segments = Array.from({ length: 60_010 }, (_, index) => `a/${100_000 + index}`);
   const names = [
     'a/0.binlog.zst',

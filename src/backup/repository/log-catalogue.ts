@@ -1,4 +1,4 @@
-/** The log of one cluster, as its pieces lie in the bucket. */
+/** The log of one cluster, as its segments lie in the bucket. */
 import type { MysqlRef } from '../../api/names.ts';
 import { type Store, type StoredObject, StoreError } from '../store/store.ts';
 import { ahead } from './ahead.ts';
@@ -6,7 +6,7 @@ import { formatIndex, parseIndex, type Segment } from './index-file.ts';
 import { INDEX, logFolderOf, nameAt } from './log-names.ts';
 import { readDocument } from './read-document.ts';
 
-/** Requests under way at once where there may be thousands: a piece a minute is 1,440 a day. */
+/** Requests under way at once where there may be thousands: a segment a minute is 1,440 a day. */
 const AT_ONCE = 16;
 const HOUR = 3_600_000;
 /** Enough for GTID sets of 4,000 servers. */
@@ -30,8 +30,8 @@ export class LogCatalogue {
   }
 
   /**
-   * The piece that was written last. `around`: when that was, as far as anybody knows. A good guess makes it one list request, a bad one a list of the
-   * whole history. Throws Permanent, too, when the index is damaged.
+   * The segment that was written last. `around`: when that was, as far as anybody knows. A good guess makes it one list request, a bad one a list of the
+   * whole timeline. Throws Permanent, too, when the index is damaged.
    */
   async newest(timeline: string, around: Date, signal: AbortSignal): Promise<Segment | undefined> {
     for (const from of [new Date(around.getTime() - HOUR), new Date(0)]) {
@@ -42,12 +42,12 @@ export class LogCatalogue {
     return undefined;
   }
 
-  /** The pieces that were begun at `from` or later, in the order of their names. Throws Permanent, too, when an index is damaged. */
+  /** The segments that were begun at `from` or later, in the order of their names. Throws Permanent, too, when an index is damaged. */
   segments(timeline: string, from: Date, signal: AbortSignal): AsyncIterable<Segment> {
     return ahead(this.#names(timeline, from, signal), AT_ONCE, (name) => this.#read(timeline, name, signal));
   }
 
-  /** All histories with a log, in their order. */
+  /** All timelines with a log, in their order. */
   async timelines(signal: AbortSignal): Promise<readonly string[]> {
     const found: string[] = [];
     for (let after: string | undefined = ''; after !== undefined; ) {
@@ -63,7 +63,7 @@ export class LogCatalogue {
     return found;
   }
 
-  /** Makes a piece of what was uploaded under its key. */
+  /** Makes a segment of what was uploaded under its key. */
   async complete(segment: Segment, signal: AbortSignal): Promise<void> {
     await this.#store.put(
       this.#index(segment.history, segment.name),
@@ -73,7 +73,7 @@ export class LogCatalogue {
   }
 
   /**
-   * Removes what was begun before then, in all histories, also what killed functions have left. The newest piece stays whatever its age: without it,
+   * Removes what was begun before then, in all timelines, also what killed functions have left. The newest segment stays whatever its age: without it,
    * nobody would know what is archived.
    */
   async prune(before: Date, signal: AbortSignal): Promise<void> {
@@ -86,7 +86,7 @@ export class LogCatalogue {
     await this.#store.sweep(this.#folder, before, signal).catch(() => undefined);
   }
 
-  /** Their keys, and the newest piece of the newest history. Histories sort by their age, and what is young in one need not be read. */
+  /** Their keys, and the newest segment of the newest timeline. Timelines sort by their age, and what is young in one need not be read. */
   async #begunBefore(limit: string, signal: AbortSignal) {
     const old: string[] = [];
     let newest = '';
@@ -99,7 +99,7 @@ export class LogCatalogue {
         const [timeline = '', name = ''] = key.slice(this.#folder.length).split('/');
         if (isIndex(key)) newest = stemOf(key);
         if (name < limit) {
-          // an index must not outlive its piece, which is listed just before it
+          // an index must not outlive its segment, which is listed just before it
           const isIndexOfLast = old.length === MOST_PRUNED && stemOf(key) === stemOf(old.at(-1) ?? '');
           if (old.length < MOST_PRUNED || isIndexOfLast) old.push(key);
         } else if (isIndex(key)) {
@@ -111,7 +111,7 @@ export class LogCatalogue {
     return { old, newest };
   }
 
-  /** The objects behind so many histories. A store that ignores `after` would give the first one for ever. */
+  /** The objects behind so many timelines. A store that ignores `after` would give the first one for ever. */
   #behind(after: string, timelines: number, signal: AbortSignal): AsyncIterable<StoredObject> {
     if (timelines <= MOST_TIMELINES) return this.#list(this.#folder, signal, after);
     throw new StoreError(
@@ -147,5 +147,5 @@ export class LogCatalogue {
 }
 
 const isIndex = (key: string): boolean => key.endsWith(INDEX);
-/** What the keys of a piece and of its index have in common. */
+/** What the keys of a segment and of its index have in common. */
 const stemOf = (key: string): string => key.replace(/\.[^/]*$/, '');

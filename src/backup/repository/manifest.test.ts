@@ -69,7 +69,7 @@ test('the name of a backup tells when it was started, and names sort by it', () 
     assert.equal(startOf(other), undefined, other);
 });
 
-test('pieces sort by their number', () => {
+test('chunks sort by their number', () => {
   assert.equal(chunkName(1, false), 'data-00001.tar.zst');
   assert.ok(chunkName(9, true) < chunkName(10, true));
 });

@@ -44,7 +44,7 @@ export interface Manifest {
   readonly bytes: number;
   /** The fingerprint of the key. Absent: not encrypted. */
   readonly encryption?: { readonly key: string };
-  /** The pieces of one tar stream, in their order. */
+  /** The chunks of one tar stream, in their order. */
   readonly objects: readonly StoredChunk[];
 }
 

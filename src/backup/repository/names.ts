@@ -19,6 +19,6 @@ export function startOf(name: string): Date | undefined {
   return Number.isNaN(started.getTime()) ? undefined : started;
 }
 
-/** The object with one piece of the data, counted from 1. */
+/** The object with one chunk of the data, counted from 1. */
 export const chunkName = (number: number, encrypted: boolean): string =>
   `data-${String(number).padStart(5, '0')}.tar.zst${encrypted ? '.enc' : ''}`;

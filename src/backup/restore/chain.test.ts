@@ -1,6 +1,6 @@
 /**
  * Restores from the archive of a group as it may be: its members log in different orders, the clocks of its primaries differ and are set back, passes of
- * the archive run at the same time, and pieces get lost.
+ * the archive run at the same time, and segments get lost.
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -47,7 +47,7 @@ interface World {
   readonly commits: readonly Commit[];
   /** Some may be missing. */
   readonly segments: readonly Segment[];
-  /** The transactions in each piece, in their order. */
+  /** The transactions in each segment, in their order. */
   readonly logs: ReadonlyMap<string, readonly Commit[]>;
   readonly base: { readonly gtidExecuted: string; readonly time: string };
   /** When the backup was made, in whole seconds. */
@@ -57,7 +57,7 @@ interface World {
 interface Shape {
   /** How much the clock is ahead, from which commit on: it is set, or there is another primary. */
   readonly skews: fc.Arbitrary<readonly (readonly [from: number, ahead: number])[]>;
-  /** Of four pieces, how many are lost. */
+  /** Of four segments, how many are lost. */
   readonly lost: number;
 }
 
@@ -69,7 +69,7 @@ const worlds = ({ skews, lost }: Shape): fc.Arbitrary<World> =>
         minLength: 20,
         maxLength: 40,
       }),
-      // `late`: another pass has begun before the last one had ended, and does its work again
+      // `late`: another reconcile has begun before the last one had ended, and does its work again
       passes: fc.array(
         fc.record({
           after: fc.nat(12_000),
@@ -218,7 +218,7 @@ describe('a restore to a moment', () => {
     assert.ok(cut > 50 && late > 0, `${cut} ${late}`);
   });
 
-  test('misses nothing as long as no piece is lost', () => {
+  test('misses nothing as long as no segment is lost', () => {
     fc.assert(
       fc.property(worlds({ skews: skewed, lost: 0 }), (world) => {
         const { chain, commits } = restored(world, { until: Number.POSITIVE_INFINITY });
@@ -251,7 +251,7 @@ test('a restore to before a transaction has all that was acknowledged when it be
 
 describe('the log of a backup', () => {
   const base = { gtidExecuted: `${SOURCE}:1-9`, time: at(100) };
-  /** A piece with transactions that were committed within the last ten seconds. */
+  /** A segment with transactions that were committed within the last ten seconds. */
   const segment = (name: string, since: number, now: number, before: string, added: string): Segment => {
     const sets = { before: `${SOURCE}:${before}`, added: added && `${SOURCE}:${added}` };
     return aSegment({ name, since: at(since), first: at(now - 10), last: at(now), ...sets });
@@ -306,7 +306,7 @@ describe('the log of a backup', () => {
     assert.deepEqual(chosen([wrong], 105), ['', 'late']);
   });
 
-  test('goes on over a damaged piece when another function has archived the same', () => {
+  test('goes on over a damaged segment when another function has archived the same', () => {
     const segments = [
       segment('1', 0, 130, '1-9', '10-12'),
       segment('2', 0, 131, '1-9', '10-13'),

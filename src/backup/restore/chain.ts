@@ -1,5 +1,5 @@
 /**
- * Which pieces of the log lead on from a backup. Each one tells what must be there before it, so a missing one shows here, before anything is
+ * Which segments of the log lead on from a backup. Each one tells what must be there before it, so a missing one shows here, before anything is
  * downloaded: a server that replays the log would not notice it, and would have wrong rows. Pure.
  */
 
@@ -12,7 +12,7 @@ import { type Cutoff, isAmong, isCutIn, mayBeLate } from './cutoff.ts';
 export interface Chain {
   /** In the order in which they are to be replayed. */
   readonly segments: readonly Segment[];
-  /** The transactions of the backup and of all pieces. */
+  /** The transactions of the backup and of all segments. */
   readonly have: GtidSet;
   /** Nothing is missing before this moment, in microseconds since 1970. Undefined: no log goes on where the backup ends. */
   readonly reached: number | undefined;
@@ -20,7 +20,7 @@ export interface Chain {
 }
 
 export type End =
-  /** The cut is in the last piece. */
+  /** The cut is in the last segment. */
   | { readonly is: 'cut' }
   /** There is no later log. */
   | { readonly is: 'last' }
@@ -58,7 +58,7 @@ export function chainFrom(
     apart.find(({ segment, before }) => !unusable?.has(segment.name) && contains(have, before));
   for (const segment of chainFor(time, found)) {
     apart = [...apart, { segment, before: parseGtidSet(segment.before), added: parseGtidSet(segment.added) }];
-    // Two functions at once make pieces that overlap. So a piece may close a gap before one with an earlier name
+    // Two functions at once make segments that overlap. So a segment may close a gap before one with an earlier name
     for (let next = joining(); next; next = joining()) {
       const { segment, added } = next;
       apart = apart.filter((link) => link.segment !== segment);
@@ -87,7 +87,7 @@ export function chainFrom(
 }
 
 /**
- * The time of the latest transaction that a piece adds to the backup, in microseconds since 1970, as far as its index tells: `last` may be that of one which
+ * The time of the latest transaction that a segment adds to the backup, in microseconds since 1970, as far as its index tells: `last` may be that of one which
  * the backup has. 0: it does not tell.
  */
 function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): number {
@@ -99,8 +99,8 @@ function lastAfter(base: GtidSet, { segment: { last, end }, added }: Link): numb
 const micros = (moment: string): number => microsOf(moment) ?? Number.NaN;
 
 /**
- * The pieces that belong to a backup of this time. Those of a line that began later may have the same GTIDs for other transactions, and so may those of an
- * earlier line. Two functions may begin a line at the same time: only one of the two goes on.
+ * The segments that belong to a backup of this time. Those of a chain that began later may have the same GTIDs for other transactions, and so may those of an
+ * earlier line. Two functions may begin a chain at the same time: only one of the two goes on.
  */
 function chainFor(time: string, found: readonly Segment[]): readonly Segment[] {
   const early = found.filter(({ since }) => Date.parse(since) <= Date.parse(time));

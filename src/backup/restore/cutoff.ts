@@ -17,11 +17,11 @@ export const EVERYTHING = { until: Number.POSITIVE_INFINITY } as const;
 const isUnwanted = (cutoff: Cutoff, { source, number, committedAt }: Transaction): boolean =>
   'before' in cutoff ? `${source}:${number}` === cutoff.before : committedAt > cutoff.until;
 
-/** Whether a restore ends in a piece that adds these transactions, if it has not ended before. `last`: the time of the latest one. */
+/** Whether a restore ends in a segment that adds these transactions, if it has not ended before. `last`: the time of the latest one. */
 export const isCutIn = (cutoff: Cutoff, added: GtidSet, last: number): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, added) : last > cutoff.until;
 
-/** Whether a restore ends before this piece. */
+/** Whether a restore ends before this segment. */
 export const isBehind = (cutoff: Cutoff, { before, first }: Segment): boolean =>
   'before' in cutoff ? isAmong(cutoff.before, parseGtidSet(before)) : timeOf(first) > cutoff.until;
 

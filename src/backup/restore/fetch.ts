@@ -110,7 +110,7 @@ async function bringData(backup: Manifest, copy: string, progress: Progress, job
     throw new Unusable(name, `backup ${name} is damaged: its files have ${bytes} bytes, not ${dataBytes}`);
 }
 
-/** Everything in it is checked, but only when its piece has ended. */
+/** Everything in it is checked, but only when its chunk has ended. */
 async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGenerator<Uint8Array> {
   const { settings, store, signal } = job;
   const { name, objects } = backup;
@@ -126,7 +126,7 @@ async function* tarOf(backup: Manifest, progress: Progress, job: Job): AsyncGene
 const keyOf = ({ name, encryption }: Manifest, { settings }: Job) =>
   decryptingKey(`backup ${name}`, encryption, settings);
 
-/** The same, or less of it: a trial goes without the log when the volume is too small for both. */
+/** The same, or less of it: a verification goes without the log when the volume is too small for both. */
 async function withRoom(
   choice: RestorePlan,
   { settings: { volume, verify }, say }: Job,

@@ -19,7 +19,7 @@ type Chunks = AsyncIterable<Uint8Array>;
 
 /** Milliseconds that a member is rarely behind. */
 const BEHIND = 3_600_000;
-/** Milliseconds after a backup, by which there is only one line of pieces that goes on from it. */
+/** Milliseconds after a backup, by which there is only one chain of segments that goes on from it. */
 const SETTLED = 5 * 60_000;
 
 /** All methods throw StoreError. */
@@ -28,7 +28,7 @@ export class Log {
   readonly #unusable: Unusables;
   readonly #catalogue: LogCatalogue;
 
-  /** `unusable`: pieces that are known to be damaged. */
+  /** `unusable`: segments that are known to be damaged. */
   constructor(job: Pick<Job, 'settings' | 'store' | 'signal'>, unusable: Unusables = new Map()) {
     this.#job = job;
     this.#unusable = unusable;
@@ -71,7 +71,7 @@ export class Log {
     return chainFrom(backup, { segments, broken, unusable: this.#unusable }, cutoff);
   }
 
-  /** When the next history began, in milliseconds since 1970, if it did before the end that is wanted: a backup of this one does not lead there. */
+  /** When the next timeline began, in milliseconds since 1970, if it did before the end that is wanted: a backup of this one does not lead there. */
   async #turnAfter(own: string, cutoff: Cutoff): Promise<number | undefined> {
     const until = 'until' in cutoff ? cutoff.until / 1_000 : Number.POSITIVE_INFINITY;
     const all = await this.#catalogue.timelines(this.#job.signal);
@@ -84,7 +84,7 @@ export class Log {
     return decryptingKey(`binlog segment ${name}`, encryption, this.#job.settings);
   }
 
-  /** The piece as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
+  /** The segment as a binlog file. `count`: sees what is downloaded. Throws Unusable when it is damaged, which may be known only at its end. */
   read(segment: Segment, count: (stored: Chunks) => Chunks): Chunks {
     const { name, bytes, sha256 } = segment;
     const { store, signal } = this.#job;

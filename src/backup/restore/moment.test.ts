@@ -40,7 +40,7 @@ async function backUp(bench: BackupBench, time: string, last: number): Promise<s
   return outcome.backup.name;
 }
 
-/** Brings piece after piece to the bucket, as the archive does when it has everything up to `last`. */
+/** Brings segment after segment to the bucket, as the archive does when it has everything up to `last`. */
 function archiveAfter(bench: BackupBench, last: number, since: string) {
   let have = parseGtidSet(`${SOURCE}:1-${last}`);
   let newest: string | undefined;
@@ -74,7 +74,7 @@ function archiveAfter(bench: BackupBench, last: number, since: string) {
   };
 }
 
-/** A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A piece has two of them. */
+/** A night's backup and the log of the day, with a transaction a minute from 14:00 on: number 10, and so on. A segment has two of them. */
 async function aDay(bench: BackupBench): Promise<readonly [Segment, Segment, Segment, Segment]> {
   await backUp(bench, '03:00:41', 9);
   const archive = archiveAfter(bench, 9, '03:00:41');
@@ -188,7 +188,7 @@ describe('a restore to a moment', () => {
     await restoreAt('15:05:00', {});
   });
 
-  test('is refused when a piece of the log is missing, with the moments that can be reached, and nothing is downloaded', async () => {
+  test('is refused when a segment of the log is missing, with the moments that can be reached, and nothing is downloaded', async () => {
     await using bench = await BackupBench.create();
     const [, lost, next] = await aDay(bench);
     await bench.fake.storage.remove(indexOf(lost));
@@ -260,7 +260,7 @@ describe('a restore to a moment', () => {
     assert.equal((await fetched(bench, to('14:06:29.999999'))).log.length, 7);
   });
 
-  test('is refused when a piece is damaged, with an earlier moment', async () => {
+  test('is refused when a segment is damaged, with an earlier moment', async () => {
     await using bench = await BackupBench.create();
     const [, second, third] = await aDay(bench);
     const { store, settings, signal } = bench.job();
@@ -293,7 +293,7 @@ describe('a restore to a moment', () => {
     // the same when it is known before the download
     await bench.fake.storage.remove(object);
     assert.deepEqual((await fetched(bench, to('14:05:30'))).log, log);
-    // a trial is there to find this out, and whoever names a backup wants no other
+    // a verification is there to find this out, and whoever names a backup wants no other
     const words = new RegExp(`backup ${damaged} is damaged`);
     await refused(bench, { ADOPT: 'verify' }, words);
     await refused(bench, { BACKUP: damaged }, words);
@@ -353,7 +353,7 @@ describe('a restore to a moment', () => {
     assert.ok(!downloaded(bench, asked));
   });
 
-  test('needs room for the log, too. A trial goes without it', async () => {
+  test('needs room for the log, too. A verification goes without it', async () => {
     await using bench = await BackupBench.create();
     await backUp(bench, '03:00:41', 9);
     const segment = await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]);

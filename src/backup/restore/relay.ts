@@ -19,7 +19,7 @@ import { tooLate } from './refusals.ts';
 import { Unusable } from './unusable.ts';
 
 /**
- * `folder`: is made, and the file `statements` beside it. Resolves with what is in it. Throws Unusable for a damaged piece, and for the backup when it turns out to have transactions that are
+ * `folder`: is made, and the file `statements` beside it. Resolves with what is in it. Throws Unusable for a damaged segment, and for the backup when it turns out to have transactions that are
  * not wanted.
  */
 export async function layLog(

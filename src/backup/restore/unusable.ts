@@ -1,9 +1,9 @@
 import { Permanent } from '../../errors.ts';
 import { StoreError } from '../store/store.ts';
 
-/** A backup or a piece of the log is of no use for this restore. There may be another way to the same data. */
+/** A backup or a segment of the log is of no use for this restore. There may be another way to the same data. */
 export class Unusable extends Permanent {
-  /** Name of the backup or of the piece. */
+  /** Name of the backup or of the segment. */
   readonly what: string;
 
   constructor(what: string, message: string, cause?: unknown) {

@@ -1,6 +1,6 @@
 /**
  * What the archive function tells about a cluster, as the annotation `mysql.example.com/archived` on its CronJob `<name>-backup`. The reconcile
- * function reads that object in each pass anyway, and a change of it wakes nobody.
+ * function reads that object in each run anyway, and a change of it wakes nobody.
  */
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Live } from '../../api/live.ts';
@@ -19,7 +19,7 @@ export interface Recovery {
 }
 
 export interface ArchiverStatus {
-  /** The UUID that marks the line of data (src/mysql/timeline.ts). This and the next four are empty until a pass has succeeded. */
+  /** The UUID that marks the timeline (src/mysql/timeline.ts). This and the next four are empty until a run has succeeded. */
   readonly history: string;
   /** The archive has no gap since this moment: a backup of then or later reaches every later moment. */
   readonly since: string;
@@ -27,7 +27,7 @@ export interface ArchiverStatus {
   readonly last: string;
   /** GTID set: all that is archived, or older than `since`. */
   readonly gtids: string;
-  /** When a pass last brought everything that there was. */
+  /** When a run last brought everything that there was. */
   readonly at: string;
   /** Absent until the status names a backup. */
   readonly recovery?: Recovery;
@@ -35,7 +35,7 @@ export interface ArchiverStatus {
   readonly missingBackup?: string;
   /** The last archived transaction that is unsafe to replay. It stays when a backup has it. */
   readonly unsafe?: Unsafe & { readonly foundAt: string };
-  /** Absent: the last pass did not fail. */
+  /** Absent: the last run did not fail. */
   readonly failed?: {
     readonly reason: 'StoreRefused' | 'ArchiveFailed';
     readonly message: string;

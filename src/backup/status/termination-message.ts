@@ -1,5 +1,5 @@
 /**
- * How a run of a backup Job ended: its last words, which Kubernetes keeps as the termination message of the container. The function reads them from
+ * How a run of a backup Job ended: its termination message, which Kubernetes keeps as the termination message of the container. The function reads them from
  * the pod, so it never needs to ask the bucket.
  */
 export interface BackupDone {

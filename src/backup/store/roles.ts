@@ -23,7 +23,7 @@ const MARGIN = 5 * 60_000;
 const LAST_MARGIN = 60_000;
 const SILENCE = 10_000;
 
-/** By role. The archiver opens a store for each pass, and a process has only the role of its pod. */
+/** By role. The archiver opens a store for each run, and a process has only the role of its pod. */
 const known = new Map<string, RoleKeys>();
 
 const cached =

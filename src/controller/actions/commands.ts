@@ -1,4 +1,4 @@
-/** Orders to members. Each kind of order is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
+/** Commands to members. Each kind of command is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
 import { Retryable } from '../../errors.ts';
 import { inSomeGroup } from '../../mysql/group.ts';
 import type { Access, BeginningData, Member, Members, ReadOnly, WantedUsers } from '../../mysql/members.ts';
@@ -17,7 +17,7 @@ interface Commands {
 type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
 export type Command = CommandOf<keyof Commands>;
 
-/** Who takes orders, and by what accounts. */
+/** Who takes commands, and by what accounts. */
 export interface Connections {
   readonly members: Members;
   readonly access: Access;
@@ -74,7 +74,7 @@ export const definitionOfCommand = <D extends keyof Commands>(
   command: CommandOf<D>,
 ): Definition<CommandOf<D>> => COMMANDS[command.do];
 
-/** The last look before a group is started: somebody else may have started it since. */
+/** The last check before a group is started: somebody else may have started it since. */
 async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {
   const reports = await members.report(all, access, signal);
   const grouped = reports.find((report) => report.answered && inSomeGroup(report));

@@ -41,8 +41,8 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
   apply: {
     async carryOut({ kind, object, live }, cluster, signal) {
       const { metadata } = await cluster.apply(kind, object, live, signal);
-      // The API server may store an object in another form than it was sent, and then it is applied again in every pass. It counts as a change
-      // only if the resourceVersion moved: otherwise the function would look again for ever.
+      // The API server may store an object in another form than it was sent, and then it is applied again in every reconcile. It counts as a change
+      // only if the resourceVersion moved: otherwise the function would requeue for ever.
       return metadata.resourceVersion !== live?.resourceVersion;
     },
   },

@@ -211,8 +211,8 @@ describe('a StatefulSet that has just changed', () => {
 });
 
 describe('a pod that has just got another label', () => {
-  test('is not deleted before the next pass', async () => {
-    // The API server would refuse a deletion in this pass: the resource version is another one.
+  test('is not deleted before the next reconcile', async () => {
+    // The API server would refuse a deletion in this reconcile: the resource version is another one.
     await using stage = await aConvergedStage();
     const observed = await decideOnce(stage);
     const target = podIn(observed, 2);
@@ -226,7 +226,7 @@ describe('a pod that has just got another label', () => {
 });
 
 describe('several objects', () => {
-  test('are written one after the other, in the order of the verdict', async () => {
+  test('are written one after the other, in the order of the decision', async () => {
     await using stage = await aConvergedStage();
     let open = 0;
     let most = 0;
@@ -249,7 +249,7 @@ describe('several objects', () => {
   });
 });
 
-describe('several orders to members', () => {
+describe('several commands to members', () => {
   test('are given at the same time, so that a slow one does not hold up the others', async () => {
     await using stage = await aConvergedStage();
     const both = Promise.withResolvers<void>();
@@ -268,7 +268,7 @@ describe('several orders to members', () => {
   });
 });
 
-describe('more than five seconds after the look', () => {
+describe('more than five seconds after the observation', () => {
   const DISRUPTIVE = ['bootstrap', 'leave', 'rebuild', 'setPrimary', 'delete'] as const;
 
   function anAction(what: (typeof DISRUPTIVE)[number] | 'join', stage: Stage, observed: Observed): Action {
@@ -293,7 +293,7 @@ describe('more than five seconds after the look', () => {
 
   for (const what of DISRUPTIVE) {
     test(`${what} is no longer carried out`, async () => {
-      // The process may have been frozen: it must look again.
+      // The process may have been frozen: it must observe again.
       await using stage = await aConvergedStage();
       const observed = await decideOnce(stage);
       stage.advance(5_001);
@@ -323,7 +323,7 @@ describe('more than five seconds after the look', () => {
 });
 
 describe('a bootstrap', () => {
-  test('is not ordered when a last look finds a member in a group', async () => {
+  test('is not ordered when a last check finds a member in a group', async () => {
     await using stage = await aConvergedStage();
     for (const ordinal of [0, 1, 2]) stage.cluster.model.leave(stage.server(ordinal));
     const observed = await decideOnce(stage);
@@ -337,8 +337,8 @@ describe('a bootstrap', () => {
   });
 });
 
-describe('a verdict without accounts for the members', () => {
-  test('gives no order, but objects are still written', async () => {
+describe('a decision without accounts for the members', () => {
+  test('gives no command, but objects are still written', async () => {
     await using stage = await aConvergedStage();
     const observed = { ...(await decideOnce(stage)), access: undefined };
     const applied = await carryOut(stage, observed, [

@@ -1,5 +1,5 @@
 /**
- * Carries out one verdict. When an action fails, the others are still tried. A deletion or a switchover is skipped when this pass has already
+ * Carries out one decision. When an action fails, the others are still tried. A deletion or a switchover is skipped when this reconcile has already
  * changed what it was decided by.
  */
 
@@ -20,7 +20,7 @@ export interface Applied {
   readonly failures: readonly Failure[];
 }
 
-/** Milliseconds after which a disruptive action no longer rests on what was observed: a process that was frozen must look again. */
+/** Milliseconds after which a disruptive action no longer rests on what was observed: a process that was frozen must observe again. */
 const STALE_AFTER = 5_000;
 
 export async function apply(
@@ -45,13 +45,13 @@ export async function apply(
   // one after the other, as objects build on each other
   for (const write of actions.filter(isWrite)) {
     const definition = definitionOfWrite(write);
-    // a pod that this pass has just relabelled has a new resourceVersion, and the API server would refuse the deletion
+    // a pod that this reconcile has just relabelled has a new resourceVersion, and the API server would refuse the deletion
     if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;
     const isOptional = write.do === 'apply' && write.optional;
     if (isOptional && skipsOptional) continue;
     const result = await attempt(definition, () => definition.carryOut(write, sources.cluster, signal));
     if (result === true) changed.add(objectOf(write));
-    // Kubernetes would delete a token without its account, in every pass
+    // Kubernetes would delete a token without its account, in every reconcile
     if (isOptional && result instanceof Error) skipsOptional = true;
     if (!(isOptional && result instanceof Permanent)) done.push(result);
   }

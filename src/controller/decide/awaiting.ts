@@ -5,7 +5,7 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
 /**
  * How to wait for silent members of a cluster that had a group. For a while a start, a restart or a failover explains the silence, and the
- * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops looking by itself.
+ * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops requeueing.
  */
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   // a pod that is Pending and not stuck is on its way, however long its image takes

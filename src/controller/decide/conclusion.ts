@@ -1,4 +1,4 @@
-/** What a rule concludes. decide() adds the duties and makes a Verdict of it. */
+/** What a rule concludes. decide() adds the non-disruptive steps and makes a Decision of it. */
 
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
@@ -19,7 +19,7 @@ export interface Conclusion {
   readonly bootstrap?: BootstrapRecord;
   /** The members are about to stop. */
   readonly shutdown?: ShutdownRecord;
-  /** Default: all duties. */
+  /** Default: all non-disruptive steps. */
   readonly allowedWork?: AllowedWork;
 }
 

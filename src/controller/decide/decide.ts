@@ -1,4 +1,4 @@
-/** Facts → Verdict: the first rule that matches says what the state is, and the duties go on beside it. No I/O; only new passwords are random. */
+/** Facts → Decision: the first rule that matches says what the state is, and the non-disruptive steps go on beside it. No I/O; only new passwords are random. */
 
 import type { State } from '../../api/reasons.ts';
 import type { DesiredSettings } from '../desired/settings.ts';

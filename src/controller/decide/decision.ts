@@ -1,4 +1,4 @@
-/** What one pass concludes: one word for the state, one sentence for a person, and what is to be done about it now. */
+/** What one reconcile concludes: one word for the state, one sentence for a person, and what is to be done about it now. */
 
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
@@ -8,13 +8,13 @@ export interface Decision {
   readonly state: State;
   /** One or two sentences for a person: what is waited for, which pods or members, and the way out where there is one. */
   readonly message: string;
-  /** The writes are carried out in this order, then all orders side by side. */
+  /** The writes are carried out in this order, then all commands side by side. */
   readonly actions: readonly Action[];
-  /** True while something is under way that may change within seconds: the function looks again by itself. */
+  /** True while something is under way that may change within seconds: the function requeues. */
   readonly transitional: boolean;
-  /** The members' answers contradict each other, as they are from different moments. The next look most likely tells more. */
+  /** The members' answers contradict each other, as they are from different moments. The next reconcile most likely tells more. */
   readonly unsure: boolean;
-  /** The choice to be recorded in status (by compare-and-swap) before a later pass may act on it. */
+  /** The choice to be recorded in status (by compare-and-swap) before a later reconcile may act on it. */
   readonly bootstrap?: BootstrapRecord;
   /** What the status is to keep of a hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;

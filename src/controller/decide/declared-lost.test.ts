@@ -12,7 +12,7 @@ const unmark = (name: string) => `remove ${ANNOTATION.givenUp} of data-${name}`;
 const labelled = ({ actions }: Decision) =>
   actions.flatMap((one) => (one.do === 'relabel' ? `${one.target.name} ${one.labels[LABEL.role]}` : []));
 
-/** db-1 and db-2 were given up, and still are a group. */
+/** db-1 and db-2 were declared lost, and still are a group. */
 const returned = () =>
   aCluster()
     .online(1, OLD)
@@ -20,7 +20,7 @@ const returned = () =>
     .declaredLost(1)
     .declaredLost(2);
 
-describe('members that were given up', () => {
+describe('members that were declared lost', () => {
   test('are no group, whatever the survivor does, and their primary is stopped first', () => {
     for (const cluster of [
       returned().inView('new:1', [0], { primary: 0, executed: NEW }),
@@ -70,7 +70,7 @@ describe('members that were given up', () => {
     assert.deepEqual(steps(cluster.offline(2, '', { cloning: true }).decide().decision), []);
   });
 
-  test('start a group only when the survivor is given up too, and marked', () => {
+  test('start a group only when the survivor is declared lost too, and marked', () => {
     const left = () => returned().silent(0).offline(1, OLD).offline(2, OLD).unavailable(60);
     const waiting = left().decide().decision;
     assert.deepEqual([steps(waiting), waiting.bootstrap], [[], undefined]);
@@ -81,7 +81,7 @@ describe('members that were given up', () => {
   });
 });
 
-test('a survivor in ERROR is stopped before the new group starts, or it could rejoin the members that were given up', () => {
+test('a survivor in ERROR is stopped before the new group starts, or it could rejoin the members that were declared lost', () => {
   const cluster = aCluster().offline(0, OLD).silent(2).declaredLost(2).bootstrapped(0, OLD);
   assert.deepEqual(steps(cluster.offline(1, OLD, { state: 'ERROR' }).decide().decision), ['leave db-1']);
   assert.deepEqual(steps(cluster.offline(1, OLD).decide().decision), [`bootstrap db-0 at ${OLD}`]);

@@ -1,4 +1,4 @@
-/** An accepted loss is final: members that were given up are marked, stopped and kept out until they are rebuilt (docs/adr/0012). */
+/** An accepted loss is final: members that were declared lost are marked, stopped and kept out until they are rebuilt (docs/adr/0012). */
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
 import type { Action } from '../actions/action.ts';
@@ -37,7 +37,7 @@ export function missingNotes(
 }
 
 /**
- * Members that were given up still run Group Replication. They may have kept a group and take writes. Or MySQL rejoins them from ERROR, and the
+ * Members that were declared lost still run Group Replication. They may have kept a group and take writes. Or MySQL rejoins them from ERROR, and the
  * new group admits them, because it has reused their GTIDs. They stop one at a time, so that such a group keeps its majority.
  */
 export const fencingLost: Rule = (facts) => {
@@ -56,7 +56,7 @@ export const fencingLost: Rule = (facts) => {
   };
 };
 
-/** From ERROR, MySQL could rejoin a survivor to the group of the members that were given up, and bring it their data. */
+/** From ERROR, MySQL could rejoin a survivor to the group of the members that were declared lost, and bring it their data. */
 export const stoppingRejoins: Rule = (facts) => {
   const starter = facts.beginning?.starter;
   if (!starter || !facts.members.some(({ declaredLost }) => declaredLost)) return undefined;
@@ -72,7 +72,7 @@ export const stoppingRejoins: Rule = (facts) => {
   };
 };
 
-/** Every other member was given up after the starter, so its data count again. With its mark it would be stopped at once. */
+/** Every other member was declared lost after the starter, so its data count again. With its mark it would be stopped at once. */
 export const unmarkingStarter: Rule = (facts) => {
   const name = facts.beginning?.starter?.name;
   const claim = facts.claims.find((one) => one.name === name && one.declaredLostAt !== undefined);
@@ -86,7 +86,7 @@ export const unmarkingStarter: Rule = (facts) => {
   );
 };
 
-/** A duty. It comes before the join: afterwards nothing would tell a member that was empty from one that rejoined with its old data. */
+/** A non-disruptive step. It comes before the join: afterwards nothing would tell a member that was empty from one that rejoined with its old data. */
 export const unmarkRebuilt = ({ group, claims, memberViews }: Facts): readonly Action[] =>
   claims
     .filter(({ name, declaredLostAt }) => {
@@ -104,7 +104,7 @@ const unmark = ({ identity }: Claim): Action => ({
 });
 
 /**
- * A duty, also under a spec that is invalid or no longer asks for the Role. Members that were cut off may have elected a primary, whose agent
+ * A non-disruptive step, also under a spec that is invalid or no longer asks for the Role. Members that were cut off may have elected a primary, whose agent
  * would move the labels as soon as it reaches the API server.
  */
 export function revokeRouting(

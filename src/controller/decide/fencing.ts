@@ -4,7 +4,7 @@ import { isCatchingUp } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Rule } from './conclusion.ts';
 
-/** A follower is fenced at its bootstrap, and then by its agent alone: an order from here could overtake the promotion. */
+/** A follower is fenced at its bootstrap, and then by its agent alone: a command from here could overtake the promotion. */
 function isDue({ primary, readOnly, follow }: Facts): boolean {
   const answer = primary?.answer;
   if (!answer || (follow && !follow.isPromoted)) return false;

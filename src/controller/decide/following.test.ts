@@ -33,7 +33,7 @@ function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partia
 }
 
 describe('a follower', () => {
-  test('is Ready and read-only, tells its lag, and gets neither users nor an order about its fence', () => {
+  test('is Ready and read-only, tells its lag, and gets neither users nor a command about its fence', () => {
     const spec = { databases: [{ name: 'app' }] };
     const { state, message, status, holds, actions } = judged(aFollower(spec), 'running 60 - - 6140622563');
     assert.equal(state, 'Following');

@@ -32,7 +32,7 @@ describe('a new cluster', () => {
     assert.equal(decision.transitional, true);
   });
 
-  test('records its choice before any member gets an order', () => {
+  test('records its choice before any member gets a command', () => {
     const { decision } = aCluster().decide();
     assert.equal(decision.state, 'NotBootstrapped');
     const { history: timeline = '', ...choice } = decision.bootstrap ?? {};
@@ -92,7 +92,7 @@ describe('the member that was chosen to start the group', () => {
   });
 });
 
-describe('a history', () => {
+describe('a timeline', () => {
   const marked = `${gtids('1-5')},${MARKER}`;
   const begins = (cluster: ClusterBuilder) => cluster.decide().decision.bootstrap?.history;
 
@@ -120,7 +120,7 @@ describe('a history', () => {
     assert.equal(archived('1-4'), undefined);
     assert.equal(archived('1-5'), undefined);
     assert.ok((archived('1-6') ?? '') > TIMELINE);
-    // what was lost by then belongs to an earlier history
+    // what was lost by then belongs to an earlier timeline
     assert.equal(archived('1-6', '019b7cb1-1100-7aaa-8aaa-aaaaaaaaaaaa'), undefined);
   });
 
@@ -133,7 +133,7 @@ describe('a history', () => {
     const command = (cluster: ClusterBuilder) =>
       cluster.decide().decision.actions.find((one) => one.do === 'bootstrap');
     assert.deepEqual(command(chosen())?.data, { expected: '', history: TIMELINE });
-    // the member has committed the mark, and the group does not run yet
+    // the member has committed the timeline marker, and the group does not run yet
     const { decision } = chosen().offline(0, MARKER).decide();
     assert.deepEqual([decision.state, decision.bootstrap?.history], ['NotBootstrapped', TIMELINE]);
     const accepted = allAt(gtids('1-5'))
@@ -151,7 +151,7 @@ describe('a history', () => {
     assert.deepEqual(statusOf(running.facts, running.decision, []).bootstrap, CHOICE);
   });
 
-  test('keeps nobody from starting the group: a member with a mark alone holds no data', () => {
+  test('keeps nobody from starting the group: a member with a timeline marker alone holds no data', () => {
     const left = aCluster({ size: 2 }).offline(0, MARKER).offline(1, gtids('1-5'));
     assert.equal(left.decide().decision.bootstrap?.member, 'db-1');
   });
@@ -187,7 +187,7 @@ describe('the way to give up a silent member', () => {
   const outage = (since: number, degraded?: number) =>
     allAt(gtids('1-5')).bootstrapped().unavailable(since, degraded).silent(2);
 
-  test('is told once the outage has lasted; from then on the function does not look again by itself', () => {
+  test('is told once the outage has lasted; from then on the function does not requeue', () => {
     const { message, transitional } = outage(60).decide().decision;
     assert.match(message, wayOut);
     assert.equal(transitional, false);
@@ -392,7 +392,7 @@ describe('a Mysql whose data are gone from all volumes', () => {
   });
 });
 
-describe('a member that is given up', () => {
+describe('a member that is declared lost', () => {
   const accepting = () =>
     allAt(gtids('1-5'))
       .offline(0, gtids('1-6'))

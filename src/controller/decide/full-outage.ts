@@ -1,6 +1,6 @@
 /**
  * No member is in a group. Every member must answer before one may start a group: the member whose executed and received transactions
- * contain those of all others. The choice is recorded in the status by compare-and-swap, and a later pass that finds it still true acts on it
+ * contain those of all others. The choice is recorded in the status by compare-and-swap, and a later reconcile that finds it still true acts on it
  * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
  */
 
@@ -109,7 +109,7 @@ export const divergedMembers: Rule = (facts) => {
 };
 
 /**
- * The new group will use the GTIDs of lost transactions for others. The volumes of given-up members are marked first, so that their data is
+ * The new group will use the GTIDs of lost transactions for others. The volumes of lost members are marked first, so that their data is
  * recognised when it comes back.
  */
 export const notingLost: Rule = (facts) => {
@@ -125,12 +125,12 @@ export const notingLost: Rule = (facts) => {
     : undefined;
 };
 
-/** The choice is recorded before anybody acts on it, so that two functions cannot start two groups, nor begin two histories. */
+/** The choice is recorded before anybody acts on it, so that two functions cannot start two groups, nor begin two timelines. */
 export const choosingStarter: Rule = (facts) => {
   const starter = facts.beginning?.starter;
   if (!starter) return undefined;
   const record = facts.record?.member === starter.name ? facts.record : undefined;
-  // no group has run since a history was chosen for this member: it may have committed the mark already
+  // no group has run since a timeline was chosen for this member: it may have committed the timeline marker already
   const timeline = record?.history ?? timelineToBegin(facts, starter);
   if (record?.executed === starter.answer.executed && record.history === timeline && !record.done)
     return undefined;
@@ -148,7 +148,7 @@ export const choosingStarter: Rule = (facts) => {
   };
 };
 
-/** New data begin a history, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
+/** New data begin a timeline, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
 function timelineToBegin(facts: Facts, { transactions }: Answering): string | undefined {
   const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
   if (!hasLost && timelineOf(transactions) !== UNMARKED) return undefined;

@@ -14,7 +14,7 @@ import { refusedFollow } from './invalid-follow.ts';
 /**
  * A spec that cannot be. The CRD's schema refuses most mistakes at admission. This rule names the others: those that came by another way (an
  * older CRD, a direct write), and those that only the operator knows (reserved variables). The owned objects stay as they are, and the other
- * duties go on. `outage`: rules for a cluster whose group is gone.
+ * non-disruptive steps go on. `outage`: rules for a cluster whose group is gone.
  */
 export const invalidBut =
   (outage: readonly Rule[]): Rule =>

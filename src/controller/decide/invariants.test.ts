@@ -131,7 +131,7 @@ const of = <D extends Action['do']>(actions: readonly Action[], what: D) =>
 const disruptive = (actions: readonly Action[]) =>
   actions.filter((action) => ['bootstrap', 'rebuild', 'leave', 'setPrimary', 'delete'].includes(action.do));
 
-describe('a verdict about any cluster', () => {
+describe('a decision about any cluster', () => {
   test('disturbs at most one member at a time, unless no majority is left', () => {
     // A group that is dead is stopped on all of its members at once.
     always((cluster) => {
@@ -162,7 +162,7 @@ describe('a verdict about any cluster', () => {
     });
   });
 
-  test('orders a member out of its group only without a majority, or when the member is to go', () => {
+  test('commands a member out of its group only without a majority, or when the member is to go', () => {
     always((cluster) => {
       const { facts, decision } = cluster.decide();
       for (const { member } of of(decision.actions, 'leave')) {
@@ -200,7 +200,7 @@ describe('a verdict about any cluster', () => {
   });
 
   test('never lowers the number of members while there is no group', () => {
-    // The exceptions are hibernation and members without a history.
+    // The exceptions are hibernation and members without a timeline.
     always((cluster) => {
       const { facts, decision } = cluster.decide();
       const replicas = writtenSet(decision)?.spec?.replicas ?? facts.replicas;
@@ -212,7 +212,7 @@ describe('a verdict about any cluster', () => {
     });
   });
 
-  test('labels at most one pod primary, and the next verdict has no label to write', () => {
+  test('labels at most one pod primary, and the next decision has no label to write', () => {
     always((cluster) => {
       const { facts, decision } = cluster.decide();
       const pods = new Map(

@@ -64,8 +64,8 @@ export const cloningAnew: Rule = (facts) => {
 };
 
 /**
- * There is a group, but a member is not ONLINE in it yet, or the group has no primary at this moment. The duty `join` gives the orders to join
- * (duties.ts). The rules after this one may count on every member that stays.
+ * There is a group, but a member is not ONLINE in it yet, or the group has no primary at this moment. The non-disruptive step `join` gives the commands to join
+ * (non-disruptive.ts). The rules after this one may count on every member that stays.
  */
 export const joining: Rule = ({ group, staying, primary }) => {
   if (!group) return undefined;

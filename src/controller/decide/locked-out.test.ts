@@ -7,7 +7,7 @@ import { statusOf } from '../report/status.ts';
 const closed = () => aCluster().online().lockedOut(0).lockedOut(1);
 
 describe('members that do not let us in', () => {
-  test('get no order, whatever loss is accepted: they may be the group', () => {
+  test('get no command, whatever loss is accepted: they may be the group', () => {
     const clusters = [
       closed().lockedOut(2),
       closed(),

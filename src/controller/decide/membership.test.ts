@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, gtids, writes, writtenSet } from '../../../test/support/cluster.ts';
 
 describe('a new Mysql', () => {
-  test('gets all of its objects in one pass, the StatefulSet last', () => {
+  test('gets all of its objects in one reconcile, the StatefulSet last', () => {
     const cluster = aCluster().replicas(undefined);
     cluster.child('secret', () => undefined);
     cluster.child('configMap', () => undefined);

@@ -4,7 +4,7 @@ import { metadataPatch, NEVER_PRUNED } from '../desired/common-metadata.ts';
 import { isOurs } from '../desired/owner.ts';
 import type { Facts } from '../facts/facts.ts';
 
-/** A duty: Secrets and volume claims get the labels and annotations that other objects get by their apply. */
+/** A non-disruptive step: Secrets and volume claims get the labels and annotations that other objects get by their apply. */
 export function keepMetadata({ observed: { mysql, children, bindings, claims } }: Facts): readonly Action[] {
   const patch = (kind: Kind, live: Live | undefined, own?: typeof NEVER_PRUNED): Action[] => {
     const marks = live && isOurs(mysql, live) && metadataPatch(mysql, live.metadata, own);

@@ -3,7 +3,7 @@ import type { Rule } from './conclusion.ts';
 
 /**
  * An object with a name that we need belongs to somebody else. It is never taken over, and nothing disruptive happens meanwhile. The table of
- * owned objects says which duties go on beside it (desired/owned.ts).
+ * owned objects says which non-disruptive steps go on beside it (desired/owned.ts).
  */
 export const nameConflict: Rule = ({ foreign }) => {
   if (foreign.length === 0) return undefined;

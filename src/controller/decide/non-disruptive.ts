@@ -1,5 +1,5 @@
 /**
- * Work that is harmless whatever the state is. All of these are done in every pass, in this order. Paused allows none of them, an invalid spec
+ * Work that is harmless whatever the state is. All of these are done in every reconcile, in this order. Paused allows none of them, an invalid spec
  * writes no objects, and an object of somebody else may forbid some (desired/owned.ts).
  */
 
@@ -69,7 +69,7 @@ const NONE: Wanted = { role: null, reads: null };
 
 /**
  * In a group, the majority decides. Without a group, a member that answers and is not up loses its labels. A member that is silent or says
- * that it is up keeps them: our own blindness must not take a Service down. A member that was given up never has any.
+ * that it is up keeps them: our own blindness must not take a Service down. A member that was declared lost never has any.
  */
 function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
   if (view.declaredLost) return NONE;
@@ -133,7 +133,7 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
 
 /**
  * The pod of a run keeps its scratch volume, which is as large as the data. It goes once the status tells what the run has done. Only of the last
- * failure the pod stays until a later run succeeds: its log may tell more than its last words.
+ * failure the pod stays until a later run succeeds: its log may tell more than its termination message.
  */
 const tidy: Step = ({ observed: { mysql, jobs } }) => {
   const { seenUntil = '', lastSuccessfulBackup: good, lastVerified: verified } = mysql.status?.backup ?? {};
@@ -233,7 +233,7 @@ function completedAnnotations({
 
 /**
  * Annotations that have done their work are removed. On the Mysql itself only once its status tells who serves: the removal changes the
- * resourceVersion, and a status write in the same pass would conflict.
+ * resourceVersion, and a status write in the same reconcile would conflict.
  */
 const cleanUp: Step = (facts) => {
   const { observed, primary, online } = facts;
@@ -273,12 +273,12 @@ const steps: readonly Step[] = [
 /** Those that write objects. */
 const OBJECTS: ReadonlySet<Step> = new Set([applyOwned, remove, bind, keepMetadata, backUp]);
 
-/** `allowed`: the duties that go on in this state. */
+/** `allowed`: the non-disruptive steps that go on in this state. */
 export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>
   allowed === 'none'
     ? []
     : steps.filter((step) => allowed === 'all' || !OBJECTS.has(step)).flatMap((step) => step(facts, plan));
 
-/** Whether annotations wait to be removed in a later pass. */
+/** Whether annotations wait to be removed in a later reconcile. */
 export const hasCompletedAnnotations = (facts: Facts, allowed: AllowedWork): boolean =>
   allowed !== 'none' && completedAnnotations(facts).length > 0;

@@ -20,7 +20,7 @@ type Says = Readonly<Record<number, Partial<MemberAnswer>>>;
 const agent = (blocker: string): Partial<MemberAnswer> => ({ agent: { blocker } });
 const FULL = agent('DiskFull');
 
-/** One pass, so many seconds from now. Members that lock us out do so for want of connections. */
+/** One reconcile, so many seconds from now. Members that lock us out do so for want of connections. */
 function reconcile(cluster: ClusterBuilder, says: Says = {}, seconds = 0) {
   const observed = cluster.observed();
   const reports = observed.reports.map((report, ordinal) => {

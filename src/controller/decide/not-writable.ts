@@ -6,7 +6,7 @@ import { blockers } from './sentences.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
 
 /**
- * `spec.primary` names another member, and the usual switchover would never come. A primary without a free connection does not answer, so the order
+ * `spec.primary` names another member, and the usual switchover would never come. A primary without a free connection does not answer, so the command
  * goes through its successor. One whose commits wait for its disk cannot hand over at all: its pod is deleted, and the others elect a primary. They
  * must be a sound majority without it, so they have every acknowledged write.
  */

@@ -7,7 +7,7 @@ import { names, troubles } from './sentences.ts';
 /**
  * Members say that they are in a group, but no majority agrees. A missing member may hold transactions that the others lack, so this rule waits for
  * it and names it.
- * When all members answer and can form no majority, the group is stopped everywhere, and the next pass is a FullOutage. Stopping loses
+ * When all members answer and can form no majority, the group is stopped everywhere, and the next reconcile is a FullOutage. Stopping loses
  * nothing: a group without a majority acknowledges no write.
  */
 export const quorumLost: Rule = (facts) => {

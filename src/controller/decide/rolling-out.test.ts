@@ -157,7 +157,7 @@ describe('a rollout', () => {
     const { decision } = outdated(0, 1, 2).notRolledOut().decide();
     assert.deepEqual([decision.state, steps(decision)], ['RollingOut', []]);
     assert.ok(decision.transitional);
-    // No event tells when the controller has looked. So we look again, even while a person is needed.
+    // No event tells when the controller has looked. So we requeue, even while a person is needed.
     const stuck = aCluster().inView('v', [0, 1], { primary: 0 }).pod(2, { waiting: 'ImagePullBackOff' });
     assert.equal(stuck.decide().decision.transitional, false);
     assert.equal(stuck.notRolledOut().decide().decision.transitional, true);

@@ -97,7 +97,7 @@ const AWAITING_REVISION: Conclusion = {
 export const awaitingRevision: Rule = (facts) => (facts.awaitsController ? AWAITING_REVISION : undefined);
 
 /**
- * The members match the live StatefulSet, but this pass is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
+ * The members match the live StatefulSet, but this reconcile is about to apply a newer one. Only a changed spec counts: a StatefulSet that somebody
  * edited, or that the API server stores in another form, still carries the digest of this spec.
  */
 export const newSpec: Rule = ({ membership, observed: { mysql, children, jobs, podDefaults } }) => {

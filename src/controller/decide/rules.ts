@@ -70,7 +70,7 @@ export const rules: readonly Rule[] = [
 
   // the user wants nothing done, or something that cannot be
   paused, // spec.paused: change nothing, only report
-  fencingLost, // members that were given up are back and replicate: stop them, whatever the spec says
+  fencingLost, // members that were declared lost are back and replicate: stop them, whatever the spec says
   asleep, // rest, or start the members as they were, whatever the spec says now
   awake, // they serve again: route the clients back
   invalidBut(outage), // the spec cannot be: name the field, and change nothing but to end an outage
@@ -99,11 +99,11 @@ export const rules: readonly Rule[] = [
   lostWrites, // the volumes with the last writes are gone: the user decides
   nothingLeft, // no member holds data that counts: wait, or tell how to begin anew
   divergedMembers, // no member has every transaction: the user decides which ones may be lost
-  notingLost, // data was given up: mark it before its GTIDs are used again
-  stoppingRejoins, // a survivor could rejoin the members that were given up: stop it
+  notingLost, // data was declared lost: mark it before its GTIDs are used again
+  stoppingRejoins, // a survivor could rejoin the members that were declared lost: stop it
   givingUpGrowth, // the first group of a standalone member has failed, or is no longer wanted: let it serve alone again
   choosingStarter, // record the member that is to start the group
-  unmarkingStarter, // it was given up earlier, and is all that is left: remove its mark
+  unmarkingStarter, // it was declared lost earlier, and is all that is left: remove its mark
   refusedStart, // the group cannot be started on it: replace an outdated pod, or try again after longer and longer pauses
   startingGroup, // the recorded member starts the group
 
@@ -130,10 +130,10 @@ export const rules: readonly Rule[] = [
   awaitingRevision, // which pods are outdated is not known yet: wait
   refusingUnsafeSuccessor, // spec.primary names a member that may skip writes: wait
   switchingOver, // spec.primary names another member: switch over
-  newSpec, // this pass applies a new spec: say so, and look again
+  newSpec, // this reconcile applies a new spec: say so, and requeue
 
-  // nothing is planned, so these hold back no cure in the spec
-  fencing, // the primary is not yet as read-only, or as writable, as the spec asks: a duty changes that
+  // trouble that the operator can only report: it comes after the planned changes, so that a spec which fixes it is still applied
+  fencing, // the primary is not yet as read-only, or as writable, as the spec asks: setFence changes that
   notWritable, // writes do not commit on the primary: name the cause and the way out
   initSqlFailed, // spec.initSql cannot go on: the same
   storageDegraded, // the volume of a secondary is full or fails: the same

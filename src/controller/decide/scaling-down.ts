@@ -4,7 +4,7 @@ import { names, troubles } from './sentences.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 
 /**
- * Fewer members are wanted. They leave the group first, the primary after a switchover where the group takes that order, and only then the
+ * Fewer members are wanted. They leave the group first, the primary after a switchover where the group takes that command, and only then the
  * replicas go down. Joining comes before this rule in the list, so every member that stays is steady.
  */
 export const scalingDown: Rule = (facts) => {

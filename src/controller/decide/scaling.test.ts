@@ -27,7 +27,7 @@ describe('a scale-down', () => {
   });
 
   test('keeps a primary that cannot hand over until the other members have left', () => {
-    // MySQL 5.7 has no order that makes another member the primary.
+    // MySQL 5.7 has no command that makes another member the primary.
     const cluster = aCluster({ size: 1 }).replicas(3).online(1);
     for (const ordinal of [0, 1, 2]) cluster.version(ordinal, '5.7.44');
     assert.deepEqual(steps(cluster.decide().decision), ['leave db-2']);
@@ -36,7 +36,7 @@ describe('a scale-down', () => {
     assert.deepEqual(steps(cluster.decide().decision), ['leave db-1']);
   });
 
-  test('orders members out of the group one at a time, the highest first', () => {
+  test('commands members out of the group one at a time, the highest first', () => {
     const first = aCluster({ size: 1 }).replicas(3).online().decide().decision;
     assert.deepEqual(steps(first), ['leave db-2']);
     assert.equal(writtenSet(first), undefined);
@@ -78,7 +78,7 @@ describe('a scale-down', () => {
     assert.equal(heard.message, 'Waiting for db-2 to leave the group.');
   });
 
-  test('gives no order to a member that says it has left, only time to be expelled', () => {
+  test('gives no command to a member that says it has left, only time to be expelled', () => {
     const { decision } = aCluster({ size: 2 }).replicas(3).online().offline(2).decide();
     assert.equal(decision.state, 'ScalingDown');
     assert.deepEqual(steps(decision), []);
@@ -124,7 +124,7 @@ describe('scaling without a group', () => {
     assert.equal(writtenSet(grown), undefined);
   });
 
-  test('removes only members without a history when there never was a group', () => {
+  test('removes only members without a timeline when there never was a group', () => {
     const young = aCluster({ size: 1 })
       .replicas(3)
       .pod(1, { unscheduled: 'full' })

@@ -1,4 +1,4 @@
-/** Pieces of the messages that users read. */
+/** Parts of the messages that users read. */
 
 import { ANNOTATION } from '../../api/names.ts';
 import { BLOCKED } from '../facts/blocked.ts';

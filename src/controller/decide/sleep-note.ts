@@ -23,7 +23,7 @@ export function writeNote(
   return [{ do: replicas === 0 ? 'stop' : 'patchSpec', target: identityOf('StatefulSet', set), patch }];
 }
 
-/** A duty. Hibernation takes over once the StatefulSet records the members in its way. */
+/** A non-disruptive step. Hibernation takes over once the StatefulSet records the members in its way. */
 export function dropNote(facts: Facts): readonly Action[] {
   const {
     size,

@@ -10,7 +10,7 @@ import type { Facts } from '../facts/facts.ts';
 
 type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAddresses'>;
 
-/** A duty. It patches and does not apply, so that it also works while the spec cannot be applied. */
+/** A non-disruptive step. It patches and does not apply, so that it also works while the spec cannot be applied. */
 export function route({ name, observed: { mysql, children, sleepNote: note } }: Facts): readonly Action[] {
   const patch = (
     live: Live<Service> | undefined,

@@ -1,5 +1,5 @@
 /**
- * spec.sleep (docs/adr/0032). To fall asleep: route the clients to the doorbell, look again, and only then stop. To wake: start the members,
+ * spec.sleep (docs/adr/0032). To fall asleep: route the clients to the doorbell, requeue, and only then stop. To wake: start the members,
  * and let the rules of a full outage bootstrap the group.
  */
 import { isReady } from '../../api/ready.ts';

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, steps, uuidOf } from '../../../test/support/cluster.ts';
 
 describe('a switchover', () => {
-  test('makes the preferred member the primary, by an order through the current one', () => {
+  test('makes the preferred member the primary, by a command through the current one', () => {
     const { decision } = aCluster({ primary: 2 }).online().decide();
     assert.equal(decision.state, 'SwitchingOver');
     assert.deepEqual(steps(decision), ['setPrimary db-2 via db-0']);

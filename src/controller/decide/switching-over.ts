@@ -35,7 +35,7 @@ function whyNot({ name }: MemberView, version: string, { online, primary }: Fact
     : `${name} runs MySQL ${version} and cannot be the primary while ${names(older)} ${older.length === 1 ? 'is' : 'are'} older: a pod that is deleted gets the image as it is now.`;
 }
 
-/** Whether the group would take the order: a group of several versions only accepts a primary of the lowest one. */
+/** Whether the group would take the command: a group of several versions only accepts a primary of the lowest one. */
 export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
   target.answer !== undefined &&
   mayBeMadePrimary(

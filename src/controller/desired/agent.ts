@@ -18,7 +18,7 @@ export const agentAccount = (mysql: Mysql): Named<ServiceAccount> => ({
   automountServiceAccountToken: false,
 });
 
-/** An agent that may not read its own pod moves no label, in any release. So the Role leaves out the members that were given up. */
+/** An agent that may not read its own pod moves no label, in any release. So the Role leaves out the members that were declared lost. */
 export function agentRole(
   mysql: Mysql,
   { replicas }: Membership,

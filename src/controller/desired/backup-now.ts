@@ -1,6 +1,6 @@
 /**
  * A backup that cannot wait for the schedule. The first one is made at once. So is one after each gap in the archive of the binary log, and in each new
- * history: without it, no restore could reach a later moment. And one that was missed is made up for, as when the cluster was hibernated at that time.
+ * timeline: without it, no restore could reach a later moment. And one that was missed is made up for, as when the cluster was hibernated at that time.
  * So is one after an upgrade to another series, when the last one is gone, and when the log has outgrown the data.
  */
 
@@ -71,7 +71,7 @@ export function backupDueNow(
   if (!mysql.spec.backup || mysql.spec.size === 0 || !hasGroup) return undefined;
   if (!cronJob || !isOurs(mysql, cronJob)) return undefined;
   const place = placeOf(mysql.spec.backup);
-  // until the next look, the CronJob still names the earlier place
+  // until the next reconcile, the CronJob still names the earlier place
   if (cronJob.spec?.jobTemplate.spec?.template.metadata?.annotations?.[ANNOTATION.place] !== place)
     return undefined;
   const good = isOfThisPlace(mysql, last) ? last : undefined;

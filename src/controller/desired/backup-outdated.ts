@@ -15,7 +15,7 @@ export interface Outdated {
   readonly message: string;
 }
 
-/** `record`: undefined without the archive. Must return undefined for a backup that was started after the change, or backups never end. */
+/** `archiverStatus`: undefined without the archive. Must return undefined for a backup that was started after the change, or backups never end. */
 type Cause = (
   mysql: Mysql,
   good: NonNullable<Good>,

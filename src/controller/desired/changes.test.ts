@@ -50,7 +50,7 @@ describe('a new Mysql', () => {
   });
 });
 
-describe('a settled Mysql', () => {
+describe('a converged Mysql', () => {
   test('gets no write, even when a new generation means the same', () => {
     assert.deepEqual(inWords(converged()), []);
     const observed = converged();

@@ -8,7 +8,7 @@ import { groupName } from './secret.ts';
 const settings = someSettings();
 
 describe('the ConfigMap of the pods', () => {
-  test('holds the scripts, my.cnf and the address for nudges', () => {
+  test('holds the scripts, my.cnf and the address for notifications', () => {
     const { data } = configMap(aMysql({ config: { max_connections: '500' } }), undefined, settings);
     assert.deepEqual(Object.keys(data ?? {}).sort(), [
       'archive-url',

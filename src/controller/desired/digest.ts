@@ -77,7 +77,7 @@ function sameQuantity(a: unknown, b: unknown): boolean {
 
 const canonical = (value: unknown): string => JSON.stringify(sorted(value)) ?? 'null';
 
-/** A copy with sorted keys. In a plain loop: it goes over every owned object in every pass. */
+/** A copy with sorted keys. In a plain loop: it goes over every owned object in every reconcile. */
 function sorted(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(sorted);
   if (!isRecord(value)) return value;

@@ -53,7 +53,7 @@ export interface BuildInput {
   readonly pair: Pair | undefined;
   /** False while a member runs that cannot show it. */
   readonly canVerify?: boolean;
-  /** Members whose volumes are marked as given up. */
+  /** Members whose volumes are marked as declared lost. */
   readonly declaredLost?: readonly string[];
   /** The members sleep, or are not all back yet. */
   readonly isStopped?: boolean;

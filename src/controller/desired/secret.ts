@@ -24,7 +24,7 @@ const keysFor = (mysql: Mysql): readonly SecretKey[] => [
 ];
 
 /**
- * A missing Secret is created and not applied: an apply would replace the passwords of a Secret that another pass has made since. What is
+ * A missing Secret is created and not applied: an apply would replace the passwords of a Secret that another reconcile has made since. What is
  * due on a live one is applied to that very version. `wantedGroup` differs from the live name only where a new follower finds the Secret of an
  * earlier Mysql, which may be its source's source, or a new Mysql that of a follower.
  */

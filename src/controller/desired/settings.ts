@@ -1,6 +1,6 @@
 /** What the desired objects need to know besides the Mysql. */
 export interface DesiredSettings {
-  /** Where the watch in a member's pod posts its nudges: `http://host[:port]/path`. */
+  /** Where the agent in a member's pod posts its notifications: `http://host[:port]/path`. */
   readonly notifyUrl: string;
   /** Where it posts that the binary log has something to archive. */
   readonly archiveUrl: string;

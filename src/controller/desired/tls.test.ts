@@ -15,7 +15,7 @@ const later = (days: number): Date => new Date(NOW.getTime() + days * 86_400_000
 const own = aMysql();
 const given = aMysql({ tlsSecret: 'mine' });
 
-/** Does what a pass does, and returns the Secret as the API server then has it. */
+/** Does what a reconcile does, and returns the Secret as the API server then has it. */
 async function reconcile(
   mysql = own,
   live?: Live<Secret>,

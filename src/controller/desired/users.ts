@@ -13,7 +13,7 @@ export interface Requested {
   readonly refused: Refused;
 }
 
-/** Undefined while a password is missing: the pass makes it. `isTaken`: whether a Secret of that name is somebody else's. */
+/** Undefined while a password is missing: the reconcile makes it. `isTaken`: whether a Secret of that name is somebody else's. */
 export function requestedUsers(
   mysql: Mysql,
   secret: Secret | undefined,

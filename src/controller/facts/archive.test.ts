@@ -62,7 +62,7 @@ describe('an archive that follows its clients', () => {
 });
 
 describe('an archive that stands still', () => {
-  test('is late some minutes after the first look that missed something', () => {
+  test('is late some minutes after the first reconcile that missed something', () => {
     // nobody has written for hours, and then somebody has, perhaps a second ago
     const first = facts(archived(11 * MINUTE), NEWER).protection;
     assert.deepEqual([first.reason, first.status?.behindSince], ['Fresh', secondsAgo(0)]);
@@ -137,7 +137,7 @@ describe('without continuous archiving', () => {
   });
 });
 
-describe('a record that somebody has edited', () => {
+describe('an archiver status that somebody has edited', () => {
   test('counts as none', () => {
     for (const edit of [{ gtids: 'all' }, { since: 'today' }, { at: 'now' }])
       assert.equal(facts(archived(MINUTE, edit)).archive?.archiverStatus, undefined);

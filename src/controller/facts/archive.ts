@@ -1,5 +1,5 @@
 /**
- * How far the archive of the binary log has come. The archive function notes that on the CronJob of the backups, which each look reads anyway. The
+ * How far the archive of the binary log has come. The archive function notes that on the CronJob of the backups, which each reconcile reads anyway. The
  * archive follows the clients by about a minute, so it nearly always lacks something while they write. That alone is no trouble.
  */
 
@@ -19,13 +19,13 @@ type BackupStatus = NonNullable<MysqlStatus['backup']>;
 export interface Archive {
   /** Undefined before the archive function has seen this cluster. */
   readonly archiverStatus: ArchiverStatus | undefined;
-  /** When a look first missed something in it. Undefined: it lacks nothing, or only what may be younger than the last success. */
+  /** When a reconcile first missed something in it. Undefined: it lacks nothing, or only what may be younger than the last success. */
   readonly behindSince: Date | undefined;
   /** It lacks something that is no longer on its way. */
   readonly isLate: boolean;
   /** Why nothing is archived, when the archive function could tell. */
   readonly failure: ArchiverStatus['failed'];
-  /** When the members began a history that is newer than the record's. From the archiver's next upload on, a restore needs a new backup. */
+  /** When the members began a timeline that is newer than that of the archiver status. From the archiver's next upload on, a restore needs a new backup. */
   readonly newTimelineSince: Date | undefined;
 }
 
@@ -47,7 +47,7 @@ export function archiveOf(observed: Observed, written: Written): Archive | undef
   const failure = failed?.reason === 'StoreRefused' || age(millisOf(failed?.at)) > LATE ? failed : undefined;
 
   const wholeAt = millisOf(archiverStatus?.at) || archiveBeganBy(mysql, children.backupJob);
-  // The reconciler cannot tell how old the missing transactions are, so the time runs from the look that misses them first. Those that an earlier
+  // The reconciler cannot tell how old the missing transactions are, so the time runs from the reconcile that misses them first. Those that an earlier
   // look has missed have arrived if everything was archived since
   const missedAt = millisOf(mysql.status?.backup?.behindSince);
   const isKnown = missedAt > wholeAt;

@@ -47,7 +47,7 @@ const nothingIsLeft = ({ members, claims }: Known): boolean =>
   claims.every(({ name }) => members.some((one) => one.name === name && one.answer));
 
 /**
- * Members that answer and are not given up. When there are none, the members that hold data count, unless their volumes are marked as given up.
+ * Members that answer and are not declared lost. When there are none, the members that hold data count, unless their volumes are marked as declared lost.
  * When there are none of these either, every member that answers counts: its data may be all that is left.
  */
 function countedMembers({ members, acceptedLosses }: Known): readonly MemberView[] {

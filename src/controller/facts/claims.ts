@@ -38,7 +38,7 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
 
 const createdAt = ({ metadata }: Live): number => Date.parse(metadata.creationTimestamp ?? '');
 
-/** The members whose volumes are marked as given up. */
+/** The members whose volumes are marked as declared lost. */
 export const markedNames = (claims: readonly Claim[]): readonly string[] =>
   claims.filter(({ declaredLostAt }) => declaredLostAt !== undefined).map(({ name }) => name);
 
@@ -64,7 +64,7 @@ export function lostMembers(claims: readonly Claim[], reports: readonly MemberRe
   );
 }
 
-/** Without the answers of groups that consist of given-up members. */
+/** Without the answers of groups that consist of members that were declared lost. */
 export function withoutLostGroups(
   reports: readonly MemberReport[],
   declaredLost: ReadonlySet<string>,

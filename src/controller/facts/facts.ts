@@ -1,4 +1,4 @@
-/** What the observations mean, in the words that the rules ask for. Derived once in each look. */
+/** What the observations mean, in the words that the rules ask for. Derived once in each reconcile. */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
@@ -32,7 +32,7 @@ import { type Users, usersOf } from './users.ts';
 import { writtenOf } from './written.ts';
 
 export interface Facts {
-  /** What the facts were derived from. The duties and the report need it; of the rules only newSpec does. */
+  /** What the facts were derived from. The non-disruptive steps and the report need it; of the rules only newSpec does. */
   readonly observed: Observed;
   /** When it was observed. */
   readonly at: Date;
@@ -216,7 +216,7 @@ export const recordOf = ({ name, executed, standalone }: MemberAnswer, at: Date)
 const recordFor = (primary: MemberView | undefined, at: Date): BootstrapRecord | undefined =>
   primary?.answer && recordOf(primary.answer, at);
 
-/** The group runs, so its history has begun. The next outage must not begin the same one again. And a real group never goes back to standalone. */
+/** The group runs, so its timeline has begun. The next outage must not begin the same one again. And a real group never goes back to standalone. */
 function begun(record: BootstrapRecord | undefined, isStandalone: boolean): BootstrapRecord | undefined {
   if (!record) return undefined;
   const { history: _, standalone, ...rest } = record;

@@ -10,7 +10,7 @@ const view = (cluster: ClusterBuilder, ordinal: number) => {
   return found;
 };
 
-describe('the standing of a member', () => {
+describe('the view of a member', () => {
   test('is OFFLINE after a restart, although the group still lists it as ONLINE', () => {
     const back = view(aCluster().online().offline(2), 2);
     assert.deepEqual(
@@ -107,7 +107,7 @@ describe('a pod', () => {
     assert.equal(view(cluster.notRolledOut(), 1).outdated, false);
   });
 
-  test('beyond the replicas has a standing but is no member', () => {
+  test('beyond the replicas has a view but is no member', () => {
     const shrunk = aCluster().child('statefulSet', (set) =>
       set.spec ? { ...set, spec: { ...set.spec, replicas: 2 } } : set,
     );

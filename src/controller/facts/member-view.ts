@@ -44,7 +44,7 @@ export interface MemberView {
   readonly role: MemberRole | undefined;
   /** The majority's view lists it. For some seconds a view also lists an incarnation that is gone, until the group expels it. */
   readonly listed: boolean;
-  /** Listed and not given up, and its own answer does not contradict. */
+  /** Listed and not declared lost, and its own answer does not contradict. */
   readonly inGroup: boolean;
   /** ONLINE by the majority's word and by its own, and to stay. Only beside steady members may another member be disturbed. */
   readonly steady: boolean;
@@ -52,7 +52,7 @@ export interface MemberView {
   readonly transactions: GtidSet;
   /** Transactions that the quorate group does not have. Empty for members of the group, and while there is no group. */
   readonly errantTransactions: GtidSet;
-  /** With data that was given up when the group was started: the same GTIDs may stand for other transactions. */
+  /** With data that was declared lost when the group was started: the same GTIDs may stand for other transactions. */
   readonly declaredLost: boolean;
   /** Outside the group, with data that a clone dropped or brought in part: only another clone makes it a member. */
   readonly halfCloned: boolean;
@@ -141,7 +141,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
 export const transactionsOf = (answer: MemberAnswer): GtidSet =>
   union(parseGtidSet(answer.executed), parseGtidSet(answer.received));
 
-/** Has more than the mark that a start which was cut short may have left. */
+/** Has more than the timeline marker that a start which was cut short may have left. */
 export const holdsData = ({ transactions }: MemberView): boolean => !isEmpty(withoutMarkers(transactions));
 
 /** Holds transactions that the group does not have, or may hold some under GTIDs that the group gave to others. */

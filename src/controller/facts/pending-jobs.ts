@@ -19,7 +19,7 @@ export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
     return why ? [{ name, message: sentence(`The Job ${name} ${why}`) }] : [];
   });
 
-/** Kubernetes Events and the passing of time wake nobody, so the function looks again for a while. */
+/** Kubernetes Events and the passing of time wake nobody, so the function requeues for a while. */
 export const awaitsJobs = ({ jobs, at }: Observed): boolean =>
   jobs.idle.some(({ since, cause }) => !cause && at.getTime() - since < 2 * USUAL_WAIT);
 

@@ -103,7 +103,7 @@ describe('a Mysql is not protected', () => {
     assert.equal(protection({ store }, [], { lastSuccessfulBackup: goodOne(99 * DAY) }).reason, 'Fresh');
   });
 
-  test('when the newest backup could not be restored on trial', () => {
+  test('when the newest backup could not be restored for verification', () => {
     const { reason } = protection(NIGHTLY, [
       { job: 'backup', ended: 2 * HOUR, outcome: aBackup(2 * HOUR) },
       { job: 'verify', ended: HOUR, exitCode: 1, message: 'mysqld does not start on the copy' },

@@ -38,7 +38,7 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
     .reduce<BackupStatus>(withRun, mysql.status?.backup ?? {});
   const ofRuns = withoutAssessment(reported);
   if (!backup) {
-    // until the CronJobs are gone, the next look must ask for them
+    // until the CronJobs are gone, the next reconcile must ask for them
     const isOver = !children.backupJob && !children.verifyJob;
     return {
       status: isEmpty(ofRuns) ? undefined : ofRuns,
@@ -172,7 +172,7 @@ const LONGEST = 1_000;
 const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b);
 const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;
 
-/** What the runs have told. The rest is judged anew in each look. */
+/** What the runs have told. The rest is judged anew in each reconcile. */
 function withoutAssessment(status: BackupStatus): BackupStatus {
   const {
     due: _due,

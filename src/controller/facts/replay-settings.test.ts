@@ -10,7 +10,7 @@ import { obstacleToRestore } from './restorable.ts';
 
 type Known = NonNullable<MysqlStatus['backup']>['settings'];
 
-/** `told`: by each member that calls itself the primary. */
+/** `reported`: by each member that calls itself the primary. */
 function seeing(settings: Known, reported: readonly string[], continuous = true): Observed {
   const observed = aCluster({ backup: { store: { bucket: 'b' }, continuous } }).observed();
   return {

@@ -119,7 +119,7 @@ const WORDS: ReadonlyMap<string, string> = new Map([
 const inWords = (word: string): string =>
   WORDS.get(word) ?? `user ${Buffer.from(word.slice(0, 256), 'hex').toString()}`;
 
-/** It stays until the doorbell is gone: the next look must ask for that. */
+/** It stays until the doorbell is gone: the next reconcile must ask for that. */
 export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
   const {
     spec,

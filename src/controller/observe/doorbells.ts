@@ -1,4 +1,4 @@
-/** The doorbells of a Mysql, and what they say. A nudge is only a hint that one of them rings. */
+/** The doorbells of a Mysql, and what they say. A notification is only a hint that one of them rings. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { DOORBELL_PORT, LABEL } from '../../api/names.ts';
 import type { DoorbellAnswer, SleepNote } from '../../api/sleep.ts';

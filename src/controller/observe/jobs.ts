@@ -1,4 +1,4 @@
-/** What a look sees of the Jobs that back up, restore and verify. A Mysql without them costs no request. */
+/** What a reconcile sees of the Jobs that back up, restore and verify. A Mysql without them costs no request. */
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';

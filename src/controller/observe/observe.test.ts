@@ -8,7 +8,7 @@ import { observe } from './observe.ts';
 const observeOnce = ({ ports }: Stage) => observe(REF, ports, signal());
 const paths = ({ requests }: Stage) => requests.map(({ method, path }) => `${method} ${path}`);
 
-describe('a look finds nothing', () => {
+describe('a reconcile finds nothing', () => {
   test('of a Mysql that does not exist, after one request', async () => {
     await using stage = await aStage();
     assert.equal(await observeOnce(stage), undefined);
@@ -31,7 +31,7 @@ describe('a look finds nothing', () => {
   });
 });
 
-describe('a look at a settled cluster', () => {
+describe('a reconcile of a converged cluster', () => {
   test('sees all of it: children, pods, volumes, members, accounts', async () => {
     await using stage = await aConvergedStage();
     const observed = await observeOnce(stage);
@@ -89,7 +89,7 @@ describe('a Mysql that changed after we read it', () => {
       metadata: { annotations: { [ANNOTATION.generation]: generation } },
     });
 
-  test('is read again, so that we do not undo what another pass has applied since', async () => {
+  test('is read again, so that we do not undo what another reconcile has applied since', async () => {
     await using stage = await aConvergedStage();
     stage.intercept = () => {
       if (stage.requests.length !== 2) return undefined;

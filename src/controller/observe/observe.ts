@@ -1,6 +1,6 @@
 /**
- * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a settled Mysql the API server gets a dozen
- * requests in two round trips, or two requests when the last look was just now (recent.ts). Nothing of an event is used.
+ * One live snapshot: the Mysql, then everything else side by side, then the members' own answers. For a converged Mysql the API server gets a dozen
+ * requests in two round trips, or two requests when the last reconcile was just now (recent.ts). Nothing of an event is used.
  */
 
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
@@ -62,8 +62,8 @@ export async function observe(
     cluster.list('Pod', namespace, selectorLabels(name), signal),
     readJobs(first, cluster, sources, clock(), signal),
   ]);
-  // An object that was applied from a newer generation means that another pass has overtaken this one: read the Mysql again. When
-  // somebody has edited the generation by hand, each pass makes this extra read until the object is applied again.
+  // An object that was applied from a newer generation means that another reconcile has overtaken this one: read the Mysql again. When
+  // somebody has edited the generation by hand, each reconcile makes this extra read until the object is applied again.
   const mysql = isOlderThan(first, Object.values(children)) ? await wantedMysql(ref, cluster, signal) : first;
   if (!mysql) return undefined;
 

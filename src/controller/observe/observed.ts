@@ -1,4 +1,4 @@
-/** One live snapshot as plain data: a Mysql, the objects that it owns, and what its members say. Every verdict rests on it alone. */
+/** One live snapshot as plain data: a Mysql, the objects that it owns, and what its members say. Every decision rests on it alone. */
 import type { PersistentVolumeClaim, Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import type { SleepNote } from '../../api/sleep.ts';
@@ -40,6 +40,6 @@ export interface Observed {
   readonly podDefaults?: PodDefaults | undefined;
   /** When this was observed (injected clock). */
   readonly at: Date;
-  /** An earlier look read the children and the claims, some seconds ago (recent.ts). */
+  /** An earlier reconcile read the children and the claims, some seconds ago (recent.ts). */
   readonly isPartlyRemembered: boolean;
 }

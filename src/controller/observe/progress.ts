@@ -6,7 +6,7 @@ import { askPod } from './http.ts';
 /** The share that is done, in percent; undefined when nobody answers. */
 export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;
 
-/** A pass must not wait for it: the answer is for people alone. */
+/** A reconcile must not wait for it: the answer is for people alone. */
 const TIMEOUT = 500;
 
 export const askProgress: Progress = (address, signal) => askAt(address, PROGRESS_PORT, signal);

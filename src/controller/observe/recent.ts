@@ -1,6 +1,6 @@
 /**
  * What this process has just read around a Mysql: the objects that it owns, and its volume claims. They take all but two of the requests of a
- * look. While a change is followed, events come by the dozen, and they tell of the Mysql and its pods, hardly ever of anything around them.
+ * reconcile. While a change is followed, events come by the dozen, and they tell of the Mysql and its pods, hardly ever of anything around them.
  */
 import type { Mysql } from '../../api/mysql.ts';
 import type { Observed } from './observed.ts';
@@ -16,7 +16,7 @@ interface Known extends Surroundings {
 
 /** Milliseconds: about as long as a failover. */
 const GOOD_FOR = 10_000;
-/** Milliseconds in which the events of our last writes arrive. It is less than the pause before the function looks again by itself. */
+/** Milliseconds in which the events of our last writes arrive. It is less than the pause before the function requeues. */
 const ECHOES = 400;
 
 export class Recent {
@@ -32,7 +32,7 @@ export class Recent {
     return known?.resourceVersion === resourceVersion && isGood(known, now) ? known : undefined;
   }
 
-  /** `written` is the Mysql with the status that this pass gave it. */
+  /** `written` is the Mysql with the status that this reconcile gave it. */
   keep(
     { children, claims, givenTls, bindings, at }: Observed,
     { metadata: { uid, resourceVersion } }: Mysql,
@@ -58,7 +58,7 @@ export class Recent {
     if (known) this.#known.set(uid, { ...known, resourceVersion });
   }
 
-  /** The Mysql seems to be at rest. The function must not rest on what it remembers, so the next look reads everything. */
+  /** The Mysql seems to be at rest. The function must not rest on what it remembers, so the next reconcile reads everything. */
   soonForget({ mysql, at }: Observed): void {
     const { uid } = mysql.metadata;
     const known = this.#known.get(uid);

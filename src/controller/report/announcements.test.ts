@@ -11,7 +11,7 @@ const statusAfter = (cluster: ClusterBuilder, ...failures: Failure[]) => {
   return statusOf(facts, decision, failures);
 };
 
-/** The Events that a pass over `now` posts while the status still describes `before`. */
+/** The Events that a reconcile of `now` posts while the status still describes `before`. */
 function news(before: ClusterBuilder | undefined, now: ClusterBuilder, ...failures: Failure[]) {
   const cluster = before ? now.status(statusAfter(before)) : now;
   const { facts, decision } = cluster.decide();
@@ -28,7 +28,7 @@ describe('an Event tells of', () => {
     assert.deepEqual(inWords(undefined, aCluster().replicas(undefined)), ['Normal WaitingForPods']);
   });
 
-  test('another state, in the words of the verdict', () => {
+  test('another state, in the words of the decision', () => {
     assert.deepEqual(inWords(healthy(), joining()), ['Normal Joining']);
     assert.equal(news(healthy(), joining())[0]?.note, joining().decide().decision.message);
   });

@@ -85,7 +85,7 @@ describe('the four conditions that speak of the members, of', () => {
   });
 });
 
-describe('the message of the verdict', () => {
+describe('the message of the decision', () => {
   test('stands in Ready, and in Degraded too when something is wrong', () => {
     const { decision } = outage().decide();
     const { Ready, Degraded } = reported(outage());
@@ -119,7 +119,7 @@ describe('a write that is refused for good', () => {
     );
   });
 
-  /** The message of Degraded after a pass that is refused with `now`, while the status has `before`. */
+  /** The message of Degraded after a reconcile that is refused with `now`, while the status has `before`. */
   function after(before: string, now: string): string | undefined {
     const cluster = aCluster().online();
     const status = { conditions: Object.values(reported(cluster, new Permanent(before))) };
@@ -152,7 +152,7 @@ describe('the time of a transition', () => {
     assert.equal(reported(cluster).Ready?.lastTransitionTime, before.lastTransitionTime);
   });
 
-  test('is the time of the look that saw it, in whole seconds', () => {
+  test('is the time of the reconcile that saw it, in whole seconds', () => {
     const cluster = aCluster()
       .online()
       .status({ conditions: [{ type: 'Ready', status: 'False', ...before }] });

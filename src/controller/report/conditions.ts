@@ -111,7 +111,7 @@ const DEGRADED: ReadonlySet<State> = new Set([
 
 /**
  * What the API server or a member refused for good, databases and users included; '' when nothing. A refusal may carry a request id or a time.
- * Written anew in each pass, it would wake the function for ever, so the old message stays while only ids and times differ.
+ * Written anew in each reconcile, it would wake the function for ever, so the old message stays while only ids and times differ.
  */
 function refusal({ observed, users }: Facts, failures: readonly Failure[]): string {
   const now = [
@@ -136,7 +136,7 @@ const missesMembers = (facts: Facts): boolean =>
   facts.staying.some((view) => !view.inGroup || view.state !== 'ONLINE');
 
 /**
- * lastTransitionTime stays as long as the status does. Otherwise every pass would write a new status. But the loss of a group whose primary was
+ * lastTransitionTime stays as long as the status does. Otherwise every reconcile would write a new status. But the loss of a group whose primary was
  * blocked is a transition too: the guards of an outage count from it.
  */
 function toCondition([type, holds, reason, message]: Draft, { observed }: Facts): Condition {

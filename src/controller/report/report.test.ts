@@ -55,7 +55,7 @@ describe('a report on a Mysql that was changed since it was read', () => {
     assert.deepEqual(eventsIn(stage), []);
   });
 
-  test('is written once when two passes tell the same', async () => {
+  test('is written once when two reconciles tell the same', async () => {
     await using stage = await aStage();
     stage.apply();
     const both = [await aReport(stage), await aReport(stage)];

@@ -11,7 +11,7 @@ import { sameStatus, statusOf } from './status.ts';
 export interface ReportResult {
   readonly writes: number;
   readonly failures: readonly Failure[];
-  /** With the status that it has now, as far as this pass knows. */
+  /** With the status that it has now, as far as this reconcile knows. */
   readonly mysql: Mysql;
 }
 

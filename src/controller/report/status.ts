@@ -1,4 +1,4 @@
-/** Facts and verdict → status. Pure, and the same for the same facts, so that an unchanged cluster gives an unchanged status. */
+/** Facts and decision → status. Pure, and the same for the same facts, so that an unchanged cluster gives an unchanged status. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';

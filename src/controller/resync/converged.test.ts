@@ -110,17 +110,17 @@ const upgraded = (restartedAt = '') =>
     status: { observedGeneration: 2, replicas: 3, readyReplicas: 3, updateRevision: 'newer' },
   }));
 
-test('a Mysql whose pods have only the template of an earlier operator is settled', () => {
+test('a Mysql whose pods have only the template of an earlier operator is converged', () => {
   assert.equal(doubt(upgraded()), undefined);
 });
 
-test('a Mysql with no open work is settled, with three members, one or none', () => {
+test('a Mysql with no open work is converged, with three members, one or none', () => {
   assert.equal(doubt(aCluster()), undefined);
   assert.equal(doubt(aCluster({ size: 0 })), undefined);
   assert.equal(doubt(aCluster({ size: 1 })), undefined);
 });
 
-describe('a Mysql needs a look when', () => {
+describe('a Mysql needs a reconcile when', () => {
   const cluster = aCluster();
   const { mysql } = cluster;
   const conditions = mysql.status?.conditions ?? [];
@@ -222,7 +222,7 @@ describe('a Mysql needs a look when', () => {
   }
 });
 
-test('a Mysql stays settled when a pod becomes ready a little after the status was written', () => {
+test('a Mysql stays converged when a pod becomes ready a little after the status was written', () => {
   assert.equal(doubt(withPod(0, (pod) => withReady(pod, 'True', '2026-01-01T00:00:30Z'))), undefined);
 });
 

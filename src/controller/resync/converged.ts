@@ -1,5 +1,5 @@
 /**
- * Can the resync prove, without asking any member, that a Mysql is settled? Pure. A needless doubt costs one event and a pass that writes
+ * Can the resync prove, without asking any member, that a Mysql is converged? Pure. A needless doubt costs one event and a reconcile that writes
  * nothing. After a wrong proof, the Mysql would wait for up to an hour, until it has its turn anyway (schedule.ts).
  */
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
@@ -19,7 +19,7 @@ export function unanswered({
     : undefined;
 }
 
-/** Why the Mysql may need a look; undefined when it is proven settled. */
+/** Why the Mysql may need a reconcile; undefined when it is proven converged. */
 export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date): string | undefined {
   const { metadata, spec, status = {} } = mysql;
   const { name, uid } = metadata;
@@ -40,7 +40,7 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
   if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
   if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';
-  // when a server restarted inside its pod and every nudge was lost, only this shows that there was a failover
+  // when a server restarted inside its pod and every notification was lost, only this shows that there was a failover
   if (summary.changedAt > lastChange(status) + SLACK_MS) return 'a pod was away since the status was written';
   if (now.getTime() - millisOf(status.storage?.expandingSince) < EXPANSION_MS)
     return 'a volume is being expanded';

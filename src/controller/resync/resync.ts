@@ -1,7 +1,7 @@
 /**
  * One run of the resync. It reads all Mysqls, their StatefulSets and their pods, in pages, and posts an event for each Mysql that it cannot
- * prove settled. It changes nothing itself: that is the function's work, as after every other event. The archive function gets an event for each whose
- * binary log is archived late: the watch of its primary may be older than the archive, or its events may be lost.
+ * prove converged. It changes nothing itself: that is the function's work, as after every other event. The archive function gets an event for each whose
+ * binary log is archived late: the agent of its primary may be older than the archive, or its events may be lost.
  */
 
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
@@ -23,7 +23,7 @@ export interface ResyncOptions {
   readonly period: number;
   /** The most events that may wait for their answer at once. */
   readonly concurrency: number;
-  /** Post an event for every Mysql, settled or not. */
+  /** Post an event for every Mysql, converged or not. */
   readonly all: boolean;
   /** Called for each event that could not be delivered. */
   readonly onUndelivered: (ref: MysqlRef, why: string) => void;

@@ -1,5 +1,5 @@
 /**
- * Once an hour, every Mysql gets an event, even if it seems settled. Nothing has to be stored for that: each run of the hour has its share of
+ * Once an hour, every Mysql gets an event, even if it seems converged. Nothing has to be stored for that: each run of the hour has its share of
  * the Mysqls, and the uid says to which share a Mysql belongs. So the load is even. When a run is missed, its share waits one hour more.
  */
 const HOUR = 60;

@@ -10,7 +10,7 @@ import { Forwarder, type ForwarderOptions } from './knative/index.ts';
 import { callingForArchive, notificationHeaders, notifying } from './mysql/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
-  /** Called after every nudge with the status of the answer; 0: there was none. */
+  /** Called after every notification with the status of the answer; 0: there was none. */
   readonly onNotified?: (mysql: MysqlRef, status: number) => void;
   /** Calls the archive function; true: everything is in the bucket. Never rejects. Absent: there is no such function. */
   readonly archive?: (mysql: MysqlRef) => Promise<boolean>;
@@ -39,7 +39,7 @@ export class EventSources {
     const notify = (namespace: string, name: string) => {
       const headers = notificationHeaders(namespace, name, randomUUID());
       const posted = this.#forwarder.post({ headers, body: '' });
-      // the end of the forwarder closes the connections of nudges that are under way
+      // the end of the forwarder closes the connections of notifications that are under way
       void posted.then((status) => this.#stopped || onNotified?.({ namespace, name }, status));
     };
     clients.onNotification(notify);

@@ -54,7 +54,7 @@ test('an event of the adapter without extensions is understood by its subject', 
   assert.equal(refOf({ ...nothing, type: ofPod.type, subject: ofPod.subject }), 'shop/orders');
 });
 
-test('a nudge and a resync event name the Mysql in their subject', () => {
+test('a notification and a resync event name the Mysql in their subject', () => {
   assert.equal(refOf(notify('shop/orders')), 'shop/orders');
   assert.equal(refOf({ ...notify('shop/orders'), type: 'com.example.mysql.resync' }), 'shop/orders');
 });

@@ -1,4 +1,4 @@
-/** Reads the hint from an HTTP request: a CloudEvent 1.0 in binary or structured mode, but not a batch. */
+/** Reads the event from an HTTP request: a CloudEvent 1.0 in binary or structured mode, but not a batch. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { CloudEvent, HTTP } from 'cloudevents';
 import type { ReceivedEvent } from './concern.ts';

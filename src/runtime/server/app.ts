@@ -12,17 +12,17 @@ import { type Later, later as onTheClock } from './timer.ts';
 export interface AppOptions {
   readonly queue: Queue;
   readonly log: Logger;
-  /** Milliseconds that a sender waits at most. A pass that takes longer goes on by itself. */
+  /** Milliseconds that a sender waits at most. A reconcile that takes longer goes on by itself. */
   readonly replyBudget: number;
   /**
-   * What a 204 promises. `taken`: nobody needs to send the event again, as the function looks again by itself. So a pass that takes longer than the
+   * What a 204 promises. `taken`: nobody needs to send the event again, as the function requeues. So a reconcile that takes longer than the
    * reply budget is answered 204: the adapter sends events one by one, and a slow answer delays all others. `finished`: nothing is left to do, and
    * until then the answer is 202.
    */
   readonly promise?: 'taken' | 'finished';
   /** The Mysql that a Job works for. Where it gives none, the name in the event decides. */
   readonly jobOwner?: (job: MysqlRef) => Promise<MysqlRef | undefined>;
-  /** Where the adapter runs. An event about its pods is a hint for the name MISSED. */
+  /** Where the adapter runs. An event about its pods is queued under the name MISSED. */
   readonly adapterNamespace?: string;
   readonly later?: Later;
 }
@@ -75,7 +75,7 @@ export function createApp(options: AppOptions): Express {
   }
 }
 
-/** Where tracing is on, Knative sends the trace with each event (W3C Trace Context). Its id in the log leads from there to the pass. */
+/** Where tracing is on, Knative sends the trace with each event (W3C Trace Context). Its id in the log leads from there to the reconcile. */
 const traceOf = ({ headers }: Request): string | undefined =>
   /^[0-9a-f]{2}-([0-9a-f]{32})-/.exec(String(headers.traceparent))?.[1];
 
@@ -84,7 +84,7 @@ function answer(response: Response, outcome: Outcome): void {
   response.status(STATUS[outcome]).end();
 }
 
-/** Gives `late` when the budget is spent. The pass goes on after that answer, and a drain waits for it. */
+/** Gives `late` when the budget is spent. The reconcile goes on after that answer, and a drain waits for it. */
 async function withinBudget(
   outcome: Promise<Outcome>,
   late: Outcome,

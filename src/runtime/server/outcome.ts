@@ -4,11 +4,11 @@
  * that is not a CloudEvent counts as a failure.
  */
 export type Outcome =
-  /** Nobody needs to send the event again: its pass has ended, or still runs after the reply budget, or there was nothing to do. */
+  /** Nobody needs to send the event again: its reconcile has ended, or still runs after the reply budget, or there was nothing to do. */
   | 'done'
   /** The function is at work and goes on by itself. Only a sender that waits for the end needs to ask again. */
   | 'underWay'
-  /** The pass could not be finished: the sender should send the event again. */
+  /** The reconcile could not be finished: the sender should send the event again. */
   | 'retry'
   /** The request is rejected, and would be rejected every time. */
   | 'malformed';

@@ -15,7 +15,7 @@ const converged: ReconcileResult = {
 };
 const ref = (name: string) => ({ namespace: 'shop', name });
 
-/** A queue whose passes end when the test ends them, and whose time passes when the test says so. */
+/** A queue whose reconciles end when the test ends them, and whose time passes when the test says so. */
 function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
   const begun: {
     name: string;
@@ -52,7 +52,7 @@ function aQueue({ concurrency = 16, maxRequeues = 5 } = {}) {
   return { queue, begun, planned, elapse, last, names: () => begun.map(({ name }) => name) };
 }
 
-test('a hint begins a pass and resolves with it', async () => {
+test('an event begins a reconcile and resolves with it', async () => {
   const { queue, last } = aQueue();
   const result = queue.enqueue(ref('a'), 'nudge');
   assert.equal(last().trigger, 'nudge');
@@ -61,7 +61,7 @@ test('a hint begins a pass and resolves with it', async () => {
   assert.equal(queue.size, 0);
 });
 
-test('twenty hints at once cause two passes: one for the first hint, one for the other nineteen', async () => {
+test('twenty events at once cause two reconciles: one for the first event, one for the other nineteen', async () => {
   const { queue, begun, last } = aQueue();
   const reconciles = Array.from({ length: 20 }, (_, index) => queue.enqueue(ref('a'), `hint ${index}`));
   assert.equal(begun.length, 1);
@@ -76,7 +76,7 @@ test('twenty hints at once cause two passes: one for the first hint, one for the
   assert.equal(begun.length, 2);
 });
 
-test('a hint that arrives during a pass resolves with the next pass', async () => {
+test('an event that arrives during a reconcile resolves with the next reconcile', async () => {
   const { queue, last } = aQueue();
   const first = queue.enqueue(ref('a'), 'one');
   let answered = false;
@@ -92,7 +92,7 @@ test('a hint that arrives during a pass resolves with the next pass', async () =
   assert.equal((await second).message, 'after');
 });
 
-test('different Mysqls have their passes side by side, also with the same name in two namespaces', () => {
+test('different Mysqls have their reconciles side by side, also with the same name in two namespaces', () => {
   const { queue, names } = aQueue();
   void queue.enqueue(ref('a'), '');
   void queue.enqueue(ref('b'), '');
@@ -100,7 +100,7 @@ test('different Mysqls have their passes side by side, also with the same name i
   assert.deepEqual(names(), ['a', 'b', 'a']);
 });
 
-test('no more passes run at once than allowed, and the others follow in the order of their first hint', async () => {
+test('no more reconciles run at once than allowed, and the others follow in the order of their first event', async () => {
   const { queue, begun, names } = aQueue({ concurrency: 2 });
   for (const name of ['a', 'b', 'c', 'd', 'c']) void queue.enqueue(ref(name), '');
   assert.deepEqual(names(), ['a', 'b']);
@@ -122,7 +122,7 @@ test('a busy Mysql does not keep other Mysqls from their turn', async () => {
   assert.deepEqual(names(), ['busy', 'quiet']);
 });
 
-test('the queue looks again by itself after a pass that asks for it, as often as allowed', async () => {
+test('the queue requeues after a reconcile that asks for it, as often as allowed', async () => {
   const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 3 });
   void queue.enqueue(ref('a'), 'nudge');
   for (let look = 0; look < 10; look += 1) {
@@ -137,7 +137,7 @@ test('the queue looks again by itself after a pass that asks for it, as often as
   assert.equal(planned.size, 0);
 });
 
-test('the queue asks only the members while they have no news, and runs a whole pass on news or at the tenth time', async () => {
+test('the queue asks only the members while they have no news, and runs a whole reconcile on news or at the tenth time', async () => {
   const { queue, begun, elapse, last } = aQueue({ maxRequeues: 99 });
   let asked = 0;
   let news = false;
@@ -166,7 +166,7 @@ test('the queue asks only the members while they have no news, and runs a whole 
   assert.equal(begun.length, 3);
 });
 
-test('a hint that arrives while the members are asked has its own pass, and only one', async () => {
+test('an event that arrives while the members are asked has its own reconcile, and only one', async () => {
   const { queue, begun, elapse, last } = aQueue();
   const answer = Promise.withResolvers<boolean>();
   const result = queue.enqueue(ref('a'), 'nudge');
@@ -184,7 +184,7 @@ test('a hint that arrives while the members are asked has its own pass, and only
   );
 });
 
-test('a hint replaces the planned look and resets the count of looks', async () => {
+test('an event replaces the planned requeue and resets the count of requeues', async () => {
   const { queue, begun, planned, elapse, last } = aQueue({ maxRequeues: 1 });
   void queue.enqueue(ref('a'), 'one');
   last().end({ again: true });
@@ -201,7 +201,7 @@ test('a hint replaces the planned look and resets the count of looks', async () 
   );
 });
 
-test('a pass that throws rejects its hints, is not repeated, and does not harm the next pass', async () => {
+test('a reconcile that throws rejects its events, is not repeated, and does not harm the next reconcile', async () => {
   const { queue, last, planned } = aQueue();
   const broken = queue.enqueue(ref('a'), '');
   last().fail(new TypeError('a bug'));
@@ -213,7 +213,7 @@ test('a pass that throws rejects its hints, is not repeated, and does not harm t
   assert.equal((await next).state, 'Healthy');
 });
 
-test('the queue tries a failed pass again without a hint', async () => {
+test('the queue tries a failed reconcile again without an event', async () => {
   const { queue, begun, elapse, last } = aQueue();
   void queue.enqueue(ref('a'), '');
   last().end({ failure: new Retryable('conflict') });
@@ -222,7 +222,7 @@ test('the queue tries a failed pass again without a hint', async () => {
   assert.equal(begun.length, 2);
 });
 
-test('a drain finishes the passes that run or wait, and plans no more looks', async () => {
+test('a drain finishes the reconciles that run or wait, and plans no more requeues', async () => {
   const { queue, begun, planned, last } = aQueue({ concurrency: 1 });
   void queue.enqueue(ref('looking'), '');
   last().end({ again: true });

@@ -1,6 +1,6 @@
 /**
- * Each Mysql has a line of its own. A line runs one pass at a time; all hints that arrive during a pass share the one after it. The lines of
- * different Mysqls run side by side, up to a limit. When a pass asks for another look, its line plans one; a hint resets the count of looks.
+ * Each Mysql has an entry of its own. An entry runs one reconcile at a time; all events that arrive during a reconcile share the one after it. The entries of
+ * different Mysqls run side by side, up to a limit. When a reconcile asks for a requeue, its entry plans one; an event resets the count of requeues.
  */
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { NO_REQUEUES, nextRequeue, type RequeueCounts, type RequeuePolicy } from './requeue.ts';
@@ -9,7 +9,7 @@ import { type Later, later as onTheClock } from './timer.ts';
 import { type WorkerLimits, Workers } from './workers.ts';
 
 export interface QueueOptions extends RequeuePolicy, WorkerLimits {
-  /** Runs one pass; rejects only for errors that nobody expects. */
+  /** Runs one reconcile; rejects only for errors that nobody expects. */
   readonly run: (ref: MysqlRef, trigger: string, trace?: string) => Promise<ReconcileResult>;
   readonly later?: Later;
 }
@@ -27,13 +27,13 @@ interface Waiting {
 
 interface Entry {
   readonly ref: MysqlRef;
-  /** The next pass, if one is wanted and has not begun; `trigger` and `trace` are of the first hint that asked for it. */
+  /** The next reconcile, if one is wanted and has not begun; `trigger` and `trace` are of the first event that asked for it. */
   waiting: Waiting | undefined;
   running: boolean;
   requeues: RequeueCounts;
   /** Times in a row that only the members were asked. */
   peeks: number;
-  /** Cancels the planned look. */
+  /** Cancels the planned requeue. */
   callOff: (() => void) | undefined;
 }
 
@@ -51,7 +51,7 @@ export class Queue {
     this.#later = options.later ?? onTheClock;
   }
 
-  /** Resolves with the first pass that begins after this call. All hints of a Mysql that wait for its next pass share that pass. */
+  /** Resolves with the first reconcile that begins after this call. All events of a Mysql that wait for its next reconcile share that reconcile. */
   enqueue(ref: MysqlRef, trigger: string, trace?: string): Promise<ReconcileResult> {
     const entry = this.#entry(ref);
     entry.requeues = NO_REQUEUES;
@@ -63,7 +63,7 @@ export class Queue {
     return this.#workers.size;
   }
 
-  /** Plans no more looks; resolves when no pass runs and none waits. */
+  /** Plans no more requeues; resolves when no reconcile runs and none waits. */
   async drain(): Promise<void> {
     this.#closing = true;
     for (const entry of this.#entries.values()) entry.callOff?.();
@@ -134,19 +134,19 @@ export class Queue {
     entry.callOff = this.#later(next.after, () => void this.#reconcileOrPeek(entry, result));
   }
 
-  /** Asks the members first, when the last pass can. A whole pass follows on news, and now and then without. */
+  /** Asks the members first, when the last reconcile can. A whole reconcile follows on news, and now and then without. */
   async #reconcileOrPeek(entry: Entry, last: ReconcileResult): Promise<void> {
     entry.callOff = undefined;
     entry.peeks += 1;
     const isDue = !last.hasNews || entry.peeks >= MOST_PEEKS;
     const hasNews = isDue || (await last.hasNews(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true));
-    // a hint that came meanwhile has its own pass
+    // an event that came meanwhile has its own reconcile
     if (entry.waiting || entry.running || this.#entries.get(refKey(entry.ref)) !== entry) return;
     if (!hasNews) {
       this.#requeue(entry, last);
       return;
     }
-    // nobody awaits this pass, and its failure is in the log
+    // nobody awaits this reconcile, and its failure is in the log
     this.#want(entry, 'look again').catch(() => undefined);
   }
 

@@ -1,4 +1,4 @@
-/** Runs each pass under a deadline, and logs one line about it. */
+/** Runs each reconcile under a deadline, and logs one line about it. */
 import type { Logger } from 'pino';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
@@ -6,7 +6,7 @@ import type { ReconcileResult } from './result.ts';
 
 export type Reconcile = (ref: MysqlRef, signal: AbortSignal) => Promise<ReconcileResult>;
 
-/** What the queue calls for each pass. `deadline`: in milliseconds; without it, a cluster that hangs would keep its place for ever. */
+/** What the queue calls for each reconcile. `deadline`: in milliseconds; without it, a cluster that hangs would keep its place for ever. */
 export function logged(reconcile: Reconcile, log: Logger, deadline: number) {
   return async (ref: MysqlRef, trigger: string, trace?: string): Promise<ReconcileResult> => {
     const started = performance.now();

@@ -16,7 +16,7 @@ const converged: ReconcileResult = {
 const underWay: ReconcileResult = { ...converged, state: 'Joining', again: true };
 const failing: ReconcileResult = { ...converged, failure: new Retryable('conflict') };
 
-/** The pauses before each look when every pass ends like this one. */
+/** The pauses before each requeue when every reconcile ends like this one. */
 function pausesOf(result: ReconcileResult): number[] {
   const pauses: number[] = [];
   let so: RequeueCounts = NO_REQUEUES;
@@ -27,11 +27,11 @@ function pausesOf(result: ReconcileResult): number[] {
   return pauses;
 }
 
-test('the function does not look again when there is nothing to wait for', () => {
+test('the function does not requeue when there is nothing to wait for', () => {
   assert.equal(nextRequeue(converged, NO_REQUEUES, timeout), undefined);
 });
 
-test('the function looks again after half a second, then ever less often, and stops after 240 looks', () => {
+test('the function requeues after half a second, then ever less often, and stops after 240 requeues', () => {
   const pauses = pausesOf(underWay);
   assert.equal(pauses.length, 240);
   assert.equal(pauses[0], 500);
@@ -39,23 +39,23 @@ test('the function looks again after half a second, then ever less often, and st
   assert.equal(pauses.at(-1), 5_000);
 });
 
-test('a pass that failed Retryable is tried three more times, with longer pauses', () => {
+test('a reconcile that failed Retryable is tried three more times, with longer pauses', () => {
   assert.deepEqual(pausesOf(failing), [500, 1_000, 2_000]);
 });
 
-test('a failing pass slows the looks down, but does not end them while something is under way', () => {
+test('a failing reconcile slows the requeues down, but does not end them while something is under way', () => {
   const pauses = pausesOf({ ...underWay, failure: new Retryable('does not answer') });
   assert.deepEqual(pauses.slice(0, 5), [500, 1_000, 2_000, 4_000, 5_000]);
   assert.equal(pauses.length, 240);
 });
 
-test('a successful pass resets the count of failures', () => {
+test('a successful reconcile resets the count of failures', () => {
   const first = nextRequeue(failing, NO_REQUEUES, timeout);
   assert.equal(first?.failures, 1);
   assert.equal(nextRequeue(underWay, first ?? NO_REQUEUES, timeout)?.failures, 0);
 });
 
-test('a pass that failed Permanent is not tried again', () => {
+test('a reconcile that failed Permanent is not tried again', () => {
   assert.equal(
     nextRequeue({ ...converged, failure: new Permanent('quota') }, NO_REQUEUES, timeout),
     undefined,

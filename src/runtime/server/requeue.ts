@@ -1,17 +1,17 @@
 /**
- * How often the function looks at a Mysql again without an event. Such looks only follow a change while the function's pod runs anyway.
- * Their number is limited: when a change takes longer, nudges and the resync wake the function.
+ * How often the function reconciles a Mysql again without an event. Such requeues only follow a change while the function's pod runs anyway.
+ * Their number is limited: when a change takes longer, notifications and the resync wake the function.
  */
 import type { ReconcileResult } from './result.ts';
 
 export interface RequeuePolicy {
-  /** Milliseconds from the pass of a hint to the first look after it. */
+  /** Milliseconds from the reconcile of an event to the first requeue after it. */
   readonly requeueAfter: number;
-  /** The most looks in a row without a hint in between. */
+  /** The most requeues in a row without an event in between. */
   readonly maxRequeues: number;
 }
 
-/** What happened since the last hint. */
+/** What happened since the last event. */
 export interface RequeueCounts {
   readonly requeues: number;
   /** Passes in a row that failed Retryable. */
@@ -21,31 +21,31 @@ export interface RequeueCounts {
 }
 
 export interface NextRequeue extends RequeueCounts {
-  /** Milliseconds until this look. */
+  /** Milliseconds until this requeue. */
   readonly after: number;
 }
 
 export const NO_REQUEUES: RequeueCounts = { requeues: 0, failures: 0, refusals: 0 };
 
 /**
- * How often the function itself tries a failed pass again. Mostly the sender of the event does that. But a look has no sender, and a pass
+ * How often the function itself tries a failed reconcile again. Mostly the sender of the event does that. But a requeue has no sender, and a reconcile
  * may fail after its event was answered.
  */
 const MOST_FAILURES = 3;
 /**
- * After this many passes that changed nothing while something was refused, the function stops looking: most likely the change cannot go on
+ * After this many reconciles that changed nothing while something was refused, the function stops requeueing: most likely the change cannot go on
  * without what was refused. If it can, there was time enough for a failover, and events still wake the function.
  */
 const MOST_REFUSALS = 60;
-/** Factor from one pause to the next: half a second grows to five seconds in about 150 looks, which take five minutes. */
+/** Factor from one pause to the next: half a second grows to five seconds in about 150 requeues, which take five minutes. */
 const GROWTH = 1.015;
 /** Milliseconds. */
 const LONGEST = 5_000;
 
-/** Milliseconds. Such looks are not counted. */
+/** Milliseconds. Such requeues are not counted. */
 const URGENT = 50;
 
-/** The next look after `pass`; undefined when the function can wait for the next hint. */
+/** The next requeue after `result`; undefined when the function can wait for the next event. */
 export function nextRequeue(
   result: ReconcileResult,
   so: RequeueCounts,

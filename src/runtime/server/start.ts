@@ -1,4 +1,4 @@
-/** The function as a server. When it is closed, it finishes the passes that have begun. */
+/** The function as a server. When it is closed, it finishes the reconciles that have begun. */
 import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Logger } from 'pino';
@@ -32,7 +32,7 @@ export interface RunningServer {
   readonly port: number;
   /** As an event about this Mysql would. */
   enqueue(ref: MysqlRef, trigger: string): void;
-  /** Takes no more events and waits for the passes that run or wait, at most for the drain deadline; true when all ended in time. */
+  /** Takes no more events and waits for the reconciles that run or wait, at most for the drain deadline; true when all ended in time. */
   close(): Promise<boolean>;
 }
 
@@ -77,7 +77,7 @@ export async function startServer(options: ServerOptions): Promise<RunningServer
     server.closeAllConnections();
     return drained;
   };
-  // the failure of a pass is in the log
+  // the failure of a reconcile is in the log
   const enqueue = (ref: MysqlRef, trigger: string): void =>
     void queue.enqueue(ref, trigger).catch(() => undefined);
   return { port: (server.address() as AddressInfo).port, enqueue, close };

@@ -20,7 +20,7 @@ const ONCE_ELECTED = `(for _ in {1..45}; do
 done) </dev/null >/dev/null 2>&1 &`;
 
 e2eTest(
-  'accepted-loss: two members that were given up come back as a majority, and stay out until they are rebuilt',
+  'accepted-loss: two members that were declared lost come back as a majority, and stay out until they are rebuilt',
   async (at) => {
     const [home, victim = ''] = [await firstNode(), (await memberNodes()).at(-1)];
     assert.notEqual(victim, home, 'the cluster needs a second node');

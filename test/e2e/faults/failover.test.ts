@@ -11,7 +11,7 @@ import { s3In } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
 import { workloadOn } from '../support/workload.ts';
 
-/** How many primaries are killed in all, and how many at once. Each of those killed at once means a pass for the function that wakes up. */
+/** How many primaries are killed in all, and how many at once. Each of those killed at once means a reconcile for the function that wakes up. */
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
 const AT_ONCE = Math.min(Number(process.env.AT_ONCE ?? 4), ROUNDS);
 const PODS = podsOf('m', 3);

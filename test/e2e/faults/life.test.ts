@@ -262,7 +262,7 @@ describe('life', { concurrency: 1 }, () => {
       await at.until('m', 'Healthy', 240);
       const primary = await primaryOf(at, 'm');
       await at.kubectl('delete', 'secret', 'm-credentials');
-      // any change of the Mysql is an event. The resync alone would look at a settled one only once an hour
+      // any change of the Mysql is an event. The resync alone would look at a converged one only once an hour
       await at.kubectl('annotate', 'mysql', 'm', 'look=now');
       const { status } = await at.until('m', 'LockedOut', 60);
       assert.equal(status?.primary, primary);

@@ -1,4 +1,4 @@
-/** Registers behind the real Service while members and the function fail, and a judge who was not made here. */
+/** Registers behind the real Service while members and the function fail, and a checker that was not made here. */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';

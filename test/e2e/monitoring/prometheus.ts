@@ -52,7 +52,7 @@ export interface Prometheus {
   readonly range: (expr: string, from: number, to: number, step: number) => Promise<readonly Series[]>;
 }
 
-/** `patience`: what is left of each waiting time of the alerts; 1 leaves them as they are. */
+/** `timeScale`: what is left of each waiting time of the alerts; 1 leaves them as they are. */
 export async function startPrometheus(at: E2eTest, timeScale: number): Promise<Prometheus> {
   const { rules, podMonitor, stateMetrics } = await manifests();
   const shorter = rules.map((rule) => ({

@@ -45,7 +45,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
   });
   after(async () => {
     await turnMetrics('none');
-    // the story of the lost image leaves a function that cannot start
+    // the test of the lost image leaves a function that cannot start
     await install(suite().overlay);
     await kubectl('delete', 'clusterrolebinding,clusterrole,storageclass', '-l', 'mysql-operator-test');
     await inOperator('delete', 'service', '-l', 'mysql-operator-test');

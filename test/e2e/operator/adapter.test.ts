@@ -127,7 +127,7 @@ async function throughForwarder(): Promise<Recorded[]> {
   });
   const cluster = new EmbeddedCluster();
   cluster.installCrd();
-  // the pods of this story are on no node, so no kubelet ends them gracefully
+  // the pods of this test are on no node, so no kubelet ends them gracefully
   cluster.api.nodePresent = false;
   const api = await serveApi(cluster.api);
   cleanup.defer(() => api.close());

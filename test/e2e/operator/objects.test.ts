@@ -101,7 +101,7 @@ e2eTest('an owned object that somebody deletes or edits is restored', async (at)
     '{"data":{"my.cnf":"broken"}}',
   );
   await resyncNow();
-  // the resync asks for a look at a Mysql that waits, so its owned objects need no watch
+  // the resync asks for a reconcile of a Mysql that waits, so its owned objects need no watch
   await eventually('all is as before', 60, async () => {
     assert.deepEqual(await owned(at), before);
     return (await at.get('configmap', 'repaired-config')).data['my.cnf'] !== 'broken';
@@ -189,7 +189,7 @@ e2eTest('a namespace is deleted with all of its Mysqls', async (at) => {
 e2eTest('two Mysqls of the same name in two namespaces are two clusters', async (at) => {
   const other = `${at.namespace}-2`;
   await kubectl('create', 'namespace', other);
-  // it is deleted with the others after all stories
+  // it is deleted with the others after all tests
   await kubectl('label', 'namespace', other, `${TEST_LABEL}=`);
   await sourceKnows(other);
   await at.apply(lightMysql('twin'));

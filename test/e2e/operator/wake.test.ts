@@ -87,7 +87,7 @@ e2eTest('without the event source the function sees nothing, and one resync make
   }
 });
 
-e2eTest('the CronJob runs by itself and has a look taken at a Mysql that waits', async (at) => {
+e2eTest('the CronJob runs by itself and causes a reconcile of a Mysql that waits', async (at) => {
   await at.apply(lightMysql('waits'));
   await at.until('waits', 'WaitingForPods', 60);
   const cronJob = (spec: object) =>

@@ -1,4 +1,4 @@
-/** One story on the cluster. It has a namespace of its own, and dumps everything useful when it fails. */
+/** One test on the cluster. It has a namespace of its own, and dumps everything useful when it fails. */
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -14,7 +14,7 @@ type Anything = any;
 
 export interface E2eTest {
   readonly namespace: string;
-  /** kubectl in this story's namespace. */
+  /** kubectl in this test's namespace. */
   readonly kubectl: (...args: readonly string[]) => Promise<string>;
   readonly apply: (...objects: readonly object[]) => Promise<void>;
   /** Undefined when there is none. */
@@ -31,7 +31,7 @@ const MINUTE = 60_000;
 interface Terms {
   /** How long it may take (10). */
   readonly minutes?: number;
-  /** Why the story cannot run here. */
+  /** Why the test cannot run here. */
   readonly skip?: string | undefined;
 }
 
@@ -49,14 +49,14 @@ export function e2eTest(
       await dump(name, namespace);
       throw error;
     } finally {
-      // run.ts deletes the namespaces after all stories: each deletion rolls the adapter, and the next story would lose events
+      // run.ts deletes the namespaces after all tests: each deletion rolls the adapter, and the next test would lose events
       const all = 'mysql,pod,resourcequota,persistentvolumeclaim';
       await kubectl('delete', all, '-n', namespace, '--all', '--wait=false', '--ignore-not-found');
     }
   });
 }
 
-/** Another place for a story, for example one that it deletes as a whole. */
+/** Another place for a test, for example one that it deletes as a whole. */
 export async function freshNamespace(): Promise<E2eTest> {
   const name = `story-${randomBytes(4).toString('hex')}`;
   const metadata = { name, labels: { [TEST_LABEL]: '' } };

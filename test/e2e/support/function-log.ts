@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { kubectl, kubectlLines } from './kubectl.ts';
 import { FUNCTION_PODS, NAMESPACE } from './names.ts';
 
-/** One pass, as the function logs it. */
+/** One reconcile, as the function logs it. */
 export interface ReconcileLine {
   readonly time: string;
   /** `namespace/name`. */

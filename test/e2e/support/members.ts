@@ -1,4 +1,4 @@
-/** How stories reach the members, with kubectl alone: signals, local statements, and questions about their roles. */
+/** How tests reach the members, with kubectl alone: signals, local statements, and questions about their roles. */
 import assert from 'node:assert/strict';
 import type { E2eTest } from './e2e.ts';
 import { eventually } from './kubectl.ts';

@@ -24,7 +24,7 @@ export interface Suite {
   readonly stateMetricsImage: string;
   /** The state of this repository from which the suite upgrade comes. */
   readonly from: string;
-  /** Where dumps of failed stories go. */
+  /** Where dumps of failed tests go. */
   readonly dumps: string;
 }
 

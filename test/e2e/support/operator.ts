@@ -1,4 +1,4 @@
-/** The installed operator as the stories find and disturb it. */
+/** The installed operator as the tests find and disturb it. */
 import { execFileSync, type StdioOptions } from 'node:child_process';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -42,7 +42,7 @@ export function writeOverlay(folder: string, image: string): string {
       existsSync(join(folder, path)),
     ),
     images: [{ name: 'dev.local/mysql-operator', newName: image.slice(0, at), newTag: image.slice(at + 1) }],
-    // the stories start each resync themselves: any other one could wake a function that must sleep
+    // the tests start each resync themselves: any other one could wake a function that must sleep
     patches: [
       {
         target: { kind: 'CronJob', name: 'mysql-operator-resync' },

@@ -1,4 +1,4 @@
-/** A real S3 server in a story's namespace: versitygw over a folder of its pod, where a bucket is a folder. */
+/** A real S3 server in a test's namespace: versitygw over a folder of its pod, where a bucket is a folder. */
 
 import type { E2eTest } from './e2e.ts';
 import { suite } from './names.ts';

@@ -1,4 +1,4 @@
-/** Mysqls that the stories apply. */
+/** Mysqls that the tests apply. */
 import { suite } from './names.ts';
 
 const mysql = (name: string, spec: object) => ({
@@ -8,7 +8,7 @@ const mysql = (name: string, spec: object) => ({
   spec,
 });
 
-/** Gets all its objects, and pods that no node takes: for stories that are not about MySQL. Such pods post no nudges either. */
+/** Gets all its objects, and pods that no node takes: for tests that are not about MySQL. Such pods post no notifications either. */
 export const lightMysql = (name: string, spec: object = {}) =>
   mysql(name, {
     size: 1,

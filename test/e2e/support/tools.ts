@@ -1,10 +1,10 @@
-/** Faults that kubectl cannot cause. The person who made the cluster names a command for each; without it, the stories that need it are skipped. */
+/** Faults that kubectl cannot cause. The person who made the cluster names a command for each; without it, the tests that need it are skipped. */
 
 import { execFile } from 'node:child_process';
 import { missing } from '../../support/requires.ts';
 
 interface Tool {
-  /** The reason for node:test to skip a story. Undefined when the command is there. */
+  /** The reason for node:test to skip a test. Undefined when the command is there. */
   readonly missing: string | undefined;
   readonly run: (...args: readonly string[]) => Promise<string>;
 }

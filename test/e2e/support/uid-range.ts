@@ -1,4 +1,4 @@
-/** What OpenShift's restricted-v2 does to the operator's pods in a story's namespace: ids that are absent are assigned, and others must be in a range. */
+/** What OpenShift's restricted-v2 does to the operator's pods in a test's namespace: ids that are absent are assigned, and others must be in a range. */
 import { issue } from '../../../src/controller/issuer.ts';
 import type { E2eTest } from './e2e.ts';
 import { eventually, kubectl } from './kubectl.ts';

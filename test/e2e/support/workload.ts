@@ -47,7 +47,7 @@ while [ -e /tmp/append.pid ]; do
 done
 disconnect`;
 
-/** Makes the application for the Mysql `name` of a story. The Mysql and its Secret must exist. */
+/** Makes the application for the Mysql `name` of a test. The Mysql and its Secret must exist. */
 export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
   const client = `client-${name}`;
   await at.apply(clientPod(client, name));

@@ -20,7 +20,7 @@ before(async () => {
 });
 after(() => world[Symbol.asyncDispose]());
 
-/** Sends one request; gives the passes and the writes that follow. */
+/** Sends one request; gives the reconciles and the writes that follow. */
 async function effectOf(sent: Sent) {
   const before = { reconciles: world.reconciles.length, requests: world.requests.length };
   const { status, body } = await world.post(sent);
@@ -52,7 +52,7 @@ test('one event for a new Mysql is enough to make it Healthy', async () => {
   const [add] = ofKind('Mysql');
   assert.equal((await world.post(add?.sent ?? assert.fail())).status, 204);
   await world.until('default/fx', 'Healthy');
-  // more events until a pass finds nothing to do and nothing to wait for
+  // more events until a reconcile finds nothing to do and nothing to wait for
   const quiet = () => world.reconciles.at(-1)?.result;
   while (quiet()?.again || quiet()?.writes !== 0) await world.post(notify('default/fx'));
 });
@@ -68,7 +68,7 @@ describe('a request of the adapter for a Healthy Mysql', () => {
     });
   }
 
-  test('leads to one pass when it is about one of the pods', async () => {
+  test('leads to one reconcile when it is about one of the pods', async () => {
     const [pod] = ofKind('Pod');
     const headers = { ...pod?.sent.headers, 'Ce-Name': 'fx-1' };
     assert.deepEqual(await effectOf({ ...pod?.sent, headers }), {

@@ -16,7 +16,7 @@ const assertAnswer = (answer: Answer, status: number) => {
   assert.equal(answer.body, '');
 };
 
-/** A server that records its passes. */
+/** A server that records its reconciles. */
 async function aRecorder() {
   const looked: string[] = [];
   const server = await aServer(async (ref) => {
@@ -27,7 +27,7 @@ async function aRecorder() {
 }
 
 describe('events', () => {
-  test('an event in binary mode is answered 204 without a body once its pass has ended', async () => {
+  test('an event in binary mode is answered 204 without a body once its reconcile has ended', async () => {
     await using recorder = await aRecorder();
     assertAnswer(await recorder.server.post(notify('shop/orders')), 204);
     assert.deepEqual(recorder.looked, ['shop/orders']);
@@ -45,7 +45,7 @@ describe('events', () => {
     assert.deepEqual(recorder.looked, ['shop/a', 'shop/b']);
   });
 
-  test('an event that concerns no Mysql is answered 204 without a pass', async () => {
+  test('an event that concerns no Mysql is answered 204 without a reconcile', async () => {
     await using recorder = await aRecorder();
     assertAnswer(await recorder.server.post(notify('x', { 'ce-type': 'com.github.push' })), 204);
     assert.deepEqual(recorder.looked, []);
@@ -127,12 +127,12 @@ describe('the server', () => {
   });
 });
 
-describe('how a pass ends', () => {
+describe('how a reconcile ends', () => {
   const failing = (error: Error) => async () => {
     throw error;
   };
 
-  test('a temporary failure is answered 503 with Retry-After, also when the pass could not begin', async () => {
+  test('a temporary failure is answered 503 with Retry-After, also when the reconcile could not begin', async () => {
     const failure = new Retryable('conflict');
     for (const reconcile of [async () => ({ ...converged, failure }), failing(failure)]) {
       await using server = await aServer(reconcile);
@@ -158,7 +158,7 @@ describe('how a pass ends', () => {
     assert.match(JSON.stringify(server.log[0]?.err), /TypeError.*delivery\.test\.ts/);
   });
 
-  test('every pass is one line in the log: cluster, uid, trigger, state, writes, milliseconds', async () => {
+  test('every reconcile is one line in the log: cluster, uid, trigger, state, writes, milliseconds', async () => {
     await using server = await aServer(async () => ({ ...converged, writes: 3, message: 'all well' }));
     await server.post(notify('shop/orders'));
     const [line, ...others] = server.log;
@@ -190,7 +190,7 @@ describe('how a pass ends', () => {
     );
   });
 
-  test('a pass has a deadline; after it, the event is answered 503', async () => {
+  test('a reconcile has a deadline; after it, the event is answered 503', async () => {
     const reconcile = (_ref: unknown, signal: AbortSignal) =>
       new Promise<never>((_resolve, reject) => {
         signal.addEventListener('abort', () =>
@@ -218,7 +218,7 @@ describe('a function that promises to be finished', () => {
     }
   });
 
-  test('answers 202 after the reply budget, and the pass goes on', async () => {
+  test('answers 202 after the reply budget, and the reconcile goes on', async () => {
     const reconciles = held();
     await using server = await aServer(reconciles.reconcile, { promise: 'finished', replyBudget: 10 });
     assertAnswer(await server.post(notify('shop/orders')), 202);
@@ -252,7 +252,7 @@ function held() {
 }
 
 describe('many events', () => {
-  test('twenty events at once for one Mysql are two passes, one after the other', async () => {
+  test('twenty events at once for one Mysql are two reconciles, one after the other', async () => {
     const reconciles = held();
     await using server = await aServer(reconciles.reconcile);
     // all on one connection: when the marker has arrived, so have the events before it
@@ -291,7 +291,7 @@ describe('many events', () => {
 });
 
 describe('the reply budget', () => {
-  test('an event is answered 204 when its pass takes longer, and the pass goes on', async () => {
+  test('an event is answered 204 when its reconcile takes longer, and the reconcile goes on', async () => {
     const reconciles = held();
     await using server = await aServer(reconciles.reconcile, { replyBudget: 20 });
     assertAnswer(await server.post(notify('shop/orders')), 204);
@@ -303,7 +303,7 @@ describe('the reply budget', () => {
 });
 
 describe('a server that ends', () => {
-  test('finishes the running pass and answers its event, and takes no new one', async () => {
+  test('finishes the running reconcile and answers its event, and takes no new one', async () => {
     const reconciles = held();
     const server = await aServer(reconciles.reconcile);
     const answer = server.post(notify('shop/orders'));
@@ -315,7 +315,7 @@ describe('a server that ends', () => {
     assert.equal(await closed, true);
   });
 
-  test('waits for a pass whose event was answered already', async () => {
+  test('waits for a reconcile whose event was answered already', async () => {
     const reconciles = held();
     const server = await aServer(reconciles.reconcile, { replyBudget: 1 });
     await server.post(notify('shop/orders'));
@@ -330,7 +330,7 @@ describe('a server that ends', () => {
     assert.equal(await closed, true);
   });
 
-  test('does not wait for a pass beyond the drain deadline', async () => {
+  test('does not wait for a reconcile beyond the drain deadline', async () => {
     const reconciles = held();
     const server = await aServer(reconciles.reconcile, { replyBudget: 1, drainDeadline: 10 });
     await server.post(notify('shop/orders'));

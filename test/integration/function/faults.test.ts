@@ -7,7 +7,7 @@ import { objectsIn } from '../../support/stage.ts';
 import { notify } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 
-/** Posts events until a pass finds nothing to do. Every answer must be 204 or 503, without a body. */
+/** Posts events until a reconcile finds nothing to do. Every answer must be 204 or 503, without a body. */
 async function untilQuiet(world: World): Promise<void> {
   for (let sent = 0; sent < 1_000; sent += 1) {
     const since = world.reconciles.length;

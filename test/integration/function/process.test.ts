@@ -81,7 +81,7 @@ describe('the process of the function, at its end', () => {
     });
   }
 
-  test('ends at once when no pass is running', async () => {
+  test('ends at once when no reconcile is running', async () => {
     await using child = runFunction('reconcile', { env: { PORT: '0' } });
     await portOf(child);
     child.process.kill('SIGTERM');

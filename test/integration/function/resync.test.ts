@@ -26,7 +26,7 @@ async function aWorldWith(...names: string[]): Promise<World> {
   }
   for (const name of names) await world.until(`default/${name}`, 'Healthy');
   for (const name of names) {
-    // the function may still look again: post events until a pass finds nothing to do
+    // the function may still requeue: post events until a reconcile finds nothing to do
     while (world.reconciles.findLast(({ key }) => key === `default/${name}`)?.result.again)
       await world.post(notify(`default/${name}`));
   }
@@ -69,7 +69,7 @@ async function run(world: World, options: Partial<ResyncOptions> = {}) {
   return { asked: asked.sort(), result };
 }
 
-test('the resync proves from its lists alone that Healthy Mysqls are settled, and posts no event', async () => {
+test('the resync proves from its lists alone that Healthy Mysqls are converged, and posts no event', async () => {
   await using world = await aWorldWith('a', 'b');
   const { asked, result } = await run(world);
   assert.deepEqual(asked, []);

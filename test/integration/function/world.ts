@@ -1,4 +1,4 @@
-/** The function as in production, on an embedded cluster in real time. Its passes and its requests to the API server are recorded. */
+/** The function as in production, on an embedded cluster in real time. Its reconciles and its requests to the API server are recorded. */
 
 import { refKey } from '../../../src/api/names.ts';
 import { startFunction } from '../../../src/controller/function.ts';
@@ -14,7 +14,7 @@ export interface World extends ServedCluster {
   /** All requests to the API server, in order. */
   readonly requests: { readonly method: string; readonly path: string }[];
   readonly reconciles: { readonly key: string; readonly result: ReconcileResult }[];
-  /** Resolves once a pass over the Mysql has ended in this state. The first `since` passes do not count. */
+  /** Resolves once a reconcile of the Mysql has ended in this state. The first `since` passes do not count. */
   readonly until: (key: string, state: ReconcileResult['state'], since?: number) => Promise<void>;
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Guard } from './areas/guard.ts';
 
-/** Begins a killer that is a choice of plans: `plans WORKLOADS KINDS`. */
+/** Begins a killer that is a choice of scenarios: `plans WORKLOADS KINDS`. */
 export const SCENARIOS = 'plans ';
 /** Milliseconds: a mutant that makes its tests hang is found too. */
 const DEADLINE = 60_000;

@@ -30,7 +30,7 @@ export class Outages implements Perturbation {
     go: () => Promise<T>,
     world: World,
   ): Promise<T> => {
-    // the archiver runs one pass for a Mysql at a time, so other callers time out
+    // the archiver runs one reconcile for a Mysql at a time, so other callers time out
     if (this.#current.has('archiver-away') || this.#isHanging)
       throw new Error('the archiver does not answer');
     if (!step.isOfStore || !this.#current.has('store-hangs')) return go();

@@ -16,7 +16,7 @@ export class Broken extends Error {
 
 /** Between two calls of the archiver by a real agent. */
 const AGENT = 45 * SECOND;
-/** A status that stays the same for so long has settled. More than `afterIdle`, and than the wait before a loss may be accepted. */
+/** A status that stays the same for so long has converged. More than `afterIdle`, and than the wait before a loss may be accepted. */
 const CALM = 75 * SECOND;
 const LONGEST_CHANGE = 6 * MINUTE;
 

@@ -5,10 +5,10 @@ import { restorableBy } from './rpo.ts';
 import { Broken, Run } from './run.ts';
 import { clockTime, conditionIn, HOUR, isProtected, MINUTE, mysqlIn, SECOND, statusInWords } from './site.ts';
 
-/** Their ids begin with this, where other plans have their workload. */
+/** Their ids begin with this, where other scenarios have their workload. */
 export const PAIRS = 'pair';
 
-/** Which of the two features acts, how, and for how many milliseconds. By default, the next act waits until the status has settled. */
+/** Which of the two features acts, how, and for how many milliseconds. By default, the next act waits until the status has converged. */
 type Turn = readonly [feature: 0 | 1, act: keyof Workload, wait?: number];
 
 // biome-ignore format: a table

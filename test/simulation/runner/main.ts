@@ -1,4 +1,4 @@
-/** `npm run plans`: all plans on all cores, or one of them with its trace. */
+/** `npm run plans`: all scenarios on all cores, or one of them with its trace. */
 import { availableParallelism } from 'node:os';
 import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
@@ -38,7 +38,7 @@ const OPTIONS = {
   json: { type: 'boolean', default: false },
 } as const;
 
-/** The plans that the options name, or all. */
+/** The scenarios that the options name, or all. */
 function chosen<T>(
   names: readonly string[] | undefined,
   all: readonly T[],
@@ -100,7 +100,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
   } finally {
     clearInterval(progress);
   }
-  // results come in any order; the table has the order of the plans
+  // results come in any order; the table has the order of the scenarios
   const order = new Map(ids.map((id, index) => [id, index]));
   results.sort((a, b) => (order.get(a.id) ?? 0) - (order.get(b.id) ?? 0));
   if (options.json) {

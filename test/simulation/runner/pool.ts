@@ -1,14 +1,14 @@
-/** Runs many plans on several threads. */
+/** Runs many scenarios on several threads. */
 import { Worker } from 'node:worker_threads';
 import type { Result } from './scenario.ts';
 
-/** Plans handed to a thread at once. */
+/** Scenarios handed to a thread at once. */
 const BATCH = 20;
 
-/** MiB. Most objects of a plan are garbage at its end. A large young generation saves V8 from moving them: a sixth of the time. */
+/** MiB. Most objects of a scenario are garbage at its end. A large young generation saves V8 from moving them: a sixth of the time. */
 const YOUNG = 64;
 
-/** Rejects when a thread breaks. `told` is called with each result as it comes. */
+/** Rejects when a thread breaks. `reported` is called with each result as it comes. */
 export async function runAll(
   ids: readonly string[],
   threads: number,

@@ -1,4 +1,4 @@
-/** A plan is a workload with a fault at one point. Its id says everything about it: `create/crash-after/write=7`. */
+/** A scenario is a workload with a fault at one point. Its id says everything about it: `create/crash-after/write=7`. */
 import { PAIRS, play, scenarioOf } from '../pairs/scenarios.ts';
 import { COMBINED, KINDS, Point, type ScenarioKind } from '../scenarios/kinds.ts';
 import { baselineOf, check } from '../scenarios/run.ts';
@@ -8,14 +8,14 @@ import { WORKLOADS, type Workload, workloadOf } from '../scenarios/workloads.ts'
 export interface Chosen {
   readonly workloads: readonly Workload[];
   readonly kinds: readonly ScenarioKind[];
-  /** How many combined plans each workload gets. */
+  /** How many combined scenarios each workload gets. */
   readonly combined: number;
   readonly seed: number;
 }
 
 export interface Result {
   readonly id: string;
-  /** Everything that is wrong; empty: the plan ended as it should. */
+  /** Everything that is wrong; empty: the scenario ended as it should. */
   readonly faults: readonly string[];
 }
 
@@ -34,7 +34,7 @@ export function kindOf(name: string): ScenarioKind {
   return found;
 }
 
-/** The ids of all plans, workload by workload. */
+/** The ids of all scenarios, workload by workload. */
 export async function scenariosOf({ workloads, kinds, combined, seed }: Chosen): Promise<string[]> {
   const ids: string[] = [];
   for (const workload of workloads) {
@@ -49,7 +49,7 @@ export async function scenariosOf({ workloads, kinds, combined, seed }: Chosen):
   return ids;
 }
 
-/** Runs one plan. Throws for an invalid id. */
+/** Runs one scenario. Throws for an invalid id. */
 export async function run(id: string, trace?: (line: string) => void): Promise<Result> {
   const [name = '', kindName = '', text = ''] = id.split('/');
   if (name === PAIRS) {

@@ -1,4 +1,4 @@
-/** A fixed choice of plans, evenly from all workloads and kinds. `npm run plans` runs all of them. */
+/** A fixed choice of scenarios, evenly from all workloads and kinds. `npm run plans` runs all of them. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { KINDS } from '../scenarios/kinds.ts';

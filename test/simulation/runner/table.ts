@@ -1,4 +1,4 @@
-/** A table of workloads × kinds: how many plans ran, and how many of them diverged. */
+/** A table of workloads × kinds: how many scenarios ran, and how many of them diverged. */
 import type { Result } from './scenario.ts';
 
 export interface Tally {

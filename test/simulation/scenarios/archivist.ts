@@ -1,4 +1,4 @@
-/** One process of the archive function: its real passes, on virtual time. It can be killed at any moment. */
+/** One process of the archive function: its real runs, on virtual time. It can be killed at any moment. */
 
 import type { MysqlRef } from '../../../src/api/names.ts';
 import { archive } from '../../../src/backup/archiver/run.ts';
@@ -9,7 +9,7 @@ import type { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import type { Cluster } from '../../../src/kubernetes/cluster.ts';
 import { type Around, interceptCluster, interceptMembers } from './calls.ts';
 
-/** One thing that a pass asks of the API server, a member, the store or the other function. */
+/** One thing that a run asks of the API server, a member, the store or the other function. */
 export interface Step {
   readonly ref: MysqlRef;
   /** For a person: `get Mysql db`, `put shop/db/log/…`. */
@@ -70,7 +70,7 @@ export class Archivist {
     );
   }
 
-  /** Compression takes another thread, and another time in each run. Its end waits for everything else, so that the same plan gives the same run. */
+  /** Compression takes another thread, and another time in each run. Its end waits for everything else, so that the same scenario gives the same run. */
   #punctual(store: Store): Store {
     return {
       ...store,

@@ -36,7 +36,7 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(call('list', false, kind, namespace, ''), (on = cluster) =>
         on.list(kind, namespace, labels, signal),
       ),
-    // only the resync reads pages, and the plans post the events of the resync themselves
+    // only the resync reads pages, and the scenarios post the events of the resync themselves
     pages: (kind, options, signal) => cluster.pages(kind, options, signal),
     events: (kind, namespace, name, signal) =>
       around(call('events', false, kind, namespace, name), (on = cluster) =>

@@ -1,4 +1,4 @@
-/** One process of the function: the real HTTP app, queue and passes, on virtual time. It can be killed at any moment. */
+/** One process of the function: the real HTTP app, queue and reconciles, on virtual time. It can be killed at any moment. */
 
 import { type MysqlRef, refKey } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
@@ -23,9 +23,9 @@ export interface Sent {
   readonly body: string;
 }
 
-/** How the harness watches one pass. */
+/** How the harness watches one reconcile. */
 export interface Watched {
-  /** Called around each call of the pass. */
+  /** Called around each call of the reconcile. */
   readonly around: Around;
   readonly end: (result: ReconcileResult) => void;
 }
@@ -36,10 +36,10 @@ export interface InstanceOptions {
   readonly members: Members;
   readonly doorbell: AskDoorbell;
   readonly settings: DesiredSettings;
-  /** False: the function never looks again by itself, as if its pod went away after every answer. */
+  /** False: the function never requeues, as if its pod went away after every answer. */
   readonly requeues: boolean;
   readonly begin: (ref: MysqlRef) => Watched;
-  /** Called when a hint has to wait longer than promised. */
+  /** Called when an event has to wait longer than promised. */
   readonly onLate: (what: string) => void;
 }
 
@@ -48,7 +48,7 @@ export const REPLY_BUDGET = 2_000;
 const REQUEUE_AFTER = 500;
 const MAX_REQUEUES = 240;
 const CONCURRENCY = 16;
-/** Milliseconds of real time, which no plan takes: plans have deadlines of their own. */
+/** Milliseconds of real time, which no scenario takes: scenarios have deadlines of their own. */
 const RECONCILE_DEADLINE = 3_600_000;
 
 const log = createLog('silent');
@@ -127,7 +127,7 @@ export class Instance {
   }
 }
 
-/** Reports a hint that had to wait although no pass over its own Mysql was under way: then another Mysql held it up. */
+/** Reports an event that had to wait although no reconcile of its own Mysql was under way: then another Mysql held it up. */
 class PunctualQueue extends Queue {
   readonly #time: VirtualTime;
   readonly #enqueued: Map<string, number>;

@@ -1,6 +1,6 @@
 /**
- * The kinds of plans. Each kind knows the points of a workload at which its fault can happen, and makes it happen at one of them. The id of
- * a plan names the point: `write=7`, `pass=3,back=2`, `seed=42`.
+ * The kinds of scenarios. Each kind knows the points of a workload at which its fault can happen, and makes it happen at one of them. The id of
+ * a scenario names the point: `write=7`, `pass=3,back=2`, `seed=42`.
  */
 
 import { Random } from '../../support/random.ts';
@@ -35,14 +35,14 @@ export interface ScenarioKind {
   readonly name: string;
   /** For the help and the docs. */
   readonly about: string;
-  /** False: the function never looks again by itself during the workload, as if its pod went away after every answer. */
+  /** False: the function never requeues during the workload, as if its pod went away after every answer. */
   readonly requeues?: false;
   /** All points at which the fault can happen in this workload. */
   readonly points: (baseline: Recorded) => readonly string[];
   readonly at: (point: Point, baseline: Recorded) => readonly Perturbation[];
 }
 
-/** The part of a plan's id after the kind. */
+/** The part of a scenario's id after the kind. */
 export class Point {
   readonly text: string;
   readonly #values: ReadonlyMap<string, string>;
@@ -71,12 +71,12 @@ const seeds = (count: number): string[] => upTo(count).map((seed) => `seed=${see
 const writesOf = ({ moments }: Recorded): number => moments.filter(({ call }) => call.write).length;
 /** How many changes of the API server a stale read may miss. */
 const LAGS = [1, 2, 4, 8, 16];
-/** The same, when only one read of the pass is stale. */
+/** The same, when only one read of the reconcile is stale. */
 const LAG_OF_ONE = 6;
 /** Random subsets and schedules of each workload. */
 const SEEDS = 20;
 const MEMBERS = 3;
-/** How many faults happen together in a plan of kind `combined`. */
+/** How many faults happen together in a scenario of kind `combined`. */
 const MOST_COMBINED = 4;
 
 const KINDS_ALONE: readonly ScenarioKind[] = [
@@ -100,7 +100,7 @@ const KINDS_ALONE: readonly ScenarioKind[] = [
   },
   {
     name: 'lost-asleep',
-    about: 'the same, and the function never looks again by itself',
+    about: 'the same, and the function never requeues',
     requeues: false,
     points: ({ events }) => [...upTo(events).map((event) => `event=${event}`), ...seeds(SEEDS)],
     at: losing,
@@ -125,7 +125,7 @@ const KINDS_ALONE: readonly ScenarioKind[] = [
   },
   {
     name: 'stale-pass',
-    about: 'all reads of one pass are out of date',
+    about: 'all reads of one reconcile are out of date',
     points: ({ fresh }) => fresh.flatMap((reconcile) => LAGS.map((back) => `pass=${reconcile},back=${back}`)),
     at: (point) => [staleReconcile(point.number('pass'), point.number('back'))],
   },
@@ -140,7 +140,7 @@ const KINDS_ALONE: readonly ScenarioKind[] = [
   },
   {
     name: 'interrupted',
-    about: 'another process makes a whole pass just before one call',
+    about: 'another process makes a whole reconcile just before one call',
     points: (baseline) => freshCalls(baseline).map(({ number }) => `call=${number}`),
     at: (point) => [interruptedAt(point.number('call'))],
   },
@@ -184,7 +184,7 @@ const KINDS_ALONE: readonly ScenarioKind[] = [
   },
   {
     name: 'job-lost',
-    about: 'the pods of all Jobs are gone without a word when a pass begins',
+    about: 'the pods of all Jobs are gone without a word when a reconcile begins',
     points: ({ fresh, counts }) =>
       Object.keys(counts).some((what) => what.startsWith('added jobs'))
         ? fresh.map((reconcile) => `pass=${reconcile}`)
@@ -242,7 +242,7 @@ function losing(point: Point): readonly Perturbation[] {
   return [lost(() => random.chance(0.5))];
 }
 
-/** Leaves out passes that read the same as the pass before and did nothing: a fault in them has the same effect as one in that pass. */
+/** Leaves out reconciles that read the same as the reconcile before and did nothing: a fault in them has the same effect as one in that reconcile. */
 const freshCalls = ({ moments, fresh }: Recorded) => {
   const reconciles = new Set(fresh);
   return moments.filter(({ reconcile }) => reconciles.has(reconcile));

@@ -17,7 +17,7 @@ import type { World } from './world.ts';
 /** By `Kind namespace/name`. */
 export type EndState = Readonly<Record<string, Json>>;
 
-/** Events tell of the past; the others exist before every plan. */
+/** Events tell of the past; the others exist before every scenario. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['Event', 'Namespace', 'CustomResourceDefinition']);
 /** Fields that depend on the number of changes or on the first one. */
 const COUNTERS: ReadonlySet<string> = new Set([

@@ -1,4 +1,4 @@
-/** The checks at the end of every plan: its end state, and all changes until then. */
+/** The checks at the end of every scenario: its end state, and all changes until then. */
 
 import { parsePodName } from '../../../src/api/names.ts';
 import {

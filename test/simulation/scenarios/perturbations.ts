@@ -23,7 +23,7 @@ export const crashAt = (write: number, when: 'before' | 'after'): Perturbation =
   },
 });
 
-/** Just before this call, another process makes a whole pass over the same Mysql. */
+/** Just before this call, another process makes a whole reconcile of the same Mysql. */
 export const interruptedAt = (call: number): Perturbation => ({
   call: async ({ number, ref }, go, world) => {
     if (number === call) await world.reconcileOfTwin(ref);
@@ -44,7 +44,7 @@ export const FAULTS = ['409', '429', '500', '503', 'timeout', 'reset'] as const;
 export const LATE_FAULTS = ['timeout-after', 'reset-after'] as const;
 export type Fault = (typeof FAULTS)[number] | (typeof LATE_FAULTS)[number];
 
-/** Milliseconds: longer than an observation stays good for orders, shorter than the deadline of a pass. */
+/** Milliseconds: longer than an observation stays good for commands, shorter than the deadline of a reconcile. */
 const TIMEOUT = 6_000;
 
 export const failingAt = (call: number, fault: Fault): Perturbation => ({
@@ -134,7 +134,7 @@ export const replayedAt = (event: number): Perturbation => ({
   },
 });
 
-/** The events of the adapter are lost, and with `probesToo` the nudges as well. */
+/** The events of the adapter are lost, and with `probesToo` the notifications as well. */
 export const adapterDown = (probesToo: boolean): Perturbation => ({
   event: async (number, deliver, world) =>
     probesToo || world.events[number]?.headers['Ce-Kind'] ? 204 : deliver(),
@@ -184,7 +184,7 @@ const TROUBLED = 9_000;
 /** Milliseconds that a member takes to answer: just too slow. */
 const SLOW = 1_000;
 
-/** The fault begins with a pass and ends after a while. */
+/** The fault begins with a reconcile and ends after a while. */
 export function troubledAt(reconcile: number, ordinal: number, trouble: Trouble): Perturbation {
   let slowUntil = 0;
   return {
@@ -203,7 +203,7 @@ export function troubledAt(reconcile: number, ordinal: number, trouble: Trouble)
   };
 }
 
-/** All nodes with Jobs die when a pass begins. */
+/** All nodes with Jobs die when a reconcile begins. */
 export const jobsLostAt = (reconcile: number): Perturbation => ({
   reconcile: (number, _ref, world) => {
     if (number === reconcile) world.loseJobs();

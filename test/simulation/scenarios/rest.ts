@@ -1,4 +1,4 @@
-/** A world at rest, saved. Many plans begin from it: to make its Mysqls again for each plan would take longer than the plan. */
+/** A world at rest, saved. Many scenarios begin from it: to make its Mysqls again for each scenario would take longer than the scenario. */
 
 import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';

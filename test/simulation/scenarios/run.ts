@@ -12,7 +12,7 @@ export interface Recorded extends Baseline {
   readonly moments: readonly Moment[];
   readonly events: number;
   readonly steps: readonly Step[];
-  /** Numbers of the passes before which something had changed. */
+  /** Numbers of the reconciles before which something had changed. */
   readonly fresh: readonly number[];
 }
 
@@ -29,7 +29,7 @@ const END = 600_000;
 const rests = new Map<string, Promise<Rest>>();
 const recorded = new Map<string, Promise<Recorded>>();
 
-/** The undisturbed run; with `looks` false, the function never looks again by itself. All other runs are compared with its end. */
+/** The undisturbed run; with `requeues` false, the function never requeues. All other runs are compared with its end. */
 export function baselineOf(workload: Workload, requeues = true): Promise<Recorded> {
   const key = `${workload.name} ${requeues}`;
   const known = recorded.get(key) ?? record(workload, requeues);

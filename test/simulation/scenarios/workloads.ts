@@ -1,4 +1,4 @@
-/** Short stories of a Mysql: changes by its user, and faults of its members. Each runs once undisturbed, and then with every fault. */
+/** Short scenarios of a Mysql: changes by its user, and faults of its members. Each runs once undisturbed, and then with every fault. */
 
 import {
   ANNOTATION,
@@ -110,7 +110,7 @@ export const WORKLOADS: readonly Workload[] = [
   },
   {
     name: 'config-5.7',
-    about: 'a rollout where no order makes another member the primary',
+    about: 'a rollout where no command makes another member the primary',
     before: (world) => world.apply(DB, { ...SPEC, image: 'mysql:5.7' }),
     steps: [apply('another variable', { ...SPEC, image: 'mysql:5.7', config: { max_connections: '500' } })],
   },
@@ -379,7 +379,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'given-up',
     about:
-      'all servers die, one is given up, which begins a new history with its own backup; it returns and is rebuilt',
+      'all servers die, one is declared lost, which begins a new timeline with its own backup; it returns and is rebuilt',
     before: backedUp,
     steps: [
       {

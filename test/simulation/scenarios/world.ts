@@ -1,6 +1,6 @@
 /**
- * Everything that a plan needs: the embedded cluster, the sources of events, and one or two processes of the function. Only `run` moves the
- * time, so the same plan always gives the same run.
+ * Everything that a scenario needs: the embedded cluster, the sources of events, and one or two processes of the function. Only `run` moves the
+ * time, so the same scenario always gives the same run.
  */
 
 import {
@@ -71,7 +71,7 @@ export interface Perturbation {
 export interface WorldOptions {
   readonly from?: Rest | undefined;
   readonly perturbations?: readonly Perturbation[];
-  /** False: the function never looks again by itself during the workload. */
+  /** False: the function never requeues during the workload. */
   readonly requeues?: boolean;
   readonly trace?: ((line: string) => void) | undefined;
 }
@@ -93,13 +93,13 @@ export class World {
   readonly time: VirtualTime;
   readonly cluster: EmbeddedCluster;
   readonly past: Past;
-  /** All calls and events of the workload. Plans choose their points from them. */
+  /** All calls and events of the workload. Scenarios choose their points from them. */
   readonly moments: Moment[] = [];
   readonly events: Sent[] = [];
   /** Of the archive function. */
   readonly steps: Step[] = [];
   reconciles = 0;
-  /** Numbers of the passes before which something had changed. */
+  /** Numbers of the reconciles before which something had changed. */
   readonly fresh: number[] = [];
   /** Must stay empty: promises that the function broke. */
   readonly violations: string[] = [];
@@ -118,7 +118,7 @@ export class World {
   #writesOfWorkload = 0;
   #uids: number;
   #changedAt: number;
-  /** Number of changes of objects and members: now, and when the last pass began. */
+  /** Number of changes of objects and members: now, and when the last reconcile began. */
   #changes = 0;
   #changesBefore = -1;
   #probing = false;
@@ -227,14 +227,14 @@ export class World {
 
   // --- what a perturbation does ----------------------------------------------------------------------------------------------------
 
-  /** Kills the function: its passes stop where they are, and its callers get no answer. A new process takes the next event. */
+  /** Kills the function: its reconciles stop where they are, and its callers get no answer. A new process takes the next event. */
   crash(): void {
     this.trace('!!    the function is killed');
     this.#instance.kill();
     this.#instance = this.#newInstance('');
   }
 
-  /** Delivers an event to every process of the function, without the plan's fault. */
+  /** Delivers an event to every process of the function, without the scenario's fault. */
   async deliver(sent: Sent): Promise<number> {
     if (this.#options.perturbations?.some(({ twins }) => twins)) {
       const [status] = await Promise.all([this.#instance.post(sent), this.#second().post(sent)]);
@@ -243,7 +243,7 @@ export class World {
     return this.#instance.post(sent);
   }
 
-  /** Another process makes a whole pass over the same Mysql now. */
+  /** Another process makes a whole reconcile of the same Mysql now. */
   async reconcileOfTwin(ref: MysqlRef): Promise<void> {
     this.trace('!!    another process takes a look');
     await this.#second().post(resyncOf(ref));
@@ -257,7 +257,7 @@ export class World {
     this.#archivist = this.#newArchivist();
   }
 
-  /** Another process of the archive function makes a whole pass over the same Mysql now. */
+  /** Another process of the archive function makes a whole reconcile of the same Mysql now. */
   async archiveOfTwin(ref: MysqlRef): Promise<void> {
     this.trace('!!    another process archives');
     await this.#newArchivist(false).reconcile(ref);
@@ -265,7 +265,7 @@ export class World {
 
   // --- running ---------------------------------------------------------------------------------------------------------------------
 
-  /** While `run` runs, the plan's faults happen, and calls and events are counted. */
+  /** While `run` runs, the scenario's faults happen, and calls and events are counted. */
   async workload(run: () => Promise<void>): Promise<void> {
     this.#perturbed = true;
     for (const { start } of this.#options.perturbations ?? []) start?.(this);
@@ -531,7 +531,7 @@ export class World {
   }
 }
 
-/** Most reads of a pass repeat those of the last pass. While no object of the kind was written, the last answer is given again. */
+/** Most reads of a reconcile repeat those of the last reconcile. While no object of the kind was written, the last answer is given again. */
 function remembering(send: Send, api: Api): Send {
   const known = new Map<string, Map<string, unknown>>();
   api.onChange(({ stored }) => known.delete(stored.resource.split('.')[0] ?? ''));

@@ -43,7 +43,7 @@ export class Joining {
     else this.#options.views.fail(server, 'needs transactions that no member has in its binary log any more');
   }
 
-  /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the order to join. */
+  /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the command to join. */
   clone(server: Server, donor: Server): void {
     const { time, times, views, changed, restart } = this.#options;
     server.cloning = true;

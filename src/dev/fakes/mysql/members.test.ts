@@ -106,7 +106,7 @@ test('a member with other transactions than expected does not start a group', as
   assert.equal(server(a).state, 'ONLINE');
 });
 
-test('an order that is given twice is carried out once', async () => {
+test('a command that is given twice is carried out once', async () => {
   const { model, members, a, b, server, reconcile } = threeMembers();
   reconcile(model.times.start);
   for (const _ of [1, 2]) await members.bootstrap(a, access, { expected: '' }, signal);
@@ -119,7 +119,7 @@ test('an order that is given twice is carried out once', async () => {
   assert.deepEqual([server(a).role, server(b).state], ['PRIMARY', 'OFFLINE']);
 });
 
-test('an order to a member that does not answer may be tried again', async () => {
+test('a command to a member that does not answer may be tried again', async () => {
   const { members, a, b } = threeMembers();
   await assert.rejects(members.join(a, access, [b], signal), Retryable);
 });
@@ -145,7 +145,7 @@ test('a rebuilt member leaves the group first, and then has the data of the dono
   assert.ok(report?.answered && report.state === 'OFFLINE' && report.executed === `${GROUP}:1`);
 });
 
-test('MySQL 5.7 neither clones nor switches its primary by an order', async () => {
+test('MySQL 5.7 neither clones nor switches its primary by a command', async () => {
   const { model, members, a, b, server, reconcile } = threeMembers('mysql:5.7');
   reconcile(model.times.start);
   await members.bootstrap(a, access, { expected: '' }, signal);

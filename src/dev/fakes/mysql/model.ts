@@ -186,7 +186,7 @@ export class GroupModel {
   }
 
   /**
-   * SIGKILL in the moment in which the server joins. A group of one is halted by that. The watch in the pod of its member notices after a while,
+   * SIGKILL in the moment in which the server joins. A group of one is halted by that. The agent in the pod of its member notices after a while,
    * and kills that server too.
    */
   killWhileJoining(server: Server): void {
@@ -274,9 +274,9 @@ export class GroupModel {
     if (!lags) server.catchUp();
   }
 
-  // --- orders, as a client of the server gives them --------------------------------------------------------------------------------
+  // --- commands, as a client of the server gives them --------------------------------------------------------------------------------
 
-  /** An empty transaction with the GTID of a mark (src/mysql/timeline.ts). */
+  /** An empty transaction with the GTID of a timeline marker (src/mysql/timeline.ts). */
   mark(server: Server, timeline: string): void {
     this.#transactions.mark(server, `${timeline}:1`, this.now);
   }

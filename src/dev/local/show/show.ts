@@ -24,7 +24,7 @@ export class Show {
   readonly #json: boolean;
   readonly #print: (line: string) => void;
   readonly #started = performance.now();
-  /** The last line for a pass over each Mysql. A pass that wrote nothing and would repeat that line is not shown. */
+  /** The last line for a reconcile of each Mysql. A reconcile that wrote nothing and would repeat that line is not shown. */
   readonly #said = new Map<string, string>();
   /** The command that leads to the primary, by Mysql. */
   readonly clients = new Map<string, string>();
@@ -120,8 +120,8 @@ export class Show {
   }
 
   /**
-   * The answer to a rejected event has no body, so a person who posted it by hand sees the reason here. Failed passes are in the log too,
-   * but `pass` has shown them already. All other lines are faults of ours.
+   * The answer to a rejected event has no body, so a person who posted it by hand sees the reason here. Failed reconciles are in the log too,
+   * but `reconcile` has shown them already. All other lines are faults of ours.
    */
   #logged(line: string): void {
     const { level, msg, why } = JSON.parse(line) as Readonly<Record<string, unknown>>;

@@ -78,7 +78,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'overtaken',
-    against: 'a pod is replaced because it differs from a StatefulSet that this very pass has changed',
+    against: 'a pod is replaced because it differs from a StatefulSet that this very reconcile has changed',
     file: 'src/controller/apply/apply.ts',
     find: 'if (definition.byRevision && (changed.has(set) || changed.has(objectOf(write)))) continue;',
     replace: '',
@@ -102,7 +102,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'newer-spec',
-    against: 'a pass that read an old spec undoes what another pass has applied since',
+    against: 'a reconcile that read an old spec undoes what another reconcile has applied since',
     file: 'src/controller/observe/observe.ts',
     find: 'isOlderThan(first, Object.values(children))',
     replace: 'isOlderThan(first, [])',
@@ -110,7 +110,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'generation-of-same-mysql',
-    against: 'objects of an earlier Mysql of the same name cost every pass one more read',
+    against: 'objects of an earlier Mysql of the same name cost every reconcile one more read',
     file: 'src/api/generation.ts',
     find: 'owner.controller && owner.uid === uid',
     replace: 'owner.controller',
@@ -118,7 +118,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'secret-create-only',
-    against: 'the passwords of a Secret that another pass has just created are replaced',
+    against: 'the passwords of a Secret that another reconcile has just created are replaced',
     file: 'src/controller/desired/secret.ts',
     find: "if (!live) return { do: 'create', kind,",
     replace: "if (!live) return { do: 'apply', kind,",
@@ -134,7 +134,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'held-objects',
-    against: 'every pass writes all objects, and each write is an event',
+    against: 'every reconcile writes all objects, and each write is an event',
     file: 'src/controller/desired/change.ts',
     find: 'if (live && isHeldBy(object, live)) return undefined;',
     replace: '',
@@ -142,7 +142,8 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'same-status',
-    against: 'every pass writes the status, and each write is an event: the function wakes itself for ever',
+    against:
+      'every reconcile writes the status, and each write is an event: the function wakes itself for ever',
     file: 'src/controller/report/report.ts',
     find: 'if (sameStatus(mysql.status, status)) return { writes: 0, failures: [], mysql };',
     replace: '',
@@ -150,7 +151,7 @@ export const apiWrites: readonly Guard[] = [
   },
   {
     name: 'transition-time',
-    against: 'a status that did not change has a new time in every pass',
+    against: 'a status that did not change has a new time in every reconcile',
     file: 'src/controller/report/conditions.ts',
     find: 'before?.status === status',
     replace: 'before === undefined',

@@ -70,7 +70,8 @@ export const backups: readonly Guard[] = [
   },
   {
     name: 'status-follows-slowly',
-    against: 'each look at a cluster that is written to changes its status, and so causes the next look',
+    against:
+      'each reconcile of a cluster that is written to changes its status, and so causes the next reconcile',
     file: 'src/controller/facts/archive.ts',
     find: 'at.getTime() - millisOf(last) >= FOLLOWS_AFTER',
     replace: 'at.getTime() > 0',
@@ -87,7 +88,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'edited-record',
     against:
-      'somebody edits the note of the archive function, and every look at the Mysql fails from then on',
+      'somebody edits the note of the archive function, and every reconcile of the Mysql fails from then on',
     file: 'src/backup/status/archiver-status.ts',
     find: 'return isGtidSet(gtids) && times.every((time) => millisOf(time) > 0);',
     replace: 'return true;',
@@ -95,7 +96,7 @@ export const backups: readonly Guard[] = [
   },
   {
     name: 'one-backup-at-once',
-    against: 'each look makes another backup until the first one has succeeded',
+    against: 'each reconcile makes another backup until the first one has succeeded',
     file: 'src/controller/decide/non-disruptive.ts',
     find: ' || dueBackup.job) return [];',
     replace: ') return [];',
@@ -127,7 +128,7 @@ export const backups: readonly Guard[] = [
   },
   {
     name: 'archive-asked-again',
-    against: 'the archive stands still, and nobody looks after the first look that missed something',
+    against: 'the archive stands still, and nobody looks after the first reconcile that missed something',
     file: 'src/controller/resync/converged.ts',
     find: "if (backup?.behindSince) return 'its archive lacked something';",
     replace: '',
@@ -135,7 +136,7 @@ export const backups: readonly Guard[] = [
   },
   {
     name: 'told-until-known',
-    against: 'the event of a new history is lost, and its first backup is made an hour later',
+    against: 'the event of a new timeline is lost, and its first backup is made an hour later',
     file: 'src/backup/archiver/note.ts',
     find: 'millisOf(reported?.backup?.continuousSince)',
     replace: 'millisOf(before?.since)',

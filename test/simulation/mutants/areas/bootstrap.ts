@@ -45,7 +45,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'given-up-group',
-    against: 'members that were given up have kept their group, and take the database back',
+    against: 'members that were declared lost have kept their group, and take the database back',
     file: 'src/controller/facts/claims.ts',
     find: 'views.has(viewId)',
     replace: 'views.size >= 0',
@@ -53,7 +53,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'given-up-fence',
-    against: 'members that were given up go on taking writes, or rejoin by themselves',
+    against: 'members that were declared lost go on taking writes, or rejoin by themselves',
     file: 'src/controller/decide/declared-lost.ts',
     find: "declaredLost && answer.state !== 'OFFLINE'",
     replace: 'declaredLost && !answer',
@@ -61,7 +61,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'given-up-labels',
-    against: 'the Services still select a member that was given up',
+    against: 'the Services still select a member that was declared lost',
     file: 'src/controller/decide/non-disruptive.ts',
     find: 'if (view.declaredLost) return NONE;',
     replace: '',
@@ -69,7 +69,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'given-up-routing',
-    against: 'the agent of a member that was given up moves the labels to it',
+    against: 'the agent of a member that was declared lost moves the labels to it',
     file: 'src/controller/desired/agent.ts',
     find: 'members.filter((pod) => !declaredLost.includes(pod))',
     replace: 'members',
@@ -85,7 +85,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'survivor-rejoins',
-    against: 'a survivor rejoins the members that were given up',
+    against: 'a survivor rejoins the members that were declared lost',
     file: 'src/controller/decide/declared-lost.ts',
     find: "answer.state === 'ERROR' && name",
     replace: '!answer && name',
@@ -93,7 +93,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'newer-timeline',
-    against: 'the archiver reads from a group that was given up',
+    against: 'the archiver reads from a group that was declared lost',
     file: 'src/mysql/group.ts',
     find: 'return current.reduce',
     replace: 'return quorate.reduce',
@@ -101,7 +101,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'given-up',
-    against: 'a member that was given up comes back with other rows under the same GTIDs, and joins',
+    against: 'a member that was declared lost comes back with other rows under the same GTIDs, and joins',
     file: 'src/controller/facts/member-view.ts',
     find: 'declaredLost || !isEmpty(errantTransactions)',
     replace: '!isEmpty(errantTransactions)',
@@ -134,7 +134,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'one-history',
-    against: 'a start that is cut short begins another history each time',
+    against: 'a start that is cut short begins another timeline each time',
     file: 'src/controller/decide/full-outage.ts',
     find: 'record?.history ?? timelineToBegin',
     replace: 'timelineToBegin',
@@ -142,7 +142,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'history-has-begun',
-    against: 'the next accepted loss goes on with the history of the last one',
+    against: 'the next accepted loss goes on with the timeline of the last one',
     file: 'src/controller/facts/facts.ts',
     find: '{ history: _, standalone, ...rest }',
     replace: '{ standalone, ...rest }',
@@ -150,7 +150,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'mark-is-no-data',
-    against: 'a mark on an empty member keeps the member with the data from starting the group',
+    against: 'a timeline marker on an empty member keeps the member with the data from starting the group',
     file: 'src/controller/facts/beginning.ts',
     find: 'holders.length > 0 ? holders : counted',
     replace: 'counted',
@@ -158,7 +158,7 @@ export const bootstrap: readonly Guard[] = [
   },
   {
     name: 'mark-before-group',
-    against: 'a group runs without the mark of its history',
+    against: 'a group runs without the marker of its timeline',
     file: 'src/mysql/client.ts',
     find: '      if (timeline) await mark(session, timeline);\n',
     replace: '',

@@ -4,7 +4,7 @@ import type { Guard } from './guard.ts';
 export const events: readonly Guard[] = [
   {
     name: 'one-pass-at-a-time',
-    against: 'two passes over one Mysql run at once',
+    against: 'two reconciles of one Mysql run at once',
     file: 'src/runtime/server/queue.ts',
     find: 'if (!entry.running) this.#workers.add(entry.ref.namespace, entry);',
     replace: 'this.#workers.add(entry.ref.namespace, entry);',
@@ -12,7 +12,7 @@ export const events: readonly Guard[] = [
   },
   {
     name: 'coalescing',
-    against: 'each of a hundred events costs a pass',
+    against: 'each of a hundred events costs a reconcile',
     file: 'src/runtime/server/queue.ts',
     find: 'if (!entry.waiting) {',
     replace: 'if (entry) {',
@@ -100,7 +100,7 @@ export const events: readonly Guard[] = [
   },
   {
     name: 'stale-connection',
-    against: 'a pass fails because the API server has closed an idle connection',
+    against: 'a reconcile fails because the API server has closed an idle connection',
     file: 'src/kubernetes/request.ts',
     find: 'if (!(error instanceof StaleConnection)) throw error;',
     replace: 'if (error) throw error;',
@@ -108,7 +108,7 @@ export const events: readonly Guard[] = [
   },
   {
     name: 'retry-after',
-    against: 'a pass fails because the API server is busy for a moment',
+    against: 'a reconcile fails because the API server is busy for a moment',
     file: 'src/kubernetes/request.ts',
     find: 'answer.status === 429 && answer.retryAfter >= 0',
     replace: 'answer.status === 1',

@@ -7,6 +7,6 @@ export interface Guard {
   /** Stands in the file exactly once. */
   readonly find: string;
   readonly replace: string;
-  /** Test files, and plans as `plans WORKLOADS KINDS`. One that fails is enough. */
+  /** Test files, and scenarios as `plans WORKLOADS KINDS`. One that fails is enough. */
   readonly killers: readonly string[];
 }

@@ -6,7 +6,7 @@ const CHAIN = ['src/backup/restore/chain.test.ts'];
 export const pointInTime: readonly Guard[] = [
   {
     name: 'piece-that-joins',
-    against: 'a piece of the log is missing, and a restore reports success with wrong rows',
+    against: 'a segment of the log is missing, and a restore reports success with wrong rows',
     file: 'src/backup/restore/chain.ts',
     find: ' && contains(have, before)',
     replace: '',
@@ -48,7 +48,7 @@ export const pointInTime: readonly Guard[] = [
   },
   {
     name: 'index-and-piece',
-    against: 'a piece of the log was exchanged, and a restore promises transactions that are not in it',
+    against: 'a segment of the log was exchanged, and a restore promises transactions that are not in it',
     file: 'src/backup/restore/relay.ts',
     find: '!sameGtids(seen.set, parseGtidSet(segment.added))',
     replace: 'seen.set === undefined',
@@ -56,7 +56,7 @@ export const pointInTime: readonly Guard[] = [
   },
   {
     name: 'newest-history',
-    against: 'a loss was accepted, and a restore to a moment after it brings back what was given up',
+    against: 'a loss was accepted, and a restore to a moment after it brings back what was declared lost',
     file: 'src/backup/restore/log.ts',
     find: 'timeline > own && timeOf(timeline) <= until',
     replace: 'timeline < own && timeOf(timeline) > until',
