@@ -2,3 +2,6 @@
 export const OPERATOR_USER = 'mysql_operator';
 export const REPLICATION_USER = 'mysql_replication';
 export const METRICS_USER = 'mysql_metrics';
+
+/** The agent checks root's password from this source address, by which it knows that the connection is no client's. */
+export const ROOT_CHECK_ADDRESS = '127.0.0.250';

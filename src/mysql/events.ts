@@ -1,0 +1,23 @@
+/** The record of the scheduled events that are enabled on the primary (docs/adr/0028), as SQL. */
+const [SCHEMA, TABLE] = ['mysql_operator', 'enabled_events'];
+
+export const EVENT_RECORD = `${SCHEMA}.${TABLE}`;
+
+/** An expression on information_schema.EVENTS. `altered` is an expression too: seconds since the epoch. */
+export const eventFingerprintAt = (altered: string): string =>
+  `CAST(SHA2(CONCAT_WS(' ', HEX(EVENT_SCHEMA), HEX(EVENT_NAME), HEX(DEFINER), ${altered}), 256) AS BINARY)`;
+
+/** The same on all members, and another after every ALTER EVENT: a record that is behind enables nothing. */
+export const EVENT_FINGERPRINT = eventFingerprintAt('UNIX_TIMESTAMP(LAST_ALTERED)');
+
+/** One statement, for each session that writes the record. A local time is ambiguous when the clocks go back, and no lock may be held for long. */
+export const EVENT_SESSION =
+  "SET time_zone = '+00:00', sql_safe_updates = OFF, lock_wait_timeout = 2, innodb_lock_wait_timeout = 2, wait_timeout = 30";
+
+/** One row when the record exists. */
+export const FIND_EVENT_RECORD = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${SCHEMA}' AND TABLE_NAME = '${TABLE}'`;
+
+/** Two statements. Only for a record that was not found: IF NOT EXISTS alone would be a transaction each time. */
+export const CREATE_EVENT_RECORD =
+  `CREATE DATABASE IF NOT EXISTS ${SCHEMA};` +
+  ` CREATE TABLE IF NOT EXISTS ${EVENT_RECORD} (fingerprint BINARY(64) PRIMARY KEY) ENGINE = InnoDB`;
