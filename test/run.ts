@@ -19,7 +19,7 @@ const SUITES: Readonly<Record<string, readonly string[]>> = {
  * loading and warming up the operator and its fakes. The longest come first.
  */
 const TOGETHER = [
-  'test/simulation/{plans,pairs,runner}/*',
+  'test/simulation/{scenarios,pairs,runner}/*',
   'src/controller/*',
   'src/backup/**',
   'src/controller/**',

@@ -26,7 +26,7 @@ async function aFailover() {
   return { stage, reconcile };
 }
 
-describe('passes that follow a change', () => {
+describe('reconciles that follow a change', () => {
   test('read only the Mysql and its pods, and move the labels', async () => {
     const { stage, reconcile } = await aFailover();
     await using _ = stage;

@@ -66,7 +66,7 @@ for (const size of [1, 3])
     assert.equal(doubtOf(stage), undefined);
     stage.apply({ size, sleep });
     stage.requests.length = 0;
-    assert.equal((await stage.reconcile()).state, 'Asleep', 'a nudge without a client wakes nothing');
+    assert.equal((await stage.reconcile()).state, 'Asleep', 'a notification without a client wakes nothing');
     assert.deepEqual(stage.requests.filter(isWrite), []);
     assert.equal(stage.live('Mysql').metadata.generation, 1);
 

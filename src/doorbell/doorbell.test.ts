@@ -60,7 +60,7 @@ async function aDoorbell(settings: Partial<Settings> = {}) {
 test('it holds clients in silence, repeats a lost notification, and then relays every byte', async () => {
   await using it = await aDoorbell();
   const clients = Array.from({ length: 20 }, it.dial);
-  await eventually('it nudges again', 30, async () => it.notifications.length >= 2);
+  await eventually('it notifies again', 30, async () => it.notifications.length >= 2);
   const { 'ce-type': type, 'ce-subject': subject } = it.notifications[0] ?? {};
   assert.partialDeepStrictEqual(concernOf({ type, subject } as never), {
     ref: { namespace: 'shop', name: 'db' },
@@ -91,10 +91,10 @@ test('it holds clients in silence, repeats a lost notification, and then relays 
 test('it rings on for a client that has given up', async () => {
   await using it = await aDoorbell();
   const client = it.dial();
-  await eventually('it nudges', 30, async () => it.notifications.length >= 1);
+  await eventually('it notifies', 30, async () => it.notifications.length >= 1);
   client.destroy();
   await eventually(
-    'it nudges again',
+    'it notifies again',
     30,
     async () => it.doorbell.clients === 0 && it.notifications.length >= 2,
   );

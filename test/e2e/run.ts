@@ -141,7 +141,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
 /** Whether the name of a test there begins so. The end of a name may be computed, as in create-3. */
 const hasTest = (file: string, begin: string): boolean =>
   Array.from(
-    readFileSync(join(root, file), 'utf8').matchAll(/\bstory\(\s*['`]([^'`$]+)/g),
+    readFileSync(join(root, file), 'utf8').matchAll(/\be2eTest\(\s*['`]([^'`$]+)/g),
     ([, name = '']) => name,
   ).some((name) => name.startsWith(begin) || begin.startsWith(name));
 
@@ -170,7 +170,7 @@ async function cleanUp({ overlay }: Suite, keep: boolean): Promise<void> {
   progress('cleaning up');
   await kubectl('delete', 'namespace', '-l', TEST_LABEL, '--wait=false');
   const left = () => kubectl('get', 'namespace', '-l', TEST_LABEL, '-o', 'name');
-  await eventually('the namespaces of the stories are gone', 300, async () => {
+  await eventually('the namespaces of the tests are gone', 300, async () => {
     for (const namespace of (await left()).match(/(?<=\/).+/g) ?? []) {
       // Kubernetes removes an empty one only after half of its pods' grace period
       if (!keep || (await kubectl('get', 'pod,pvc', '-n', namespace, '-o', 'name')) !== '') return false;

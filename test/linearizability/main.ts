@@ -11,7 +11,7 @@ Clients read, write, and compare-and-set registers through the primary's Service
 are killed, paused or cut off, the primary is switched, or the function dies. Then porcupine judges whether the registers were linearizable:
 no acknowledged write is lost, and there is one writer at a time. Ends with 1 when they were not, or when a cluster does not come back.
 
-Needs mysqld and mysql on the PATH or in MYSQLD_DIR, and Go, which builds the judge.
+Needs mysqld and mysql on the PATH or in MYSQLD_DIR, and Go, which builds the checker.
 
   --rounds N    (20) a cluster serves 20 rounds at most, then a new one takes over
   --seed N      (1) of the first cluster; the next ones have the numbers that follow. The same seed gives the same faults and operations

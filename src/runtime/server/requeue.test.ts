@@ -62,7 +62,7 @@ test('a reconcile that failed Permanent is not tried again', () => {
   );
 });
 
-test('the function looks only 60 times while something is refused, unless other things change', () => {
+test('the function requeues only 60 times while something is refused, unless other things change', () => {
   const refused = { ...underWay, failure: new Permanent('no such order in MySQL 5.7') };
   assert.equal(pausesOf(refused).length, 60);
   assert.equal(pausesOf({ ...refused, writes: 1 }).length, 240);

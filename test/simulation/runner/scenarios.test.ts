@@ -8,12 +8,12 @@ import { type Result, run, scenariosOf, sequences, thinned } from './scenario.ts
 const SCENARIOS = 150;
 
 describe('scenarios', () => {
-  test(`${SCENARIOS} plans with faults end as if nothing had gone wrong`, async () => {
+  test(`${SCENARIOS} scenarios with faults end as if nothing had gone wrong`, async () => {
     const all = [
       ...(await scenariosOf({ workloads: WORKLOADS, kinds: KINDS, combined: 100, seed: 1 })),
       ...sequences(1_000, 1),
     ];
-    assert.ok(all.length >= 10_000, `${all.length} plans in all`);
+    assert.ok(all.length >= 10_000, `${all.length} scenarios in all`);
     const ids = thinned(all, SCENARIOS);
     assert.equal(new Set(ids).size, SCENARIOS);
     const results: Result[] = [];

@@ -55,7 +55,7 @@ export class Point {
   number(name: string): number {
     const value = Number(this.#values.get(name));
     if (!Number.isInteger(value))
-      throw new Error(`the plan's point must have ${name}=<number>: ${this.text}`);
+      throw new Error(`the scenario's point must have ${name}=<number>: ${this.text}`);
     return value;
   }
 

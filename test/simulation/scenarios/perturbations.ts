@@ -62,13 +62,13 @@ function failureOf(fault: Fault): Error {
     case '429':
     case '500':
     case '503':
-      return toFailure('plan', Number(fault), JSON.stringify({ message: 'as the plan says' }));
+      return toFailure('plan', Number(fault), JSON.stringify({ message: 'as the scenario says' }));
     case 'timeout':
     case 'timeout-after':
-      return new Retryable('deadline exceeded, as the plan says');
+      return new Retryable('deadline exceeded, as the scenario says');
     case 'reset':
     case 'reset-after':
-      return new Retryable('socket hang up, as the plan says');
+      return new Retryable('socket hang up, as the scenario says');
     default:
       return fault satisfies never;
   }
@@ -168,7 +168,7 @@ export function storeRefusesAt(step: number): Perturbation {
   return {
     archive: async (number, { isOfStore }, go, world) => {
       if (number === step) end = world.time.now + REFUSED;
-      if (isOfStore && world.time.now < end) throw new StoreError('refused', 'the plan refuses');
+      if (isOfStore && world.time.now < end) throw new StoreError('refused', 'the scenario refuses');
       return go();
     },
   };

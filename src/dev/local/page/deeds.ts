@@ -66,7 +66,7 @@ export function deedsOn(
     },
     'lose-source': async () => {
       await loseSource(SOURCE_AWAY);
-      return 'No change is told to the function for a minute. The next resync, or a nudge of a member, makes up for it.';
+      return 'No change is told to the function for a minute. The next resync, or a notification from a member, makes up for it.';
     },
     backup: (ref) => {
       const { namespace, name } = ref;
