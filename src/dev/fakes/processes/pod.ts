@@ -60,6 +60,7 @@ const PLACES: Readonly<Record<string, string>> = {
   '/tmp': 'TMPDIR',
 };
 const PROGRAMS: Readonly<Record<string, string>> = {
+  '/app/agent.cjs': programPath('agent'),
   '/app/backup.cjs': programPath('backup'),
   '/app/doorbell.cjs': programPath('doorbell'),
 };
