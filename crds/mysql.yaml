@@ -157,7 +157,7 @@ spec:
                       message: "spec.storage.storageClassName cannot be changed: volumes do not move between classes"
                 resources:
                   type: object
-                  description: CPU and memory of each member's container. MySQL's buffers are sized from the memory limit.
+                  description: CPU and memory of each member, shared by its server and its agent. MySQL's buffers are sized from the memory limit.
                   properties:
                     requests: &quantities
                       type: object
@@ -256,6 +256,18 @@ spec:
                   properties:
                     labels: *labels
                     annotations: *annotations
+                agent:
+                  type: object
+                  description: The member agent, a container beside each server. A change starts a rolling update.
+                  properties:
+                    resources:
+                      type: object
+                      description: >-
+                        Of the agent's container, in addition to spec.resources. By default it takes 64Mi and a tenth of the CPU, at most
+                        200m, out of spec.resources.
+                      properties:
+                        requests: *quantities
+                        limits: *quantities
                 metrics:
                   type: object
                   description: >-

@@ -38,7 +38,7 @@ storageClassName?: string
 whenDeleted?: ("Retain" | "Delete")
 }
 /**
- * CPU and memory of each member's container. MySQL's buffers are sized from the memory limit.
+ * CPU and memory of each member, shared by its server and its agent. MySQL's buffers are sized from the memory limit.
  */
 resources?: {
 /**
@@ -199,6 +199,28 @@ labels?: {
  */
 annotations?: {
 [k: string]: string
+}
+}
+/**
+ * The member agent, a container beside each server. A change starts a rolling update.
+ */
+agent?: {
+/**
+ * Of the agent's container, in addition to spec.resources. By default it takes 64Mi and a tenth of the CPU, at most 200m, out of spec.resources.
+ */
+resources?: {
+/**
+ * Amounts by resource name (cpu, memory).
+ */
+requests?: {
+[k: string]: number | string
+}
+/**
+ * Amounts by resource name (cpu, memory).
+ */
+limits?: {
+[k: string]: number | string
+}
 }
 }
 /**

@@ -99,3 +99,11 @@ test('the help texts name every variable that is read', () => {
   assert.ok(read.size > 10);
   for (const name of read) assert.match(lines, new RegExp(`^  ${name} `, 'm'));
 });
+
+test('POD_IMAGE_PULL_SECRETS is a list of names', () => {
+  const read = (text: string) =>
+    readConfig({ POD_IMAGE_PULL_SECRETS: text }, undefined).podDefaults.imagePullSecrets;
+  assert.deepEqual(read(' one, two.x,one'), ['one', 'two.x']);
+  assert.deepEqual(read(''), []);
+  for (const text of ['one,', 'ns/one']) assert.throws(() => read(text), /must be names of Secrets/);
+});

@@ -21,14 +21,18 @@ export interface Config extends ServingConfig {
   readonly notifyUrl: string;
   /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
   readonly archiveUrl: string;
-  /** The operator's own image, which the backup Jobs run; undefined: it is read from the pod of this process. */
+  /** The operator's own image, which member agents, Jobs and doorbells run; undefined: it is read from the pod of this process. */
   readonly image: string | undefined;
   readonly namespace: string;
   /** Off unless set, because it needs RBAC permissions that earlier manifests do not grant. */
   readonly memberRouting: boolean;
   /** HTTP_PROXY, HTTPS_PROXY and NO_PROXY for the Jobs. Absent: none is set. */
   readonly jobProxy?: Environment;
-  readonly podDefaults: { readonly platformIds: boolean; readonly exporterImage: string | undefined };
+  readonly podDefaults: {
+    readonly platformIds: boolean;
+    readonly exporterImage: string | undefined;
+    readonly imagePullSecrets: readonly string[];
+  };
   /** Undefined: cluster.local. */
   readonly clusterDomain: string | undefined;
 }
@@ -163,9 +167,21 @@ export function readConfig(env: Environment, namespace: string | undefined): Con
     namespace: namespace || OPERATOR,
     memberRouting: isTrue(env, 'MEMBER_ROUTING'),
     ...jobProxy(env),
-    podDefaults: { platformIds: isTrue(env, 'PLATFORM_IDS'), exporterImage: env.EXPORTER_IMAGE || undefined },
+    podDefaults: {
+      platformIds: isTrue(env, 'PLATFORM_IDS'),
+      exporterImage: env.EXPORTER_IMAGE || undefined,
+      imagePullSecrets: pullSecrets(env),
+    },
     clusterDomain: clusterDomain(env),
   };
+}
+
+function pullSecrets({ POD_IMAGE_PULL_SECRETS: text = '' }: Environment): readonly string[] {
+  const names = text.trim() ? text.split(',').map((name) => name.trim()) : [];
+  if (names.every((name) => /^[a-z0-9]([-.a-z0-9]{0,251}[a-z0-9])?$/.test(name))) return [...new Set(names)];
+  throw new InvalidConfig(
+    `POD_IMAGE_PULL_SECRETS must be names of Secrets with commas between them, not ${JSON.stringify(text)}`,
+  );
 }
 
 function clusterDomain({ CLUSTER_DOMAIN: text }: Environment): string | undefined {
@@ -344,7 +360,11 @@ const COMMON = [
 export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
   ['MEMBER_ROUTING', 'true, as in the manifests: an elected primary moves the role labels itself (false)'],
-  ['OPERATOR_IMAGE', "the operator's own image, for the backup Jobs (that of this pod)"],
+  ['OPERATOR_IMAGE', "the operator's own image, for member agents, Jobs and doorbells (that of this pod)"],
+  [
+    'POD_IMAGE_PULL_SECRETS',
+    "Secrets in each Mysql's namespace with which its pods pull that image, comma-separated (none)",
+  ],
   [
     'PLATFORM_IDS',
     'true: pods without podTemplate.securityContext leave uid and gid to the platform, as on OpenShift (false)',

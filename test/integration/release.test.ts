@@ -266,12 +266,13 @@ describe('the release', { skip: withoutKubectl }, () => {
     test('tells the reconciler about the platform', async () => {
       const objects = await template(
         '--set',
-        'platformIds=true,clusterDomain=corp.test,exporterImage=own/exporter:1',
+        'platformIds=true,clusterDomain=corp.test,exporterImage=own/exporter:1,podImagePullSecrets={a,b}',
       );
       assert.partialDeepStrictEqual(objects['Service mysql-operator'].spec.template.spec.containers[0].env, [
         { name: 'PLATFORM_IDS', value: 'true' },
         { name: 'CLUSTER_DOMAIN', value: 'corp.test' },
         { name: 'EXPORTER_IMAGE', value: 'own/exporter:1' },
+        { name: 'POD_IMAGE_PULL_SECRETS', value: 'a,b' },
       ]);
     });
 

@@ -98,7 +98,8 @@ function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readon
   const least = staysAlone ? LEAST_STANDALONE_MEMORY : LEAST_MEMORY;
   if (wanted === undefined || isEnough(wanted, least)) return [];
   const isGrowing = isStandalone && spec.size > 1;
-  if (!isGrowing && memoryLimit !== undefined && quantity(wanted) === quantity(memoryLimit)) return [];
+  const bytes = (limit: string | number): number => Math.ceil(quantity(limit) ?? Number.NaN);
+  if (!isGrowing && memoryLimit !== undefined && bytes(wanted) === bytes(memoryLimit)) return [];
   return [
     `spec.resources.limits.memory is ${wanted}: a member needs at least ${least}${staysAlone ? '' : ' in a group'}`,
   ];

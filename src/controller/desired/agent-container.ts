@@ -2,6 +2,7 @@
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../../api/names.ts';
+import { memberResources } from './member-resources.ts';
 import { restricted } from './pod-security.ts';
 
 /** It is mostly idle, so memory counts and speed does not. */
@@ -13,24 +14,28 @@ export const AGENT_NODE_FLAGS: readonly string[] = [
 ];
 
 /** It has the server's variables and mounts, without the user's additions. */
-export const agentContainer = (
+export function agentContainer(
   spec: MysqlSpec,
   image: string,
   { env = [], volumeMounts = [] }: Container,
-): Container => ({
-  name: freeName(spec),
-  image,
-  imagePullPolicy: 'IfNotPresent',
-  command: ['node', ...AGENT_NODE_FLAGS, '/app/agent.cjs'],
-  env,
-  securityContext: restricted,
-  // the status of the Mysql can then tell why it crashes
-  terminationMessagePolicy: 'FallbackToLogsOnError',
-  volumeMounts: [
-    ...volumeMounts,
-    { name: AGENT_TOKEN_VOLUME, mountPath: '/etc/mysql-agent', readOnly: true },
-  ],
-});
+): Container {
+  const resources = memberResources(spec).agent;
+  return {
+    name: freeName(spec),
+    image,
+    imagePullPolicy: 'IfNotPresent',
+    command: ['node', ...AGENT_NODE_FLAGS, '/app/agent.cjs'],
+    env,
+    ...(resources && { resources }),
+    securityContext: restricted,
+    // the status of the Mysql can then tell why it crashes
+    terminationMessagePolicy: 'FallbackToLogsOnError',
+    volumeMounts: [
+      ...volumeMounts,
+      { name: AGENT_TOKEN_VOLUME, mountPath: '/etc/mysql-agent', readOnly: true },
+    ],
+  };
+}
 
 /** A user's container keeps its name. */
 function freeName({ podTemplate: { containers = [], initContainers = [] } = {} }: MysqlSpec): string {

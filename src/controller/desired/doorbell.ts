@@ -69,7 +69,7 @@ function pod(mysql: Mysql, image: string, { notifyUrl, podDefaults = {} }: Desir
     metadata: { namespace, name },
     spec,
   } = mysql;
-  const { tolerations, ...place } = placement(mysql);
+  const { tolerations, ...place } = placement(mysql, podDefaults);
   const nodeAffinity = (spec.podTemplate?.affinity as Affinity | undefined)?.nodeAffinity;
   return {
     automountServiceAccountToken: false,

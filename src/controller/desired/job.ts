@@ -93,7 +93,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
           terminationGracePeriodSeconds: 30,
           securityContext: podSecurity(mysql.spec, defaults),
           affinity: jobAffinity(mysql, kind),
-          ...placement(mysql),
+          ...placement(mysql, defaults),
           initContainers: containers.slice(0, -1),
           containers: containers.slice(-1),
           volumes: [

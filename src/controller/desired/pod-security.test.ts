@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aMysql } from '../../../test/support/settings.ts';
+import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { backupJob, verifyJob } from './backup.ts';
+import { doorbell } from './doorbell.ts';
 import { podTemplate } from './pod-template.ts';
 import { restoreJob } from './restore.ts';
 import type { PodDefaults } from './settings.ts';
@@ -50,4 +51,15 @@ test('under another uid, the first container writes the /etc/passwd of the other
     );
   }
   assert.doesNotMatch(JSON.stringify(podsOf({})), /passwd/);
+});
+
+test("members, Jobs and the doorbell pull with the installer's Secrets, after their own", () => {
+  const spec = { podTemplate: { imagePullSecrets: [{ name: 'own' }, { name: 'both' }] } };
+  const podDefaults = { imagePullSecrets: ['both', 'operator'] };
+  const bell = doorbell(aMysql(spec), 'operator', { ...someSettings(), podDefaults }).spec?.template.spec;
+  for (const pod of [...podsOf(spec, podDefaults), bell])
+    assert.deepEqual(
+      pod?.imagePullSecrets?.map(({ name }) => name),
+      ['own', 'both', 'operator'],
+    );
 });

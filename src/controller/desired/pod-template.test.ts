@@ -211,14 +211,6 @@ describe('the pod template', () => {
     assert.equal(annotation({}), undefined);
   });
 
-  test('gives the resources to the container as they are', () => {
-    const resources = { limits: { memory: '1Gi' }, requests: { cpu: 0.5 } };
-    assert.deepEqual(
-      podTemplate(aMysql({ resources }), 'operator:1').spec?.containers[0]?.resources,
-      resources,
-    );
-  });
-
   test('takes root’s password from the user’s Secret, and the others from the generated one', () => {
     const volume = podTemplate(aMysql({ credentialsSecret: 'mine' }), 'operator:1').spec?.volumes?.find(
       ({ name }) => name === 'credentials',

@@ -33,6 +33,7 @@ import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { exporter } from './exporter.ts';
 import { followParts } from './follow.ts';
 import { initSqlParts } from './init-sql.ts';
+import { memberResources } from './member-resources.ts';
 import { spreadAmongMembers } from './members-only.ts';
 import { withAdditions } from './pod-additions.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
@@ -90,7 +91,7 @@ export function ownPod(mysql: Mysql, agentImage: string, defaults: PodDefaults):
     securityContext: podSecurity(spec, defaults),
     // the CRD leaves these fields open: the API server validates them when the StatefulSet is applied
     affinity: (user.affinity as Affinity | undefined) ?? apartFromMembers(name, [NODE, ZONE]),
-    ...placement(mysql),
+    ...placement(mysql, defaults),
     ...(user.topologySpreadConstraints
       ? { topologySpreadConstraints: user.topologySpreadConstraints as unknown as TopologySpreadConstraint[] }
       : {}),
@@ -115,17 +116,30 @@ const passwdFor = ({ ports, startupProbe, readinessProbe, lifecycle, ...server }
 });
 
 /** Where the pods may run and as whom: the same for members and for the pods of backup Jobs. */
-export const placement = ({ spec: { podTemplate: user = {} } }: Mysql): Partial<PodSpec> => ({
+export const placement = (
+  { spec: { podTemplate: user = {} } }: Mysql,
+  defaults: PodDefaults,
+): Partial<PodSpec> => ({
   ...(user.nodeSelector ? { nodeSelector: user.nodeSelector } : {}),
   ...(user.tolerations ? { tolerations: user.tolerations as Toleration[] } : {}),
   ...(user.priorityClassName ? { priorityClassName: user.priorityClassName } : {}),
-  ...(user.imagePullSecrets ? { imagePullSecrets: user.imagePullSecrets } : {}),
+  ...pullSecrets(user.imagePullSecrets, defaults.imagePullSecrets),
   // Both fields: the API server copies the name into the old field `serviceAccount`. If this apply did not own it, the account would stay when
   // the spec drops it.
   ...(user.serviceAccountName
     ? { serviceAccountName: user.serviceAccountName, serviceAccount: user.serviceAccountName }
     : {}),
 });
+
+/** Each name once: the API server refuses to apply a list with a key twice. */
+function pullSecrets(
+  user: PodSpec['imagePullSecrets'] = [],
+  installers: readonly string[] = [],
+): Partial<PodSpec> {
+  const further = installers.filter((name) => !user.some((one) => one.name === name));
+  const imagePullSecrets = [...user, ...further.map((name) => ({ name }))];
+  return imagePullSecrets.length > 0 ? { imagePullSecrets } : {};
+}
 
 /** All but the data. */
 export const memberVolumes = (mysql: Mysql): Volume[] => [
@@ -196,6 +210,7 @@ export const withoutOwn = (labels: Readonly<Record<string, string>> = {}): Recor
 
 function container(mysql: Mysql): Container {
   const { name } = mysql.metadata;
+  const { server: resources, env: sizing } = memberResources(mysql.spec);
   return {
     name: SERVER_CONTAINER,
     image: mysql.spec.image,
@@ -211,14 +226,13 @@ function container(mysql: Mysql): Container {
       { name: 'NODES_SERVICE', value: nodesServiceName(name) },
       ...initSqlParts(mysql.spec).env,
       ...(mysql.spec.metrics ? [{ name: 'METRICS', value: 'on' }] : []),
+      ...sizing,
     ],
     ports: [
       { name: 'mysql', containerPort: SQL_PORT, protocol: 'TCP' },
       { name: 'group', containerPort: GROUP_PORT_57, protocol: 'TCP' },
     ],
-    ...(mysql.spec.resources
-      ? { resources: mysql.spec.resources as NonNullable<Container['resources']> }
-      : {}),
+    ...(resources && { resources }),
     startupProbe: { ...PROBE, periodSeconds: 1, failureThreshold: NEVER },
     readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
     lifecycle: { preStop: { exec: { command: ['bash', '/etc/mysql-operator/stop.sh'] } } },

@@ -25,6 +25,8 @@ describe('the note of revisions', () => {
     const changes: readonly Partial<MysqlSpec>[] = [
       { image: 'mysql:9.7' },
       { resources: { limits: { memory: '2Gi' } } },
+      { agent: { resources: { limits: { memory: '96Mi' } } } },
+      { agent: {} },
       { config: { max_connections: '500' } },
       { credentialsSecret: 'mine' },
       { initSql: { configMap: 'schema' } },

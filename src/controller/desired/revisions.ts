@@ -8,12 +8,13 @@ import { digest } from './digest.ts';
 
 /** All in the spec that the template depends on: its test finds what is missing. */
 const askedOfPods = ({
-  spec: { image, resources, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
+  spec: { image, resources, agent, config, credentialsSecret, podTemplate, initSql, metrics, sleep, follow },
   status,
 }: Mysql): string =>
   digest({
     image,
     resources,
+    agent: agent?.resources,
     config,
     credentialsSecret,
     podTemplate,

@@ -9,6 +9,7 @@ import { compareVersions } from '../../mysql/dialect.ts';
 import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import { memoryLimitOf } from '../desired/member-resources.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveOf } from './archive.ts';
@@ -158,7 +159,7 @@ export function factsOf(observed: Observed): Facts {
     members,
     staying,
     image: container?.image,
-    memoryLimit: container?.resources?.limits?.memory,
+    memoryLimit: memoryLimitOf(container),
     oldestVersion: memberViews.flatMap(({ version }) => version ?? []).sort(compareVersions)[0],
     group,
     standalone,

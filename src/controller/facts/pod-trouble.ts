@@ -1,6 +1,7 @@
 /** Why a pod's server cannot answer yet, in words for a person. */
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
+import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 
 export interface PodTrouble {
@@ -109,7 +110,7 @@ const ranOutOfMemory = (container: ContainerStatus): boolean =>
   [endOf(container)?.reason, terminationMessage(container)].includes('OOMKilled');
 
 function outOfMemory({ spec }: Pod): string {
-  const limit = spec?.containers[0]?.resources?.limits?.memory;
+  const limit = memoryLimitOf(spec?.containers[0]);
   if (limit === undefined) return 'OOMKilled: its node has no memory left';
   const more = isEnough(limit) ? 'more' : `at least ${LEAST_MEMORY}`;
   return `OOMKilled: limit ${limit}, give it ${more} in spec.resources.limits.memory`;

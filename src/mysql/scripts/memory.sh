@@ -2,11 +2,11 @@
 # The container's memory. The kernel kills a mysqld that needs more than the limit, so the settings leave room for everything that grows with
 # time and load. What was measured stands in docs/reference/memory.md. `loose_` names do not exist in every version.
 
-memory_limit() { # bytes; prints nothing when there is no limit
+memory_limit() { # bytes, with the agent's share of spec.resources: the room that the settings leave covers it. Prints nothing without a limit
   local limit=''
   [ ! -r "$CGROUP/memory.max" ] || limit=$(<"$CGROUP/memory.max")
   [ ! -r "$CGROUP/memory/memory.limit_in_bytes" ] || limit=$(<"$CGROUP/memory/memory.limit_in_bytes")
-  case $limit in ''|max) ;; *) [ ${#limit} -gt 15 ] || echo "$limit" ;; esac
+  case $limit in ''|max) ;; *) [ ${#limit} -gt 15 ] || echo $((limit + ${MYSQL_AGENT_MEMORY:-0})) ;; esac
 }
 memory_kills() { # how many processes the kernel has killed in this container, because they needed more
   local file name count

@@ -90,6 +90,12 @@ export const VALUES = {
       },
     },
   },
+  podImagePullSecrets: {
+    about:
+      "Names of Secrets with which members, Jobs and doorbells pull the image. Each Mysql's namespace needs them",
+    default: [],
+    schema: { type: 'array', items: { type: 'string', pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$' } },
+  },
   resyncMinutes: {
     about: 'Every so many minutes, the resync looks for what no event has told: 5, 10, 15, 20 or 30',
     default: 5,
@@ -213,11 +219,14 @@ const STORE_POLICY = Object.entries({
 }).map(([variable, value]) => variableFrom(variable, value, 'join "," . | quote'));
 
 const RECONCILER_ENV = '\n      - env:';
-const RECONCILER_SETTINGS = Object.entries({
-  PLATFORM_IDS: 'platformIds',
-  CLUSTER_DOMAIN: 'clusterDomain',
-  EXPORTER_IMAGE: 'exporterImage',
-}).map(([variable, value]) => variableFrom(variable, value, 'quote .'));
+const RECONCILER_SETTINGS = [
+  ...Object.entries({
+    PLATFORM_IDS: 'platformIds',
+    CLUSTER_DOMAIN: 'clusterDomain',
+    EXPORTER_IMAGE: 'exporterImage',
+  }).map(([variable, value]) => variableFrom(variable, value, 'quote .')),
+  variableFrom('POD_IMAGE_PULL_SECRETS', 'podImagePullSecrets', 'join "," . | quote'),
+];
 
 /** Adds the proxy variables after this beginning of a container's env. */
 function withProxy(env: string, prefix: string): readonly [string, string] {
