@@ -1,5 +1,4 @@
 /** Why a write would not commit on a server that runs. Its agent knows best, as it sees the volume and what lasts (scripts/agent-writable.sh). */
-import { rows, type Session } from './session.ts';
 
 const BLOCKERS = [
   'DiskFull',
@@ -13,26 +12,3 @@ const BLOCKERS = [
 export type Blocker = (typeof BLOCKERS)[number];
 
 export const parseBlocker = (word: unknown): Blocker | undefined => BLOCKERS.find((one) => one === word);
-
-const CLIENT = "NAME = 'thread/sql/one_connection'";
-const committing = (seconds: number): string =>
-  `SUM(${CLIENT} AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_TIME >= ${seconds}` +
-  " AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end'))";
-
-/**
- * What one check of a primary shows, for when no agent tells. The times are those of whole statements, so one old statement in its commit may be
- * just a big transaction. The count of connections includes this one.
- */
-export async function readBlocker({ server, dialect }: Session): Promise<Blocker | undefined> {
-  const [row] = await rows(
-    server,
-    `SELECT CASE WHEN ${committing(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
-      WHEN @@global.offline_mode THEN 'OfflineMode'
-      WHEN SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%') THEN NULL
-      WHEN @@global.read_only THEN 'PrimaryReadOnly'
-      WHEN SUM(PROCESSLIST_STATE IN ('Waiting for global read lock', 'Waiting for commit lock') AND PROCESSLIST_TIME >= 10) THEN 'GlobalReadLock'
-      WHEN SUM(${CLIENT}) > @@global.max_connections THEN 'TooManyConnections'
-      WHEN ${committing(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`,
-  );
-  return parseBlocker(row?.blocker);
-}

@@ -7,7 +7,7 @@
  */
 
 import type { Blocker } from './blocker.ts';
-import type { ServerSettings } from './settings.ts';
+import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */
 export interface Member {

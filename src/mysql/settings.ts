@@ -1,26 +1,9 @@
 /** Reads the settings of a running server on which promises rest (unsafe.ts), wherever they come from: an option file, SET GLOBAL or SET PERSIST. */
 import { compareVersions } from './dialect.ts';
 import { serverError } from './failure.ts';
+import type { BinlogSettings, ServerSettings, Values } from './server-settings.ts';
 import { type Row, rows, type Session } from './session.ts';
 import { DURABLE, oldName, UNSAFE_NAMES } from './unsafe.ts';
-
-type Values = Readonly<Record<string, string>>;
-
-export interface ServerSettings {
-  /** In effect now. Filters stand here under the names of their options. */
-  readonly running: Values;
-  /** In effect from the next start on. */
-  readonly persisted: Values;
-  /** Undefined: the server could not be asked just now. */
-  readonly binlog: BinlogSettings | undefined;
-}
-
-export interface BinlogSettings {
-  /** Those of BINLOG_OPTIONS that deviate. */
-  readonly running: Values;
-  /** It has no binlog_do_db, and no database that binlog_ignore_db names. */
-  readonly isComplete: boolean;
-}
 
 /** No variable shows these. `log_bin` stays ON when binlog_error_action has closed the log. */
 export const BINLOG_OPTIONS: readonly string[] = ['binlog_do_db', 'binlog_ignore_db', 'log_bin'];

@@ -1,7 +1,7 @@
 /** The imports of the source follow the table in layers.ts. */
 import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
-import { dirname, join, relative } from 'node:path';
+import { dirname, join, normalize, relative } from 'node:path';
 import { test } from 'node:test';
 import { MAY_IMPORT, PURE } from './layers.ts';
 
@@ -43,20 +43,38 @@ test('the table refuses an import that goes up, to a fake, or to a folder that i
     assert.equal(isAllowed('backup/archiver/a.ts', to), false, to);
 });
 
-test('no folder imports itself by way of others', () => {
+/** The first cycle among the imports of our own files, with `nodeOf` each file. Type imports count. */
+function cycleIn(imports: typeof all, nodeOf: (file: string) => string): string | undefined {
   const edges = Map.groupBy(
-    all.filter(({ isOwn }) => isOwn),
-    ({ from }) => dirname(from),
+    imports.filter(({ from, to, isOwn }) => isOwn && nodeOf(from) !== nodeOf(to)),
+    ({ from }) => nodeOf(from),
   );
   const done = new Set<string>();
-  const visit = (folder: string, path: readonly string[]) => {
-    assert.ok(!path.includes(folder), [...path, folder].join(' → '));
-    if (done.has(folder)) return;
-    for (const { to } of edges.get(folder) ?? [])
-      if (dirname(to) !== folder) visit(dirname(to), [...path, folder]);
-    done.add(folder);
+  const search = (nodes: readonly string[], path: readonly string[]): string | undefined => {
+    for (const node of nodes) {
+      if (path.includes(node)) return [...path.slice(path.indexOf(node)), node].join(' → ');
+      if (done.has(node)) continue;
+      const next = (edges.get(node) ?? []).map(({ to }) => nodeOf(to));
+      const cycle = search(next, [...path, node]);
+      if (cycle) return cycle;
+      done.add(node);
+    }
+    return undefined;
   };
-  for (const folder of edges.keys()) visit(folder, []);
+  return search([...edges.keys()], []);
+}
+
+test('no folder imports itself by way of others', () => {
+  assert.equal(cycleIn(all, dirname), undefined);
+});
+
+test('no file imports itself by way of others', () => {
+  assert.equal(cycleIn(all, normalize), undefined);
+});
+
+test('an import that closes a cycle of files is found', () => {
+  const back = { from: 'mysql/connect.ts', to: 'mysql/session.ts', isOwn: true };
+  assert.match(cycleIn([...all, back], normalize) ?? '', /mysql\/connect.ts → mysql\/session.ts/);
 });
 
 test('what decides does no I/O', () => {

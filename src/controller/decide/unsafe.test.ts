@@ -4,7 +4,7 @@ import { aCluster, type ClusterBuilder, secondsAgo, settings, steps } from '../.
 import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
-import type { ServerSettings } from '../../mysql/settings.ts';
+import type { ServerSettings } from '../../mysql/server-settings.ts';
 import { outdatedBy } from '../desired/backup-outdated.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';

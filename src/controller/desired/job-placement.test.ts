@@ -5,8 +5,8 @@ import { aCluster } from '../../../test/support/cluster.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import { backupJob, verifyJob } from './backup.ts';
-import type { JobKind } from './job.ts';
 import { NATIVE_SIDECARS } from './job-placement.ts';
+import type { JobKind } from './job-step.ts';
 import { apartFromMembers } from './pod-template.ts';
 import { restoreId, restoreJob } from './restore.ts';
 

@@ -2,7 +2,7 @@
 import type { Affinity, PodAffinityTerm } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
-import type { JobKind } from './job.ts';
+import type { JobKind } from './job-step.ts';
 import { apartFromMembers, withoutOwn } from './pod-template.ts';
 
 type Marks = Readonly<Record<string, string>>;

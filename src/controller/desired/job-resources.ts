@@ -2,7 +2,7 @@
 import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
-import type { JobKind, Step } from './job.ts';
+import type { JobKind, Step } from './job-step.ts';
 
 /** Where CPU is short, it is shared by the requests, and the databases go first. */
 const LITTLE_CPU = '100m';

@@ -20,22 +20,14 @@ import { digest } from './digest.ts';
 import type { Mounted } from './follow.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
+import type { JobKind, Step } from './job-step.ts';
 import { zoneOf } from './job-zone.ts';
 import { withCommonMetadata } from './owner.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { memberMounts, memberVolumes, placement } from './pod-template.ts';
 import type { PodDefaults } from './settings.ts';
 
-export type JobKind = 'backup' | 'verify' | 'restore';
 export type Store = NonNullable<MysqlSpec['backup']>['store'];
-
-/** One container. `operator`: the program `backup` of the operator's own image. `member`: a script in the image of the members. */
-export interface Step {
-  readonly name: string;
-  readonly of: 'operator' | 'member';
-  readonly run: string;
-  readonly env?: readonly EnvVar[];
-}
 
 export interface JobInput {
   readonly mysql: Mysql;

@@ -24,8 +24,8 @@ import {
 } from '../kubernetes/index.ts';
 import { Container, killGroup, nextBackoff, spawnGuarded } from './container.ts';
 import { Mount } from './mount.ts';
+import type { ProcessesOptions } from './options.ts';
 import { HERE, type PortBook } from './ports.ts';
-import type { ProcessesOptions } from './runtime.ts';
 import { Sidecar } from './sidecar.ts';
 
 export interface PodOptions

@@ -19,23 +19,9 @@ import {
   textsAt,
   uidOf,
 } from '../kubernetes/index.ts';
-import type { Installation } from './installation.ts';
+import type { ProcessesOptions } from './options.ts';
 import { PodProcesses } from './pod.ts';
 import { PortBook } from './ports.ts';
-
-export interface ProcessesOptions {
-  readonly installation: Installation;
-  /** For what the pods write at run time. Its path must be short: that of a socket has at most 107 bytes. */
-  readonly folder: string;
-  /** Where the data of claims lie. */
-  readonly volumes: string;
-  /** Puts addresses in place of names. */
-  readonly resolve: (text: string) => string;
-  /** A port of this machine that follows the selector of a Service. */
-  readonly reach?: (namespace: string, service: string) => Promise<number>;
-  /** More variables for all containers. */
-  readonly env: () => Readonly<Record<string, string>>;
-}
 
 /** Seconds. */
 const LAST = 5;
