@@ -9,11 +9,8 @@ import type { Failure } from '../errors.ts';
 import { apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
-import { isPremature } from './desired/backup-now.ts';
 import type { DesiredSettings } from './desired/settings.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
-import { awaitsJobs } from './facts/pending-jobs.ts';
-import { isClientWaiting } from './facts/sleep.ts';
 import { membersHaveNews } from './observe/news.ts';
 import { observe, type Sources } from './observe/observe.ts';
 import { type ReportResult, report } from './report/report.ts';
@@ -23,10 +20,10 @@ export interface Ports extends Sources {
   readonly settings: DesiredSettings;
 }
 
-/** Throws Retryable or Permanent when it could not even look; failures after that are in the Reconcile. */
+/** Throws Retryable or Permanent when it could not even observe; failures after that are in the result. */
 export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<ReconcileResult> {
   let seen = await decideOnce(ref, ports, signal);
-  // While a group changes its view, the members' answers contradict each other. Look once more before reporting, or each election shows up
+  // While a group changes its view, the members' answers contradict each other. Observe once more before reporting, or each election shows up
   // as QuorumLost.
   if (seen?.decision.unsure) seen = await decideOnce(ref, ports, signal);
   // Whatever does more than follow the members must rest on objects that were read now.
@@ -49,32 +46,23 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   const reported = await report(facts, decision, applied.failures, ports.cluster, signal);
   const isUnderWay = decision.transitional || applied.writes > 0;
   remember(seen, reported, isUnderWay || reported.writes > 0, ports);
-  const hasTimeout =
-    decision.shutdown !== undefined && ['Hibernating', 'FallingAsleep'].includes(decision.state);
-  // members tell nothing of a timeout, nor of the archive
-  const canPeek = decision.transitional && !hasTimeout && applied.writes === 0 && waitsForMembers(facts);
+  const { when, hasTimeout, awaitsOnlyMembers, isClientWaiting } = decision.requeue;
+  const canPeek = awaitsOnlyMembers && applied.writes === 0;
   return {
     state: decision.state,
     message: decision.message,
     uid: facts.observed.mysql.metadata.uid,
     writes: applied.writes + relabelled + reported.writes,
-    // The effect of an action shows only in another reconcile; a written status needs none. And the last reconcile must have read everything
     again:
-      isUnderWay ||
-      facts.tables.isUndecided ||
-      awaitsJobs(facts.observed) ||
-      // no event tells when a doorbell has stopped ringing
-      (['Healthy', 'ReadOnly'].includes(decision.state) &&
-        facts.observed.doorbells.some(({ answer }) => answer?.ringing)) ||
-      facts.observed.isPartlyRemembered ||
-      // the backup that is due follows from the status
-      (reported.writes > 0 && ['VersionChanged', 'BackupOutdated'].includes(facts.protection.reason)) ||
-      isPremature(facts.observed.dueBackup, facts.at),
+      when === 'always' ||
+      (when === 'afterStatusWrite' && reported.writes > 0) ||
+      // the effect of an action shows only in another reconcile
+      applied.writes > 0 ||
+      // the last reconcile must have read everything
+      facts.observed.isPartlyRemembered,
     failure: worst([...applied.failures, ...reported.failures]),
     // while a pod is awaited, its event comes sooner than a reconcile
-    ...(isClientWaiting(facts) && (canPeek || applied.writes + reported.writes > 0)
-      ? { isUrgent: true }
-      : {}),
+    ...(isClientWaiting && (canPeek || applied.writes + reported.writes > 0) ? { isUrgent: true } : {}),
     ...(hasTimeout ? { hasTimeout } : {}),
     ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
   };
@@ -87,8 +75,8 @@ async function followNewPrimary(
   signal: AbortSignal,
 ): Promise<number> {
   const { access, sleepNote } = facts.observed;
-  const order = sleepNote ? 'bootstrap' : 'setPrimary';
-  if (!access || !decision.actions.some((action) => action.do === order)) return 0;
+  const command = sleepNote ? 'bootstrap' : 'setPrimary';
+  if (!access || !decision.actions.some((action) => action.do === command)) return 0;
   const reports = await ports.members.report(
     facts.memberViews.flatMap(({ member }) => member ?? []),
     access,
@@ -99,10 +87,6 @@ async function followNewPrimary(
   const actions = decide(after, ports.settings).actions.filter((action) => action.do === 'relabel');
   return (await apply({ ...decision, actions }, after.observed, ports, signal)).writes;
 }
-
-/** Nothing else is awaited: every pod has its address, and the StatefulSet is as it should be. */
-const waitsForMembers = ({ members, awaitsController }: Facts): boolean =>
-  !awaitsController && members.length > 0 && members.every(({ member, deleting }) => member && !deleting);
 
 interface Seen {
   readonly facts: Facts;

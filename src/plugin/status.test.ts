@@ -29,3 +29,14 @@ test('the details show why writes were rejected', () => {
   const condition = { type: 'WritesRejected', reason: 'IncompatibleTable', lastTransitionTime: '' };
   assert.match(shown({ conditions: [{ ...condition, status: 'True', message: 'No key.' }] }), /^No key\.$/m);
 });
+
+test('a state of a later release is shown with its message', () => {
+  const ready = {
+    type: 'Ready',
+    status: 'False',
+    reason: 'Later',
+    message: 'Wait.',
+    lastTransitionTime: '',
+  } as const;
+  assert.match(shown({ conditions: [ready] }), /^db {2}Later\nWait\.$/m);
+});

@@ -2,6 +2,7 @@
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql, MysqlStatus } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
+import { traitsOf } from '../api/state-traits.ts';
 import { Forbidden, type Kubectl, Trouble } from './kubectl.ts';
 import { age, type Paint, table } from './text.ts';
 
@@ -11,14 +12,14 @@ const holds = ({ status }: Mysql, type: string): boolean => conditionOf(status, 
 const stateOf = (mysql: Mysql): string => conditionOf(mysql.status, 'Ready')?.reason ?? 'New';
 /** A cluster may serve, and a part of its spec be refused. */
 const messageOf = (mysql: Mysql): string =>
-  (holds(mysql, 'Degraded') && ['Healthy', 'Following', 'ReadOnly'].includes(stateOf(mysql))
+  (holds(mysql, 'Degraded') && traitsOf(stateOf(mysql))?.isSteady
     ? conditionOf(mysql.status, 'Degraded')
     : conditionOf(mysql.status, 'Ready')
   )?.message ?? 'The operator has not reconciled it yet.';
 const rejectionOf = ({ status }: Mysql): string | undefined => conditionOf(status, 'WritesRejected')?.message;
 /** One that rests as it is asked to is no trouble. */
 const isTroubled = (mysql: Mysql): boolean =>
-  !holds(mysql, 'Ready') && !['Hibernated', 'Paused'].includes(stateOf(mysql));
+  !holds(mysql, 'Ready') && !traitsOf(stateOf(mysql))?.isSuspended;
 
 /** What scripts may rely on. `next`: the command to type. */
 export const summaryOf = (mysql: Mysql, next: string) => ({

@@ -19,6 +19,7 @@ const decision = (...actions: Action[]): Decision => ({
   state: 'Healthy',
   message: '',
   transitional: false,
+  requeue: { when: 'never', hasTimeout: false, awaitsOnlyMembers: false, isClientWaiting: false },
   unsure: false,
   actions,
 });

@@ -1,35 +1,23 @@
 /** Facts → Decision: the first rule that matches says what the state is, and the non-disruptive steps go on beside it. No I/O; only new passwords are random. */
 
 import type { State } from '../../api/reasons.ts';
+import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
+import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
 import { keptShutdown, resumeWrites } from './shutdown.ts';
 import { stateOf } from './starting.ts';
 import { unsafeSentences } from './unsafe.ts';
 
-const AT_REST: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly']);
-/** An unsafe setting may be their cause, or they can last and would hide it. */
-const BESIDE_UNSAFE: ReadonlySet<State> = new Set([
-  'Invalid',
-  'Joining',
-  'FullOutage',
-  'Errant',
-  'TablesDiffer',
-  'FollowBroken',
-  'Promoting',
-  'Asleep',
-  'Hibernated',
-]);
-
 function notesOn(state: State, facts: Facts): readonly string[] {
-  if (AT_REST.has(state)) return [...configWarnings(facts), ...rootWarnings(facts)];
-  return BESIDE_UNSAFE.has(state) ? unsafeSentences(facts) : [];
+  if (TRAITS[state].isSteady) return [...configWarnings(facts), ...rootWarnings(facts)];
+  return TRAITS[state].namesUnsafe ? unsafeSentences(facts) : [];
 }
 
 export function decide(facts: Facts, settings: DesiredSettings): Decision {
@@ -41,10 +29,12 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
+  const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
   return {
     state,
     message: [message, ...notesOn(state, facts)].join(' '),
-    transitional: isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork),
+    transitional,
+    requeue: requeueOf(facts, { state, transitional, ...(shutdown && { shutdown }) }),
     unsure,
     actions: [
       ...nonDisruptiveActions(facts, { membership, settings, isUnderWay }, allowedWork),

@@ -4,14 +4,26 @@ import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
 
+export interface Requeue {
+  /** `afterStatusWrite`: only if this reconcile changes the status. An action that was carried out causes a requeue in any case. */
+  readonly when: 'always' | 'afterStatusWrite' | 'never';
+  /** It waits for a time, of which no event will tell. */
+  readonly hasTimeout: boolean;
+  /** Only the members' answers can change the decision, so most requeues need not read the API. */
+  readonly awaitsOnlyMembers: boolean;
+  /** A client waits for the members to wake. */
+  readonly isClientWaiting: boolean;
+}
+
 export interface Decision {
   readonly state: State;
   /** One or two sentences for a person: what is waited for, which pods or members, and the way out where there is one. */
   readonly message: string;
   /** The writes are carried out in this order, then all commands side by side. */
   readonly actions: readonly Action[];
-  /** True while something is under way that may change within seconds: the function requeues. */
+  /** True while something is under way that may change within seconds. */
   readonly transitional: boolean;
+  readonly requeue: Requeue;
   /** The members' answers contradict each other, as they are from different moments. The next reconcile most likely tells more. */
   readonly unsure: boolean;
   /** The choice to be recorded in status (by compare-and-swap) before a later reconcile may act on it. */

@@ -1,8 +1,11 @@
 /** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
+
 import { endOf } from '../../api/ended.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, doorbellName, LABEL } from '../../api/names.ts';
 import { isReady } from '../../api/ready.ts';
+import type { State } from '../../api/reasons.ts';
+import { TRAITS } from '../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../api/timestamp.ts';
 import { idleSettings } from '../desired/idle.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -120,7 +123,7 @@ const inWords = (word: string): string =>
   WORDS.get(word) ?? `user ${Buffer.from(word.slice(0, 256), 'hex').toString()}`;
 
 /** It stays until the doorbell is gone: the next reconcile must ask for that. */
-export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
+export function sleepStatus(facts: Facts, state: State): MysqlStatus['sleep'] {
   const {
     spec,
     observed: { sleepNote: note, children },
@@ -131,8 +134,7 @@ export function sleepStatus(facts: Facts, state: string): MysqlStatus['sleep'] {
   return {
     ...(isIdle(facts) && { idle: true }),
     ...(requestedAt && { wakeRequestedAt: requestedAt }),
-    keptAwakeBy: ['Healthy', 'ReadOnly', 'FallingAsleep'].includes(state)
-      ? [...keptAwakeBy(facts)]
-      : [`it is ${state}`],
+    keptAwakeBy:
+      TRAITS[state].maySleep || state === 'FallingAsleep' ? [...keptAwakeBy(facts)] : [`it is ${state}`],
   };
 }

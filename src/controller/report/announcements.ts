@@ -2,7 +2,7 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
-import type { State } from '../../api/reasons.ts';
+import { TRAITS } from '../../api/state-traits.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -18,17 +18,15 @@ export function announcements(
   const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
   const refused = refusedIn(status);
   const all: Announcement[] = [];
-  const needsPerson = !decision.transitional && !QUIET.has(decision.state);
+  const { mayLast, isOutage } = TRAITS[decision.state];
+  const needsPerson = !decision.transitional && !mayLast;
   const moved = conditionOf(mysql.status, 'Progressing')?.status === 'True';
   const available = conditionOf(mysql.status, 'Available');
   const tookWrites = available?.status === 'True' || hasBlockedPrimary(available?.reason);
   if (stateBefore !== decision.state || (needsPerson && moved)) {
     all.push({
       regarding: mysql,
-      type:
-        needsPerson || ((tookWrites || stateBefore === 'Starting') && OUTAGES.has(decision.state))
-          ? 'Warning'
-          : 'Normal',
+      type: needsPerson || ((tookWrites || stateBefore === 'Starting') && isOutage) ? 'Warning' : 'Normal',
       reason: decision.state,
       action: 'Reconcile',
       note: decision.message,
@@ -79,19 +77,6 @@ export function announcements(
   all.push(...ofBackups(facts), ...ofRestore(facts, decision.state));
   return all;
 }
-
-/** A cluster may stay in these states. In any other state that does not change by itself, a person must act. */
-const QUIET: ReadonlySet<State> = new Set([
-  'Healthy',
-  'Following',
-  'ReadOnly',
-  'Hibernated',
-  'Asleep',
-  'Paused',
-]);
-
-/** A cluster that took writes, or whose start has failed, gets a warning although these may pass by themselves. */
-const OUTAGES: ReadonlySet<State> = new Set(['QuorumLost', 'FullOutage']);
 
 function refusedIn(status: MysqlStatus | undefined): string | undefined {
   const degraded = conditionOf(status, 'Degraded');

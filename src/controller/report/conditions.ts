@@ -2,7 +2,8 @@
 
 import type { Condition } from '../../api/mysql.ts';
 import { conditionOf } from '../../api/mysql.ts';
-import type { ConditionType, ReasonOf, State } from '../../api/reasons.ts';
+import type { ConditionType, ReasonOf } from '../../api/reasons.ts';
+import { TRAITS } from '../../api/state-traits.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import type { Decision } from '../decide/decision.ts';
@@ -23,19 +24,19 @@ export function conditions(
   const pending = facts.restore ? [] : facts.pendingJobs.map(({ message }) => message);
   const refused = refusal(facts, failures);
   const rejection = rejectionOf(facts);
-  const converged = READY.has(decision.state);
+  const { health, isOfSleep } = TRAITS[decision.state];
   // Missing members are no fault while a cluster may be about to start its group. A paused Mysql starts none.
-  const isToServe = !SLEEP.has(decision.state) && (facts.group !== undefined || decision.state === 'Paused');
+  const isToServe = !isOfSleep && (facts.group !== undefined || decision.state === 'Paused');
   const broken =
     refused !== '' ||
-    DEGRADED.has(decision.state) ||
+    health === 'degraded' ||
     facts.primary?.blocker !== undefined ||
     // a restore that waits for a person
     (decision.state === 'Restoring' && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
   const drafts: readonly Draft[] = [
-    ['Ready', converged && !refused, decision.state, decision.message],
+    ['Ready', health === 'ready' && !refused, decision.state, decision.message],
     availability(facts, decision),
     ['Progressing', decision.transitional, decision.transitional ? decision.state : 'Settled', ''],
     refused
@@ -67,7 +68,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
   if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
-  const isMeant = primary?.answer?.fenced || state === 'Hibernating' || state === 'FallingAsleep';
+  const isMeant = primary?.answer?.fenced || TRAITS[state].stopsMembers;
   if (primary && (primary.answer ? isMeant && primary.answer.superReadOnly : facts.readOnly))
     return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
   if (primary && isCatchingUp(primary.answer))
@@ -92,22 +93,6 @@ function availability(facts: Facts, { state }: Decision): Draft {
 
 const stood = ({ observed }: Facts, type: string): Condition['status'] | undefined =>
   conditionOf(observed.mysql.status, type)?.status;
-
-const SLEEP: ReadonlySet<State> = new Set(['FallingAsleep', 'Asleep', 'Waking']);
-const READY: ReadonlySet<State> = new Set(['Healthy', 'Following', 'ReadOnly', 'Hibernated', ...SLEEP]);
-
-const DEGRADED: ReadonlySet<State> = new Set([
-  'Invalid',
-  'NameConflict',
-  'QuorumLost',
-  'FullOutage',
-  'Errant',
-  'TablesDiffer',
-  'Unsafe',
-  'InitSqlFailed',
-  'StorageDegraded',
-  'FollowBroken',
-]);
 
 /**
  * What the API server or a member refused for good, databases and users included; '' when nothing. A refusal may carry a request id or a time.

@@ -1,0 +1,36 @@
+/** Whether to reconcile again without an event, because something is awaited of which no event may tell. */
+import { TRAITS } from '../../api/state-traits.ts';
+import { isPremature } from '../desired/backup-now.ts';
+import type { Facts } from '../facts/facts.ts';
+import { awaitsJobs } from '../facts/pending-jobs.ts';
+import { isClientWaiting } from '../facts/sleep.ts';
+import type { Decision, Requeue } from './decision.ts';
+
+type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown'>;
+
+export function requeueOf(facts: Facts, decided: Decided): Requeue {
+  const hasTimeout = decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true;
+  return {
+    when: awaitsChange(facts, decided) ? 'always' : makesBackupDue(facts) ? 'afterStatusWrite' : 'never',
+    hasTimeout,
+    // members tell nothing of a timeout, nor of the archive
+    awaitsOnlyMembers: decided.transitional && !hasTimeout && arePodsInPlace(facts),
+    isClientWaiting: isClientWaiting(facts),
+  };
+}
+
+const awaitsChange = ({ tables, observed, at }: Facts, { state, transitional }: Decided): boolean =>
+  transitional ||
+  tables.isUndecided ||
+  awaitsJobs(observed) ||
+  // no event tells when a doorbell has stopped ringing
+  (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
+  isPremature(observed.dueBackup, at);
+
+/** The backup that is due follows from the status, so the next reconcile finds it. */
+const makesBackupDue = ({ protection: { reason } }: Facts): boolean =>
+  reason === 'VersionChanged' || reason === 'BackupOutdated';
+
+/** Every pod has its address, and the StatefulSet is as it should be. */
+const arePodsInPlace = ({ members, awaitsController }: Facts): boolean =>
+  !awaitsController && members.length > 0 && members.every(({ member, deleting }) => member && !deleting);
