@@ -808,6 +808,10 @@ spec:
                         description: MEMBER_STATE of Group Replication, or Missing, NotReady or Unanswering if the server cannot be queried.
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
+                      crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
+                rebuildCandidate:
+                  type: string
+                  description: In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.
                 replicas:
                   type: integer
                   format: int32

@@ -793,7 +793,15 @@ version?: string
  * What keeps this member from serving.
  */
 message?: string
+/**
+ * Its server has started and exited, so its log has the cause.
+ */
+crashed?: boolean
 }[]
+/**
+ * In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.
+ */
+rebuildCandidate?: string
 /**
  * Number of pods (scale subresource).
  */

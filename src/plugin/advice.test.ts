@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aMysql } from '../../test/support/settings.ts';
+import type { MysqlStatus } from '../api/mysql.ts';
 import { adviceFor } from './advice.ts';
 
 test('the advice for a primary that cannot commit goes by the cause', () => {
@@ -19,4 +20,34 @@ test('the advice for a primary that cannot commit goes by the cause', () => {
     'kubectl logs db-1 -c mysqld',
     'kubectl mysql connect db',
   ]);
+});
+
+/** The messages are those of an operator, so that advice which read them would show. */
+function adviceIn(state: string, status: MysqlStatus, progressing: 'True' | 'False' = 'False'): string {
+  const message = 'annotate with mysql.example.com/rebuild: db-0';
+  const conditions = [
+    { type: 'Ready', status: 'False' as const, reason: state, message, lastTransitionTime: '' },
+    { type: 'Progressing', status: progressing, reason: state, message: '', lastTransitionTime: '' },
+  ];
+  return adviceFor({ ...aMysql(), status: { ...status, conditions } });
+}
+
+test('a rebuild is advised only for the candidate that the status names', () => {
+  for (const state of ['Errant', 'TablesDiffer']) {
+    assert.match(
+      adviceIn(state, { rebuildCandidate: 'db-2' }),
+      /^kubectl annotate mysql db \S+\/rebuild=db-2 /,
+    );
+    assert.equal(adviceIn(state, {}), 'kubectl describe mysql db');
+    assert.equal(adviceIn(state, {}, 'True'), 'kubectl get mysql db --watch');
+  }
+});
+
+test('the log is advised for a member that has crashed, and the description of its pod otherwise', () => {
+  const member = { name: 'db-1', state: 'NotReady', message: 'does not start: no room' };
+  assert.equal(
+    adviceIn('WaitingForPods', { members: [{ ...member, crashed: true }] }),
+    'kubectl logs db-1 -c mysqld',
+  );
+  assert.equal(adviceIn('WaitingForPods', { members: [member] }), 'kubectl describe pod db-1');
 });

@@ -1,4 +1,4 @@
-/** The command that helps next. Where nothing helps but patience, it is the one that watches. */
+/** The command that helps next. Where only waiting helps, it is the one that watches. */
 
 import type { MemberStatus, Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
@@ -8,15 +8,13 @@ type Advice = (mysql: Mysql, name: string) => string | undefined;
 
 const isDegraded = ({ status }: Mysql): boolean => conditionOf(status, 'Degraded')?.status === 'True';
 
-/** Its server has run, and has said why it did not go on (facts/pod-trouble.ts). */
-const HAS_RUN = /^(does not start|OOMKilled|CrashLoopBackOff)/;
-
-/** Where the cause stands: in the Events of what should make the pod, in those of the pod, or in the log of its server. */
-function whyAway({ name: pod, state, message = '' }: MemberStatus, cluster: string): string {
+/**
+ * Where the cause stands: in the Events of what should make the pod, in those of the pod, or in the log of its server. An earlier operator does not
+ * report `crashed`; the description of the pod then shows how the server ended.
+ */
+function whyAway({ name: pod, state, crashed }: MemberStatus, cluster: string): string {
   if (state === 'Missing') return `kubectl describe statefulset ${cluster}`;
-  return state === 'NotReady' && !HAS_RUN.test(message)
-    ? `kubectl describe pod ${pod}`
-    : `kubectl logs ${pod} -c mysqld`;
+  return state === 'NotReady' && !crashed ? `kubectl describe pod ${pod}` : `kubectl logs ${pod} -c mysqld`;
 }
 
 const inspectMember: Advice = ({ status }, name) => {
@@ -24,13 +22,12 @@ const inspectMember: Advice = ({ status }, name) => {
   return away && whyAway(away, name);
 };
 
-/** The message names the annotation where it helps. */
+/** There is no candidate while a rebuild runs, where a clone is no way out, and from an earlier operator. The message then says what to do. */
 const rebuild: Advice = ({ status }, name) => {
-  const [, member] = /\/rebuild: ([\w-]+)/.exec(conditionOf(status, 'Ready')?.message ?? '') ?? [];
-  return (
-    member &&
-    `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # first save what only ${member} has: this erases it`
-  );
+  const member = status?.rebuildCandidate;
+  if (member)
+    return `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # first save what only ${member} has: this erases it`;
+  return conditionOf(status, 'Progressing')?.status === 'True' ? undefined : `kubectl describe mysql ${name}`;
 };
 
 /** By the reason of Ready. Only for those after which a person has something to do. */

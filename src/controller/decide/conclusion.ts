@@ -19,6 +19,8 @@ export interface Conclusion {
   readonly bootstrap?: BootstrapRecord;
   /** The members are about to stop. */
   readonly shutdown?: ShutdownRecord;
+  /** The member that the message advises to rebuild. */
+  readonly rebuildCandidate?: string;
   /** Default: all non-disruptive steps. */
   readonly allowedWork?: AllowedWork;
 }

@@ -25,7 +25,14 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   if (!conclusion)
     throw new Error('no rule matches: the last ones cover every cluster with and without a group');
   const state = stateOf(conclusion, facts);
-  const { message, unsure = false, bootstrap, actions = [], allowedWork = 'all' } = conclusion;
+  const {
+    message,
+    unsure = false,
+    bootstrap,
+    rebuildCandidate,
+    actions = [],
+    allowedWork = 'all',
+  } = conclusion;
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
@@ -43,5 +50,6 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ],
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
+    ...(rebuildCandidate ? { rebuildCandidate } : {}),
   };
 }

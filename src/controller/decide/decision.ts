@@ -30,4 +30,6 @@ export interface Decision {
   readonly bootstrap?: BootstrapRecord;
   /** What the status is to keep of a hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;
+  /** The member that the message advises to rebuild. */
+  readonly rebuildCandidate?: string;
 }

@@ -16,7 +16,7 @@ export const errant: Rule = (facts) => {
   const [first] = errants;
   if (!group || !first) return undefined;
   const rebuilt = errants.find((view) => view.name === rebuildRequest);
-  if (rebuilt?.member && donor?.member && canClone(rebuilt.answer?.version ?? '')) {
+  if (rebuilt?.member && donor?.member && hasClone(rebuilt)) {
     return {
       state: 'Errant',
       message: `Rebuilding ${rebuilt.name} as a clone of ${donor.name}.`,
@@ -30,12 +30,16 @@ export const errant: Rule = (facts) => {
     state: 'Errant',
     message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first)}.`,
     transitional: false,
+    ...(hasClone(first) && { rebuildCandidate: first.name }),
   };
 };
 
+const hasClone = ({ answer }: MemberView): boolean => canClone(answer?.version ?? '');
+
 /** A server that cannot clone gets the data of the group from its binary logs, on a new volume. */
-function wayOut(cluster: string, { name, ordinal, answer }: MemberView): string {
-  return canClone(answer?.version ?? '')
+function wayOut(cluster: string, view: MemberView): string {
+  const { name, ordinal, answer } = view;
+  return hasClone(view)
     ? `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`
     : `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: MySQL ${answer?.version} has no clone`;
 }

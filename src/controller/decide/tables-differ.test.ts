@@ -40,6 +40,7 @@ describe('members whose tables differ', () => {
     const { state, message, transitional, status } = reconcile(cluster, FORCED);
     assert.deepEqual([state, transitional], ['TablesDiffer', false]);
     assert.match(message, /db-0: 12 in shop; tables on db-1 and db-2: 0 in shop.*rebuild: db-1\.$/);
+    assert.equal(status.rebuildCandidate, 'db-1');
     assert.equal(conditionOf(status, 'Degraded')?.status, 'True');
     assert.deepEqual(reconcile(cluster, [has(12, 10, 99), has(0, 3, 70), has(0, 4, 80)]).status, status);
   });

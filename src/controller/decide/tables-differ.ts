@@ -23,7 +23,12 @@ export const tablesDiffer: Rule = (facts) => {
     wayOut(primary, first),
     ...(absent ? [absent.message] : []),
   ];
-  return { state: 'TablesDiffer', message: sentences.join(' '), transitional: absent?.transitional ?? false };
+  return {
+    state: 'TablesDiffer',
+    message: sentences.join(' '),
+    transitional: absent?.transitional ?? false,
+    ...(canCloneFrom(primary, first) && { rebuildCandidate: first.name }),
+  };
 };
 
 const counts = ({ record = [] }: Tables): string =>

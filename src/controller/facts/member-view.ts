@@ -66,6 +66,8 @@ export interface MemberView {
   readonly trouble: string;
   /** True when only a change from outside can get its pod to run. */
   readonly stuck: boolean;
+  /** Its server has run and exited. */
+  readonly crashed: boolean;
 }
 
 /** A member that answers. */
@@ -135,6 +137,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
     config,
     trouble: trouble?.why ?? (isBlockerSeen ? BLOCKED[blocker] : said),
     stuck: isStuck,
+    crashed: trouble?.crashed ?? false,
   };
 }
 

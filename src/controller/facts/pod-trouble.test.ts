@@ -42,7 +42,11 @@ describe('the trouble of a pod', () => {
     test(`is ${reason} with the kubelet's message, and needs help from outside`, () => {
       assert.deepEqual(
         troubleOf((cluster) => cluster.pod(0, { waiting: reason })),
-        { why: `${reason}: as the kubelet says`, stuck: true },
+        {
+          why: `${reason}: as the kubelet says`,
+          stuck: true,
+          ...(reason === 'CrashLoopBackOff' && { crashed: true }),
+        },
       );
     });
   }
@@ -52,12 +56,16 @@ describe('the trouble of a pod', () => {
       .pod(0, { waiting: 'CrashLoopBackOff', ended: 'no room' })
       .observed();
     const [pod = assert.fail()] = pods;
-    assert.deepEqual(podTrouble(pod, now), { why: 'does not start: no room', stuck: true });
+    assert.deepEqual(podTrouble(pod, now), { why: 'does not start: no room', stuck: true, crashed: true });
     // for some seconds after its end, the kubelet does not call it that
     const [container = assert.fail()] = pod.status?.containerStatuses ?? [];
     const ended = { ...container, state: container.lastState ?? {}, lastState: {} };
     const status = { ...pod.status, containerStatuses: [ended] };
-    assert.deepEqual(podTrouble({ ...pod, status }, now), { why: 'does not start: no room', stuck: true });
+    assert.deepEqual(podTrouble({ ...pod, status }, now), {
+      why: 'does not start: no room',
+      stuck: true,
+      crashed: true,
+    });
   });
 
   test('is that the kernel killed it for its memory, whether that hit the whole container or mysqld alone', () => {

@@ -7,8 +7,10 @@ import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 export interface PodTrouble {
   /** Follows the pod's name: `db-1 is Pending`, `db-1 ImagePullBackOff: …`. */
   readonly why: string;
-  /** True when only a change from outside helps (image, quota, volume, scheduling): looking again soon is no use. */
+  /** True when only a change from outside helps (image, quota, volume, scheduling): a requeue is no use. */
   readonly stuck: boolean;
+  /** The server has run and exited: the cause is in its log, and not in the pod's Events. */
+  readonly crashed?: true;
 }
 
 /** Milliseconds after the end of the grace period. A node that works has ended the pod by then. */
@@ -39,10 +41,11 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
       return { why: `has an init container ${container.name} that fails: ${failure}`, stuck: true };
   }
   if (server) {
-    if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true };
+    if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true, crashed: true };
     const said = terminationMessage(server);
-    const why = said ? `does not start: ${said}` : waitingFor(server);
-    if (why) return { why, stuck: true };
+    if (said) return { why: `does not start: ${said}`, stuck: true, crashed: true };
+    const why = waitingFor(server);
+    if (why) return { why, stuck: true, ...(isBackingOff(server) && { crashed: true }) };
   }
   const unscheduled = status?.conditions?.find(
     (condition) => condition.type === 'PodScheduled' && condition.status === 'False',
@@ -98,9 +101,11 @@ function isOnLostNode({ spec, status }: Pod): boolean {
 const outOfService = ({ spec }: Pod, node: string = spec?.nodeName ?? '<node>'): string =>
   `if ${node} is powered off, run kubectl taint node ${node} node.kubernetes.io/out-of-service=nodeshutdown:NoExecute`;
 
+const isBackingOff = ({ state }: ContainerStatus): boolean => state?.waiting?.reason === 'CrashLoopBackOff';
+
 /** How a container ended that does not run. While the kubelet waits to start it again, it only tells for how long. */
-const endOf = ({ state, lastState }: ContainerStatus) =>
-  (state?.waiting?.reason === 'CrashLoopBackOff' ? lastState : state)?.terminated;
+const endOf = (container: ContainerStatus) =>
+  (isBackingOff(container) ? container.lastState : container.state)?.terminated;
 
 /** What run.sh said when it gave up (give_up in env.sh). */
 const terminationMessage = (container: ContainerStatus): string | undefined => endOf(container)?.message;

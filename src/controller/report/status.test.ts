@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { aCluster, type ClusterBuilder, secondsAgo } from '../../../test/support/cluster.ts';
+import { aCluster, type ClusterBuilder, gtids, ownGtids, secondsAgo } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
 import { sameStatus, statusOf } from './status.ts';
 
 function reported(cluster: ClusterBuilder) {
@@ -18,6 +19,29 @@ describe('the status', () => {
       { name: 'db-1', state: 'ONLINE', role: 'PRIMARY', version: '8.4.3' },
       { name: 'db-2', state: 'OFFLINE', version: '8.4.3' },
     ]);
+  });
+
+  test('tells a server that has crashed from one that has never run', () => {
+    const { members = [] } = reported(
+      aCluster()
+        .pod(0, { waiting: 'CrashLoopBackOff' })
+        .pod(1, { waiting: 'CrashLoopBackOff', endedAs: 'OOMKilled' })
+        .pod(2, { waiting: 'ErrImagePull' }),
+    );
+    assert.deepEqual(
+      members.map(({ crashed }) => crashed),
+      [true, true, undefined],
+    );
+  });
+
+  test('names an errant member for a rebuild, unless it cannot clone or is being rebuilt', () => {
+    const errant = () =>
+      aCluster()
+        .inView('v', [0, 1], { primary: 0 })
+        .offline(2, `${gtids('1-9')},${ownGtids(2, '1')}`);
+    assert.equal(reported(errant()).rebuildCandidate, 'db-2');
+    assert.equal(reported(errant().version(2, '5.7.44')).rebuildCandidate, undefined);
+    assert.equal(reported(errant().annotated({ [ANNOTATION.rebuild]: 'db-2' })).rebuildCandidate, undefined);
   });
 
   test('names no node and no primary when a member sees only itself', () => {

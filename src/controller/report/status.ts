@@ -34,6 +34,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(bootstrap ? { bootstrap } : {}),
     ...(isPlannedStart(facts) && decision.state !== 'FullOutage' ? { starting: true } : {}),
     ...(decision.shutdown ? { shutdown: decision.shutdown } : {}),
+    ...(decision.rebuildCandidate ? { rebuildCandidate: decision.rebuildCandidate } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),
@@ -88,6 +89,7 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(view.role ? { role: view.role } : {}),
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
+    ...(!serving && view.crashed ? { crashed: true } : {}),
   };
 }
 
