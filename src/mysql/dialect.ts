@@ -1,6 +1,6 @@
 /** Which dialect a server speaks, and how versions compare. */
 import type { Dialect } from './dialects/dialect.ts';
-import { v9 } from './dialects/v9.ts';
+import { v9, v974 } from './dialects/v9.ts';
 import { v57 } from './dialects/v57.ts';
 import { v80 } from './dialects/v80.ts';
 import { v84 } from './dialects/v84.ts';
@@ -10,7 +10,8 @@ export function dialectFor(version: string): Dialect {
   const [major = 0, minor = 0, patch = 0] = numbersOf(version);
   if (major <= 5) return v57;
   if (major === 8 && minor === 0) return v80(patch);
-  return major === 8 ? v84 : v9;
+  if (major === 8) return v84;
+  return compareVersions(version, '9.7.4') < 0 ? v9 : v974;
 }
 
 /** Whether all data of such a server can be replaced by a clone of another member. */

@@ -9,6 +9,13 @@ import { rows, type Session } from './session.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 const ACTION = "'mysql_disable_super_read_only_if_primary'";
+/** An expression, for a server that has member actions. */
+export const IS_FENCED = `EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = ${ACTION} AND NOT enabled)`;
+
+/** An expression that sets or lifts the fence. The server takes it only without super_read_only. read_only stays as it is. */
+export const setFence = (isToFence: boolean): string =>
+  `group_replication_${isToFence ? 'disable' : 'enable'}_member_action(${ACTION}, 'AFTER_PRIMARY_ELECTION')`;
+
 /** ER_NO_SUCH_TABLE */
 const NO_SUCH_TABLE = 1146;
 
@@ -26,10 +33,8 @@ export async function isFenced({ server, dialect }: Session): Promise<boolean | 
   return row !== undefined && Number(row.enabled) === 0;
 }
 
-/** The server takes this only without super_read_only. read_only stays as it is. */
 async function setAction({ server }: Session, isToFence: boolean): Promise<void> {
-  const verb = isToFence ? 'disable' : 'enable';
-  await server.query(`SELECT group_replication_${verb}_member_action(${ACTION}, 'AFTER_PRIMARY_ELECTION')`);
+  await server.query(`SELECT ${setFence(isToFence)}`);
 }
 
 /** On a member that is about to start its group. Its data may be a backup of a fenced Mysql, or older than the spec. */

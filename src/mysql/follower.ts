@@ -1,6 +1,6 @@
 /**
  * What tells the data of a follower from other data, for life (docs/adr/0033). Its group name is a UUID of version 8, from which scripts/run.sh
- * derives the server ids. The same UUID with version 9 numbers the one transaction that promotes it (scripts/follow-promote.sh).
+ * derives the server ids. The same UUID with version 9 numbers the one transaction that promotes it (src/agent/tasks/follow/promotion.ts).
  */
 import { hash } from 'node:crypto';
 import { type GtidSet, has } from './gtid.ts';
@@ -19,3 +19,9 @@ export const promotionSource = (groupName: string): string =>
 
 export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
   has(data, promotionSource(groupName), 1);
+
+/** The group's name in the shared my.cnf, if the Mysql was created with spec.follow. */
+export function followerGroupIn(myCnf: string): string | undefined {
+  const name = /^\w*group_replication_group_name = (\S+)$/m.exec(myCnf)?.[1];
+  return isFollowerGroup(name) ? name : undefined;
+}

@@ -1,6 +1,13 @@
 /** A session on a MySQL server in which every statement has a deadline. */
 import type { Duplex } from 'node:stream';
-import { type ConnectionOptions, createConnection, type Connection as Driver, type QueryError } from 'mysql2';
+import {
+  type ConnectionOptions,
+  createConnection,
+  type Connection as Driver,
+  type QueryError,
+  type TypeCastField,
+} from 'mysql2';
+import { bounded } from '../../mysql/bounds.ts';
 import { serverError } from '../../mysql/failure.ts';
 import { Disconnected } from '../tasks/task.ts';
 
@@ -25,10 +32,27 @@ export interface SessionOptions extends ConnectionOptions {
   readonly timeout: number;
   /** Ends the session. The server still finishes the statement that it has received. */
   readonly signal?: AbortSignal | undefined;
+  /** Bytes that the server may send in the whole session, for one that is not ours. */
+  readonly replyLimit?: number;
 }
 
 /** A text as a literal. Sessions have no sql_mode, so a backslash escapes. */
 export const literal = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
+
+type Cast = (field: TypeCastField, value: () => unknown) => unknown;
+
+const connect = (options: ConnectionOptions, cast: Cast = (_, value) => value()): Driver =>
+  createConnection({
+    charset: 'utf8mb4_general_ci',
+    multipleStatements: true,
+    // or the driver compiles and keeps a parser for each set of column names
+    disableEval: true,
+    typeCast: (field) => cast(field, () => field.buffer()?.toString() ?? null),
+    // a server must not read our files
+    flags: ['-LOCAL_FILES'],
+    connectTimeout: 0,
+    ...options,
+  });
 
 export class Session implements Sql {
   readonly #driver: Driver;
@@ -38,22 +62,14 @@ export class Session implements Sql {
   readonly #abort = (): void => this.close();
   #ended: Disconnected | undefined;
 
-  private constructor({ timeout, signal, ...options }: SessionOptions) {
+  private constructor({ timeout, signal, replyLimit, ...options }: SessionOptions) {
     signal?.throwIfAborted();
     this.#timeout = timeout;
     this.#signal = signal;
-    this.#driver = createConnection({
-      charset: 'utf8mb4_general_ci',
-      multipleStatements: true,
-      // or the driver compiles and keeps a parser for each set of column names
-      disableEval: true,
-      typeCast: (field) => field.buffer()?.toString() ?? null,
-      // a server must not read our files
-      flags: ['-LOCAL_FILES'],
-      connectTimeout: 0,
-      ...options,
-    });
-    this.#driver.on('error', (error) => this.#end(error.message));
+    this.#driver = replyLimit
+      ? bounded(({ typeCast }) => connect(options, typeCast as Cast), replyLimit)
+      : connect(options);
+    this.#driver.on('error', (error) => this.#end(error.message, error));
     signal?.addEventListener('abort', this.#abort);
   }
 
@@ -121,7 +137,7 @@ export class Session implements Sql {
       const done = (error: Error | null, value?: Value): void => {
         if (!this.#waiting.has(done)) return;
         if (error && !(error instanceof Disconnected) && serverError(error) === undefined)
-          return this.#end(error.message);
+          return this.#end(error.message, error);
         clearTimeout(timer);
         this.#waiting.delete(done);
         if (error) reject(error);
@@ -132,9 +148,9 @@ export class Session implements Sql {
     });
   }
 
-  #end(why: string): void {
+  #end(why: string, cause?: Error): void {
     if (this.#ended) return;
-    const ended = new Disconnected(why);
+    const ended = new Disconnected(why, { cause });
     this.#ended = ended;
     this.#signal?.removeEventListener('abort', this.#abort);
     for (const done of this.#waiting) done(ended);

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import type { Channel } from '../../mysql/channel.ts';
 import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
+import type { Channel } from '../../mysql/protocol/follow.ts';
 import { whyBroken } from './follow-broken.ts';
 
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;

@@ -1,6 +1,6 @@
 /** Why a follower does not replicate, and the way out. Errors are given by number: MySQL's text may hold values of rows, and password hashes. */
 import type { MysqlSpec } from '../../api/mysql.ts';
-import type { Channel } from '../../mysql/channel.ts';
+import type { Channel } from '../../mysql/protocol/follow.ts';
 
 const SEED =
   'delete this Mysql and its volume claims, which discards its copy of the data, and apply it again';

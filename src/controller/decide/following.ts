@@ -2,8 +2,8 @@
 import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
-import type { Channel } from '../../mysql/channel.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
+import type { Channel } from '../../mysql/protocol/follow.ts';
 import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
 import { followSettings, isSourceDeclaredLost, isToBePromoted } from '../desired/follow.ts';

@@ -2,9 +2,9 @@
 import type { Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
 import { isPromoted, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { type FollowSettings, formatFollowSettings } from '../../mysql/follow-settings.ts';
 
 type Follow = NonNullable<MysqlSpec['follow']>;
-type Mode = 'seed' | 'follow' | 'promote' | 'force';
 
 export interface Mounted {
   readonly volumes: readonly Volume[];
@@ -27,9 +27,8 @@ export function followParts({ follow }: MysqlSpec): Mounted {
   };
 }
 
-/** As src/mysql/scripts/source.sh reads it. */
-export const sourceLine = (mode: Mode, { host, port = 3306, caSecret }: Follow): string =>
-  `${mode} ${host} ${port} ${caSecret ? 'verify' : 'encrypt'}`;
+export const sourceLine = (mode: FollowSettings['mode'], { host, port = 3306, caSecret }: Follow): string =>
+  formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
 
 export const isSourceDeclaredLost = ({ metadata }: Mysql): boolean =>
   (metadata.annotations?.[ANNOTATION.acceptDataLoss] ?? '')

@@ -1,8 +1,9 @@
 /** Whether a Mysql follows another server, and how that goes. The data decide: a follower is promoted once it has the transaction that says so. */
 import { isPromoted, type MysqlStatus } from '../../api/mysql.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { type Channel, channelOf } from '../../mysql/channel.ts';
 import { hasPromotion, isFollowerGroup } from '../../mysql/follower.ts';
+import type { Channel } from '../../mysql/protocol/follow.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
 
@@ -23,7 +24,7 @@ export function followOf(
   return {
     isPromoted:
       isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName)),
-    channel: channelOf(primary?.answer),
+    channel: readValue(primary?.answer?.agent, 'follow'),
   };
 }
 

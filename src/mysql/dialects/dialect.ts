@@ -50,6 +50,8 @@ export interface Dialect {
   readonly users: string | undefined;
   /** Whether a primary can be kept read-only across elections (fence.ts). */
   readonly hasMemberActions: boolean;
+  /** Whether a follower's channel may have several workers. Before the fix of MySQL bug 35206392, they can deadlock with a member that joins. */
+  readonly followsInParallel: boolean;
   /** The port on which members talk to each other: that of SQL with the communication stack MYSQL, otherwise XCom's own. */
   readonly groupPort: number;
 }

@@ -32,5 +32,6 @@ export const v57: Dialect = {
   setPrimary: undefined,
   users: undefined,
   hasMemberActions: false,
+  followsInParallel: false,
   groupPort: GROUP_PORT_57,
 };

@@ -50,5 +50,6 @@ export const v84: Dialect = {
     "SELECT ATTRIBUTE->'$.users' AS users FROM information_schema.USER_ATTRIBUTES" +
     ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`,
   hasMemberActions: true,
+  followsInParallel: false,
   groupPort: 3306,
 };

@@ -3,8 +3,10 @@
  * format never changes: a new one needs a new name.
  */
 import { type Codec, plainText } from './codec.ts';
+import { follow } from './follow.ts';
 
 const CODECS = {
+  follow,
   /** `ok`, or why the member cannot move the role labels. */
   routing: plainText,
 } as const;
