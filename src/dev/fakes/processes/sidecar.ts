@@ -69,7 +69,7 @@ export class Sidecar implements SidecarState {
       if (signal.aborted) return;
       this.failure = lastWords() || `it ended with ${code ?? 'a signal'}`;
       changed();
-      await pause(backoff, undefined, { signal, ref: false }).catch(() => undefined);
+      await pause(backoff, undefined, { signal }).catch(() => undefined);
     }
   }
 }
