@@ -1,11 +1,12 @@
 /** Runs the agent of a member. */
+import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { rememberedIn } from './adapters/files.ts';
 import type { Pod } from './adapters/pod.ts';
 import { Server } from './adapters/server.ts';
 import type { Settings } from './adapters/settings.ts';
 import { Tools } from './adapters/tools.ts';
-import { memberTasks } from './member.ts';
+import { memberOf } from './member.ts';
 import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
 import type { Clock, Context } from './tasks/task.ts';
@@ -31,10 +32,14 @@ export async function runAgent(settings: Settings, log: Context['log'], ending: 
     notify,
     remembered,
   };
-  const tick = ticking(context, pod.server, memberTasks(context, publisher, pod));
-  while (!ending.aborted) {
-    await tick();
-    await clock.sleep(duration('TICK_SECONDS', 1));
-  }
+  const { tasks, untilNextTick, finish } = memberOf(context, publisher, pod);
+  const tick = ticking(context, pod.server, tasks);
+
+  let isOver = false;
+  const ticks = async (): Promise<void> => {
+    while (!isOver) await untilNextTick(await tick());
+  };
+  await Promise.race([ticks(), once(ending, 'abort').then(finish)]);
+  isOver = true;
   pod.server.close();
 }

@@ -1,18 +1,45 @@
 /** The tasks of a member's agent, each with its adapter, in the order in which they run. */
+import { handoverPort } from './adapters/handover.ts';
+import { offlineModePort } from './adapters/offline-mode.ts';
+import { pacingPort } from './adapters/pacing.ts';
 import type { Pod } from './adapters/pod.ts';
 import { notifyPort } from './adapters/post.ts';
+import { writingProbeState } from './adapters/probe-state.ts';
+import { routingPort } from './adapters/routing.ts';
+import { sessionsPort } from './adapters/sessions.ts';
 import { stallPort } from './adapters/stall.ts';
+import { handingOver } from './tasks/handover.ts';
 import { notifying } from './tasks/notify.ts';
+import { leavingOfflineMode } from './tasks/offline-mode.ts';
+import { pacing } from './tasks/pacing.ts';
 import type { Publisher } from './tasks/publisher.ts';
+import { routing } from './tasks/routing.ts';
+import { closingSessions } from './tasks/sessions.ts';
 import { killingIfStalled } from './tasks/stall.ts';
-import type { Context, Task } from './tasks/task.ts';
+import type { Context, Task, Tick } from './tasks/task.ts';
 
-export function memberTasks(context: Context, publisher: Publisher, pod: Pod): Record<string, Task> {
-  return {
+export interface Member {
+  readonly tasks: Readonly<Record<string, Task>>;
+  readonly untilNextTick: (last: Tick) => Promise<void>;
+  /** After SIGTERM. */
+  readonly finish: () => Promise<void>;
+}
+
+export function memberOf(context: Context, publisher: Publisher, pod: Pod): Member {
+  const sessions = closingSessions(context, sessionsPort(pod));
+  const handover = handingOver(context, handoverPort(pod), sessions);
+
+  const tasks = {
+    routing: routing(context, routingPort(pod)),
+    offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
+    probeState: writingProbeState(pod),
+    sessions: sessions.task,
+    handover: handover.task,
 
     // the operator reads what is published when it is notified
     publish: publisher.flushing(pod.server),
     notify: notifying(context, notifyPort(pod), publisher),
   };
+  return { tasks, untilNextTick: pacing(context, pacingPort(pod), sessions), finish: handover.finish };
 }

@@ -17,6 +17,8 @@ export const FIELD_MANAGER = 'mysql-operator';
 /** TCP ports of a member. Group Replication shares the SQL port (communication stack MYSQL); before 8.0.27, as in 5.7, it has its own. */
 export const SQL_PORT = 3306;
 export const GROUP_PORT_57 = 33061;
+/** Of one group, by Group Replication's own limit. */
+export const MOST_MEMBERS = 9;
 /** Where the download of a restore tells how far it is. */
 export const PROGRESS_PORT = 8_081;
 /** Where a doorbell tells whether it rings. */

@@ -1,6 +1,5 @@
 /** The replication channel of a follower. The agent of its primary runs it (src/agent/tasks/follow). */
 import { serverError } from './failure.ts';
-import type { Session } from './session.ts';
 
 export const CHANNEL_NAME = "'follow'";
 export const FOR_CHANNEL = `FOR CHANNEL ${CHANNEL_NAME}`;
@@ -16,7 +15,7 @@ export function ignoreMissingChannel(error: unknown): undefined {
 }
 
 /** A group refuses a switchover while its primary replicates (error 3910). Until this session ends, its lock keeps the agent from starting again. */
-export async function holdChannel({ server }: Session): Promise<void> {
-  await server.query(`DO GET_LOCK(${CHANNEL_LOCK}, 5)`);
-  await server.query(`STOP REPLICA ${FOR_CHANNEL}`).catch(ignoreMissingChannel);
+export async function holdChannel(query: (statement: string) => Promise<unknown>): Promise<void> {
+  await query(`DO GET_LOCK(${CHANNEL_LOCK}, 5)`);
+  await query(`STOP REPLICA ${FOR_CHANNEL}`).catch(ignoreMissingChannel);
 }

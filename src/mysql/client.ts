@@ -178,7 +178,7 @@ export class MysqlMembers implements Members {
           `MySQL ${dialect.versions} cannot switch its primary by an order: restart the primary instead`,
         );
       }
-      if (isFollowerGroup(access.groupName)) await holdChannel(session);
+      if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
       await server.query(dialect.setPrimary(server.escape(target)));
     });
   }

@@ -100,11 +100,8 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_apply_in_parallel: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
-  can_count_errors: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
-  can_prove_role: { no: '5.7.22 to 8.0.13', yes: '8.0.14 to 9.7.4' },
   can_follow: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_follow_in_parallel: { no: '5.7.22 to 9.0.1', yes: '9.7.4' },
-  can_hand_over: { no: '5.7.22 to 8.0.12', yes: '8.0.13 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },
   version_options: {
@@ -205,15 +202,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       '5.7.22 to 5.7.44',
     "IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, NULLIF(MEMBER_ROLE, ''), NULL)), '-')": '8.0.11 to 9.7.4',
   },
-  handover: {
-    "SELECT group_replication_set_as_primary('X')": '5.7.22 to 8.0.28',
-    "SELECT group_replication_set_as_primary('X', 10)": '8.0.29 to 9.7.4',
-  },
-  halted_query: {
-    'SELECT 0': '5.7.22 to 8.0.41',
-    [`SELECT COUNT(*) ${STATUS} WHERE VARIABLE_NAME = 'Gr_last_consensus_end_timestamp' AND TIMESTAMPDIFF(SECOND, VARIABLE_VALUE, UTC_TIMESTAMP()) > 3 * @@group_replication_flow_control_period`]:
-      '8.1.0 to 9.7.4',
-  },
 };
 
 describe('versions.sh', () => {
@@ -254,7 +242,6 @@ const SHARED: readonly (readonly [
   inDialect: (dialect: Dialect) => unknown,
 ])[] = [
   ['can_clone', isYes, ({ clone }) => clone !== undefined],
-  ['can_hand_over', isYes, ({ setPrimary }) => setPrimary !== undefined],
   ['is_fenced', has('member_actions'), ({ hasMemberActions }) => hasMemberActions],
   ['uses_xcom', isYes, ({ groupPort }) => groupPort !== 3306],
   ['group_port', only, ({ groupPort }) => String(groupPort)],
@@ -264,8 +251,6 @@ const SHARED: readonly (readonly [
   ['primary_query', has('MEMBER_ROLE'), ({ peers }) => peers.includes('MEMBER_ROLE')],
   ['own_role', has('MEMBER_ROLE'), ({ peers }) => peers.includes('MEMBER_ROLE')],
   ['own_role', has("IN ('', 'UNDEFINED')"), ({ peers }) => peers.includes("IN ('', 'UNDEFINED')")],
-  // before 8.0.13 there is no such order, and stop.sh does not ask for it
-  ['handover', only, ({ setPrimary }) => setPrimary?.("'X'")],
 ];
 
 describe('versions.sh and the dialects of the operator', () => {

@@ -21,6 +21,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { readScripts } from '../../src/mysql/scripts.ts';
+import { eventually } from '../support/eventually.ts';
 import { requires } from '../support/requires.ts';
 
 const FOLDER = join(import.meta.dirname, '../../src/mysql/scripts');
@@ -325,30 +326,31 @@ describe('run.sh, which runs the server', () => {
 });
 
 describe('stop.sh, which the kubelet runs before it ends a member', () => {
-  /** What the server of this version is told. Its client answers each question with a server_uuid. */
-  const reported = async (version: string, state: string): Promise<string[]> => {
-    using pod = aPod();
-    const [MYSQL, said] = [join(pod.folder, 'mysql'), join(pod.folder, 'said')];
-    writeFileSync(MYSQL, `#!/bin/bash\necho "\${!#}" >>'${said}'; echo ${'a'.repeat(36)}\n`);
-    chmodSync(MYSQL, 0o755);
-    writeFileSync(join(pod.run, 'state'), `1 ${state}\n`);
-    Object.assign(pod.env, { MYSQL, MYSQLD_VERSION: version });
-    await pod.bash('stop.sh');
-    return existsSync(said) ? readFileSync(said, 'utf8').trim().split('\n') : [];
+  const stopping = (pod: ReturnType<typeof aPod>, age: number, state: string) => {
+    writeFileSync(join(pod.run, 'state'), `${Math.floor(Date.now() / 1_000) - age} ${state}\n`);
+    return pod.bash('stop.sh');
   };
 
-  test('makes another member the primary: by an order, or by leaving the group where there is no such order', async () => {
-    const [first, , order] = await reported('8.4.3', 'ONLINE PRIMARY 0 3');
-    assert.equal(first, 'SET GLOBAL event_scheduler = OFF');
-    assert.equal(order, `SELECT group_replication_set_as_primary('${'a'.repeat(36)}', 10)`);
-    assert.deepEqual(await reported('5.7.44', 'ONLINE PRIMARY 0 3'), ['STOP GROUP_REPLICATION']);
-    assert.deepEqual(await reported('8.0.12', 'ONLINE PRIMARY 0 2'), ['STOP GROUP_REPLICATION']);
+  test('asks the agent, and waits for its answer', async () => {
+    using pod = aPod();
+    let hasEnded = false;
+    // dated ahead, so that a slow machine does not age it
+    const ended = stopping(pod, -60, 'ONLINE PRIMARY 0 3').then(() => {
+      hasEnded = true;
+    });
+    await eventually('it asks', 10, async () => existsSync(join(pod.run, 'stopping')));
+    await pause(200);
+    assert.equal(hasEnded, false);
+    rmSync(join(pod.run, 'stopping'));
+    await ended;
   });
 
-  test('asks nothing of a secondary, nor of an old primary that is alone', async () => {
-    assert.deepEqual(await reported('8.4.3', 'ONLINE SECONDARY 0 3'), []);
-    assert.deepEqual(await reported('5.7.44', 'ONLINE SECONDARY 0 3'), []);
-    assert.deepEqual(await reported('5.7.44', 'ONLINE PRIMARY 0 1'), []);
+  test('does not wait for an agent that never ran, has ended or has no server', async () => {
+    using pod = aPod();
+    assert.equal((await pod.bash('stop.sh')).stderr, '');
+    await stopping(pod, -60, 'DOWN - 0 0');
+    assert.equal(existsSync(join(pod.run, 'stopping')), false);
+    await stopping(pod, 6, 'ONLINE PRIMARY 0 3');
   });
 });
 

@@ -1,4 +1,4 @@
-/** An elected primary moves the role labels: real servers, real curl, the embedded API, and no function. Each test goes on from the one before it. */
+/** An elected primary moves the role labels: real servers and agents, the embedded API, and no function. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFile, writeFile } from 'node:fs/promises';
@@ -7,6 +7,11 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { after, before, describe, test } from 'node:test';
+import { routingPort } from '../../src/agent/adapters/routing.ts';
+import { Server } from '../../src/agent/adapters/server.ts';
+import { settingsFrom } from '../../src/agent/adapters/settings.ts';
+import { Tools } from '../../src/agent/adapters/tools.ts';
+import { claimLabels } from '../../src/agent/tasks/relabel.ts';
 import { LABEL } from '../../src/api/names.ts';
 import { agentRole } from '../../src/controller/desired/agent.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
@@ -14,7 +19,6 @@ import { handlerFor, type JsonObject, textAt } from '../../src/dev/fakes/kuberne
 import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
 import { PAIR } from '../support/pair.ts';
-import { requires } from '../support/requires.ts';
 import { aMysql } from '../support/settings.ts';
 import { ACCESS, answers, Machine, membersOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
@@ -23,7 +27,7 @@ import type { Pod } from './pod.ts';
 const { signal } = new AbortController();
 const DB = { namespace: 'shop', name: 'db' };
 const SPEC = { size: 3, image: 'mysql:8.4' };
-const skip = noMysqld || without('recovery endpoints', '8.0.21') || requires('curl', '--version');
+const skip = noMysqld || without('recovery endpoints', '8.0.21');
 
 describe('member routing', { skip }, () => {
   const cluster = new EmbeddedCluster();
@@ -70,6 +74,17 @@ describe('member routing', { skip }, () => {
   async function promote(pod: Pod) {
     await sees(pod, 'ONLINE SECONDARY');
     await pod.sql('SELECT group_replication_set_as_primary(@@server_uuid)');
+  }
+  /** What its agent would do right after an election. */
+  async function claim({ folder, member, variables }: Pod) {
+    const env = { ...variables, POD_NAMESPACE: 'shop', CLUSTER: 'db', POD_NAME: member.name };
+    const settings = settingsFrom({ ...env, RUN: join(folder, 'run') });
+    const own = new Server(settings.socket, assert.fail);
+    await own.status();
+    const port = routingPort({ ...settings, server: own, tools: new Tools(settings.folders.run) });
+    const group = (await port.group().finally(() => own.close())) ?? assert.fail();
+    const claimant = { ...port, group, stamp: () => 'test', provenView: () => port.provenView(signal) };
+    return port.withApi(signal, (api) => claimLabels(api, claimant));
   }
 
   before(async () => {
@@ -129,7 +144,7 @@ describe('member routing', { skip }, () => {
   test('changes nothing while the Mysql is paused', async () => {
     const before = labels();
     applyMysql(cluster, DB, { ...SPEC, paused: true });
-    await assert.rejects(pods[1].run('route.sh', 'claim'), { code: 10 });
+    assert.equal(await claim(pods[1]), 'declined');
     assert.equal(labels(), before);
     applyMysql(cluster, DB, SPEC);
   });
@@ -137,7 +152,7 @@ describe('member routing', { skip }, () => {
   test('changes nothing from a primary that was given up', async () => {
     declaredLost = ['db-1', 'db-2'];
     requests.length = 0;
-    await assert.rejects(pods[1].run('route.sh', 'claim'), { code: 1 });
+    await assert.rejects(claim(pods[1]), { status: 403 });
     declaredLost = [];
     assert.deepEqual(
       requests.filter((one) => !one.startsWith('GET')),
@@ -159,6 +174,16 @@ describe('member routing', { skip }, () => {
     for (const { name, patch } of late) assert.throws(() => edit(name, patch), /has been modified/, name);
   });
 
+  test('follows an election that happened while the member had no agent', async () => {
+    await sees(pods[1], 'ONLINE SECONDARY');
+    await pods[1].stopAgent();
+    await promote(pods[1]);
+    pods[1].startAgent();
+    await labelled('secondary+true,primary,secondary+true');
+    await promote(pods[2]);
+    await labelled('secondary+true,secondary+true,primary');
+  });
+
   test('follows a failover', async () => {
     await pods[2].kill();
     await eventually('a survivor has the label', 90, async () =>
@@ -170,7 +195,7 @@ describe('member routing', { skip }, () => {
     const [primary, other] = labels().startsWith('primary') ? pods : [pods[1], pods[0]];
     edit(primary.member.name, { metadata: { labels: { [LABEL.role]: null } } });
     await other.signal('SIGSTOP');
-    await assert.rejects(primary.run('route.sh', 'claim'), { code: 11 });
+    assert.equal(await claim(primary), 'retry');
     assert.doesNotMatch(labels(), /primary/);
   });
 });

@@ -430,7 +430,8 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
       return ready && /0 of 2 unreachable/.test(stdout) && (await probe(second)).ready;
     });
     const way = atLeast('8.0.13') ? /handing over to / : /leaving the group/;
-    assert.match((await first.run('stop.sh')).stderr, way);
+    await first.run('stop.sh');
+    assert.match(first.log, way);
     // where there is no order, the election takes another moment
     await eventually('the other one is the primary', atLeast('8.0.13') ? 0 : 10, async () => {
       const [report] = await members.report([second.member], ACCESS, signal);
@@ -442,7 +443,8 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
       const { stdout } = await probe(second);
       return stdout === 'ONLINE PRIMARY, 0 of 1 unreachable\n';
     });
-    assert.equal((await second.run('stop.sh')).stderr, '');
+    await second.run('stop.sh');
+    assert.doesNotMatch(second.log, way);
     assert.equal(await second.stop(), 0);
     await machine.remove(pods);
   });

@@ -3,13 +3,10 @@
  * spec.size, so a rule must say when they change.
  */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
-import { ANNOTATION } from '../../api/names.ts';
+import { ANNOTATION, MOST_MEMBERS } from '../../api/names.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Claim } from './claims.ts';
-
-/** Group Replication's own limit. */
-const MOST_MEMBERS = 9;
 
 /** The number of members that a hibernated cluster has. Written and removed together with the replicas, by the same apply. */
 export function notedMembers(set: Live<StatefulSet> | undefined): number | undefined {

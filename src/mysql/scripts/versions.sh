@@ -22,11 +22,8 @@ at_least() { # at_least 8.0.27: is the server of that version or a newer one?
 can_apply_in_parallel() { at_least 8.0.27; } # by default, and in commit order
 can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only tested from here on
 can_clone() { at_least 8.0.17; }
-can_count_errors() { at_least 8.0.0; } # by session, in performance_schema
-can_prove_role() { at_least 8.0.14; } # by group_replication_consistency
 can_follow() { at_least 8.0.27; }
 can_follow_in_parallel() { at_least 9.7.4; } # the oldest server known to have the fix of MySQL bug 35206392
-can_hand_over() { at_least 8.0.13; } # older groups take no order about their primary
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
 # --- my.cnf
@@ -169,16 +166,4 @@ own_role() { # PRIMARY, SECONDARY or '-': an expression for a query that aggrega
   else
     echo "(SELECT IF(VARIABLE_VALUE IN ('', 'UNDEFINED'), '-', IF(VARIABLE_VALUE = @@server_uuid, 'PRIMARY', 'SECONDARY')) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'group_replication_primary_member')"
   fi
-}
-handover() { # handover UUID: makes that member the primary. Where the server takes a limit, transactions under way end after 10 s
-  if at_least 8.0.29; then echo "SELECT group_replication_set_as_primary('$1', 10)"
-  else echo "SELECT group_replication_set_as_primary('$1')"; fi
-}
-
-# --- consensus
-halted_query() { # 1 when the group has agreed on nothing for three periods, otherwise 0. Servers before 8.1 do not tell
-  # in each period, of one second by default, an idle member also sends something that the group must agree on
-  if at_least 8.1.0; then
-    echo "SELECT COUNT(*) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Gr_last_consensus_end_timestamp' AND TIMESTAMPDIFF(SECOND, VARIABLE_VALUE, UTC_TIMESTAMP()) > 3 * @@group_replication_flow_control_period"
-  else echo 'SELECT 0'; fi
 }

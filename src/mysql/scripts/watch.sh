@@ -4,21 +4,17 @@
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
-. "$SCRIPTS/sessions.sh"
 . "$SCRIPTS/options.sh"
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/events.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
-. "$SCRIPTS/agent-offline.sh"
 . "$SCRIPTS/agent-archive.sh"
 . "$SCRIPTS/agent-notify.sh"
 . "$SCRIPTS/agent-passwords.sh"
 . "$SCRIPTS/agent-config.sh"
 . "$SCRIPTS/agent-tls.sh"
 . "$SCRIPTS/agent-auth-cache.sh"
-. "$SCRIPTS/agent-sessions.sh"
-. "$SCRIPTS/agent-route.sh"
 . "$SCRIPTS/agent-events.sh"
 . "$SCRIPTS/agent-time-zones.sh"
 . "$SCRIPTS/agent-peers.sh"
@@ -37,11 +33,7 @@ trap 'ending=1' TERM INT # no more than this: the timeout of a `read` can cut a 
 trap '' PIPE # writing to a client that has ended must not end this script: it connects again
 for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
-  route_to_primary
   confirm_time_zones
-  leave_offline_mode
-  write_probe_state
-  close_stale_sessions
   trigger_archive
   manage_events
   apply_config
@@ -60,7 +52,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   check_root
   reload_tls
   warm_auth_cache
-  await_tick
+  pause "$TICK_SECONDS"
 done
 for pid in $(jobs -p); do kill "$pid" 2>/dev/null; done
 exit 0

@@ -1,27 +1,35 @@
-/** Guards: routing by the members. These killers need a real server (MYSQLD_DIR). */
+/** Guards: routing by the members. Killers in test/mysqld need a real server (MYSQLD_DIR). */
 import type { Guard } from './guard.ts';
 
 export const routing: readonly Guard[] = [
   {
     name: 'stale-primary',
     against: 'a primary without a majority takes the label',
-    file: 'src/mysql/scripts/route.sh',
-    find: 'echo "$PROOF $VIEW"',
-    replace: 'echo "$VIEW"',
+    file: 'src/agent/adapters/routing.ts',
+    find: `\${PROOF} \${ONLINE_MEMBERS}`,
+    replace: `\${ONLINE_MEMBERS}`,
     killers: ['test/mysqld/routing.test.ts'],
   },
   {
     name: 'late-claim',
     against: 'a late patch of an earlier primary takes the label back',
-    file: 'src/mysql/scripts/route.sh',
-    find: ',$fence,',
-    replace: ',',
-    killers: ['test/mysqld/routing.test.ts'],
+    file: 'src/agent/tasks/relabel.ts',
+    find: '{ [ANNOTATION.routedBy]: claimant.stamp() }',
+    replace: '{}',
+    killers: ['src/agent/tasks/routing.test.ts'],
+  },
+  {
+    name: 'bootstrapped-claim',
+    against: 'a new agent moves the labels to a primary that was bootstrapped while no agent ran',
+    file: 'src/agent/tasks/relabel.ts',
+    find: "if (view.group !== claimant.group) return 'declined';",
+    replace: '',
+    killers: ['src/agent/tasks/routing.test.ts'],
   },
   {
     name: 'writable-keeps-sessions',
     against: 'a server that takes writes closes its sessions',
-    file: 'src/mysql/scripts/sessions.sh',
+    file: 'src/agent/adapters/sessions.ts',
     find: 'WHERE @@global.super_read_only AND',
     replace: 'WHERE',
     killers: ['test/mysqld/sessions.test.ts'],

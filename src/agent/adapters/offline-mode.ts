@@ -1,0 +1,18 @@
+/** Ends what a server's init_file has left undone. */
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import type { OfflineModePort } from '../tasks/offline-mode.ts';
+import type { Pod } from './pod.ts';
+
+const READ_ONLY = 'SET GLOBAL super_read_only = @@global.super_read_only OR @@global.offline_mode; ';
+
+export function offlineModePort({ server, folders }: Pod): OfflineModePort {
+  const initFile = join(folders.run, 'accounts.sql');
+  return {
+    hasInitFile: () => existsSync(initFile),
+    async leaveOfflineMode(mustBeReadOnly) {
+      await server.results(`${mustBeReadOnly ? READ_ONLY : ''}SET GLOBAL offline_mode = OFF`);
+    },
+    removeInitFile: () => rmSync(initFile, { force: true }),
+  };
+}

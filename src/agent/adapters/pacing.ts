@@ -1,0 +1,10 @@
+/** The two cheapest signs that something happens on the server. */
+import type { PacingPort } from '../tasks/pacing.ts';
+import type { Pod } from './pod.ts';
+
+export const pacingPort = ({ server, duration }: Pod): PacingPort => ({
+  interval: duration('TICK_SECONDS', 1),
+  alertFor: duration('ALERT_SECONDS', 15),
+  executedDigest: async () => (await server.value('SELECT CRC32(@@global.gtid_executed)')) ?? '',
+  isSuperReadOnly: async () => (await server.value('SELECT @@global.super_read_only')) === '1',
+});

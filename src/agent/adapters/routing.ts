@@ -1,0 +1,110 @@
+/** The requests and statements with which an elected primary moves the role labels. */
+import { Agent, type RequestOptions } from 'node:https';
+import { isIPv6 } from 'node:net';
+import type { Duplex } from 'node:stream';
+import type { Pod as PodObject } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import type { Failure } from '../../errors.ts';
+import { type Request, sender } from '../../kubernetes/request.ts';
+import { objectPath } from '../../kubernetes/resources.ts';
+import { ApiError, type ProvenView, type RoutingApi } from '../tasks/relabel.ts';
+import type { RoutingPort } from '../tasks/routing.ts';
+import { readLine, readText } from './files.ts';
+import type { Pod } from './pod.ts';
+import type { Sql } from './sql.ts';
+
+/** Milliseconds. The first is short, as one of several API servers may have been on the lost node. */
+const [CONNECT_TIMEOUT, REQUEST_TIMEOUT, PROOF_TIMEOUT] = [2_000, 5_000, 8_000];
+
+/** A read at BEFORE returns only after a round through the majority, so the view that follows is not older than what was read before it. */
+const PROOF =
+  "SET SESSION group_replication_consistency = 'BEFORE'; SELECT COUNT(*) INTO @rows FROM mysql.component;";
+const ONLINE_MEMBERS =
+  "SELECT MEMBER_ID = @@server_uuid AS own, MEMBER_ROLE AS role, SUBSTRING_INDEX(MEMBER_HOST, '.', 1) AS pod" +
+  " FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
+
+export function routingPort(pod: Pod): RoutingPort {
+  const { server, folders } = pod;
+  /** A view's id begins with the time of the bootstrap. */
+  const groupOf = async (sql: Sql): Promise<string | undefined> =>
+    (await sql.value(server.dialect.view))?.split(':')[0] || undefined;
+
+  async function provenView(sql: Sql): Promise<ProvenView | undefined> {
+    const online = await sql.rows(`${PROOF} ${ONLINE_MEMBERS}`);
+    const group = await groupOf(sql);
+    if (group === undefined) return undefined;
+    return {
+      group,
+      isPrimary: online.some(({ own, role }) => own === '1' && role === 'PRIMARY'),
+      others: online.flatMap(({ own, pod }) => (own === '1' ? [] : (pod ?? []))),
+    };
+  }
+
+  return {
+    cluster: pod.cluster,
+    pod: pod.pod,
+    isEnabled: () => readLine(folders.config, 'member-routing') !== '',
+    token: () => readLine(folders.token, 'token'),
+    group: () => groupOf(server),
+    provenView: (signal) => server.inSession(signal, provenView, PROOF_TIMEOUT).catch(() => undefined),
+    async withApi(signal, work) {
+      // connections do not outlast the work: the next one may come in months
+      const agent = new QuickAgent({ keepAlive: true, maxSockets: 1 });
+      try {
+        return await work(apiOf(pod, agent, signal));
+      } finally {
+        agent.destroy();
+      }
+    },
+  };
+}
+
+class QuickAgent extends Agent {
+  override createConnection(...args: Parameters<Agent['createConnection']>): Duplex | null | undefined {
+    const socket = super.createConnection(...args);
+    const timer = setTimeout(() => socket?.destroy(new Error('no connection in time')), CONNECT_TIMEOUT);
+    for (const event of ['secureConnect', 'close']) socket?.once(event, () => clearTimeout(timer));
+    return socket;
+  }
+}
+
+function apiOf({ env, folders, namespace, cluster }: Pod, agent: Agent, signal: AbortSignal): RoutingApi {
+  const { KUBERNETES_SERVICE_HOST: host = '', KUBERNETES_SERVICE_PORT: port = '443' } = env;
+  const options: RequestOptions = {
+    agent,
+    ca: readText(folders.token, 'ca.crt') ?? '',
+    headers: { authorization: `Bearer ${readLine(folders.token, 'token')}` },
+  };
+  const server = new URL(`https://${isIPv6(host) ? `[${host}]` : host}:${port}`);
+  const send = sender({ server, options: async () => options });
+  const call = (request: Request): Promise<unknown> =>
+    send(request, AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT)])).catch(
+      ({ message, code }: Failure) => {
+        throw new ApiError(message, code);
+      },
+    );
+
+  return {
+    async isPaused() {
+      const mysql = (await call({ method: 'GET', path: objectPath('Mysql', namespace, cluster) })) as Mysql;
+      return mysql.spec.paused === true;
+    },
+    async getPod(name) {
+      const { metadata } = (await call({
+        method: 'GET',
+        path: objectPath('Pod', namespace, name),
+      })) as PodObject;
+      if (!metadata?.resourceVersion) throw new Error(`the pod ${name} has no resourceVersion`);
+      return { name, resourceVersion: metadata.resourceVersion, labels: metadata.labels ?? {} };
+    },
+    async patchPod(name, metadata, isDryRun) {
+      await call({
+        method: 'PATCH',
+        path: objectPath('Pod', namespace, name),
+        query: { fieldManager: 'mysql-agent', ...(isDryRun && { dryRun: 'All' }) },
+        contentType: 'application/merge-patch+json',
+        body: { metadata },
+      });
+    },
+  };
+}

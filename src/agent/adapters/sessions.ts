@@ -1,0 +1,34 @@
+/** Finds and closes the sessions of applications. */
+import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { serverError } from '../../mysql/failure.ts';
+import type { SessionsPort } from '../tasks/sessions.ts';
+import { readText } from './files.ts';
+import type { Pod } from './pod.ts';
+
+/** ER_OPTION_PREVENTS_STATEMENT, the answer of a read-only server. */
+const REFUSED = 'ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0';
+/** information_schema.PROCESSLIST would need room on the volume. */
+const APPLICATIONS =
+  'SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE @@global.super_read_only AND' +
+  ` CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS') AND PROCESSLIST_USER NOT IN ('${OPERATOR_USER}', '${REPLICATION_USER}')`;
+const SESSIONS = {
+  all: APPLICATIONS,
+  refused: `${APPLICATIONS} AND THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.events_errors_summary_by_thread_by_error WHERE ${REFUSED})`,
+};
+const REFUSALS = `SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_global_by_error WHERE ${REFUSED}`;
+
+export const sessionsPort = ({ server, folders, duration }: Pod): SessionsPort => ({
+  routeLag: duration('ROUTE_LAG', 2),
+  roleLabel: () => readText(folders.podInfo, 'role')?.trim(),
+  refusedWrites: async () => (server.dialect.countsErrors ? Number(await server.value(REFUSALS)) : undefined),
+  closeSessions: (which, signal) =>
+    server.inSession(signal, async (sql) => {
+      const found = await sql.rows(SESSIONS[which]);
+      for (const { id } of found)
+        await sql.results(`KILL ${id}`).catch((error: unknown) => {
+          // it may have ended by itself
+          if (serverError(error) === undefined) throw error;
+        });
+      return found.length;
+    }),
+});

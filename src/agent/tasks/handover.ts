@@ -1,0 +1,108 @@
+/**
+ * Before its pod ends, a primary hands over to another ONLINE member, so that clients see a switchover instead of a failover. The server's preStop
+ * hook asks for this and waits. It takes a bounded time, and no failure keeps the pod from ending.
+ */
+import { canHandOver } from '../../mysql/dialect.ts';
+import type { Sessions } from './sessions.ts';
+import { type Context, messageOf, type Status, type Task } from './task.ts';
+
+export interface HandoverPort {
+  isStopRequested(): boolean;
+  /** The hook ends, and the server shuts down. */
+  confirmStop(): void;
+  stopEventScheduler(): Promise<void>;
+  leaveGroup(): Promise<void>;
+  /** `successor`: the server_uuid of an ONLINE secondary. */
+  view(): Promise<{ readonly isPrimary: boolean; readonly successor: string | undefined }>;
+  /** Resolves with the server's answer. */
+  handOver(successor: string): Promise<string>;
+}
+
+export interface Handover {
+  readonly task: Task;
+  /** After SIGTERM: resolves when the agent may end. The ticks must go on until then. */
+  finish(): Promise<void>;
+}
+
+/** Milliseconds within which the other members leave, when they end too. */
+const OTHERS_LEAVE = 2_000;
+/** Milliseconds. A rollout deletes the old primary right after its switchover. */
+const JUST_DEMOTED = 10_000;
+const [DRAINS, DRAIN_EVERY] = [6, 500];
+/**
+ * Milliseconds. The kubelet sends the same SIGTERM when it replaces the agent alone. When the pod ends, it starts the hook in the same moment, but
+ * that takes longer on a busy node.
+ */
+const [HOOK_TIMEOUT, HOOK_POLL] = [5_000, 25];
+
+export function handingOver(
+  { clock, log }: Context,
+  port: HandoverPort,
+  sessions: Pick<Sessions, 'demotedFor' | 'closeAll'>,
+): Handover {
+  let status: Status | undefined;
+  let stop: Promise<void> | undefined;
+  let isStopping = false;
+
+  /**
+   * A server that shuts down accepts connections and never answers, so it stays until the route has moved. The kubelet no longer tells this pod of
+   * its labels. So it closes sessions again and again, the idle ones of pools too.
+   */
+  async function drain(): Promise<void> {
+    let closed: Promise<void> | undefined;
+    for (let left = DRAINS; left > 0; left -= 1) {
+      await clock.sleep(DRAIN_EVERY);
+      closed = sessions.closeAll().catch(() => undefined);
+    }
+    await Promise.race([closed, clock.sleep(DRAIN_EVERY)]);
+  }
+
+  async function prepareStop({ state, role, total, version }: Status): Promise<void> {
+    if (state !== 'ONLINE') return;
+    if (role !== 'PRIMARY')
+      return (sessions.demotedFor() ?? Number.POSITIVE_INFINITY) <= JUST_DEMOTED ? drain() : undefined;
+    if (!canHandOver(version)) {
+      if (total <= 1) return;
+      // the others elect a primary within a second after this one has left, but up to 11 s after a SIGTERM (measured on 5.7)
+      log('leaving the group, so that another member becomes the primary');
+      return port.leaveGroup();
+    }
+    // the commit of a scheduled event would hold up the shutdown for a minute
+    await port.stopEventScheduler().catch(() => undefined);
+    if (total <= 1) return;
+    // A Mysql that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
+    // each member then waits 30 s for it. Clients are served meanwhile
+    await clock.sleep(OTHERS_LEAVE);
+    const { isPrimary, successor } = await port.view();
+    if (successor === undefined) return;
+    if (isPrimary) log(`handing over to ${successor}: ${await port.handOver(successor).catch(messageOf)}`);
+    await drain();
+  }
+
+  function begin(): void {
+    if (!status || isStopping || !port.isStopRequested()) return;
+    isStopping = true;
+    stop = prepareStop(status)
+      .finally(() => {
+        isStopping = false;
+        port.confirmStop();
+      })
+      .catch((error: unknown) => log(`the handover has failed: ${messageOf(error)}`));
+  }
+
+  return {
+    task(tick) {
+      // a server that has started again needs a handover of its own
+      if (!isStopping && tick.connection !== status?.connection) stop = undefined;
+      status = tick;
+      begin();
+    },
+    async finish() {
+      const until = clock.now() + HOOK_TIMEOUT;
+      // the hook does not wait for an agent whose server is down
+      for (begin(); !stop && status?.state !== 'DOWN' && clock.now() < until; begin())
+        await clock.sleep(HOOK_POLL);
+      await stop;
+    },
+  };
+}

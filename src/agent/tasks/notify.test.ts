@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../test/support/agent.ts';
+import { notifying } from './notify.ts';
+
+/** `sent`: the seconds at which the operator was notified. */
+function aMember() {
+  const world = { listens: true };
+  const sent: number[] = [];
+  const run = new TaskRun((context, publisher) => {
+    const began = context.clock.now();
+    async function notifyOperator() {
+      sent.push((context.clock.now() - began) / 1_000);
+      if (!world.listens) throw new Error('refused');
+    }
+    return notifying(context, { notifyOperator }, publisher);
+  });
+  return { run, world, sent };
+}
+
+test('the operator hears of a start, a new role and news, and of nothing at rest', async () => {
+  const { run, sent } = aMember();
+  await run.ticks(100, SECONDARY);
+  await run.ticks(100, PRIMARY);
+  run.publisher.notify();
+  await run.ticks(100, PRIMARY);
+  assert.deepEqual(sent, [0, 100, 200]);
+});
+
+test('lasting trouble is repeated less and less often, and so is what nobody took', async () => {
+  const [troubled, unheard] = [aMember(), aMember()];
+  await troubled.run.ticks(1_000, OFFLINE);
+  assert.deepEqual(troubled.sent, [0, 10, 30, 70, 150, 310, 610, 910]);
+  unheard.world.listens = false;
+  await unheard.run.ticks(20, PRIMARY);
+  unheard.world.listens = true;
+  await unheard.run.ticks(200, PRIMARY);
+  assert.deepEqual(unheard.sent, [0, 10, 30]);
+});
+
+test('a member that routes has one tick for the labels first, unless it is in trouble', async () => {
+  const { run, sent } = aMember();
+  run.publisher.publish('routing', 'ok');
+  await run.ticks(5, PRIMARY);
+  await run.ticks(5, { ...PRIMARY, unreachable: 1 });
+  assert.deepEqual(sent, [1, 5]);
+});

@@ -1,0 +1,120 @@
+/**
+ * A member that its group elects moves the role labels itself, once, so that a failover needs no function (docs/adr/0027). Before that, it tries its
+ * access and publishes `routing`.
+ */
+import { dialectFor } from '../../mysql/dialect.ts';
+import { Background, type Result } from './background.ts';
+import {
+  ApiError,
+  type ClaimResult,
+  checkAccess,
+  claimLabels,
+  type ProvenView,
+  type RoutingApi,
+} from './relabel.ts';
+import { type Context, doubled, isPrimary, messageOf, type Task, type Tick } from './task.ts';
+
+export interface RoutingPort {
+  readonly cluster: string;
+  readonly pod: string;
+  isEnabled(): boolean;
+  /** Empty while there is none. */
+  token(): string;
+  /** Each bootstrap begins another group. Undefined: it is in none. */
+  group(): Promise<string | undefined>;
+  provenView(signal: AbortSignal): Promise<ProvenView | undefined>;
+  withApi<Value>(signal: AbortSignal, work: (api: RoutingApi) => Promise<Value>): Promise<Value>;
+}
+
+/** Milliseconds. */
+const FIRST_BACKOFF = 1_000;
+
+export function routing(context: Context, port: RoutingPort): Task {
+  const { clock, log, publish } = context;
+  const { cluster, pod } = port;
+  /** The group in which this member was a secondary, until it has moved the labels or left. A primary that has one was elected. */
+  const secondaryIn = context.remembered<string>('secondary-in');
+  const request = new Background<ClaimResult | 'checked'>();
+  /** The connection on which it has been a secondary ever since `secondaryIn` was read. */
+  let secondaryOn: number | undefined;
+  let isClaiming = false;
+  let checkedToken = '';
+  let [claimAt, checkAt, backoff] = [0, 0, FIRST_BACKOFF];
+  const stamp = (): string =>
+    `${pod}/${Math.floor(clock.date() / 1_000)}/${Math.floor(Math.random() * 2 ** 30)}`;
+
+  async function noteRole(tick: Tick): Promise<void> {
+    if (tick.role !== 'SECONDARY') {
+      if (isPrimary(tick) && secondaryOn !== undefined) [claimAt, backoff] = [0, FIRST_BACKOFF];
+      if (!isPrimary(tick) || tick.standalone) secondaryIn.set(undefined);
+      secondaryOn = undefined;
+    } else if (secondaryOn !== tick.connection) {
+      isClaiming = false;
+      secondaryIn.set(await port.group());
+      if (secondaryIn.get() !== undefined) secondaryOn = tick.connection;
+    }
+  }
+
+  function noteResult(result: Result<ClaimResult | 'checked'>, now: number): void {
+    if (result.ok && result.value !== 'retry') {
+      if (result.value === 'moved') log('this member is the primary, and has moved the role labels');
+      if (isClaiming) secondaryIn.set(undefined);
+      backoff = FIRST_BACKOFF;
+      publish('routing', 'ok', true);
+      return;
+    }
+    if (!result.ok) {
+      log(`the role labels cannot be moved: ${messageOf(result.error)}`);
+      publish('routing', whyFailed(result.error), true);
+      checkedToken = '';
+    }
+    if (isClaiming) claimAt = now + backoff - FIRST_BACKOFF;
+    [checkAt, backoff] = [now + backoff, doubled(backoff)];
+  }
+
+  return async (tick) => {
+    // perhaps only slow
+    if (tick.state === 'DOWN') return;
+    await noteRole(tick);
+    if (request.isRunning) return;
+    const result = request.take();
+    if (result) noteResult(result, tick.now);
+    const group = isPrimary(tick) ? secondaryIn.get() : undefined;
+    if (group === undefined && !(tick.isFull && tick.total > 1)) return;
+    const token = port.token();
+    const obstacle = obstacleTo(port.isEnabled(), tick.version, token);
+    isClaiming = group !== undefined;
+    if (obstacle) {
+      publish('routing', obstacle, true);
+      if (isClaiming) secondaryIn.set(undefined);
+      checkedToken = '';
+    } else if (group !== undefined) {
+      if (tick.now < claimAt) return;
+      request.start((signal) =>
+        port.withApi(signal, (api) =>
+          claimLabels(api, { cluster, pod, group, stamp, provenView: () => port.provenView(signal) }),
+        ),
+      );
+    } else if (token !== checkedToken && tick.now >= checkAt) {
+      checkedToken = token;
+      request.start(async (signal) => {
+        await port.withApi(signal, (api) => checkAccess(api, pod, stamp()));
+        return 'checked';
+      });
+    }
+  };
+}
+
+/** These follow the pod's name in status.routing. */
+function obstacleTo(isEnabled: boolean, version: string, token: string): string | undefined {
+  if (!isEnabled) return 'has not been told to route yet';
+  if (!dialectFor(version).hasConsistentReads) return 'runs a MySQL before 8.0.14';
+  return token ? undefined : 'has no token yet';
+}
+
+function whyFailed(error: unknown): string {
+  if (!(error instanceof ApiError)) return 'has failed: see its log';
+  return error.status === undefined
+    ? 'cannot reach the API server: a NetworkPolicy may block it'
+    : `gets HTTP ${error.status} from the API server: see its log`;
+}
