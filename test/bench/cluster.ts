@@ -10,7 +10,10 @@ import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
 import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
 import { lightMysql } from '../e2e/support/samples.ts';
 import { onNode } from '../e2e/support/tools.ts';
+import { installReleased } from '../e2e/upgrade/takeover.ts';
+import { commitOf, RELEASED } from '../support/release.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
+import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep } from './sleep.ts';
@@ -26,6 +29,8 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only rest         only what members at rest cost the node, in percent of a core; needs CLUSTER_NODE
   --only backup       only what a backup costs: its containers, the writers beside it, and the restore; needs CLUSTER_NODE
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
+  --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
+  --from REF          for that (${RELEASED})
   --gb N              of data for that (2)
   --mysql-image NAME  for these (mysql:8.4)
   --s3-image NAME     for backups: versitygw
@@ -60,6 +65,7 @@ const OPTIONS = {
   image: { type: 'string' },
   rounds: { type: 'string', default: '20' },
   only: { type: 'string' },
+  from: { type: 'string', default: RELEASED },
   gb: { type: 'string', default: '2' },
   'mysql-image': { type: 'string', default: 'mysql:8.4' },
   's3-image': { type: 'string' },
@@ -67,8 +73,8 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  if (values.only !== undefined && !['rest', 'backup', 'sleep'].includes(values.only))
-    throw new Misused(`--only knows rest, backup and sleep, not ${values.only}`);
+  if (values.only !== undefined && !['rest', 'backup', 'sleep', 'agent'].includes(values.only))
+    throw new Misused(`--only knows rest, backup, sleep and agent, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const rounds = wholeNumber('rounds', values.rounds);
   const gigabytes = wholeNumber('gb', values.gb);
@@ -79,7 +85,17 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const image = values.image ?? buildImage(work);
   // standard output is for the result only
   const tell = (text: string) => console.error(text);
-  await install(writeOverlay(join(work, 'overlay'), image));
+  const installThis = () => install(writeOverlay(join(work, 'overlay'), image));
+  if (values.only === 'agent') {
+    const from = commitOf(values.from);
+    process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, from, dumps: join(work, 'dumps') });
+    await installReleased();
+    const before = await figuresOfMembers(rounds, tell);
+    await installThis();
+    const after = await figuresOfMembers(rounds, tell);
+    return console.log(values.json ? JSON.stringify({ before, after }) : comparison(before, after));
+  }
+  await installThis();
   if (values.only === 'backup' || values.only === 'sleep') {
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image });
     const at = await freshNamespace();

@@ -70,6 +70,22 @@ export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: stri
   }
 }
 
+/** Seconds from the connect to the first row, by the number of members. The function is awake, as its cold start would only blur them. */
+export async function timesToWake(at: E2eTest, rounds: number, tell: (text: string) => void) {
+  const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
+  const times: Record<string, number[]> = {};
+  for (let round = 1; round <= rounds; round += 1) {
+    await stopAll(at);
+    for (const name of Object.keys(SIZES)) {
+      const [{ seconds = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
+      times[name] = [...(times[name] ?? []), seconds];
+      tell(`wake, ${name}: ${seconds} s`);
+      await untilState(at, name, 'Healthy');
+    }
+  }
+  return times;
+}
+
 /** The function is at zero sooner, and starts no sooner. The next installation undoes it. */
 async function setWindow(window: string): Promise<void> {
   const patch = {

@@ -34,6 +34,8 @@ export async function clientsOf(at: E2eTest, names: readonly string[]) {
   return {
     /** Until each client has written some rows more. */
     write,
+    /** Seconds, by change and client. */
+    gaps,
     /** Notes each client's longest time between two rows, from before the change until it writes again. */
     async across(what: string, change: () => Promise<unknown>) {
       const from = rows.length;
