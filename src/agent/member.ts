@@ -1,5 +1,7 @@
 /** The tasks of a member's agent, each with its adapter, in the order in which they run. */
+
 import { handoverPort } from './adapters/handover.ts';
+import { idlePort } from './adapters/idle.ts';
 import { offlineModePort } from './adapters/offline-mode.ts';
 import { pacingPort } from './adapters/pacing.ts';
 import type { Pod } from './adapters/pod.ts';
@@ -8,7 +10,10 @@ import { writingProbeState } from './adapters/probe-state.ts';
 import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
 import { stallPort } from './adapters/stall.ts';
+import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
+import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { handingOver } from './tasks/handover.ts';
+import { watchingIdle } from './tasks/idle.ts';
 import { notifying } from './tasks/notify.ts';
 import { leavingOfflineMode } from './tasks/offline-mode.ts';
 import { pacing } from './tasks/pacing.ts';
@@ -16,6 +21,9 @@ import type { Publisher } from './tasks/publisher.ts';
 import { routing } from './tasks/routing.ts';
 import { closingSessions } from './tasks/sessions.ts';
 import { killingIfStalled } from './tasks/stall.ts';
+import { callingArchiver } from './tasks/storage/archive.ts';
+import { ArchiveProgress } from './tasks/storage/progress.ts';
+import { managingStorage } from './tasks/storage/storage.ts';
 import type { Context, Task, Tick } from './tasks/task.ts';
 
 export interface Member {
@@ -28,6 +36,7 @@ export interface Member {
 export function memberOf(context: Context, publisher: Publisher, pod: Pod): Member {
   const sessions = closingSessions(context, sessionsPort(pod));
   const handover = handingOver(context, handoverPort(pod), sessions);
+  const progress = new ArchiveProgress();
 
   const tasks = {
     routing: routing(context, routingPort(pod)),
@@ -36,6 +45,9 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     probeState: writingProbeState(pod),
     sessions: sessions.task,
     handover: handover.task,
+    storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
+    archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
+    idle: watchingIdle(context, idlePort(pod)),
 
     // the operator reads what is published when it is notified
     publish: publisher.flushing(pod.server),

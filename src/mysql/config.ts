@@ -3,7 +3,9 @@
  * report_host, buffer sizes, settings of one version. Settings of Group Replication begin with `loose_`, because mysqld does not know them
  * while it initialises a data directory.
  */
+
 import { type Config, optionLines } from './options.ts';
+import { storageSettingsLine } from './protocol/storage.ts';
 
 /**
  * Variables that are fixed when a data directory is made (MySQL manual: lower_case_table_names, innodb_page_size, innodb_data_file_path
@@ -60,19 +62,17 @@ const RETENTION: readonly string[] = [
 
 const DEFAULT_BINLOG_PERCENT = 25;
 
-/**
- * The line for scripts/agent-storage.sh: bytes of a volume, the share of the binary logs, whether they are purged, and who sizes their files and the undo
- * tablespaces. A user's retention replaces the default share. A share that the user has set applies besides it.
- */
+/** The line for the agent. A user's retention replaces the default share. A share that the user has set applies besides it. */
 export function storageSettings(bytes: number, percent: number | undefined, config: Config): string {
   const sets = (names: readonly string[]): boolean => optionLines(config, names).length > 0;
   const unasked = sets(RETENTION) ? 'never' : 'default';
-  return [
-    Math.ceil(bytes),
-    percent ?? DEFAULT_BINLOG_PERCENT,
-    percent === undefined ? unasked : 'always',
-    ...['max_binlog_size', 'innodb_max_undo_log_size'].map((name) => (sets([name]) ? 'own' : 'auto')),
-  ].join(' ');
+  return storageSettingsLine.write({
+    claimBytes: Math.ceil(bytes),
+    binlogPercent: percent ?? DEFAULT_BINLOG_PERCENT,
+    purge: percent === undefined ? unasked : 'always',
+    sizesBinlogs: !sets(['max_binlog_size']),
+    sizesUndo: !sets(['innodb_max_undo_log_size']),
+  });
 }
 
 const BASE: readonly string[] = [

@@ -459,8 +459,6 @@ describe('watch.sh, the watch in a member’s pod', () => {
         MYSQL,
         TICK_SECONDS: '0.01',
         ALERT_SECONDS: '0',
-        ARCHIVE_EVERY: '0',
-        ARCHIVE_LATE: '1',
         REPEAT: '0',
       },
       stdio: 'ignore',
@@ -491,19 +489,6 @@ describe('watch.sh, the watch in a member’s pod', () => {
     };
   }
 
-  test('calls for the archive when the primary has new transactions, and lets it sleep when it has none', async () => {
-    await using watch = await aWatch();
-    const { posts } = watch;
-    await watch.until(() => posts.archive === 1);
-    await watch.looks(50);
-    assert.equal(posts.archive, 1);
-    watch.is('PRIMARY', 'a:1-2');
-    await watch.until(() => posts.archive === 2);
-    watch.is('SECONDARY', 'a:1-3');
-    await watch.looks(50);
-    assert.equal(posts.archive, 2);
-  });
-
   test('tells the operator of a new password in the spec’s users, once and from the primary alone', async () => {
     await using watch = await aWatch();
     const { posts } = watch;
@@ -516,28 +501,5 @@ describe('watch.sh, the watch in a member’s pod', () => {
     watch.pod.secret('password.app', 'newer');
     await watch.looks(50);
     assert.equal(posts.nudge, nudge + 2);
-  });
-
-  test('calls again while the archive is still at work', async () => {
-    await using watch = await aWatch();
-    const { posts, answers } = watch;
-    answers.archive = 202;
-    await watch.until(() => posts.archive > 2);
-    answers.archive = 204;
-    await watch.looks(50);
-    const { archive } = posts;
-    await watch.looks(50);
-    assert.equal(posts.archive, archive);
-  });
-
-  test('calls again when the archive has failed, and tells the operator when that lasts, and when it is over', async () => {
-    await using watch = await aWatch();
-    const { posts, answers } = watch;
-    answers.archive = 503;
-    await watch.until(() => posts.archive > 3 && posts.nudge === 2);
-    answers.archive = 204;
-    await watch.until(() => posts.nudge === 3);
-    await watch.looks(50);
-    assert.equal(posts.nudge, 3);
   });
 });

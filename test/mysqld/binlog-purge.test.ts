@@ -1,7 +1,7 @@
 /** Which binary logs members purge, on small volumes and with the real archiver. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { appendFile, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -34,14 +34,17 @@ const withinShare = (pod: Pod) =>
     return files.reduce((sum, { size }) => sum + size, 0) <= CLAIM / 4;
   });
 
-/** Until a run has ended that began after this call: nothing else shows that the agent has done nothing. */
+/** Until a run has purged that began after this call: nothing else shows that the agent has done nothing. Each one asks for the sizes afterwards. */
 async function measured(pod: Pod): Promise<void> {
-  const file = join(pod.folder, 'run', 'storage');
+  const runs = async () => {
+    const [row] = await pod.sql(
+      "SELECT IFNULL(SUM(COUNT_STAR), 0) AS runs FROM performance_schema.events_statements_summary_by_digest WHERE DIGEST_TEXT LIKE '%`undo_size`%'",
+    );
+    return Number(row?.runs);
+  };
+  const before = await runs();
   // the first one may have read its settings earlier
-  for (let run = 0; run < 2; run += 1) {
-    await rm(file, { force: true });
-    await eventually('the agent measures', 60, async () => (await readFile(file)).length > 0);
-  }
+  await eventually('the agent measures', 60, async () => (await runs()) >= before + 2);
 }
 
 describe('binary logs', {

@@ -1,8 +1,10 @@
 /** Values that stand both in the manifests and in the code that they deploy must agree. */
+
 import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
+import { ARCHIVE_TIMING } from '../../src/agent/tasks/storage/archive.ts';
 import { readArchiveConfig, readConfig, readResyncConfig } from '../../src/runtime/config.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
@@ -81,8 +83,7 @@ describe('each function', () => {
     });
 
   test('that archives stays up from one call of a busy primary to the next', () => {
-    const [, pause] = /ARCHIVE_EVERY:-(\d+)/.exec(read('src/mysql/scripts/agent-archive.sh')) ?? [];
-    assert.ok(windowOf(archive.spec.template.metadata) > Number(pause));
+    assert.ok(windowOf(archive.spec.template.metadata) * 1_000 > ARCHIVE_TIMING.every);
   });
 });
 

@@ -8,6 +8,8 @@ import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../backup/status/archiver-status.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
+import { ARCHIVE_LATE } from '../../mysql/protocol/archive.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import { timelineOf, timeOf } from '../../mysql/timeline.ts';
 import { archiveBeganBy, reachesArchive } from '../desired/backup-now.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -33,8 +35,6 @@ export interface Archive {
 const SUSPICIOUS = 600_000;
 /** Milliseconds after which a person should know that something is missing. */
 export const LATE = 240_000;
-/** Milliseconds that a write has waited when the primary's agent says so (scripts/agent-archive.sh). */
-const LATE_BY_AGENT = 180_000;
 
 /** Undefined: nothing is to be archived. */
 export function archiveOf(observed: Observed, written: Written): Archive | undefined {
@@ -57,7 +57,8 @@ export function archiveOf(observed: Observed, written: Written): Archive | undef
       (isKnown && !written.isComplete));
   const isOverdue =
     (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
-    (age(wholeAt) > LATE_BY_AGENT && reports.some((one) => one.answered && one.agent?.archive === 'late'));
+    (age(wholeAt) > ARCHIVE_LATE &&
+      reports.some((one) => one.answered && readValue(one.agent, 'archive') === 'late'));
   const isMissed = lacks && (isKnown || isOverdue || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
   const timeline = timelineOf(written.transactions);
   return {

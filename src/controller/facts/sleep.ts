@@ -7,6 +7,8 @@ import { isReady } from '../../api/ready.ts';
 import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../api/timestamp.ts';
+import type { Use } from '../../mysql/protocol/idle.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import { idleSettings } from '../desired/idle.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { Facts } from './facts.ts';
@@ -31,7 +33,10 @@ export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
 export const isIdle = ({ spec, members }: Facts): boolean =>
   spec.sleep !== undefined &&
   members.length > 0 &&
-  members.every(({ answer }) => answer?.agent?.idle === 'yes' && answer.agent.sleep === idleSettings(spec));
+  members.every(
+    ({ answer }) =>
+      readValue(answer?.agent, 'idle') && readValue(answer?.agent, 'sleep') === idleSettings(spec),
+  );
 
 /** Why the members must run, whatever they say themselves. Undefined: they need not. */
 export function causeToWake({ observed, protection }: Facts): string | undefined {
@@ -107,20 +112,19 @@ function wakeRequestedAt(facts: Facts): string | undefined {
 }
 
 function usersOfMembers({ spec, members }: Facts): readonly string[] {
-  const published = members.flatMap(({ answer }) => answer?.agent?.used_by?.split(' ') ?? []);
-  const users = [...new Set(published)].filter(Boolean).map(inWords).sort();
+  const published = members.flatMap(({ answer }) => readValue(answer?.agent, 'used_by') ?? []);
+  const users = [...new Set(published.map(inWords))].sort();
   if (users.length > 0) return users.slice(0, MOST_NAMED);
   return [`the idle time of ${spec.sleep?.afterIdle}, which has not passed yet`];
 }
 
-/** Of scripts/agent-idle.sh. Any other word is a user's name in hex. */
-const WORDS: ReadonlyMap<string, string> = new Map([
-  ['local', 'a session inside a pod, or a running event'],
-  ['lost', 'users beyond performance_schema_users_size'],
-  ['unknown', 'connections cannot be counted: performance_schema must be on'],
-]);
-const inWords = (word: string): string =>
-  WORDS.get(word) ?? `user ${Buffer.from(word.slice(0, 256), 'hex').toString()}`;
+const NAMELESS: Readonly<Record<Extract<Use, string>, string>> = {
+  local: 'a session inside a pod, or a running event',
+  lost: 'users beyond performance_schema_users_size',
+  unknown: 'connections cannot be counted: performance_schema must be on',
+};
+const inWords = (use: Use): string =>
+  typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
 
 /** It stays until the doorbell is gone: the next reconcile must ask for that. */
 export function sleepStatus(facts: Facts, state: State): MysqlStatus['sleep'] {

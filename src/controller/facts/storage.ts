@@ -1,9 +1,11 @@
 /** status.storage: how full the volumes are, and how their expansion goes. */
+
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Live } from '../../api/live.ts';
 import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
+import type { Held } from '../../mysql/protocol/storage.ts';
 import { NEARLY_FULL, type Usage, usageIn } from '../../mysql/usage.ts';
 import { bytesOf, capacityOf, isExpanding, largest, reportOn, requestOf } from '../desired/volume-size.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -14,7 +16,7 @@ type MemberUsage = NonNullable<Storage['members']>[number];
 /** Milliseconds after which an expansion counts as stuck. Many drivers tell their errors only in Events. */
 const STUCK_AFTER = 600_000;
 
-const HELD: Readonly<Record<string, string>> = {
+const HELD: Readonly<Record<Held, string>> = {
   retention: 'your own retention setting applies',
   archive: 'they are not archived yet',
   recovery: 'a joining member may need them',
@@ -51,7 +53,7 @@ export function storageOf(
 
 function memberUsage(name: string, { usedPercent, binlogPercent, held }: Usage): MemberUsage {
   // with room to spare, logs that wait a moment are not worth a write
-  const why = usedPercent >= NEARLY_FULL ? HELD[held] : undefined;
+  const why = held && usedPercent >= NEARLY_FULL ? HELD[held] : undefined;
   return {
     name,
     usedPercent,

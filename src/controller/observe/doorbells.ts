@@ -1,9 +1,11 @@
 /** The doorbells of a Mysql, and what they say. A notification is only a hint that one of them rings. */
+
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { DOORBELL_PORT, LABEL } from '../../api/names.ts';
 import type { DoorbellAnswer, SleepNote } from '../../api/sleep.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import type { MemberReport } from '../../mysql/members.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import { askPod } from './http.ts';
 
 /** `check`: it also tries to reach the primary and the function. Undefined: no answer. */
@@ -54,7 +56,7 @@ export function readDoorbells(
   signal: AbortSignal,
 ): Promise<readonly SeenDoorbell[]> {
   const isIdle =
-    reports.length > 0 && reports.every((report) => report.answered && report.agent?.idle === 'yes');
+    reports.length > 0 && reports.every((report) => report.answered && readValue(report.agent, 'idle'));
   const isNeeded = note ? note.phase !== 'Waking' : isIdle;
   return Promise.all(
     pods

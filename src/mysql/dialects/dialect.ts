@@ -44,6 +44,8 @@ export interface Dialect {
   readonly persisted: string | undefined;
   /** An expression: the server has lately logged that its disk is full. Undefined where the error log is no table. */
   readonly waitsForRoom: string | undefined;
+  /** An expression: the user has said how long binary logs are kept. */
+  readonly hasOwnRetention: string;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */

@@ -29,6 +29,7 @@ export const v57: Dialect = {
   startError: undefined,
   persisted: undefined,
   waitsForRoom: undefined,
+  hasOwnRetention: '@@global.expire_logs_days > 0',
   setPrimary: undefined,
   users: undefined,
   hasMemberActions: false,

@@ -42,6 +42,12 @@ export const v84: Dialect = {
   startError: (since) =>
     `SELECT DATA AS message FROM ${LOG} WHERE ${ERROR} AND UNIX_TIMESTAMP(LOGGED) >= ${since} ORDER BY LOGGED LIMIT 1`,
   persisted: 'SELECT VARIABLE_NAME AS name FROM performance_schema.persisted_variables ORDER BY 1',
+  // After SET GLOBAL … = DEFAULT, as for a removed entry of spec.config, the source stays DYNAMIC: only the value tells
+  hasOwnRetention:
+    'EXISTS (SELECT 1 FROM performance_schema.variables_info JOIN performance_schema.global_variables USING (VARIABLE_NAME)' +
+    " WHERE VARIABLE_SOURCE <> 'COMPILED' AND VARIABLE_NAME IN ('binlog_expire_logs_seconds', 'binlog_expire_logs_auto_purge', 'expire_logs_days')" +
+    " AND (VARIABLE_SOURCE <> 'DYNAMIC' OR CONCAT(VARIABLE_NAME, '=', VARIABLE_VALUE)" +
+    " NOT IN ('binlog_expire_logs_seconds=2592000', 'binlog_expire_logs_auto_purge=ON', 'expire_logs_days=0')))",
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
   // it repeats the message every ten minutes
   waitsForRoom:

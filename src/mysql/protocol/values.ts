@@ -2,13 +2,23 @@
  * What the member agent knows and SQL does not tell. Agents of earlier releases go on writing these texts and earlier operators read them, so a
  * format never changes: a new one needs a new name.
  */
-import { type Codec, plainText } from './codec.ts';
+
+import { type Codec, oneOf, plainText } from './codec.ts';
 import { follow } from './follow.ts';
+import { uses } from './idle.ts';
+import { held, volumeUsage } from './storage.ts';
 
 const CODECS = {
   follow,
   /** `ok`, or why the member cannot move the role labels. */
   routing: plainText,
+  /** The key `sleep` of the ConfigMap, by which `idle` is judged. */
+  sleep: plainText,
+  idle: oneOf('yes'),
+  used_by: uses,
+  archive: oneOf('late'),
+  storage: volumeUsage,
+  binlog_held: held,
 } as const;
 
 export type ValueName = keyof typeof CODECS;

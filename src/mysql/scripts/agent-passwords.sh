@@ -38,7 +38,7 @@ set_accounts() { # returns 2 when a backup holds its lock: try again later
 
 # Publishes `root`: ok, denied or missing (src/controller/decide/root-warnings.ts). It tries the Secret's password whenever an account may have changed
 account_counters="SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_user', 'Com_create_user', 'Com_drop_user', 'Com_rename_user', 'Com_set_password');"
-ROOT_CHECK_ADDRESS=127.0.0.250 # by this source address, agent-idle.sh knows that it is no client
+ROOT_CHECK_ADDRESS=127.0.0.250 # by this source address, the agent knows that it is no client
 root_pid='' root_seen='' root_tried=''
 check_root() {
   local now=$client_pid$taken
@@ -59,7 +59,7 @@ check_root() {
 try_root() { # over TCP, as the socket leads to root@localhost. With a database that cannot exist, no session begins
   local file=$CREDENTIALS/user-root-password
   [ -e "$file" ] || file=$CREDENTIALS/root-password
-  [ "$(brief_sql -e "SELECT COUNT(*) FROM mysql.user WHERE User = 'root' AND Host = '%'")" != 0 ] || return 4
+  [ "$(timeout 10 "${CLIENT_COMMAND[@]}" -e "SELECT COUNT(*) FROM mysql.user WHERE User = 'root' AND Host = '%'")" != 0 ] || return 4
   case $(timeout 10 "$MYSQL" --defaults-file=<(printf '[client]\nuser=root\npassword=%s\n' "$(quoted "$(<"$file")")") \
     --default-character-set=utf8mb4 --bind-address="$ROOT_CHECK_ADDRESS" --host=127.0.0.1 --port="$PORT" --database='none ' --execute='' 2>&1) in
     *'ERROR 1102 '* | *'ERROR 1049 '* | *'ERROR 1044 '*) return 0 ;;

@@ -9,7 +9,6 @@ set -uo pipefail
 . "$SCRIPTS/events.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
-. "$SCRIPTS/agent-archive.sh"
 . "$SCRIPTS/agent-notify.sh"
 . "$SCRIPTS/agent-passwords.sh"
 . "$SCRIPTS/agent-config.sh"
@@ -19,12 +18,9 @@ set -uo pipefail
 . "$SCRIPTS/agent-time-zones.sh"
 . "$SCRIPTS/agent-peers.sh"
 . "$SCRIPTS/agent-init-sql.sh"
-. "$SCRIPTS/agent-storage.sh"
-. "$SCRIPTS/agent-purge.sh"
 . "$SCRIPTS/agent-writable.sh"
 . "$SCRIPTS/agent-tables.sh"
 . "$SCRIPTS/agent-rejected.sh"
-. "$SCRIPTS/agent-idle.sh"
 . "$SCRIPTS/agent-follow.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
@@ -34,17 +30,14 @@ trap '' PIPE # writing to a client that has ended must not end this script: it c
 for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
   confirm_time_zones
-  trigger_archive
   manage_events
   apply_config
   watch_settings
   align_peers
   run_init_sql
-  manage_storage
   check_writable
   watch_tables
   report_rejected
-  watch_idle
   follow_source
   flush_published
   notify_operator

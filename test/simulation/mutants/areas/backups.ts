@@ -145,10 +145,10 @@ export const backups: readonly Guard[] = [
   {
     name: 'archive-may-sleep',
     against: 'the archive function is called for ever although nobody writes',
-    file: 'src/mysql/scripts/agent-archive.sh',
-    find: ` && [ "$row" != "$archived" ]`,
+    file: 'src/agent/tasks/storage/archive.ts',
+    find: 'if (executed === archived) return;',
     replace: '',
-    killers: ['test/integration/scripts.test.ts'],
+    killers: ['src/agent/tasks/storage/archive.test.ts'],
   },
   {
     name: 'told-before-tidy',

@@ -1,0 +1,43 @@
+/** How the agent counts the clients of its server. */
+import { ROOT_CHECK_ADDRESS } from '../../api/accounts.ts';
+import { fromHex } from '../../mysql/protocol/hex.ts';
+import type { IdlePort } from '../tasks/idle.ts';
+import { readLine } from './files.ts';
+import type { Pod } from './pod.ts';
+
+/** Failed logins and TCP probes have no user. The agent's own logins and scheduled events come from localhost. */
+const LOGINS =
+  "SELECT 'logins' AS kind, HEX(u.USER) AS user, u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0) - IFNULL(r.TOTAL_CONNECTIONS, 0) AS value" +
+  ` FROM performance_schema.users u LEFT JOIN performance_schema.accounts r ON r.USER = u.USER AND r.HOST = '${ROOT_CHECK_ADDRESS}'` +
+  " LEFT JOIN performance_schema.accounts a ON a.USER = u.USER AND a.HOST = 'localhost' WHERE u.USER NOT IN ('', 'mysql')";
+/** No row without performance_schema. */
+const LOST =
+  "SELECT 'lost', '', VARIABLE_VALUE + 0 FROM performance_schema.global_status" +
+  " WHERE VARIABLE_NAME = 'Performance_schema_users_lost' AND @@performance_schema";
+const IS_LOCAL = "CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost'";
+const OF_AGENT =
+  "PROCESSLIST_USER = 'mysql' AND THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent')";
+const SESSIONS =
+  `SELECT IF(${IS_LOCAL}, 'local', 'connected'), HEX(PROCESSLIST_USER), IF(${IS_LOCAL}, THREAD_ID, 0) FROM performance_schema.threads` +
+  " WHERE PROCESSLIST_ID <> CONNECTION_ID() AND PROCESSLIST_USER <> '' AND (CONNECTION_TYPE IS NOT NULL OR NAME = 'thread/sql/event_worker')" +
+  ` AND NOT (${OF_AGENT})`;
+
+export const idlePort = ({ server, folders }: Pod): IdlePort => ({
+  settings: () => readLine(folders.config, 'sleep'),
+  async connections() {
+    const rows = await server.rows(`${LOGINS} UNION ${LOST} UNION ${SESSIONS}`);
+    const of = (wanted: string) =>
+      rows
+        .filter(({ kind }) => kind === wanted)
+        .map(({ user, value }) => ({ user: fromHex(user ?? ''), value: Number(value) }));
+    const [lost] = of('lost');
+    return (
+      lost && {
+        logins: new Map(of('logins').map(({ user, value }) => [user, value])),
+        lostLogins: lost.value,
+        connected: of('connected').map(({ user }) => user),
+        local: of('local').map(({ user, value }) => ({ user, id: String(value) })),
+      }
+    );
+  },
+});

@@ -1,0 +1,81 @@
+/** How the agent measures its volume and purges binary logs. What may wait in the server gets a session of its own. */
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { serverError } from '../../../mysql/failure.ts';
+import type { PurgePort } from '../../tasks/storage/purge.ts';
+import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { hasArchive } from './archive.ts';
+import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from './volume.ts';
+
+/** ER_WARN_PURGE_LOG_IN_USE, ER_NO_SUCH_THREAD */
+const [LOG_IN_USE, NO_SUCH_THREAD] = ['1867', 1094];
+
+/** Not information_schema.PROCESSLIST: its temporary table needs room on the volume. */
+const OBSTACLES =
+  "EXISTS (SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_INFO LIKE 'PURGE %') AS purging," +
+  " EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'RECOVERING' AND MEMBER_ID <> @@server_uuid) AS joiner";
+const READERS =
+  "SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE PROCESSLIST_COMMAND LIKE 'Binlog Dump%'";
+
+const reserveOf = ({ folders }: Pod): string => join(folders.volume, 'purge-reserve');
+
+function purgePort(pod: Pod): PurgePort {
+  const { server } = pod;
+  return {
+    obstacles: () =>
+      server.inSession(undefined, async (sql) => {
+        const [row] = await sql.rows(`SELECT ${server.dialect.hasOwnRetention} AS retention, ${OBSTACLES}`);
+        return {
+          hasRetention: row?.retention !== '0',
+          isPurging: row?.purging !== '0',
+          hasJoiner: row?.joiner !== '0',
+        };
+      }),
+    purgeBefore: (log) =>
+      server.inSession(undefined, async (sql) => {
+        await sql.results('SET SESSION lock_wait_timeout = 1');
+        await sql.results(`PURGE BINARY LOGS TO '${logName(log)}'`);
+        const warnings = await sql.rows('SHOW WARNINGS');
+        return warnings.some(({ Code }) => Code === LOG_IN_USE) ? 'in use' : 'purged';
+      }),
+    disconnectReaders: () =>
+      server.inSession(undefined, async (sql) => {
+        for (const { id } of await sql.rows(READERS))
+          await sql.results(`KILL ${Number(id)}`).catch((error: unknown) => {
+            if (serverError(error) !== NO_SUCH_THREAD) throw error;
+          });
+      }),
+    releaseReserve: () => rm(reserveOf(pod), { force: true }),
+  };
+}
+
+export function storagePort(pod: Pod): StoragePort {
+  const { server, folders } = pod;
+  return {
+    ...purgePort(pod),
+    settings: () => readLine(folders.config, 'storage'),
+    hasArchive: () => hasArchive(pod),
+    hasLog: (number) => exists(`${folders.data}/${logName(number)}`),
+    fileSystem: () => fileSystemOf(folders.volume),
+    logs: () => logsIn(folders.data),
+    sizeOfFiles: () => sizeOfFilesIn(folders.volume),
+    ensureReserve: () => ensureReserve(reserveOf(pod)),
+    async fileSizes() {
+      const [row] = await server.rows(
+        'SELECT @@global.max_binlog_size AS binlog_size, @@global.innodb_max_undo_log_size AS undo_size',
+      );
+      return { max_binlog_size: Number(row?.binlog_size), innodb_max_undo_log_size: Number(row?.undo_size) };
+    },
+    async setFileSizes(sizes) {
+      const statements = Object.entries(sizes).map(([name, bytes]) => `SET GLOBAL ${name} = ${bytes}`);
+      await server.inSession(undefined, (sql) => sql.results(statements.join('; ')));
+    },
+  };
+}
+
+export const storageTiming = ({ duration }: Pod): StorageTiming => ({
+  every: duration('MEASURE_EVERY', STORAGE_TIMING.every / 1_000),
+  settles: duration('USAGE_SETTLES', STORAGE_TIMING.settles / 1_000),
+});

@@ -1,0 +1,81 @@
+/** Carries out the plan of a purge. It runs in the background, and a new agent simply begins again. */
+import type { Held } from '../../../mysql/protocol/storage.ts';
+import { type Context, messageOf } from '../task.ts';
+import { dueCount, type Obstacles, type PurgeInput, type PurgePlan, planPurge } from './purge-plan.ts';
+import { MIB, type Volume } from './volume.ts';
+
+export interface PurgePort {
+  obstacles(): Promise<Obstacles>;
+  /** Of the logs with lower numbers. A log stays for as long as somebody reads it. */
+  purgeBefore(log: number): Promise<'purged' | 'in use'>;
+  /** Ends every session that reads the binary log. */
+  disconnectReaders(): Promise<void>;
+  /** A purge writes a new index before it deletes anything, so on a full volume this file makes room. */
+  releaseReserve(): Promise<void>;
+}
+
+interface Purged {
+  /** Afterwards. */
+  readonly volume: Volume;
+  readonly held: Held | undefined;
+}
+
+/** Milliseconds in which a disconnected reader lets go of its log. */
+const READERS_END = 100;
+
+export async function purgeLogs(
+  context: Context,
+  port: PurgePort,
+  input: PurgeInput,
+  measure: () => Promise<Volume>,
+): Promise<Purged> {
+  const { volume, settings } = input;
+  const mayPurge = settings.purge !== 'never' && dueCount(input) > 0;
+  const plan = planPurge(input, mayPurge ? await obstaclesOf(context, port) : undefined);
+  if (plan.count === 0) return { volume, held: plan.held };
+  if (plan.held && plan.count === plan.urgent) {
+    const free = Math.floor(volume.free / MIB);
+    context.log(`only ${free} MiB are free: purging binary logs that may still be needed (${plan.held})`);
+  }
+  return carryOut(context, port, plan, volume, measure);
+}
+
+async function obstaclesOf({ log }: Context, port: PurgePort): Promise<Obstacles | undefined> {
+  try {
+    const obstacles = await port.obstacles();
+    if (obstacles.isPurging) log('binary logs are not purged: the server is busy with an earlier purge');
+    return obstacles;
+  } catch (error) {
+    log(`binary logs are not purged: the server is busy (${messageOf(error)})`);
+    return undefined;
+  }
+}
+
+async function carryOut(
+  { log, clock }: Context,
+  port: PurgePort,
+  { count, urgent, held }: PurgePlan,
+  before: Volume,
+  measure: () => Promise<Volume>,
+): Promise<Purged> {
+  const numberAt = ({ logs }: Volume, index: number): number => logs[index]?.number ?? 0;
+  const keep = numberAt(before, count);
+  const attempt = async () => {
+    const answer = await port.purgeBefore(keep).catch((error: unknown) => ({ error }));
+    return { answer, volume: await measure() };
+  };
+
+  if (before.free < MIB) await port.releaseReserve();
+  let { answer, volume } = await attempt();
+  // the server does not tell who reads a log, and readers connect again
+  if (answer === 'in use' && numberAt(volume, 0) < numberAt(before, urgent)) {
+    log('the volume is nearly full: disconnecting the readers of the binary log');
+    await port.disconnectReaders().catch((error: unknown) => log(`readers stay: ${messageOf(error)}`));
+    await clock.sleep(READERS_END);
+    ({ answer, volume } = await attempt());
+  }
+  if (numberAt(volume, 0) >= keep) return { volume, held };
+  const why = typeof answer === 'string' ? 'the oldest one is in use' : messageOf(answer.error);
+  log(`binary logs are not purged: ${why}`);
+  return { volume, held: 'refused' };
+}

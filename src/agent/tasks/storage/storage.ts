@@ -1,0 +1,154 @@
+/** Measures the volume and purges binary logs, whenever mysqld begins a new one, and now and then. Publishes the usage. */
+
+import { canClone } from '../../../mysql/dialect.ts';
+import { type StorageSettings, storageSettingsLine } from '../../../mysql/protocol/storage.ts';
+import type { Usage } from '../../../mysql/usage.ts';
+import { Background, type Result } from '../background.ts';
+import { type Context, Disconnected, messageOf, type Task, type Tick } from '../task.ts';
+import { type FileSizes, sizesToSet } from './file-sizes.ts';
+import type { ArchiveProgress } from './progress.ts';
+import { type PurgePort, purgeLogs } from './purge.ts';
+import { type PurgeInput, wantedBefore } from './purge-plan.ts';
+import { SmoothedUsage } from './usage.ts';
+import { type BinaryLog, type FileSystem, MIB, newestOf, sizeOf, type Volume, volumeOf } from './volume.ts';
+
+/** What touches the volume may hang. The task then waits for it, and starts nothing else. */
+export interface StoragePort extends PurgePort {
+  /** The key `storage` of the ConfigMap. */
+  settings(): string;
+  hasArchive(): boolean;
+  hasLog(number: number): Promise<boolean>;
+  fileSystem(): Promise<FileSystem>;
+  /** Oldest first. */
+  logs(): Promise<readonly BinaryLog[]>;
+  /** Bytes of all files on the volume. */
+  sizeOfFiles(): Promise<number>;
+  /** Makes the file that `releaseReserve` removes, if it can. */
+  ensureReserve(): Promise<void>;
+  fileSizes(): Promise<FileSizes>;
+  setFileSizes(sizes: Partial<FileSizes>): Promise<void>;
+}
+
+/** Milliseconds. */
+export interface StorageTiming {
+  /** Between two measurements without a new log. */
+  readonly every: number;
+  /** For which usage must be lower until that is published. */
+  readonly settles: number;
+}
+
+export const STORAGE_TIMING: StorageTiming = { every: 30_000, settles: 300_000 };
+
+/** With fewer bytes free, nothing is written. A change of max_binlog_size may then wait for the log, with a lock that new connections need. */
+const ROOM_TO_WRITE = 16 * MIB;
+
+interface Measurement {
+  readonly usage: Usage;
+  readonly newest: number;
+  readonly wantedBefore: number;
+}
+
+async function manageVolume(
+  context: Context,
+  port: StoragePort,
+  settings: StorageSettings,
+  known: Omit<PurgeInput, 'volume' | 'settings'>,
+): Promise<Measurement> {
+  const measure = async (): Promise<Volume> => {
+    const volume = volumeOf(await port.fileSystem(), await port.logs(), settings.claimBytes);
+    if (sizeOf(volume.logs) === 0) throw new Disconnected('the server has no binary log');
+    return volume;
+  };
+  const input: PurgeInput = { ...known, settings, volume: await measure() };
+  if (input.volume.free >= ROOM_TO_WRITE) await port.ensureReserve();
+  const { volume, held } = await purgeLogs(context, port, input, measure);
+  try {
+    const sizes = sizesToSet(volume, settings, await port.fileSizes());
+    if (Object.keys(sizes).length > 0 && volume.free >= ROOM_TO_WRITE) await port.setFileSizes(sizes);
+  } catch (error) {
+    if (!(error instanceof Disconnected)) context.log(`file sizes are not set: ${messageOf(error)}`);
+  }
+  const used = Math.max(volume.size - volume.free, volume.isShared ? await port.sizeOfFiles() : 0);
+  const percent = (bytes: number): number => Math.floor((bytes * 100) / volume.size);
+  return {
+    usage: {
+      bytes: volume.size,
+      usedPercent: percent(used),
+      binlogPercent: percent(sizeOf(volume.logs)),
+      held,
+    },
+    newest: newestOf(volume),
+    wantedBefore: wantedBefore(input),
+  };
+}
+
+export function managingStorage(
+  context: Context,
+  port: StoragePort,
+  progress: ArchiveProgress,
+  { every, settles }: StorageTiming = STORAGE_TIMING,
+): Task {
+  /** Never cancelled: each call that hangs on the volume keeps one of Node's four threads. */
+  const work = new Background<Measurement | undefined>();
+  const memory = context.remembered<Usage>('storage');
+  const usage = new SmoothedUsage(memory.get(), settles, context.clock.now());
+  let [line, measuredWith, dueAt] = ['', '', 0];
+  let connection: number | undefined;
+  /** Whether the server has been there since the work began. */
+  let isCurrent = false;
+
+  function publish(): void {
+    context.publish('storage', usage.current, true);
+    context.publish('binlog_held', usage.current?.held);
+  }
+
+  async function measure({ now, version }: Tick): Promise<Measurement | undefined> {
+    line = port.settings();
+    [dueAt, measuredWith] = [now + every, `${line} ${progress.archivedBefore}`];
+    const settings = line ? storageSettingsLine.read(line) : undefined;
+    if (!settings) return undefined;
+    return manageVolume(context, port, settings, {
+      newestBefore: progress.newest,
+      archivedBefore: port.hasArchive() ? progress.archivedBefore : undefined,
+      canClone: canClone(version),
+    });
+  }
+
+  function start(tick: Tick): void {
+    if (tick.isFull) line = port.settings();
+    if (!line) return;
+    isCurrent = true;
+    if (tick.now >= dueAt || measuredWith !== `${line} ${progress.archivedBefore}`)
+      work.start(() => measure(tick));
+    else if (progress.newest > 0)
+      work.start(async () =>
+        (await port.hasLog(progress.newest + 1)) && isCurrent ? measure(tick) : undefined,
+      );
+  }
+
+  function take(result: Result<Measurement | undefined>, now: number): void {
+    if (!result.ok) {
+      progress.newest = progress.wantedBefore = 0;
+      if (!(result.error instanceof Disconnected))
+        context.log(`the volume is not measured: ${messageOf(result.error)}`);
+    } else if (result.value) {
+      if (isCurrent)
+        [progress.newest, progress.wantedBefore] = [result.value.newest, result.value.wantedBefore];
+      usage.add(result.value.usage, now);
+      publish();
+    }
+  }
+
+  publish();
+  return (tick) => {
+    // after a clone, the numbers of the logs begin again
+    if (tick.state === 'DOWN' || tick.connection !== connection) {
+      progress.newest = progress.wantedBefore = 0;
+      [connection, isCurrent, dueAt] = [tick.connection, false, 0];
+    }
+    const result = work.take();
+    if (result) take(result, tick.now);
+    if (tick.state !== 'DOWN' && !work.isRunning) start(tick);
+    if (result?.ok && result.value) memory.set(usage.current);
+  };
+}
