@@ -44,7 +44,7 @@ describe('member routing', { skip }, () => {
     if (pod && !rule?.resourceNames?.includes(pod)) return void response.writeHead(403).end();
     if (!withheld || method !== 'PATCH') return handlerFor(cluster.api)(request, response);
     if (!url.includes('dryRun'))
-      withheld.push({ name: url.slice(-4), patch: (await json(request)) as JsonObject });
+      withheld.push({ name: pod ?? '', patch: (await json(request)) as JsonObject });
     response.writeHead(503).end();
   });
   let machine: Machine;

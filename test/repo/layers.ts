@@ -27,7 +27,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'controller/actions': 'api kubernetes mysql',
   'controller/decide': 'api kubernetes mysql controller/desired controller/facts controller/actions',
   'controller/apply': 'api mysql controller/observe controller/actions controller/decide',
-  'controller/report': 'api kubernetes controller/facts controller/decide',
+  'controller/report': 'api kubernetes mysql controller/facts controller/decide',
   'controller/resync': 'api kubernetes runtime',
   controller: 'api kubernetes mysql runtime controller/*',
 

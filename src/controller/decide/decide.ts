@@ -4,6 +4,7 @@ import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
+import { agentWarnings } from './agent-warnings.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
@@ -16,7 +17,8 @@ import { stateOf } from './starting.ts';
 import { unsafeSentences } from './unsafe.ts';
 
 function notesOn(state: State, facts: Facts): readonly string[] {
-  if (TRAITS[state].isSteady) return [...configWarnings(facts), ...rootWarnings(facts)];
+  if (TRAITS[state].isSteady)
+    return [...configWarnings(facts), ...rootWarnings(facts), ...agentWarnings(facts)];
   return TRAITS[state].namesUnsafe ? unsafeSentences(facts) : [];
 }
 

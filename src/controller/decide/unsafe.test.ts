@@ -251,3 +251,10 @@ test('trades of durability, a closed log and a root that differs are named besid
   );
   assert.doesNotMatch(reconcile(cluster).message, /root/);
 });
+
+test('a published value that does not parse is named, and one of a later release is not', () => {
+  const cluster = aCluster({ size: 1 }).online();
+  const { state, message } = reconcile(cluster, SAFE, { follow: 'running soon', later: '?' });
+  assert.equal(state, 'Healthy');
+  assert.match(message, /agent of db-0 publishes what this operator cannot read, so it is unknown: follow\./);
+});

@@ -2,6 +2,7 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { agentName } from '../../api/names.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';
 
 type Routing = MysqlStatus['routing'];
@@ -32,11 +33,12 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
       `${old.name} was started by an earlier operator: run kubectl rollout restart statefulset ${name}.`,
     );
   const unable = staying.find(
-    ({ answer, declaredLost }) => !declaredLost && (answer?.agent?.routing ?? 'ok') !== 'ok',
+    ({ answer, declaredLost }) => !declaredLost && (readValue(answer?.agent, 'routing') ?? 'ok') !== 'ok',
   );
-  if (unable) return byFunction(`${unable.name} ${unable.answer?.agent?.routing}.`);
+  if (unable) return byFunction(`${unable.name} ${readValue(unable.answer?.agent, 'routing')}.`);
   // a member that restarts has not tried yet, and is no news
-  const haveAllTried = staying.length > 1 && staying.every(({ answer }) => answer?.agent?.routing);
+  const haveAllTried =
+    staying.length > 1 && staying.every(({ answer }) => readValue(answer?.agent, 'routing'));
   if (haveAllTried || mysql.status?.routing?.mode === 'Member') return { mode: 'Member' };
   return byFunction('Not every member has confirmed its access to the API server yet.');
 }
