@@ -808,6 +808,7 @@ spec:
                         description: MEMBER_STATE of Group Replication, or Missing, NotReady or Unanswering if the server cannot be queried.
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
+                      agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
                       crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
                 rebuildCandidate:
                   type: string
@@ -908,6 +909,15 @@ spec:
                 groupName:
                   type: string
                   description: The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
+                agent:
+                  type: object
+                  description: The agent that running members get in place after an upgrade of the operator.
+                  required: [image, since, operatorStartedAt]
+                  properties:
+                    image: { type: string, description: The operator's image. }
+                    build: { type: string, description: 'A digest of the agent in that image, by which the resync notices an upgrade.' }
+                    since: { type: string, format: date-time, description: When the operator first reconciled this Mysql with that image. }
+                    operatorStartedAt: { type: string, format: date-time, description: 'When that process started. While two versions overlap, the later one wins.' }
                 routing:
                   type: object
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.

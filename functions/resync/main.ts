@@ -5,6 +5,7 @@ import { resync } from '../../src/controller/resync/resync.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
+import { agentBuild } from '../../src/runtime/agent-build.ts';
 import { help, readFlags, readResyncConfig, resyncVariables } from '../../src/runtime/config.ts';
 import { RESYNC } from '../../src/runtime/event/concern.ts';
 import { poster } from '../../src/runtime/event/post.ts';
@@ -53,6 +54,7 @@ async function main(): Promise<void> {
       ...config,
       cluster,
       clock,
+      agentBuild: agentBuild(),
       all: flags.has('all'),
       post,
       postToArchive:

@@ -794,6 +794,10 @@ version?: string
  */
 message?: string
 /**
+ * Why its agent does not come up. Its server may serve all the same.
+ */
+agentFailure?: string
+/**
  * Its server has started and exited, so its log has the cause.
  */
 crashed?: boolean
@@ -966,6 +970,27 @@ promotedAt?: string
  * The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
  */
 groupName?: string
+/**
+ * The agent that running members get in place after an upgrade of the operator.
+ */
+agent?: {
+/**
+ * The operator's image.
+ */
+image: string
+/**
+ * A digest of the agent in that image, by which the resync notices an upgrade.
+ */
+build?: string
+/**
+ * When the operator first reconciled this Mysql with that image.
+ */
+since: string
+/**
+ * When that process started. While two versions overlap, the later one wins.
+ */
+operatorStartedAt: string
+}
 /**
  * Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
  */

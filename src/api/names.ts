@@ -65,6 +65,8 @@ export const ANNOTATION = {
   config: 'mysql.example.com/config',
   /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
   configOffered: 'mysql.example.com/config-offered',
+  /** On a pod whose agent was replaced in place: with which image, and when (agent-image.ts). */
+  agentReplaced: 'mysql.example.com/agent-replaced',
   /** On a follower's pods: a digest of the last settings of spec.follow that they were to read. */
   followOffered: 'mysql.example.com/follow-offered',
   /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */

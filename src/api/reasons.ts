@@ -34,6 +34,7 @@ export const STATES = {
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
   Unsafe: 'a member has a setting that can lose writes, or had one and may have other rows. It keeps serving',
+  AgentFailing: 'the agent of a member cannot be pulled, crashes or hangs. MySQL keeps serving',
   FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
   Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
   Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
@@ -64,7 +65,10 @@ export const CONDITIONS = {
   },
   Progressing: {
     means: 'a change is in progress and needs no intervention',
-    reasons: { Settled: 'no change is in progress' },
+    reasons: {
+      Settled: 'no change is in progress',
+      ReplacingAgents: 'member agents are being replaced in place, or are starting again. No server restarts',
+    },
   },
   Degraded: {
     means: 'members are missing, or intervention is required',

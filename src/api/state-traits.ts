@@ -51,6 +51,7 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
   InitSqlFailed: { health: 'degraded' },
   StorageDegraded: { health: 'degraded' },
   Unsafe: { health: 'degraded' },
+  AgentFailing: { health: 'degraded' },
   FollowBroken: { health: 'degraded', namesUnsafe: true },
   Promoting: { health: 'pending', namesUnsafe: true },
   Following: { health: 'ready', isSteady: true, mayLast: true },

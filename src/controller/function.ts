@@ -1,10 +1,12 @@
 /** Puts the function together from its ports. The embedded cluster brings other ports; all code behind them is the same. */
+
 import { randomInt } from 'node:crypto';
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../api/names.ts';
 import type { Cluster } from '../kubernetes/cluster.ts';
 import type { Members } from '../mysql/members.ts';
 import { readScripts } from '../mysql/scripts.ts';
+import { agentBuild } from '../runtime/agent-build.ts';
 import type { Config } from '../runtime/config.ts';
 import { MISSED } from '../runtime/event/concern.ts';
 import { keepAlive } from '../runtime/server/keep-alive.ts';
@@ -85,6 +87,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     issue,
     settings,
     ownImage,
+    operator: { startedAt: clock(), build: agentBuild() },
     progress,
     doorbell,
     recent: new Recent(),

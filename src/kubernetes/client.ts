@@ -7,6 +7,7 @@ import type {
   Announcement,
   Cluster,
   Identity,
+  ImagePatch,
   Kind,
   Kinds,
   KubernetesObject,
@@ -21,6 +22,8 @@ import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } 
 /** Measured: the API server takes a server-side apply with this content type only. The body may be JSON, because JSON is YAML too. */
 const APPLY = 'application/apply-patch+yaml';
 const MERGE = 'application/merge-patch+json';
+/** Merges the containers by name, where a plain merge patch replaces the list. */
+const STRATEGIC = 'application/strategic-merge-patch+json';
 /** Measured: the API server counts bytes of UTF-8, although its message speaks of characters. */
 const NOTE_LIMIT = 1_024;
 
@@ -144,7 +147,17 @@ export class KubernetesClient implements Cluster {
     return this.#merge(live, marks, spec, signal);
   }
 
-  async #merge(live: Identity, marks: Marks, spec: object | undefined, signal: AbortSignal): Promise<void> {
+  setImage(pod: Identity, { container, image, ...marks }: ImagePatch, signal: AbortSignal): Promise<void> {
+    return this.#merge(pod, marks, { containers: [{ name: container, image }] }, signal, STRATEGIC);
+  }
+
+  async #merge(
+    live: Identity,
+    marks: Marks,
+    spec: object | undefined,
+    signal: AbortSignal,
+    contentType: string = MERGE,
+  ): Promise<void> {
     const { kind, uid, resourceVersion } = live;
     const body = {
       apiVersion: apiVersionOf(kind),
@@ -154,7 +167,7 @@ export class KubernetesClient implements Cluster {
     };
     const path = objectPath(live.kind, live.namespace, live.name);
     const query = { fieldManager: FIELD_MANAGER };
-    await this.#guarded(live, { method: 'PATCH', path, query, body, contentType: MERGE }, signal);
+    await this.#guarded(live, { method: 'PATCH', path, query, body, contentType }, signal);
   }
 
   async delete(live: Identity, signal: AbortSignal): Promise<void> {

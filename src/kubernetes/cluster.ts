@@ -64,6 +64,11 @@ export interface SpecPatch extends Pick<Marks, 'annotations'> {
   readonly spec: object;
 }
 
+export interface ImagePatch extends Pick<Marks, 'annotations'> {
+  readonly container: string;
+  readonly image: string;
+}
+
 /** A Kubernetes Event to be recorded on a Mysql (events.k8s.io/v1). */
 export interface Announcement {
   readonly regarding: Mysql;
@@ -132,6 +137,9 @@ export interface Cluster {
 
   /** The same for some fields of the spec, where an apply would have to bring all the others. */
   patchSpec(live: Identity, patch: SpecPatch, signal: AbortSignal): Promise<void>;
+
+  /** The same for the image of one container of a pod. The kubelet restarts that container alone. */
+  setImage(pod: Identity, patch: ImagePatch, signal: AbortSignal): Promise<void>;
 
   /**
    * Deletes that very incarnation in that very state (preconditions uid and resourceVersion). Its dependents go with it.

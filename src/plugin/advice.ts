@@ -64,6 +64,11 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       : `kubectl mysql connect ${name}`;
   },
   StorageDegraded: (_, name) => `kubectl describe pvc -l ${LABEL.cluster}=${name}`,
+  // it shows why an image cannot be pulled, and the last lines of an agent that crashed
+  AgentFailing: ({ status }) => {
+    const member = status?.members?.find(({ agentFailure }) => agentFailure);
+    return member && `kubectl describe pod ${member.name}`;
+  },
   FullOutage: inspectMember,
   // their node may be gone, and with it their logs
   QuorumLost: (_, name) => `kubectl get pods -l ${LABEL.cluster}=${name} -o wide`,

@@ -30,6 +30,8 @@ function inWords(action: Action): string {
     case 'relabel':
     case 'patchMetadata':
       return `${action.do} ${action.target.name}`;
+    case 'setImage':
+      return `set ${action.patch.image} on ${action.target.name}`;
     case 'patchSpec':
     case 'stop':
       return `${action.do} ${action.target.kind}/${action.target.name}`;

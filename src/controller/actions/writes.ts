@@ -1,5 +1,14 @@
 /** Writes to the API server. Each kind of write is spelled here and nowhere else: its data in `Writes`, its meaning in `WRITES`. */
-import type { Cluster, Identity, Kind, Kinds, Marks, Named, SpecPatch } from '../../kubernetes/cluster.ts';
+import type {
+  Cluster,
+  Identity,
+  ImagePatch,
+  Kind,
+  Kinds,
+  Marks,
+  Named,
+  SpecPatch,
+} from '../../kubernetes/cluster.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Writes {
@@ -17,6 +26,7 @@ interface Writes {
   readonly annotate: { readonly target: Identity; readonly annotations: NonNullable<Marks['annotations']> };
   readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
   readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };
+  readonly setImage: { readonly target: Identity; readonly patch: ImagePatch };
   /** A patch that takes all members out of service. */
   readonly stop: Writes['patchSpec'];
 }
@@ -79,6 +89,14 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
     },
   },
   patchSpec: { carryOut: patchSpec },
+  setImage: {
+    disruptive: true,
+    byRevision: true,
+    async carryOut({ target, patch }, cluster, signal) {
+      await cluster.setImage(target, patch, signal);
+      return true;
+    },
+  },
   stop: { disruptive: true, carryOut: patchSpec },
 };
 

@@ -1,10 +1,12 @@
 /** A changed spec.config goes to the running members first. They set what they can, and tell what a new pod would not start with. */
+
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import { configDigest, NO_CONFIG } from '../desired/config-digest.ts';
 import { configOn } from '../facts/config.ts';
 import type { Facts } from '../facts/facts.ts';
+import { agentFailing } from './agent-failing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { names } from './sentences.ts';
@@ -12,7 +14,10 @@ import { switchingOver } from './switching-over.ts';
 
 /** No pod is added or replaced meanwhile. Objects are still written: the correction reaches the members in the ConfigMap. */
 export const configuring: Rule = (facts) => {
-  const behind = facts.staying.filter(({ config }) => config?.is === 'pending' || config?.is === 'refused');
+  const behind = facts.staying
+    .filter(({ config }) => config?.is === 'pending' || config?.is === 'refused')
+    // the new pod may be what repairs its agent
+    .filter(({ agent, outdated }) => !(agent?.failure && outdated));
   if (!facts.group || behind.length === 0) return undefined;
   const wanted = configDigest(facts.spec);
   const refusing = behind.find(({ config }) => config?.is === 'refused' && config.wanted === wanted);
@@ -25,8 +30,11 @@ export const configuring: Rule = (facts) => {
       }
     );
   }
+  const failing = agentFailing(behind);
   return (
-    firstOf([notWritable, storageDegraded], facts) ?? {
+    (failing && switchingOver(facts)) ??
+    firstOf([notWritable, storageDegraded], facts) ??
+    failing ?? {
       state: 'RollingOut',
       message: `Waiting for ${names(behind)} to apply spec.config.`,
       transitional: true,

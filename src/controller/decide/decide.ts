@@ -4,6 +4,8 @@ import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
+import { agentSentences } from './agent-failing.ts';
+import { agentRollout } from './agent-rollout.ts';
 import { agentWarnings } from './agent-warnings.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
@@ -39,17 +41,25 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
   const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
+  // a rule may repeat the message of the status
+  const notes = [...notesOn(state, facts), ...agentSentences(facts)].filter(
+    (note) => !message.includes(note),
+  );
+  const agents = agentRollout(facts, conclusion);
+  const agentProgress = agents.progress;
   return {
     state,
-    message: [message, ...notesOn(state, facts)].join(' '),
+    message: [message, ...notes].join(' '),
     transitional,
-    requeue: requeueOf(facts, { state, transitional, ...(shutdown && { shutdown }) }),
+    requeue: requeueOf(facts, { state, transitional, agentProgress, ...(shutdown && { shutdown }) }),
     unsure,
     actions: [
       ...nonDisruptiveActions(facts, { membership, settings, isUnderWay }, allowedWork),
+      ...agents.actions,
       ...resumed,
       ...actions,
     ],
+    ...(agentProgress ? { agentProgress } : {}),
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
     ...(rebuildCandidate ? { rebuildCandidate } : {}),

@@ -26,6 +26,8 @@ export interface Decision {
   readonly requeue: Requeue;
   /** The members' answers contradict each other, as they are from different moments. The next reconcile most likely tells more. */
   readonly unsure: boolean;
+  /** Agents are being replaced, or are coming up, beside the state. The function requeues for that too. */
+  readonly agentProgress?: string | undefined;
   /** The choice to be recorded in status (by compare-and-swap) before a later reconcile may act on it. */
   readonly bootstrap?: BootstrapRecord;
   /** What the status is to keep of a hibernation or sleep. */

@@ -1,5 +1,5 @@
 /** The states of a follower. The agent of its primary runs the channel and the promotion, and wakes the function when either changes. */
-import { isPromoted } from '../../api/mysql.ts';
+import { conditionOf, isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
@@ -21,7 +21,13 @@ export const following: Rule = (facts) => {
     return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
   const isAsked = isToBePromoted(observed.mysql);
   if (!channel || channel.state === 'starting')
-    return { state: 'Starting', message: `Starting replication from ${host}.`, transitional: true };
+    return (
+      whileAgentIsAway(facts) ?? {
+        state: 'Starting',
+        message: `Starting replication from ${host}.`,
+        transitional: true,
+      }
+    );
   if (channel.state !== 'running') {
     const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.`;
     return {
@@ -41,6 +47,14 @@ export const following: Rule = (facts) => {
   const [awaited, isUnderWay] = isAsked ? awaitedOf(channel, host) : ['Calling off the promotion', true];
   return promoting(`${awaited}.${remarks}`, isUnderWay);
 };
+
+/** The channel runs on without the agent, which only reports it. So what the status says of it stands. */
+function whileAgentIsAway({ primary, observed: { mysql } }: Facts): Conclusion | undefined {
+  const { reason, message = '' } = conditionOf(mysql.status, 'Ready') ?? {};
+  return primary?.agent?.isAway && (reason === 'Following' || reason === 'FollowBroken')
+    ? { state: reason, message, transitional: false }
+    : undefined;
+}
 
 const promoting = (message: string, transitional: boolean): Conclusion => ({
   state: 'Promoting',

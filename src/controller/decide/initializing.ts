@@ -6,7 +6,7 @@ import type { Rule } from './conclusion.ts';
 export const initializing: Rule = (facts) => {
   const { initSql, primary } = facts;
   if (initSql?.step !== 'running' && initSql?.step !== 'waiting') return undefined;
-  if (primary?.blocker || obstacle(facts)) return undefined;
+  if (primary?.blocker || primary?.agent?.failure || obstacle(facts)) return undefined;
   return {
     state: 'Initializing',
     message:

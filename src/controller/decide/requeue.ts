@@ -6,7 +6,7 @@ import { awaitsJobs } from '../facts/pending-jobs.ts';
 import { isClientWaiting } from '../facts/sleep.ts';
 import type { Decision, Requeue } from './decision.ts';
 
-type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown'>;
+type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown' | 'agentProgress'>;
 
 export function requeueOf(facts: Facts, decided: Decided): Requeue {
   const hasTimeout = decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true;
@@ -19,8 +19,12 @@ export function requeueOf(facts: Facts, decided: Decided): Requeue {
   };
 }
 
-const awaitsChange = ({ tables, observed, at }: Facts, { state, transitional }: Decided): boolean =>
+const awaitsChange = (
+  { tables, observed, at }: Facts,
+  { state, transitional, agentProgress }: Decided,
+): boolean =>
   transitional ||
+  agentProgress !== undefined ||
   tables.isUndecided ||
   awaitsJobs(observed) ||
   // no event tells when a doorbell has stopped ringing

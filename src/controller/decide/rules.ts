@@ -1,5 +1,6 @@
 /** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
 
+import { failingAgents } from './agent-failing.ts';
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { fencingLost, stoppingRejoins, unmarkingStarter } from './declared-lost.ts';
@@ -140,6 +141,7 @@ export const rules: readonly Rule[] = [
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   unreadySidecars, // a sidecar keeps its member from the read Service: name it
   unsafe, // a member has a setting that can lose writes: name it and the way out
+  failingAgents, // an agent cannot be pulled, crashes or hangs: name the cause and the way out
   following, // spec.follow: tell how the channel is, or what the promotion waits for
   startingToSleep, // no client has come for spec.sleep.afterIdle: note it
   healthy, // nothing is left to do

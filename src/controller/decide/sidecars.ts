@@ -2,16 +2,25 @@
 
 import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
+import { agentFailing } from './agent-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
+import { names } from './sentences.ts';
 
 /** The same template would break the next member, too. */
-export const haltingRollout: Rule = ({ staying }) =>
-  staying.some(({ outdated }) => outdated)
-    ? waitingFor(
-        staying.filter(({ outdated }) => !outdated),
-        'The rolling update waits',
-      )
-    : undefined;
+export const haltingRollout: Rule = ({ staying }) => {
+  if (!staying.some(({ outdated }) => outdated)) return undefined;
+  const replaced = staying.filter(({ outdated }) => !outdated);
+  return (
+    waitingFor(replaced, 'The rolling update waits') ?? agentFailing(replaced) ?? waitingForAgents(replaced)
+  );
+};
+
+function waitingForAgents(members: readonly MemberView[]): Conclusion | undefined {
+  const away = members.filter(({ agent }) => agent?.isAway);
+  if (away.length === 0) return undefined;
+  const message = `The rolling update waits for the agent of ${names(away)}.`;
+  return { state: 'RollingOut', message, transitional: true };
+}
 
 export const unreadySidecars: Rule = ({ staying }) =>
   waitingFor(staying, 'The read Service leaves out pods that are not Ready');

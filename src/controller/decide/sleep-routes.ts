@@ -1,4 +1,5 @@
 /** Where the Services lead: to the doorbell for as long as the StatefulSet has a sleep note. Only the live note counts, never one that is about to be written. */
+
 import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import { doorbellSelector, LABEL } from '../../api/names.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
@@ -7,11 +8,14 @@ import { awakeSelector } from '../desired/doorbell.ts';
 import { isOurs } from '../desired/owner.ts';
 import { primaryService, readService } from '../desired/services.ts';
 import type { Facts } from '../facts/facts.ts';
+import { needsUnreadyReaders } from './unready-readers.ts';
 
 type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAddresses'>;
 
 /** A non-disruptive step. It patches and does not apply, so that it also works while the spec cannot be applied. */
-export function route({ name, observed: { mysql, children, sleepNote: note } }: Facts): readonly Action[] {
+export function route(facts: Facts): readonly Action[] {
+  const { name } = facts;
+  const { mysql, children, sleepNote: note } = facts.observed;
   const patch = (
     live: Live<Service> | undefined,
     { selector = {}, publishNotReadyAddresses = false }: Route = {},
@@ -25,13 +29,16 @@ export function route({ name, observed: { mysql, children, sleepNote: note } }: 
     };
     return [{ do: 'patchSpec', target: identityOf('Service', live), patch: { spec } }];
   };
-  const ofClients = (live: Live<Service> | undefined, usual: typeof primaryService): Action[] => {
+  const ofClients = (live: Live<Service> | undefined, usual: Route | undefined): Action[] => {
     if (note) return patch(live, { selector: doorbellSelector(name) });
-    return live?.spec?.selector?.[LABEL.doorbell] ? patch(live, usual(mysql).spec) : [];
+    return live?.spec?.selector?.[LABEL.doorbell] ? patch(live, usual) : [];
   };
   return [
     ...patch(children.awakeService, { selector: awakeSelector(name, note), publishNotReadyAddresses: true }),
-    ...ofClients(children.primaryService, primaryService),
-    ...ofClients(children.readService, readService),
+    ...ofClients(children.primaryService, primaryService(mysql).spec),
+    ...ofClients(children.readService, {
+      ...readService(mysql).spec,
+      publishNotReadyAddresses: needsUnreadyReaders(facts),
+    }),
   ];
 }

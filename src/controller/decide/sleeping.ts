@@ -140,7 +140,8 @@ export const awake: Rule = (facts) => {
   if (
     observed.sleepNote?.phase !== 'Waking' ||
     !primary ||
-    (isWaking(observed) && !members.every(({ steady, pod }) => steady && pod && isReady(pod)))
+    (isWaking(observed) &&
+      !members.every(({ steady, pod, agent }) => steady && pod && (isReady(pod) || agent?.isAway)))
   )
     return undefined;
   return {

@@ -1,4 +1,5 @@
 /** A Mysql that is created with one member runs without Group Replication until it first grows (docs/adr/0029). */
+
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { isFollowerGroup } from '../../mysql/follower.ts';
@@ -6,6 +7,7 @@ import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Answering, holdsData } from '../facts/member-view.ts';
+import { failingAgents } from './agent-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
 import { healthy } from './healthy.ts';
@@ -43,9 +45,10 @@ export const growingStandalone: Rule = (facts) => {
   if (!facts.standalone || !primary?.member || !record) return undefined;
   const staying =
     size > 1
-      ? (obstacle(facts) ?? backingOff(facts))
+      ? (failingAgents(facts) ?? obstacle(facts) ?? backingOff(facts))
       : (unreadySidecars(facts) ??
         unsafe(facts) ??
+        failingAgents(facts) ??
         (record.standalone ? startingToSleep(facts) : undefined) ??
         healthy(facts));
   const { standalone, growth, ...rest } = record;

@@ -25,6 +25,8 @@ export interface Archive {
   readonly behindSince: Date | undefined;
   /** It lacks something that is no longer on its way. */
   readonly isLate: boolean;
+  /** The agent of the primary fails, so only the resync calls the archiver. */
+  readonly isUnattended: boolean;
   /** Why nothing is archived, when the archive function could tell. */
   readonly failure: ArchiverStatus['failed'];
   /** When the members began a timeline that is newer than that of the archiver status. From the archiver's next upload on, a restore needs a new backup. */
@@ -37,7 +39,7 @@ const SUSPICIOUS = 600_000;
 export const LATE = 240_000;
 
 /** Undefined: nothing is to be archived. */
-export function archiveOf(observed: Observed, written: Written): Archive | undefined {
+export function archiveOf(observed: Observed, written: Written, isUnattended = false): Archive | undefined {
   const { mysql, children, reports, at } = observed;
   if (!isArchived(mysql)) return undefined;
   const age = (time: number): number => at.getTime() - time;
@@ -59,12 +61,14 @@ export function archiveOf(observed: Observed, written: Written): Archive | undef
     (isKnown && (age(missedAt) > LATE || UNARCHIVED.has(conditionOf(mysql.status, 'Protected')?.reason))) ||
     (age(wholeAt) > ARCHIVE_LATE &&
       reports.some((one) => one.answered && readValue(one.agent, 'archive') === 'late'));
-  const isMissed = lacks && (isKnown || isOverdue || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
+  const isMissed =
+    lacks && (isKnown || isOverdue || isUnattended || mysql.spec.size === 0 || age(wholeAt) > SUSPICIOUS);
   const timeline = timelineOf(written.transactions);
   return {
     archiverStatus,
     behindSince: isMissed ? new Date(isKnown ? missedAt : at) : undefined,
     isLate: lacks && isOverdue,
+    isUnattended,
     failure,
     newTimelineSince:
       archiverStatus?.history && timeline > archiverStatus.history ? new Date(timeOf(timeline)) : undefined,

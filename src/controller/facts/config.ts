@@ -23,7 +23,7 @@ export function memberConfig(
   pod: Pod,
   template: PodTemplateSpec,
   answer: MemberAnswer | undefined,
-  { isStuck, isReplaced }: { readonly isStuck: boolean; readonly isReplaced: boolean },
+  { isStuck, isReplaced, isAgentAway }: Readonly<Record<'isStuck' | 'isReplaced' | 'isAgentAway', boolean>>,
 ): MemberConfig {
   const wanted = configOn(template);
   const [digest, outcome, ...words] = answer?.agent?.config?.split(' ') ?? [];
@@ -35,6 +35,7 @@ export function memberConfig(
     return that(outcome === 'applied' || outcome === 'refused' ? outcome : 'restart', words.join(' '));
   if (digest) return that('pending');
   if (configOn(pod) === wanted) return that('applied');
-  const hasAgent = pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
+  // a server is not restarted for the lack of its agent, with a configuration that nobody has checked
+  const hasAgent = isAgentAway || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
   return that(hasAgent && !isStuck ? 'pending' : 'restart');
 }

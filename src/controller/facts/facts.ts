@@ -12,6 +12,7 @@ import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Observed } from '../observe/observed.ts';
+import { type AgentRelease, agentReleaseOf } from './agent-release.ts';
 import { type Archive, archiveOf } from './archive.ts';
 import { type Beginning, beginningOf } from './beginning.ts';
 import { certificateOf } from './certificate.ts';
@@ -89,6 +90,7 @@ export interface Facts {
   readonly certificate: MysqlStatus['tls'];
   /** What the status tells of the volumes. */
   readonly storage: MysqlStatus['storage'];
+  readonly agentRelease: AgentRelease;
   readonly tables: Tables;
   readonly settings: Settings;
   /** Undefined: no restore is asked for, or it is done. */
@@ -145,7 +147,7 @@ export function factsOf(observed: Observed): Facts {
   const follow = followOf(observed, memberViews, primary);
   const readOnly = spec.readOnly === true || (follow !== undefined && !follow.isPromoted);
   const written = writtenOf(observed, members, group && groupHas);
-  const archive = archiveOf(observed, written);
+  const archive = archiveOf(observed, written, primary?.agent?.failure !== undefined);
   return {
     observed,
     at: observed.at,
@@ -187,6 +189,7 @@ export function factsOf(observed: Observed): Facts {
       observed,
       members.map(({ name }) => name),
     ),
+    agentRelease: agentReleaseOf(observed),
     tables,
     settings: settingsOf(observed),
     restore: restoreOf(observed, pendingJobs),

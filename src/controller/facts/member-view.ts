@@ -1,4 +1,5 @@
 /** One member of the cluster: what its pod, its server and the group say about it, judged once. */
+
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
 import { revisionsAsAsked } from '../../api/revisions.ts';
@@ -17,6 +18,7 @@ import type {
 import { memberOf } from '../../mysql/pods.ts';
 import { withoutMarkers } from '../../mysql/timeline.ts';
 import type { Observed } from '../observe/observed.ts';
+import { agentOf, type MemberAgent } from './agent.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
@@ -33,6 +35,8 @@ export interface MemberView {
   /** Where to reach it; undefined without an address. */
   readonly member: Member | undefined;
   readonly answer: MemberAnswer | undefined;
+  /** Undefined without a pod, and for a pod whose agent runs in the server's container. */
+  readonly agent: MemberAgent | undefined;
   /** Of its server, as it said last. */
   readonly version: string | undefined;
   /** Its server runs, or may run, and does not let us in. */
@@ -108,7 +112,9 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
   const template = asAsked && set?.spec?.template;
   const isStuck = trouble?.stuck ?? false;
-  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced });
+  const agent = pod && agentOf(pod, answer, observed.at);
+  const isAgentAway = agent?.isAway ?? false;
+  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, isAgentAway });
   const blocker = report && blockerOf(report, observed);
   const said = report?.answered === false ? report.why : (answer?.trouble ?? '');
   // the blocker of a member that is just silent is only remembered
@@ -120,6 +126,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
     deleting,
     member: pod && memberOf(observed.mysql, pod),
     answer,
+    agent,
     version: answer?.version ?? saidBefore?.version,
     lockedOut: report?.answered === false && report.lockedOut === true,
     blocker,

@@ -49,6 +49,13 @@ export function shortfallOf(
         message: `The writes after ${upTo} are only on the volumes, not in the bucket. ${wayOut}`,
       };
   }
+  if (archive?.isUnattended)
+    return {
+      holds: undefined,
+      reason: 'NotCompared',
+      message:
+        'The agent of the primary fails, so new writes reach the bucket late, and nobody reports them. Repair the agent.',
+    };
   if (written.isComplete) return undefined;
   if (written.isStopped) return unknown('the members stopped without a record of their last transaction');
   return isLongSilent(observed) ? unknown('members do not answer') : undefined;

@@ -1,5 +1,7 @@
 /** Why a pod's server cannot answer yet, in words for a person. */
+
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
+import { agentContainerOf } from '../../api/agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
@@ -59,9 +61,10 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
 }
 
-/** Why a container beside the running server keeps the pod from being Ready, and so from the read Service. */
+/** Why a container beside the running server keeps the pod from being Ready, and so from the read Service. The agent is no such container (agent.ts). */
 export function sidecarTrouble({ spec, status }: Pod): PodTrouble | undefined {
-  const all = status?.containerStatuses ?? [];
+  const agent = agentContainerOf(spec)?.name;
+  const all = status?.containerStatuses?.filter(({ name }) => name !== agent) ?? [];
   if (!all.find(isServer)?.state?.running) return undefined;
   const native = status?.initContainerStatuses?.filter(({ name }) =>
     spec?.initContainers?.some((one) => one.name === name && one.restartPolicy === 'Always'),

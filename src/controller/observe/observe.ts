@@ -29,7 +29,7 @@ import { duePair } from '../desired/tls.ts';
 import { readChildren } from './children.ts';
 import { type AskDoorbell, readDoorbells } from './doorbells.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
-import type { Observed } from './observed.ts';
+import type { Observed, Operator } from './observed.ts';
 import type { Recent, Surroundings } from './recent.ts';
 import { warningsOf } from './warnings.ts';
 
@@ -41,6 +41,7 @@ export interface Sources extends JobSources {
   readonly issue: Issue;
   readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
   readonly doorbell?: AskDoorbell | undefined;
+  readonly operator?: Operator | undefined;
   /** Without it, everything is read. */
   readonly recent?: Recent | undefined;
 }
@@ -95,6 +96,7 @@ export async function observe(
     sleepNote,
     doorbells: await readDoorbells({ pods: allPods, note: sleepNote, reports }, sources.doorbell, signal),
     podDefaults: sources.settings?.podDefaults,
+    operator: sources.operator,
     at: clock(),
     isPartlyRemembered: known !== undefined,
   };

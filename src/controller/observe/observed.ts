@@ -10,6 +10,13 @@ import type { PodDefaults } from '../desired/settings.ts';
 import type { SeenDoorbell } from './doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
 
+/** The process that reconciles. */
+export interface Operator {
+  readonly startedAt: Date;
+  /** Of the agent in its image (runtime/agent-build.ts). */
+  readonly build?: string | undefined;
+}
+
 export interface Observed {
   readonly mysql: Mysql;
   readonly children: Children;
@@ -38,6 +45,7 @@ export interface Observed {
   readonly sleepNote: SleepNote | undefined;
   readonly doorbells: readonly SeenDoorbell[];
   readonly podDefaults?: PodDefaults | undefined;
+  readonly operator?: Operator | undefined;
   /** When this was observed (injected clock). */
   readonly at: Date;
   /** An earlier reconcile read the children and the claims, some seconds ago (recent.ts). */

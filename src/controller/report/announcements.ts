@@ -20,7 +20,8 @@ export function announcements(
   const all: Announcement[] = [];
   const { mayLast, isOutage } = TRAITS[decision.state];
   const needsPerson = !decision.transitional && !mayLast;
-  const moved = conditionOf(mysql.status, 'Progressing')?.status === 'True';
+  const progress = conditionOf(mysql.status, 'Progressing');
+  const moved = progress?.status === 'True' && progress.reason !== 'ReplacingAgents';
   const available = conditionOf(mysql.status, 'Available');
   const tookWrites = available?.status === 'True' || hasBlockedPrimary(available?.reason);
   if (stateBefore !== decision.state || (needsPerson && moved)) {

@@ -38,7 +38,7 @@ export function conditions(
   const drafts: readonly Draft[] = [
     ['Ready', health === 'ready' && !refused, decision.state, decision.message],
     availability(facts, decision),
-    ['Progressing', decision.transitional, decision.transitional ? decision.state : 'Settled', ''],
+    progress(decision),
     refused
       ? ['Degraded', true, 'Refused', refused]
       : ['Degraded', broken, broken ? decision.state : 'AsExpected', broken ? decision.message : ''],
@@ -46,6 +46,13 @@ export function conditions(
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
   return drafts.map((draft) => toCondition(draft, facts));
+}
+
+function progress({ state, transitional, agentProgress }: Decision): Draft {
+  if (transitional) return ['Progressing', true, state, ''];
+  return agentProgress
+    ? ['Progressing', true, 'ReplacingAgents', agentProgress]
+    : ['Progressing', false, 'Settled', ''];
 }
 
 /** `holds` is undefined when nobody can tell. */

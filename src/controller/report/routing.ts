@@ -32,6 +32,8 @@ export function routingOf({ observed: { mysql, children }, staying, size, name }
     return byFunction(
       `${old.name} was started by an earlier operator: run kubectl rollout restart statefulset ${name}.`,
     );
+  const failing = staying.find(({ agent }) => agent?.failure);
+  if (failing) return byFunction(`The agent of ${failing.name} fails.`);
   const unable = staying.find(
     ({ answer, declaredLost }) => !declaredLost && (readValue(answer?.agent, 'routing') ?? 'ok') !== 'ok',
   );

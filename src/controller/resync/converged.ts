@@ -20,13 +20,19 @@ export function unanswered({
 }
 
 /** Why the Mysql may need a reconcile; undefined when it is proven converged. */
-export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date): string | undefined {
+export function doubtAbout(
+  mysql: Mysql,
+  summary: Summary | undefined,
+  now: Date,
+  agentBuild?: string,
+): string | undefined {
   const { metadata, spec, status = {} } = mysql;
   const { name, uid } = metadata;
   const asked = unanswered(mysql);
   if (asked) return asked;
   if (condition(status, 'Ready')?.status !== 'True') return 'it is not Ready';
   if (condition(status, 'Progressing')?.status === 'True') return 'something is under way';
+  if (agentBuild && status.agent?.build !== agentBuild) return 'the operator was upgraded';
   if (status.sleep?.idle) return 'it is idle and awake';
   const size = isAsleep(mysql) ? 0 : spec.size;
   if (spec.sleep && spec.size > 0 && !summary?.hasDoorbell) return 'its doorbell is not ready';
@@ -37,6 +43,7 @@ export function doubtAbout(mysql: Mysql, summary: Summary | undefined, now: Date
   if (summary?.owner === undefined || summary.owner !== uid) return 'it has no StatefulSet of its own';
   if (summary.convergedReplicas !== size) return 'its StatefulSet is at work';
   if (!summary.revisions.every((revision) => summary.asAsked.includes(revision))) return 'a pod is outdated';
+  if (summary.agentImages.some((image) => image !== status.agent?.image)) return 'an agent is outdated';
   if (summary.pods !== size || summary.good !== size) return 'a pod is missing, not ready or without a role';
   if (size > 0 && summary.primary !== status.primary) return 'the primary is not the labelled one';
   if ((status.nodes?.length ?? 0) !== size) return 'members are not ONLINE';

@@ -19,6 +19,8 @@ export interface ResyncOptions {
   /** To the archive function. Undefined: there is none. */
   readonly postToArchive?: Post | undefined;
   readonly clock: () => Date;
+  /** Of the agent in this image. Undefined: unknown. */
+  readonly agentBuild?: string | undefined;
   /** Minutes between runs. */
   readonly period: number;
   /** The most events that may wait for their answer at once. */
@@ -58,7 +60,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   const needsReconcile = (mysql: Mysql): boolean =>
     all ||
     hasTurn(mysql.metadata.uid ?? '', now, period) ||
-    doubtAbout(mysql, summaries.get(refKey(refOf(mysql))), now) !== undefined;
+    doubtAbout(mysql, summaries.get(refKey(refOf(mysql))), now, options.agentBuild) !== undefined;
   const deliver = async (ref: MysqlRef): Promise<void> => {
     const why = await post(ref, signal);
     tally[why === undefined ? 'delivered' : 'undelivered'] += 1;

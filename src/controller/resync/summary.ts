@@ -3,8 +3,10 @@
  * fit into a few megabytes. Each pod is added to its cluster by name, because the pods of a cluster do not come in a row: sorted by name,
  * those of the clusters `a` and `a-0` come as `a-0`, `a-0-0`, `a-1`.
  */
+
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { agentImageOn } from '../../api/agent-image.ts';
 import { endOf } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/names.ts';
@@ -21,6 +23,8 @@ export interface Summary {
   asAsked: readonly string[];
   /** Those of its pods, '' for a pod that has none. Rarely more than two. */
   revisions: readonly string[];
+  /** The images that their agents were given. */
+  agentImages: readonly string[];
   pods: number;
   /** Pods that are Ready, have a role and are not being deleted. */
   good: number;
@@ -71,7 +75,10 @@ export class Summaries {
     const ready = status?.conditions?.find((condition) => condition.type === 'Ready');
     const role = metadata.labels[LABEL.role];
     const revision = metadata.labels['controller-revision-hash'] ?? '';
+    const agentImage = agentImageOn(pod);
     summary.pods += 1;
+    if (agentImage && !summary.agentImages.includes(agentImage))
+      summary.agentImages = [...summary.agentImages, agentImage];
     if (!summary.revisions.includes(revision)) summary.revisions = [...summary.revisions, revision];
     if (isReady(pod) && role !== undefined) summary.good += 1;
     if (role === 'primary') summary.primary = summary.primary === undefined ? metadata.name : SEVERAL;
@@ -86,6 +93,7 @@ export class Summaries {
       convergedReplicas: undefined,
       asAsked: [],
       revisions: [],
+      agentImages: [],
       pods: 0,
       good: 0,
       primary: undefined,

@@ -56,6 +56,8 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(about('patchMetadata', live), (on = cluster) => on.patchMetadata(live, marks, signal)),
     patchSpec: (live, patch, signal) =>
       around(about('patchSpec', live), (on = cluster) => on.patchSpec(live, patch, signal)),
+    setImage: (pod, patch, signal) =>
+      around(about('setImage', pod), (on = cluster) => on.setImage(pod, patch, signal)),
     delete: (live, signal) => around(about('delete', live), (on = cluster) => on.delete(live, signal)),
     announce: (announcement, signal) =>
       around(

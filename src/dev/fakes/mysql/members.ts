@@ -141,7 +141,7 @@ export class ModelMembers implements Members {
             }
           : undefined,
       users: this.#model.usersOf(server),
-      agent: { ...publishedBy(server), ...server.idleness },
+      agent: server.hasAgent ? { blocker: 'none', ...publishedBy(server), ...server.idleness } : {},
       trouble: server.trouble,
     };
   }

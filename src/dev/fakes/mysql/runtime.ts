@@ -1,5 +1,5 @@
 /** The runtime of the embedded cluster: it starts a modelled server in each pod of a Mysql, and nothing in other pods. */
-import { LABEL, nodesServiceName, podHost } from '../../../api/names.ts';
+import { AGENT_CONTAINER, LABEL, nodesServiceName, podHost } from '../../../api/names.ts';
 import {
   type JsonObject,
   nameOf,
@@ -36,9 +36,13 @@ export class ModelledServers implements Runtime {
     });
     return {
       get ready() {
-        return server.answers && server.state === 'ONLINE';
+        return server.hasAgent && server.answers && server.state === 'ONLINE';
       },
       failure: server.failure,
+      runSidecar: (container, image) => {
+        if (container.startsWith(AGENT_CONTAINER)) server.hasAgent = image !== undefined;
+        return undefined;
+      },
       stop: () => {
         model.stop(server);
         return true;

@@ -83,6 +83,8 @@ export class Server {
   lags = false;
   /** Tables without a primary key, as `shop.shelf`. Undefined: its agent has yet to scan them. */
   keylessTables: readonly string[] | undefined = [];
+  /** False: its agent does not run, so nothing is published and the probe fails. */
+  hasAgent = true;
   /** What its agent publishes about clients (idle.ts). */
   idleness: Readonly<Record<string, string>> = {};
   /** Since when the other members have not heard from it; undefined: they hear it. */

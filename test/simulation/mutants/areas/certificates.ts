@@ -87,8 +87,8 @@ export const certificates: readonly Guard[] = [
     name: 'sidecar-halts-rollout',
     against: 'a sidecar that fails is rolled out to all members, and the read Service is left without any',
     file: 'src/controller/decide/sidecars.ts',
-    find: '  staying.some(({ outdated }) => outdated)\n',
-    replace: '  staying.length === 0\n',
+    find: 'if (!staying.some(({ outdated }) => outdated))',
+    replace: 'if (staying.length > 0)',
     killers: ['src/controller/decide/sidecars.test.ts'],
   },
 ];

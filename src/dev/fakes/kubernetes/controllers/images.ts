@@ -3,6 +3,9 @@
 /** Images with such a name or tag do not exist, so that everybody can try what happens then. */
 const UNPULLABLE = /(^|[/:])(bad|missing)/;
 
+/** A sidecar from such an image ends each time it is started. */
+export const crashes = (image: string): boolean => /(^|[/:])crash/.test(image);
+
 const PART = '[a-z0-9]+(?:(?:\\.|__?|-+)[a-z0-9]+)*';
 /** `[host[:port]/]name[/name…][:tag][@digest]` */
 const REFERENCE = new RegExp(

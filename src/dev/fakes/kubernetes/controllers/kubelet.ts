@@ -99,9 +99,9 @@ export class Kubelet {
     const address = placed ?? this.#nextAddress();
     const running = lacksImage(pod) ? undefined : this.#runningOf(pod, address);
     if (typeof running === 'string') return { is: 'placed', address, ready: false, trouble: running };
-    const ready = !lacksImage(pod) && (running?.ready ?? true);
     const ended = running ? running.ended : this.#endOfNothing(pod);
     const sidecars = ended || lacksImage(pod) ? undefined : syncSidecars(pod, running, this.#clock());
+    const ready = !lacksImage(pod) && (running?.ready ?? true);
     return { is: 'placed', address, ready, failure: running?.failure, ended, sidecars };
   }
 

@@ -1,7 +1,7 @@
 /** The containers beside the first one of a pod that serves. Each has a life of its own: it fails, and gets another image, while the first runs on. */
-import { at, type JsonObject, textAt } from '../api/json.ts';
-import { objectsAt, timestamp } from '../api/objects.ts';
-import { imageTrouble } from './images.ts';
+import { at, type Json, type JsonObject, textAt } from '../api/json.ts';
+import { objectsAt, timestamp, uidOf } from '../api/objects.ts';
+import { crashes, imageTrouble } from './images.ts';
 import type { Running } from './runtime.ts';
 
 export const CREATING = { reason: 'ContainerCreating' };
@@ -10,36 +10,69 @@ export const CRASHING = { reason: 'CrashLoopBackOff', message: 'back-off 5m0s re
 export const failedWith = (message: string): JsonObject => ({
   lastState: { terminated: { exitCode: 1, reason: 'Error', message } },
 });
-const REPLACED = { lastState: { terminated: { exitCode: 0, reason: 'Completed' } } };
 
 /** Lets the runtime run each of them from the image that the pod names now. Returns their statuses. */
-export function syncSidecars(pod: JsonObject, running: Running | undefined, now: Date): JsonObject[] {
-  return objectsAt(pod, 'spec', 'containers')
+export const syncSidecars = (pod: JsonObject, running: Running | undefined, now: Date): JsonObject[] =>
+  objectsAt(pod, 'spec', 'containers')
     .slice(1)
-    .map((container) => {
-      const [name = '', image = ''] = [textAt(container, 'name'), textAt(container, 'image')];
-      const before = objectsAt(pod, 'status', 'containerStatuses').find((one) => one.name === name);
-      // a kubelet ends the old container before it pulls the new image
-      const trouble = imageTrouble(image);
-      const state = running?.runSidecar?.(name, trouble ? undefined : image);
-      const isRunning = !trouble && (state?.isRunning ?? true);
-      const hasRun = Boolean(at(before, 'state', 'running') ?? at(before, 'lastState'));
-      const startedAt = before?.image === image ? textAt(before, 'state', 'running', 'startedAt') : undefined;
-      const restartsBefore = Number(before?.restartCount ?? 0);
-      const restartCount = state?.restarts ?? restartsBefore + Number(isRunning && hasRun && !startedAt);
-      const since = (restartCount === restartsBefore && startedAt) || timestamp(now);
-      return {
-        name,
-        image,
-        imageID: '',
-        restartCount,
-        ready: isRunning,
-        started: isRunning,
-        ...(hasRun && (!isRunning || restartCount > 0) && REPLACED),
-        ...(state?.failure && failedWith(state.failure)),
-        state: isRunning
-          ? { running: { startedAt: since } }
-          : { waiting: trouble ?? (state?.failure ? CRASHING : CREATING) },
-      };
-    });
+    .map((container) => syncSidecar(pod, container, running, timestamp(now)));
+
+function syncSidecar(
+  pod: JsonObject,
+  container: JsonObject,
+  running: Running | undefined,
+  now: string,
+): JsonObject {
+  const [name = '', image = ''] = [textAt(container, 'name'), textAt(container, 'image')];
+  const before = objectsAt(pod, 'status', 'containerStatuses').find((one) => one.name === name);
+  const previousId = textAt(before, 'containerID');
+  const previousStart = textAt(before, 'state', 'running', 'startedAt');
+  // a kubelet ends the old container before it pulls the new image
+  const trouble = imageTrouble(image);
+  const isCrashing = !trouble && crashes(image);
+  const state = running?.runSidecar?.(name, trouble || isCrashing ? undefined : image);
+  const isRunning = !trouble && !isCrashing && (state?.isRunning ?? true);
+  const failure = isCrashing ? 'it crashes' : !trouble && !isRunning && state?.failure;
+
+  const isStarted = isRunning || Boolean(failure);
+  const isSame =
+    before?.image === image &&
+    (isRunning ? previousStart : at(before, 'state', 'waiting', 'reason') === CRASHING.reason);
+  const restartsBefore = Number(before?.restartCount ?? 0);
+  const restartCount = Math.max(
+    state?.restarts ?? 0,
+    restartsBefore + Number(isStarted && !isSame && previousId !== undefined),
+  );
+  const containerID = isStarted ? `containerd://${uidOf(pod)}-${name}-${restartCount}` : previousId;
+  const isNew = containerID !== previousId;
+
+  const end = (id: string | undefined, startedAt: string, message?: string | false): JsonObject => ({
+    terminated: {
+      ...(message ? { exitCode: 1, reason: 'Error', message } : { exitCode: 0, reason: 'Completed' }),
+      containerID: id ?? '',
+      startedAt,
+      finishedAt: now,
+    },
+  });
+  const lastEnd = (): Json | undefined => {
+    if (failure && isNew) return end(containerID, now, failure);
+    const hasEnded = previousStart !== undefined && (isNew || !isRunning);
+    return hasEnded
+      ? end(previousId, previousStart, before?.image === image && state?.failure)
+      : before?.lastState;
+  };
+  const lastState = lastEnd();
+  return {
+    name,
+    image,
+    imageID: '',
+    ...(containerID && { containerID }),
+    restartCount,
+    ready: isRunning,
+    started: isRunning,
+    ...(lastState && { lastState }),
+    state: isRunning
+      ? { running: { startedAt: (!isNew && previousStart) || now } }
+      : { waiting: trouble ?? (failure ? CRASHING : CREATING) },
+  };
 }

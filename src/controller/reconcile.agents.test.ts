@@ -1,0 +1,306 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { deleteObject } from '../../test/support/hands.ts';
+import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
+import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { agentContainerOf } from '../api/agent-container.ts';
+import { refKey } from '../api/names.ts';
+import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
+import { doubtAbout } from './resync/converged.ts';
+import { Summaries } from './resync/summary.ts';
+
+const MINUTE = 60_000;
+const [OLD, NEW, UNPULLABLE, CRASHING] = ['operator:1', 'operator:2', 'operator:missing', 'operator:crash'];
+
+const podsOf = ({ cluster: { api } }: Stage) =>
+  api.list(api.kindOf('v1', 'Pod')).filter((pod) => agentContainerOf(pod.spec as never));
+const imagesOf = (stage: Stage) => podsOf(stage).map((pod) => agentContainerOf(pod.spec as never)?.image);
+const uidsOf = (stage: Stage) => podsOf(stage).map((pod) => (pod.metadata as { uid: string }).uid);
+const readersOf = ({ cluster }: Stage) => endpointsOf(cluster.api, REF.namespace, 'db-read');
+const publishesUnready = (stage: Stage) =>
+  stage.live('Service', 'db-read').spec.publishNotReadyAddresses === true;
+const warningsOf = ({ cluster: { api } }: Stage) =>
+  api.list(api.kindOf('v1', 'Event')).flatMap(({ type, reason }) => (type === 'Warning' ? [reason] : []));
+
+/** Another process of the function takes over, a second later. */
+function install(stage: Stage, image: string) {
+  stage.advance(1_000);
+  const process = { ownImage: async () => image, operator: { startedAt: stage.ports.clock(), build: image } };
+  Object.assign(stage.ports, process);
+  return process;
+}
+
+/** Notes each replacement, and how many readers the read Service had at that moment and has afterwards. */
+function watch(stage: Stage) {
+  const seen = { replaced: [] as string[], at: [] as number[], fewestReaders: Number.POSITIVE_INFINITY };
+  const { cluster } = stage.ports;
+  const setImage = cluster.setImage.bind(cluster);
+  cluster.setImage = async (pod, patch, signal) => {
+    assert.ok(isPublishedSince < stage.ports.clock().getTime(), 'the read Service goes first');
+    await setImage(pod, patch, signal);
+    seen.replaced.push(pod.name);
+    seen.at.push(stage.ports.clock().getTime());
+  };
+  let isPublishedSince = Number.POSITIVE_INFINITY;
+  stage.cluster.api.onChange(() => {
+    seen.fewestReaders = Math.min(seen.fewestReaders, readersOf(stage).length);
+    isPublishedSince = publishesUnready(stage)
+      ? Math.min(isPublishedSince, stage.ports.clock().getTime())
+      : Number.POSITIVE_INFINITY;
+  });
+  return seen;
+}
+
+function doubtOf(stage: Stage, build: string) {
+  const summaries = new Summaries();
+  summaries.addStatefulSet(stage.live('StatefulSet'));
+  for (const pod of podsOf(stage)) summaries.addPod(pod as never);
+  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), build);
+}
+
+/** Reconciles less often than the function does, until it asks for no more. Resolves with the states on the way. */
+async function rollOut(stage: Stage) {
+  const states: string[] = [];
+  for (let reconciles = 0; reconciles < 100; reconciles += 1) {
+    const { state, again, writes, failure } = await stage.reconcile();
+    assert.ifError(failure);
+    if (states.at(-1) !== state) states.push(state);
+    if (!again && writes === 0) return states;
+    stage.advance(4_000);
+  }
+  return assert.fail('it does not converge');
+}
+
+/** From now on, the agent of that pod publishes nothing while it runs that image. */
+function silence(stage: Stage, pod: string, image: string) {
+  const { members } = stage.cluster;
+  const report = members.report.bind(members);
+  members.report = async (...args) =>
+    (await report(...args)).map((one) =>
+      one.name === pod && agentContainerOf(stage.live('Pod', pod).spec)?.image === image
+        ? { ...one, agent: {} }
+        : one,
+    );
+}
+
+describe('an upgrade of the operator', () => {
+  for (const [spec, order] of [
+    [{ size: 3, primary: 2 }, ['db-1', 'db-0', 'db-2']],
+    [{ size: 1 }, ['db-0']],
+  ] as const)
+    test(`replaces the agents of ${spec.size} in place, one at a time and the primary's last`, async () => {
+      await using stage = await aConvergedStage(spec);
+      const [uids, readers, seen] = [uidsOf(stage), readersOf(stage), watch(stage)];
+      install(stage, NEW);
+      assert.equal(doubtOf(stage, NEW), 'the operator was upgraded');
+
+      // the first state is that of the new template
+      assert.deepEqual(await rollOut(stage), ['RollingOut', 'Healthy']);
+      assert.deepEqual(seen.replaced, order);
+      assert.ok(seen.at.slice(1).every((at, index) => at - (seen.at[index] ?? 0) >= 10_000));
+      assert.deepEqual(new Set(imagesOf(stage)), new Set([NEW]));
+      assert.deepEqual([uidsOf(stage), seen.fewestReaders], [uids, readers.length]);
+      assert.deepEqual(
+        [publishesUnready(stage), warningsOf(stage), doubtOf(stage, NEW)],
+        [false, [], undefined],
+      );
+
+      stage.requests.length = 0;
+      install(stage, NEW);
+      await stage.reconcile();
+      assert.deepEqual(stage.requests.filter(isWrite), []);
+    });
+
+  test('tells its progress, and the resync resumes it', async () => {
+    await using stage = await aConvergedStage();
+    install(stage, NEW);
+    await until(stage, () => imagesOf(stage).includes(NEW));
+    assert.partialDeepStrictEqual(condition(stage, 'Progressing'), {
+      status: 'True',
+      reason: 'ReplacingAgents',
+      message: 'Replacing the agent of db-2.',
+    });
+    assert.equal(doubtOf(stage, NEW), 'something is under way');
+  });
+
+  for (const [image, cause] of [
+    [UNPULLABLE, /^The agent of db-\d cannot pull the image operator:missing\./],
+    [CRASHING, /^The agent of db-\d crashes with exit code 1 \(Error\)\./],
+  ] as const)
+    for (const size of [1, 3])
+      test(`to ${image} stops at the first of ${size}, which serves on and is repaired first`, async () => {
+        await using stage = await aConvergedStage({ size });
+        const [uids, readers, seen] = [uidsOf(stage), readersOf(stage), watch(stage)];
+        const first = `db-${size - 1}`;
+        install(stage, image);
+        assert.deepEqual((await rollOut(stage)).slice(-2), ['Healthy', 'AgentFailing']);
+        stage.advance(10 * MINUTE);
+        assert.deepEqual(await rollOut(stage), ['AgentFailing']);
+        assert.deepEqual([seen.replaced, warningsOf(stage)], [[first], ['AgentFailing']]);
+        assert.match(condition(stage, 'Degraded')?.message ?? '', cause);
+        assert.equal(condition(stage, 'Available')?.status, 'True');
+
+        install(stage, NEW);
+        assert.equal((await rollOut(stage)).at(-1), 'Healthy');
+        assert.deepEqual(seen.replaced, size === 1 ? [first, first] : [first, first, 'db-1', 'db-0']);
+        assert.deepEqual(
+          [uidsOf(stage), seen.fewestReaders, publishesUnready(stage)],
+          [uids, readers.length, false],
+        );
+      });
+
+  test('waits for an agent that runs and publishes nothing', async () => {
+    await using stage = await aConvergedStage();
+    silence(stage, 'db-2', NEW);
+    install(stage, NEW);
+    await until(stage, () => imagesOf(stage).includes(NEW));
+    stage.advance(MINUTE);
+    await stage.reconcile();
+    assert.deepEqual(imagesOf(stage), [OLD, OLD, NEW]);
+    assert.equal(condition(stage, 'Progressing')?.message, 'Waiting for the agent of db-2 to come up.');
+  });
+
+  test('leaves a paused Mysql alone, also its failing agent', async () => {
+    await using stage = await aConvergedStage();
+    install(stage, CRASHING);
+    await rollOut(stage);
+    stage.apply({ paused: true });
+    install(stage, NEW);
+    assert.deepEqual(await rollOut(stage), ['Paused']);
+    assert.deepEqual([imagesOf(stage), publishesUnready(stage)], [[OLD, OLD, CRASHING], true]);
+  });
+
+  test('does not begin while a member is missing', async () => {
+    await using stage = await aConvergedStage();
+    stage.server(1).hangs = true;
+    install(stage, NEW);
+    for (let reconciles = 0; reconciles < 5; reconciles += 1) await stage.reconcile();
+    assert.deepEqual([imagesOf(stage), publishesUnready(stage)], [[OLD, OLD, OLD], false]);
+  });
+
+  test('by two versions that overlap goes one way, and the one that stays has the last word', async () => {
+    await using stage = await aConvergedStage();
+    const [earlier, later, seen] = [install(stage, OLD), install(stage, NEW), watch(stage)];
+    for (let round = 0; round < 24; round += 1) {
+      Object.assign(stage.ports, round % 2 ? earlier : later);
+      await stage.reconcile();
+      Object.assign(stage.ports, later);
+      stage.advance(2_000);
+      await stage.reconcile();
+    }
+    await rollOut(stage);
+    assert.deepEqual(
+      [seen.replaced, imagesOf(stage)],
+      [
+        ['db-2', 'db-1', 'db-0'],
+        [NEW, NEW, NEW],
+      ],
+    );
+
+    stage.advance(5 * MINUTE);
+    Object.assign(stage.ports, earlier);
+    await rollOut(stage);
+    assert.deepEqual(imagesOf(stage), [OLD, OLD, OLD]);
+  });
+
+  test('converges when a webhook rewrites the image', async () => {
+    await using stage = await aConvergedStage();
+    const { cluster } = stage.ports;
+    const setImage = cluster.setImage.bind(cluster);
+    cluster.setImage = (pod, patch, signal) =>
+      setImage(pod, { ...patch, image: `mirror/${patch.image}` }, signal);
+    install(stage, NEW);
+    await rollOut(stage);
+    assert.deepEqual(
+      [new Set(imagesOf(stage)), doubtOf(stage, NEW)],
+      [new Set([`mirror/${NEW}`]), undefined],
+    );
+  });
+
+  test('does not wake a sleeping Mysql, which then wakes with the new agent', async () => {
+    await using stage = await aConvergedStage({ sleep: { afterIdle: '1m' } });
+    stage.advance(MINUTE);
+    await stage.converged();
+    install(stage, NEW);
+    assert.deepEqual([await rollOut(stage), podsOf(stage)], [['Asleep'], []]);
+    const client = stage.cluster.clients.connect(REF, 'app', undefined, 'db');
+    await until(stage, () => client.state === 'served');
+    await rollOut(stage);
+    assert.deepEqual(imagesOf(stage), [NEW, NEW, NEW]);
+  });
+});
+
+describe('members whose agents fail from the start', () => {
+  async function withoutAgents(spec: Parameters<Stage['apply']>[0] = {}) {
+    const stage = await aStage();
+    install(stage, UNPULLABLE);
+    stage.apply(spec);
+    assert.equal((await stage.converged()).state, 'AgentFailing');
+    return stage;
+  }
+
+  test('bootstrap, serve reads and writes, fail over, and are all repaired in place', async () => {
+    await using stage = await withoutAgents();
+    assert.deepEqual([Boolean(write(stage)), readersOf(stage).length], [true, 2]);
+    deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name: 'db-0' });
+    assert.equal((await stage.converged()).state, 'AgentFailing');
+    assert.deepEqual([Boolean(write(stage)), readersOf(stage).length], [true, 2]);
+
+    const uids = uidsOf(stage);
+    install(stage, NEW);
+    assert.equal((await stage.converged()).state, 'Healthy');
+    assert.deepEqual([uidsOf(stage), imagesOf(stage)], [uids, [NEW, NEW, NEW]]);
+  });
+
+  test('are not restarted for a spec.config that no agent has checked', async () => {
+    await using stage = await withoutAgents();
+    const uids = uidsOf(stage);
+    stage.apply({ config: { max_connections: 500 } });
+    assert.deepEqual([(await stage.converged()).state, uidsOf(stage)], ['AgentFailing', uids]);
+  });
+
+  test('do not fall asleep', async () => {
+    await using stage = await withoutAgents({ sleep: { afterIdle: '1m' } });
+    stage.advance(10 * MINUTE);
+    assert.equal((await stage.converged()).state, 'AgentFailing');
+    assert.deepEqual(stage.live('Mysql').status.sleep, { keptAwakeBy: ['it is AgentFailing'] });
+  });
+});
+
+test('a rolling update stops at the first new pod whose agent fails', async () => {
+  await using stage = await aConvergedStage();
+  install(stage, CRASHING);
+  stage.apply({ podTemplate: { labels: { team: 'shop' } } });
+  assert.equal((await stage.converged()).state, 'AgentFailing');
+  assert.deepEqual(imagesOf(stage), [OLD, OLD, CRASHING]);
+});
+
+test('members that wake without their agents get their clients back at once', async () => {
+  await using stage = await aConvergedStage({ sleep: { afterIdle: '1m' } });
+  stage.advance(MINUTE);
+  await stage.converged();
+  install(stage, CRASHING);
+  stage.cluster.api.patch(
+    stage.cluster.api.kindOf('apps/v1', 'StatefulSet'),
+    REF.namespace,
+    REF.name,
+    'strategic',
+    { spec: { template: { spec: { containers: [{ name: 'mysqld-agent', image: CRASHING }] } } } },
+    { manager: 'kubectl' },
+  );
+  const start = stage.ports.clock().getTime();
+  const client = stage.cluster.clients.connect(REF, 'app', undefined, 'db-read');
+  await until(stage, () => !('mysql.example.com/doorbell' in stage.live('Service', 'db-read').spec.selector));
+  assert.ok(stage.ports.clock().getTime() - start < MINUTE);
+  assert.deepEqual([client.state, readersOf(stage).length], ['served', 2]);
+});
+
+test('Protected is unknown while the agent that calls the archiver fails', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup: { store: STORE } });
+  install(stage, CRASHING);
+  await rollOut(stage);
+  assert.partialDeepStrictEqual(condition(stage, 'Protected'), { status: 'Unknown', reason: 'NotCompared' });
+  write(stage);
+  await stage.reconcile();
+  assert.ok(stage.live('Mysql').status.backup.behindSince, 'so the resync calls the archiver');
+});
