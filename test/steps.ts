@@ -103,7 +103,7 @@ export function gate(parts: Parts): readonly Step[] {
     ),
     ...newest(image('test:cluster', '--keep', only('contract'))),
     ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
-    ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
+    ...oldest(image('test:upgrade', '--keep', only('compatibility', 'agents'))),
     ...oldest(image('test:mysql', '--keep', only('token', 'node-power'))),
   ];
 }

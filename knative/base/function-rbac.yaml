@@ -34,7 +34,7 @@ rules:
     verbs: [get, create, patch]
   - apiGroups: ['']
     resources: [pods]
-    verbs: [get, list, patch, delete] # patch: the role labels. get: to grant it to the members
+    verbs: [get, list, patch, delete] # patch: the role labels, and the agent's image. get: to grant it to the members
   - apiGroups: ['']
     resources: [serviceaccounts]
     verbs: [get, create, patch]

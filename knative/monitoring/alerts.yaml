@@ -15,6 +15,7 @@ spec:
             and on (namespace, name) (
               max by (namespace, name) (mysql_cluster_condition_since{type="Available", status!="True"})
               or max by (namespace, name) (label_replace(kube_statefulset_status_replicas_ready, "name", "$1", "statefulset", "(.*)") == 0)
+                unless on (namespace, name) mysql_cluster_condition_since{type="Ready", reason="AgentFailing"}
             )
             and on (namespace, name) (time() - max by (namespace, name) (mysql_cluster_created) > 900)
             unless on (namespace, name) (
@@ -24,7 +25,7 @@ spec:
           labels: { severity: critical }
           annotations:
             summary: Writes are unavailable on the Mysql {{ $labels.namespace }}/{{ $labels.name }}
-            description: For three minutes, the condition Available has not been True, or no pod has been ready. A Mysql that hibernates, sleeps or is younger than 15 minutes does not count
+            description: For three minutes, the condition Available has not been True, or no pod has been ready for another cause than its agent. A Mysql that hibernates, sleeps or is younger than 15 minutes does not count
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlunavailable
         - alert: MysqlNotReady
           expr: |

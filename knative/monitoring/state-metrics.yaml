@@ -30,7 +30,7 @@ spec:
             type: Gauge
             gauge:
               path: [status, conditions]
-              labelsFromPath: { type: [type], status: [status] }
+              labelsFromPath: { type: [type], status: [status], reason: [reason] }
               valueFrom: [lastTransitionTime]
         - name: sleep_info
           help: 1 for each Mysql with spec.sleep; unless it is awake, the label phase is FallingAsleep, Asleep or Waking

@@ -239,6 +239,20 @@ test('a patch of metadata sets and removes the given labels and annotations, who
   await assert.rejects(client.patchMetadata(identityOf('Mysql', mysql), marks, signal), Retryable);
 });
 
+test('a new image goes to one container of the pod that was read, together with its annotation', async () => {
+  const containers = ['a', 'b'].map((name) => ({ name, image: 'web:1', args: [name] }));
+  const metadata = { namespace: 'default', name: 'two-containers' };
+  const spec = { containers, schedulerName: 'nobody' };
+  const pod = await client.create('Pod', { apiVersion: 'v1', kind: 'Pod', metadata, spec }, signal);
+  const patch = { container: 'b', image: 'web:2', annotations: { note: 'replaced' } };
+  await client.setImage(identityOf('Pod', pod), patch, signal);
+  assert.partialDeepStrictEqual(await client.get('Pod', 'default', metadata.name, signal), {
+    metadata: { annotations: patch.annotations },
+    spec: { containers: [containers[0], { ...containers[1], image: 'web:2' }] },
+  });
+  await assert.rejects(client.setImage(identityOf('Pod', pod), patch, signal), Retryable);
+});
+
 describe('a delete', () => {
   test('does not touch another incarnation of the object', async () => {
     const old = await aConfigMap();

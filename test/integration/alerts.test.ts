@@ -102,6 +102,15 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     ['MysqlUnavailable'],
   ],
   [
+    'a cluster that serves, although no pod is ready for the lack of its agent',
+    but({
+      'kube_statefulset_status_replicas_ready{namespace="web", statefulset="shop"}': always(0),
+      [condition('Ready', 'True')]: undefined,
+      [condition('Ready', 'False').replace('}', ', reason="AgentFailing"}')]: since(30),
+    }),
+    ['MysqlNotReady'],
+  ],
+  [
     'a cluster that hibernates',
     but({ ...turned('Available', 600), [`mysql_cluster_size{${SHOP}}`]: always(0) }),
     [],

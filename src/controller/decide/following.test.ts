@@ -6,6 +6,7 @@ import { ANNOTATION } from '../../api/names.ts';
 import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 import { factsOf } from '../facts/facts.ts';
+import { followOf } from '../facts/follow.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
@@ -153,4 +154,29 @@ describe('a promotion that was cut short', () => {
   test('waits for the backlog of a new primary', () => {
     assert.ok(!unfences({ received: gtids('1-20') }));
   });
+});
+
+describe('a follower whose primary has no agent', () => {
+  function without(failure: string | undefined) {
+    const { status: before } = judged(aFollower(), 'running 60 - - -');
+    const facts = factsOf(aFollower().status(before).observed());
+    const agent = { container: 'mysqld-agent', image: 'operator:2', isUp: false, isAway: true, failure };
+    const primary = { ...(facts.primary ?? assert.fail()), agent };
+    const answer = { ...(primary.answer ?? assert.fail()), fenced: true, superReadOnly: true };
+    const staying = [{ ...primary, answer }, ...facts.staying.slice(1)];
+    const away = {
+      ...facts,
+      staying,
+      primary: staying[0],
+      follow: followOf(facts.observed, staying, primary),
+    };
+    const decision = decide(away, settings);
+    return [decision.state, statusOf(away, decision, []).follow];
+  }
+
+  test('stays Following while the agent is replaced', () =>
+    assert.deepEqual(without(undefined), ['Following', { channel: 'Running', lagSeconds: 60 }]));
+
+  test('does not claim to know its channel once the agent fails', () =>
+    assert.deepEqual(without('crashes'), ['AgentFailing', {}]));
 });

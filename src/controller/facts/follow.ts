@@ -10,6 +10,8 @@ import type { MemberView } from './member-view.ts';
 export interface Follow {
   readonly isPromoted: boolean;
   readonly channel: Channel | undefined;
+  /** The agent of the primary fails, so nobody knows how the channel is. */
+  readonly isUnreported: boolean;
 }
 
 /** Undefined: it was not created with spec.follow. */
@@ -25,6 +27,7 @@ export function followOf(
     isPromoted:
       isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName)),
     channel: readValue(primary?.answer?.agent, 'follow'),
+    isUnreported: primary?.agent?.failure !== undefined,
   };
 }
 
@@ -43,12 +46,16 @@ export function followStatus(
 type Progress = NonNullable<MysqlStatus['follow']>;
 
 /** What was seen last stands while there is no primary to tell. */
-function progressOf({ isPromoted: isOver, channel }: Follow, before: Progress, now: Date): Progress {
+function progressOf(
+  { isPromoted: isOver, channel, isUnreported }: Follow,
+  before: Progress,
+  now: Date,
+): Progress {
   if (before.promotedAt) return before;
   const differing = channel?.differingAccounts ?? before.differingAccounts ?? [];
   const accounts = differing.length > 0 && { differingAccounts: [...differing] };
   if (isOver) return { promotedAt: timestamp(now), ...accounts };
-  if (!channel) return before;
+  if (!channel) return isUnreported ? { ...accounts } : before;
   const { state, lagSeconds } = channel;
   if (state === 'running') return { channel: 'Running', lagSeconds, ...accounts };
   const caughtUpAt = channel.caughtUpAt ? timestamp(channel.caughtUpAt) : before.caughtUpAt;

@@ -25,6 +25,8 @@ e2eTest('token: a member may move the role labels of its own cluster, and nothin
   for (const body of [
     { spec: { containers: [{ name: 'mysqld', image: 'dev.local/another:1' }] } },
     { metadata: { labels: { 'mysql.example.com/cluster': 'other' } } },
+    { spec: { containers: [{ name: 'mysqld-agent', image: 'dev.local/another:1' }] } },
+    { metadata: { annotations: { 'mysql.example.com/agent-replaced': '{}' } } },
     { metadata: { labels: { app: null } } },
     { metadata: { annotations: { any: 'thing' } } },
     { metadata: { ownerReferences: null } },

@@ -7,18 +7,23 @@ import { fileURLToPath } from 'node:url';
 import { eventually, kubectl } from './kubectl.ts';
 import { ADAPTER, FUNCTION_PODS, NAMESPACE } from './names.ts';
 
-const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
+export const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
 /** For the image, the overlay and the logs of a run. */
 export const WORK = join(ROOT, '.cache/cluster-suite');
+
+export function loadCommand(): string {
+  const load = process.env.CLUSTER_LOAD;
+  if (!load)
+    throw new Error('say --image, or set CLUSTER_LOAD to the command that loads an archive into the cluster');
+  return load;
+}
 
 /**
  * Builds an image of the project in `root` into the folder `work` and loads it. The tag is new: Knative takes a changed image under an old tag
  * for the old one.
  */
 export function buildImage(work: string, root: string = ROOT): string {
-  const load = process.env.CLUSTER_LOAD;
-  if (!load)
-    throw new Error('say --image, or set CLUSTER_LOAD to the command that loads an archive into the cluster');
+  const load = loadCommand();
   const image = `dev.local/mysql-operator:test-${Date.now().toString(36)}`;
   const archive = join(work, 'image.tar');
   // standard output is for results

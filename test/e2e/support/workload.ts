@@ -18,6 +18,8 @@ export interface Workload {
 
 export interface Outcome {
   readonly acknowledged: number;
+  /** Rows between the first and the last acknowledged one that got an error, or no answer in time. */
+  readonly failed: number;
   readonly lost: readonly number[];
   /** The longest time between two acknowledged rows, in seconds: the outage that an application sees during a failover. */
   readonly longestGap: number;
@@ -90,6 +92,7 @@ export async function workloadOn(at: E2eTest, name: string): Promise<Workload> {
       const gaps = times.slice(1).map((time, index) => time - (times[index] ?? time));
       return {
         acknowledged: list.length,
+        failed: (list.at(-1)?.[0] ?? 0) - (list[0]?.[0] ?? 1) + 1 - list.length,
         lost: list.map(([id]) => id).filter((id) => !rows.has(id)),
         longestGap: Math.max(0, ...gaps),
       };

@@ -1,5 +1,6 @@
 /** The guards of every area. When no test notices that one is gone, either a test is missing or the guard does nothing. */
 
+import { agentUpgrades } from './areas/agent-upgrades.ts';
 import { apiWrites } from './areas/api-writes.ts';
 import { archive } from './areas/archive.ts';
 import { backups } from './areas/backups.ts';
@@ -32,6 +33,7 @@ export const guards: readonly Guard[] = [
   ...shutdown,
   ...cloudRole,
   ...apiWrites,
+  ...agentUpgrades,
   ...membership,
   ...bootstrap,
   ...starts,

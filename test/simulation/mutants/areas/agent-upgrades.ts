@@ -1,0 +1,114 @@
+/** Guards: agents that are replaced in place, or that fail. */
+import type { Guard } from './guard.ts';
+
+const AGENTS = ['src/controller/reconcile.agents.test.ts'];
+const STATUSES = ['src/controller/facts/agent.test.ts'];
+const ROLLOUT = 'src/controller/decide/agent-rollout.ts';
+const AGENT = 'src/controller/facts/agent.ts';
+
+export const agentUpgrades: readonly Guard[] = [
+  {
+    name: 'agent-one-at-a-time',
+    against: 'an image that is about to crash reaches every member',
+    file: ROLLOUT,
+    find: 'if (unproven.length > 0)',
+    replace: 'if (false)',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-primary-last',
+    against: 'a broken image reaches the primary first, whose agent archives and follows',
+    file: ROLLOUT,
+    find: 'member !== facts.primary',
+    replace: 'member',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-quiet',
+    against: 'an agent is replaced while a member is missing and a failover may need it',
+    file: ROLLOUT,
+    find: ' || !isQuiet(facts, conclusion)',
+    replace: '',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-paused',
+    against: 'the pods of a paused Mysql are changed',
+    file: ROLLOUT,
+    find: "conclusion.allowedWork === 'none'",
+    replace: 'false',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-service-first',
+    against: 'the only reader is unready before the read Service publishes such pods',
+    file: ROLLOUT,
+    find: 'actions: publishesUnready(facts) ?',
+    replace: 'actions: true ?',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-unready-readers',
+    against: 'the read Service is empty while the agents fail',
+    file: ROLLOUT,
+    find: ' || needsUnreadyReaders(facts)',
+    replace: '',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-overlap',
+    against: "two versions of the operator replace each other's agents",
+    file: 'src/controller/facts/agent-release.ts',
+    find: 'if (isSuperseded)',
+    replace: 'if (false)',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-publishes',
+    against: 'an agent that runs and does nothing counts as up',
+    file: AGENT,
+    find: '>= MIN_UPTIME && publishes',
+    replace: '>= MIN_UPTIME',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-new-container',
+    against: 'the old container vouches for the new image',
+    file: AGENT,
+    find: 'isOfImage(status, container.image, replacement) ?',
+    replace: 'true ?',
+    killers: STATUSES,
+  },
+  {
+    name: 'agent-crash-loop',
+    against: 'an agent counts as up between two crashes',
+    file: AGENT,
+    find: 'uptime < STABLE_UPTIME ?',
+    replace: '!running ?',
+    killers: STATUSES,
+  },
+  {
+    name: 'agent-unchecked-config',
+    against: 'a server is restarted for the lack of its agent, with a configuration that nobody has checked',
+    file: 'src/controller/facts/config.ts',
+    find: 'isAgentAway ||',
+    replace: '',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-halts-rollout',
+    against: 'a rolling update leaves every member without an agent',
+    file: 'src/controller/decide/sidecars.ts',
+    find: 'const replaced = staying.filter(({ outdated }) => !outdated);',
+    replace: 'const replaced = staying.filter(({ outdated, agent }) => !outdated && !agent);',
+    killers: AGENTS,
+  },
+  {
+    name: 'agent-unprotected',
+    against: 'Protected stays True although nobody calls the archiver',
+    file: 'src/controller/facts/missing-writes.ts',
+    find: 'if (archive?.isUnattended)',
+    replace: 'if (false)',
+    killers: AGENTS,
+  },
+];
