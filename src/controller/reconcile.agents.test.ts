@@ -181,13 +181,14 @@ describe('an upgrade of the operator', () => {
   test('by two versions that overlap goes one way, and the one that stays has the last word', async () => {
     await using stage = await aConvergedStage();
     const [earlier, later, seen] = [install(stage, OLD), install(stage, NEW), watch(stage)];
-    for (let round = 0; round < 24; round += 1) {
+    for (let round = 0; round < 6; round += 1) {
       Object.assign(stage.ports, round % 2 ? earlier : later);
-      await stage.reconcile();
-      Object.assign(stage.ports, later);
-      stage.advance(2_000);
-      await stage.reconcile();
+      for (let reconciles = 0; reconciles < 5; reconciles += 1) {
+        await stage.reconcile();
+        stage.advance(4_000);
+      }
     }
+    Object.assign(stage.ports, later);
     await rollOut(stage);
     assert.deepEqual(
       [seen.replaced, imagesOf(stage)],
