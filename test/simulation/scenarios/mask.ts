@@ -29,6 +29,8 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'since',
   'startTime',
   'startedAt',
+  'operatorStartedAt',
+  'containerID',
   'podIP',
   'podIPs',
   'currentRevision',
