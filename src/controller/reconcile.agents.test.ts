@@ -260,6 +260,14 @@ describe('members whose agents fail from the start', () => {
     assert.deepEqual([(await stage.converged()).state, uidsOf(stage)], ['AgentFailing', uids]);
   });
 
+  test('are not taken for starting when they hang, although their pods are Pending', async () => {
+    await using stage = await withoutAgents({ size: 1 });
+    stage.server(0).hangs = true;
+    await stage.reconcile();
+    stage.advance(10 * MINUTE);
+    assert.match((await stage.reconcile()).message, /If db-0 will not come back/);
+  });
+
   test('do not fall asleep', async () => {
     await using stage = await withoutAgents({ sleep: { afterIdle: '1m' } });
     stage.advance(10 * MINUTE);

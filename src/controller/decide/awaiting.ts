@@ -1,6 +1,6 @@
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
-import { lacksImage } from '../facts/pod-trouble.ts';
+import { isServerPending, lacksImage } from '../facts/pod-trouble.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
 /**
@@ -9,7 +9,7 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
  */
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   // a pod that is Pending and not stuck is on its way, however long its image takes
-  const isOnItsWay = ({ pod, stuck }: MemberView) => pod?.status?.phase === 'Pending' && !stuck;
+  const isOnItsWay = ({ pod, stuck }: MemberView) => pod !== undefined && isServerPending(pod) && !stuck;
   const overdue = facts.longOut && !missing.some(isOnItsWay);
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };

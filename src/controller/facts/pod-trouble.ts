@@ -124,6 +124,10 @@ function outOfMemory({ spec }: Pod): string {
   return `OOMKilled: limit ${limit}, give it ${more} in spec.resources.limits.memory`;
 }
 
+/** The phase alone does not tell: a pod is Pending for as long as its agent or a sidecar lacks its image. */
+export const isServerPending = ({ status }: Pod): boolean =>
+  status?.phase === 'Pending' && !status.containerStatuses?.find(isServer)?.state?.running;
+
 /** Only an image is at fault, as in ErrImagePull or InvalidImageName: another one brings the member back, with all of its data. */
 export const lacksImage = ({ status }: Pod): boolean =>
   [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses?.filter(isServer) ?? [])].some(
