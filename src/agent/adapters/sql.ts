@@ -80,7 +80,9 @@ export class Session implements Sql {
       await session.#within(options.timeout, (done) => session.#driver.connect((error) => done(error)));
     } catch (error) {
       session.close();
-      throw error;
+      // the driver reports a refusal as the end of the connection
+      const { cause } = error as Error;
+      throw serverError(cause) === undefined ? error : cause;
     }
     return session;
   }
