@@ -272,7 +272,7 @@ describe('a group of one that is halted by a member that died while it joined', 
     model.join(stage.server(1), [stage.server(0).host]);
     model.killWhileJoining(stage.server(1));
     assert.equal(write(), false);
-    stage.advance(model.times.unreachableMajority + model.times.start);
+    await stage.pass(30_000);
     assert.equal((await stage.converged()).state, 'Healthy');
     assert.equal(write(), true);
     assert.equal(model.lostWrites(REF.namespace, REF.name), '');

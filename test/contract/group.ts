@@ -1,5 +1,7 @@
 /** Three MySQL servers that may become a group, as the contract of the `Members` port needs them: modelled or real. */
 import assert from 'node:assert/strict';
+import { ModelledAgents } from '../../src/dev/fakes/agent/index.ts';
+import { KubernetesCluster } from '../../src/dev/fakes/kubernetes/index.ts';
 import { GroupModel, ModelMembers, type Server } from '../../src/dev/fakes/mysql/index.ts';
 import type { Access, Member, Members } from '../../src/mysql/members.ts';
 
@@ -30,6 +32,8 @@ export const GROUP_NAME = '5f0c1b1e-6f0a-4c39-9a35-0b7b6f8f5a01';
 
 export async function modelGroup(): Promise<Group> {
   const model = new GroupModel();
+  const { api } = new KubernetesCluster();
+  const agents = new ModelledAgents(model, () => api);
   const access: Access = {
     operator: { user: 'mysql_operator', password: 'operator' },
     replication: { user: 'mysql_replication', password: 'replication' },
@@ -39,7 +43,16 @@ export async function modelGroup(): Promise<Group> {
   const start = (ordinal: number): Member => {
     const name = `db-${ordinal}`;
     const member = { name, ordinal, address: `10.0.0.${ordinal + 1}`, host: `${name}.db-nodes.shop.svc` };
-    model.start({ ...member, namespace: 'shop', cluster: 'db', pod: name, image: 'mysql:9.7', volume: name });
+    agents.start(
+      model.start({
+        ...member,
+        namespace: 'shop',
+        cluster: 'db',
+        pod: name,
+        image: 'mysql:9.7',
+        volume: name,
+      }),
+    );
     return member;
   };
   const all = [start(0), start(1), start(2)] as const;
@@ -65,6 +78,8 @@ export async function modelGroup(): Promise<Group> {
     writeErrant: async (member) => model.writeErrant(server(member)),
     until: async (what, seconds, ask) => {
       for (const end = model.now + seconds * 1_000; ; model.advance(model.now + 100)) {
+        agents.advance();
+        await agents.catchUp();
         const answer = await ask();
         if (answer !== false) return answer;
         if (model.now > end) throw new Error(`not within ${seconds} s: ${what}`);

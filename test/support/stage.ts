@@ -18,6 +18,8 @@ import { someSettings } from './settings.ts';
 export const REF = { namespace: 'default', name: 'db' };
 export const signal = (): AbortSignal => AbortSignal.timeout(30_000);
 
+const SECOND = 1_000;
+
 interface Sent {
   readonly method: string;
   readonly path: string;
@@ -32,8 +34,10 @@ export interface Stage extends AsyncDisposable {
   intercept: ((sent: Sent) => Promise<Interception | undefined> | Interception | undefined) | undefined;
   /** Creates or changes the Mysql, as a user does. */
   apply(spec?: Partial<MysqlSpec>): void;
-  /** Moves the time, and lets everything happen that is due by then. */
+  /** Moves the time, and lets everything happen that is due by then. It is a jump: each agent ticks once, at its end. */
   advance(milliseconds: number): void;
+  /** The same second by second, with the agents at work. */
+  pass(milliseconds: number): Promise<void>;
   /** One reconcile, and then all that follows from it in the cluster. */
   reconcile(): Promise<ReconcileResult>;
   /** Reconciles, half a second apart, until one finds nothing to do; returns that one. */
@@ -98,7 +102,15 @@ export async function aStage(): Promise<Stage> {
       now += milliseconds;
       cluster.settle();
     },
+    async pass(milliseconds) {
+      for (let left = milliseconds; left > 0; left -= SECOND) {
+        await cluster.agents.catchUp();
+        stage.advance(Math.min(left, SECOND));
+      }
+      await cluster.agents.catchUp();
+    },
     async reconcile() {
+      await cluster.agents.catchUp();
       const result = await reconcile(REF, ports, signal());
       cluster.settle();
       return result;

@@ -2,6 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { CRD } from '../paths.ts';
+import { ModelledAgents } from './agent/index.ts';
 import { Buckets, ModelledJobs } from './backup/index.ts';
 import { ModelledClients } from './clients.ts';
 import {
@@ -13,7 +14,8 @@ import {
   parseManifest,
   type Runtime,
 } from './kubernetes/index.ts';
-import { GroupModel, ModelledServers, ModelMembers, type ModelOptions } from './mysql/index.ts';
+import { ModelledServers } from './member-pods.ts';
+import { GroupModel, ModelMembers, type ModelOptions } from './mysql/index.ts';
 
 export interface EmbeddedOptions
   extends Omit<KubernetesOptions, 'runtime'>,
@@ -33,6 +35,7 @@ export class EmbeddedCluster extends KubernetesCluster {
   readonly buckets: Buckets;
   readonly members: ModelMembers;
   readonly clients: ModelledClients;
+  readonly agents: ModelledAgents;
   readonly #clock: () => Date;
 
   constructor(options: EmbeddedOptions = {}) {
@@ -41,10 +44,11 @@ export class EmbeddedCluster extends KubernetesCluster {
     const { buckets = new Buckets(), processes } = options;
     const jobs = new ModelledJobs({ ...options, model, buckets });
     const clients = new ModelledClients(model, () => this.api);
+    const agents = new ModelledAgents(model, () => this.api);
     super({
       ...options,
       clock,
-      runtime: together(...(processes ? [processes] : []), new ModelledServers(model), clients, jobs),
+      runtime: together(...(processes ? [processes] : []), new ModelledServers(model, agents), clients, jobs),
     });
     this.model = model;
     this.jobs = jobs;
@@ -52,17 +56,21 @@ export class EmbeddedCluster extends KubernetesCluster {
     this.members = new ModelMembers(model);
     this.clients = clients;
     clients.agentSettings();
+    this.agents = agents;
+    agents.watchMounts();
     this.#clock = clock;
   }
 
+  /** Without the ticks of the agents, which never end. */
   override get nextDue(): number | undefined {
     return earliest(super.nextDue, this.model.nextDue);
   }
 
-  /** Lets the servers, the controllers and the garbage collector do all that they can do now. */
+  /** Lets the servers, the controllers and the garbage collector do all that they can do now. The agents begin the ticks that are due. */
   override settle(): void {
     this.model.advance(this.#clock().getTime());
     super.settle();
+    this.agents.advance();
   }
 
   installCrd(): void {

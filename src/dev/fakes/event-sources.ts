@@ -5,9 +5,11 @@
 import { randomUUID } from 'node:crypto';
 import { isArchived, type Mysql } from '../../api/mysql.ts';
 import { API_VERSION, KIND, type MysqlRef, refOf } from '../../api/names.ts';
+import { NOTIFICATION } from '../../runtime/event/concern.ts';
+import type { ModelledAgents } from './agent/index.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
-import { callingForArchive, notificationHeaders, notifying } from './mysql/index.ts';
+import { callingForArchive } from './mysql/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
   /** Called after every notification with the status of the answer; 0: there was none. */
@@ -23,10 +25,11 @@ export class EventSources {
   /** The watch in every pod checks its server once. `now` is in milliseconds. */
   readonly probe: (now: number) => void;
   readonly #forwarder: Forwarder;
+  readonly #agents: ModelledAgents;
   #stopped = false;
 
   constructor(
-    { api, model, clients }: EmbeddedCluster,
+    { api, model, clients, agents }: EmbeddedCluster,
     { onNotified, archive = async () => false, ...options }: EventSourcesOptions,
   ) {
     const mysqls = { kind: api.kindOf(API_VERSION, KIND) };
@@ -36,14 +39,17 @@ export class EventSources {
       labelSelector: 'app.kubernetes.io/managed-by=mysql-operator',
     }));
     this.#forwarder = new Forwarder({ ...options, api, resources: [mysqls, pods, ...ours] });
-    const notify = (namespace: string, name: string) => {
+    const operator = async ({ namespace, name }: MysqlRef) => {
       const headers = notificationHeaders(namespace, name, randomUUID());
-      const posted = this.#forwarder.post({ headers, body: '' });
+      const status = await this.#forwarder.post({ headers, body: '' });
       // the end of the forwarder closes the connections of notifications that are under way
-      void posted.then((status) => this.#stopped || onNotified?.({ namespace, name }, status));
+      if (!this.#stopped) onNotified?.({ namespace, name }, status);
+      return status;
     };
+    const notify = (namespace: string, name: string) => void operator({ namespace, name });
+    this.#agents = agents;
+    agents.sinks = { operator, archiver: async (mysql) => ((await archive(mysql)) ? 204 : 503) };
     clients.onNotification(notify);
-    const watch = notifying({ model, send: notify });
     const callForArchive = callingForArchive({
       model,
       archived: () => (api.list(mysqls.kind) as unknown as Mysql[]).filter(isArchived).map(refOf),
@@ -51,7 +57,6 @@ export class EventSources {
       notify,
     });
     this.probe = (now) => {
-      watch(now);
       callForArchive(now);
     };
   }
@@ -62,7 +67,21 @@ export class EventSources {
     return async () => {
       clearInterval(timer);
       this.#stopped = true;
+      this.#agents.sinks = undefined;
       await this.#forwarder.stop();
     };
   }
 }
+
+/** The headers that a real agent sends (src/agent/adapters/post.ts). */
+export const notificationHeaders = (
+  namespace: string,
+  cluster: string,
+  id: string,
+): Record<string, string> => ({
+  'ce-specversion': '1.0',
+  'ce-type': NOTIFICATION,
+  'ce-source': `/mysql/${namespace}/${cluster}`,
+  'ce-id': id,
+  'ce-subject': `${namespace}/${cluster}`,
+});

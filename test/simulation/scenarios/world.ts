@@ -17,9 +17,10 @@ import type { DesiredSettings } from '../../../src/controller/desired/settings.t
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { resync } from '../../../src/controller/resync/resync.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
-import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
+import { EventSources, notificationHeaders } from '../../../src/dev/fakes/event-sources.ts';
 import {
   type Api,
+  earliest,
   handlerFor,
   type JsonObject,
   nameOf,
@@ -27,7 +28,7 @@ import {
   Store,
   textAt,
 } from '../../../src/dev/fakes/kubernetes/index.ts';
-import { notificationHeaders, type Server } from '../../../src/dev/fakes/mysql/index.ts';
+import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import type { Cluster } from '../../../src/kubernetes/cluster.ts';
@@ -176,6 +177,7 @@ export class World {
         this.trace(`      ${type.toLowerCase()} ${stored.resource.split('.')[0]} ${stored.name}`);
     });
     model.onChange(stir);
+    this.cluster.agents.hooks = { log: ({ pod }, message) => this.#log(pod, message) };
   }
 
   trace(line: string): void {
@@ -325,16 +327,8 @@ export class World {
       await this.#drain();
       if ((await this.#finishUpload()) || (await this.cluster.jobs.rested()) || this.#releaseOne()) continue;
       await check?.();
-      const next = Math.min(
-        this.time.next ?? Number.POSITIVE_INFINITY,
-        this.cluster.nextDue ?? Number.POSITIVE_INFINITY,
-      );
-      if (next - this.time.now > ANOTHER_DAY) return true;
-      if (next > end) {
-        this.#move(end);
-        return false;
-      }
-      this.#move(next);
+      const isAtRest = await this.#moveOn(end);
+      if (isAtRest !== undefined) return isAtRest;
     }
     throw new Error('time stands still: the world runs in circles');
   }
@@ -345,10 +339,30 @@ export class World {
 
   // -----------------------------------------------------------------------------------------------------------------------------------
 
+  #log(pod: string, message: string): void {
+    this.trace(`agent ${pod}: ${message}`);
+    // modelled ports fail only as the tasks expect
+    if (/^\w+ has failed: /.test(message)) this.violations.push(`in the agent of ${pod}, ${message}`);
+  }
+
   #prepare(): void {
     this.cluster.installCrd();
     for (const name of NAMESPACES)
       this.cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
+  }
+
+  /** Moves the clock until something happens, past ticks that do nothing. Undefined then; true: nothing will; false: not before `end`. */
+  async #moveOn(end: number): Promise<boolean | undefined> {
+    const { agents } = this.cluster;
+    for (const seen = this.#stirred; seen === this.#stirred; await nextTurn()) {
+      const due = earliest(this.time.next, this.cluster.nextDue) ?? Number.POSITIVE_INFINITY;
+      if (due - this.time.now > ANOTHER_DAY && agents.areAtRest) return true;
+      const next = Math.min(due, agents.nextTick ?? due);
+      this.#move(Math.min(next, end));
+      if (next > end) return false;
+      if (next === due) break;
+    }
+    return undefined;
   }
 
   #move(now: number): void {

@@ -3,6 +3,4 @@ export { callingForArchive } from './archive-calls.ts';
 export { IdleWatch } from './idle.ts';
 export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
-export { notificationHeaders, notifying } from './nudges.ts';
-export { ModelledServers } from './runtime.ts';
 export type { Rows, SavedVolume, Server } from './server.ts';

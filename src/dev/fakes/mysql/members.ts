@@ -141,7 +141,9 @@ export class ModelMembers implements Members {
             }
           : undefined,
       users: this.#model.usersOf(server),
-      agent: server.hasAgent ? { blocker: 'none', ...publishedBy(server), ...server.idleness } : {},
+      agent: server.hasAgent
+        ? { blocker: 'none', ...publishedBy(server), ...server.idleness, ...server.published }
+        : {},
       trouble: server.trouble,
     };
   }

@@ -355,7 +355,7 @@ describe('a survivor without a majority', () => {
     assert.match(server(1).trouble, /cannot reach a member of the group/);
   });
 
-  test('of a group of one whose joiner died before a view showed it says the same, sees nobody else, and is started anew', () => {
+  test('of a group of one whose joiner died before a view showed it says the same, and sees nobody else', () => {
     const { model, server, reconcile, seeds } = aModel({ size: 3 });
     model.bootstrap(server(0));
     model.join(server(1), seeds);
@@ -367,7 +367,7 @@ describe('a survivor without a majority', () => {
     model.join(server(2), seeds);
     assert.match(server(2).trouble, /cannot reach a member of the group/);
     reconcile(model.times.unreachableMajority);
-    assert.deepEqual(states([server(0)]), ['OFFLINE']);
+    assert.deepEqual(states([server(0)]), ['ONLINE PRIMARY']);
   });
 
   test('gives up after the timeout, and can then bootstrap', () => {

@@ -12,7 +12,7 @@ import { Joining } from './joining.ts';
 import { Registry } from './registry.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
 import { type Times, timesAt } from './times.ts';
-import { Transactions } from './transactions.ts';
+import { type Content, Transactions } from './transactions.ts';
 import { isDonor, Views } from './views.ts';
 
 export interface ModelOptions {
@@ -48,6 +48,7 @@ export class GroupModel {
   readonly #servers = new Registry();
   readonly #volumes: Map<string, Volume>;
   readonly #listeners = new Set<(server: Server) => void>();
+  readonly #useListeners = new Set<(server: Server) => void>();
   readonly #uuid: () => string;
   /** As `namespace/pod`. The next pod of that name runs on the same node, where its volume is. */
   readonly #partitioned = new Set<string>();
@@ -174,6 +175,11 @@ export class GroupModel {
     return () => this.#listeners.delete(listener);
   }
 
+  /** `listener` is called when a server has executed a client's statement or login, which changes nothing that Kubernetes sees. */
+  onUse(listener: (server: Server) => void): void {
+    this.#useListeners.add(listener);
+  }
+
   // --- faults ----------------------------------------------------------------------------------------------------------------------
 
   /** SIGKILL of mysqld. The script in the pod starts it again in place. */
@@ -185,17 +191,14 @@ export class GroupModel {
     this.#boot(server);
   }
 
-  /**
-   * SIGKILL in the moment in which the server joins. A group of one is halted by that. The agent in the pod of its member notices after a while,
-   * and kills that server too.
-   */
+  /** SIGKILL in the moment in which the server joins. A group of one is halted by that. */
   killWhileJoining(server: Server): void {
     const [alone, ...more] = server.view?.members.filter((member) => member !== server) ?? [];
     this.#views.depart(server);
     this.kill(server);
     if (!alone?.view || more.length > 0) return;
     alone.view.halted = true;
-    alone.whileItLives(this.#time, this.times.unreachableMajority, () => this.kill(alone));
+    this.#changed(alone);
   }
 
   /** SIGSTOP: the server is silent and keeps its memory. */
@@ -347,7 +350,7 @@ export class GroupModel {
 
   /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. `row` shows in `Server.rows`. */
   write(server: Server, groupName: string, row?: string): boolean {
-    return this.#transactions.commit(server, groupName, this.now, { row });
+    return this.#commit(server, groupName, { row });
   }
 
   /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
@@ -358,7 +361,7 @@ export class GroupModel {
 
   /** Sets the databases and users that this digest stands for. True: it was acknowledged. */
   setUsers(server: Server, groupName: string, digest: string): boolean {
-    return this.#transactions.commit(server, groupName, this.now, { users: digest });
+    return this.#commit(server, groupName, { users: digest });
   }
 
   /** Those that the server has executed last. */
@@ -395,8 +398,20 @@ export class GroupModel {
 
   // -----------------------------------------------------------------------------------------------------------------------------------
 
+  #commit(server: Server, groupName: string, content: Content): boolean {
+    const isAcknowledged = this.#transactions.commit(server, groupName, this.now, content);
+    this.#used(server);
+    return isAcknowledged;
+  }
+
+  #used(server: Server): void {
+    for (const listener of this.#useListeners) listener(server);
+  }
+
   #boot(server: Server): void {
     server.process = 'starting';
+    server.starts += 1;
+    server.published = {};
     // the operator counts refusals in the error log, which begins anew
     server.refusals = 0;
     server.hangs = false;

@@ -2,6 +2,7 @@
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
+import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 
 /** By GTID: the row that the transaction wrote. After a loss or a restore, one GTID stands for different rows on different volumes. */
@@ -87,6 +88,10 @@ export class Server {
   hasAgent = true;
   /** What its agent publishes about clients (idle.ts). */
   idleness: Readonly<Record<string, string>> = {};
+  /** The variables of its agent's session. */
+  published: Texts = {};
+  /** How often the process has started. No session outlives it. */
+  starts = 0;
   /** Since when the other members have not heard from it; undefined: they hear it. */
   silentSince: number | undefined;
   /** Goes up when the process ends or leaves its group. Work that was under way in an earlier life is void. */

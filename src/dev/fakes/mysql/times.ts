@@ -17,6 +17,8 @@ export interface Times {
   readonly delusion: number;
   /** group_replication_unreachable_majority_timeout. */
   readonly unreachableMajority: number;
+  /** Between two ticks of a member's agent. */
+  readonly tick: number;
 }
 
 const MEASURED: Times = {
@@ -27,6 +29,7 @@ const MEASURED: Times = {
   clone: 7_000,
   delusion: 3_000,
   unreachableMajority: 20_000,
+  tick: 1_000,
 };
 
 export const timesAt = (speed: number): Times => ({
@@ -37,4 +40,5 @@ export const timesAt = (speed: number): Times => ({
   clone: MEASURED.clone / speed,
   delusion: MEASURED.delusion / speed,
   unreachableMajority: MEASURED.unreachableMajority / speed,
+  tick: Math.ceil(MEASURED.tick / speed),
 });

@@ -11,7 +11,7 @@ import {
 } from '../../../mysql/gtid.ts';
 import type { Server } from './server.ts';
 
-interface Content {
+export interface Content {
   /** The digest of the databases and users that the transaction sets. */
   readonly users?: string;
   readonly row?: string | undefined;

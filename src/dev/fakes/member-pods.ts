@@ -1,5 +1,8 @@
-/** The runtime of the embedded cluster: it starts a modelled server in each pod of a Mysql, and nothing in other pods. */
-import { AGENT_CONTAINER, LABEL, nodesServiceName, podHost } from '../../../api/names.ts';
+/** The runtime of the embedded cluster: it starts a modelled server and its agent in each pod of a Mysql, and nothing in other pods. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { agentContainerOf } from '../../api/agent-container.ts';
+import { LABEL, nodesServiceName, podHost } from '../../api/names.ts';
+import type { ModelledAgents } from './agent/index.ts';
 import {
   type JsonObject,
   nameOf,
@@ -9,14 +12,16 @@ import {
   type Runtime,
   textAt,
   uidOf,
-} from '../kubernetes/index.ts';
-import type { GroupModel } from './model.ts';
+} from './kubernetes/index.ts';
+import type { GroupModel } from './mysql/index.ts';
 
 export class ModelledServers implements Runtime {
   readonly #model: GroupModel;
+  readonly #agents: ModelledAgents;
 
-  constructor(model: GroupModel) {
+  constructor(model: GroupModel, agents: ModelledAgents) {
     this.#model = model;
+    this.#agents = agents;
   }
 
   start(pod: JsonObject, address: string, volumes: readonly string[]): Running | undefined {
@@ -34,20 +39,27 @@ export class ModelledServers implements Runtime {
       image: textAt(objectsAt(pod, 'spec', 'containers')[0], 'image') ?? '',
       volume: volumes[0] || uidOf(pod),
     });
+    const agent = this.#agents.start(server);
+    const agentName = agentContainerOf((pod as Pod).spec)?.name;
     return {
       get ready() {
-        return server.hasAgent && server.answers && server.state === 'ONLINE';
+        return agent.isRunning && server.answers && server.state === 'ONLINE';
       },
       failure: server.failure,
       runSidecar: (container, image) => {
-        if (container.startsWith(AGENT_CONTAINER)) server.hasAgent = image !== undefined;
-        return undefined;
+        if (container !== agentName) return undefined;
+        server.hasAgent = image !== undefined;
+        return agent.run(image);
       },
       stop: () => {
+        this.#agents.end(server);
         model.stop(server);
         return true;
       },
-      vanish: () => model.vanish(server),
+      vanish: () => {
+        this.#agents.end(server);
+        model.vanish(server);
+      },
     };
   }
 
@@ -57,5 +69,6 @@ export class ModelledServers implements Runtime {
 
   onChange(changed: (namespace: string, pod: string) => void): void {
     this.#model.onChange(({ namespace, pod }) => changed(namespace, pod));
+    this.#agents.changed = ({ namespace, pod }) => changed(namespace, pod);
   }
 }

@@ -1,0 +1,6 @@
+import type { NotifyPort } from '../../../../agent/tasks/notify.ts';
+import type { Pod } from '../pod.ts';
+
+export const notifyPort = (pod: Pod): NotifyPort => ({
+  notifyOperator: async (timeout) => void (await pod.post('operator', timeout)),
+});

@@ -1,0 +1,15 @@
+import type { StallPort } from '../../../../agent/tasks/stall.ts';
+import { dialectFor } from '../../../../mysql/dialect.ts';
+import type { Pod } from '../pod.ts';
+import { connected } from '../session.ts';
+
+export const stallPort = (pod: Pod): StallPort => ({
+  async isHalted() {
+    const { version, view } = connected(pod);
+    return view?.halted === true && dialectFor(version).halted !== undefined;
+  },
+  async killServer() {
+    pod.model.kill(pod.server);
+    pod.acted();
+  },
+});
