@@ -85,6 +85,8 @@ const PROBE_PERIOD = 1_000;
 const ANOTHER_DAY = 1_800_000;
 /** Without a change for so long, the watches in the pods have nothing new to tell. They stop until the next change. */
 const PROBES_REST_AFTER = 25_000;
+/** A new agent has done each of its tasks by then. */
+const WARM_UP = 15_000;
 /** More steps than this in one `run` mean that the world runs in circles while time stands still. */
 const MOST_STEPS = 100_000;
 
@@ -269,6 +271,7 @@ export class World {
 
   /** While `run` runs, the scenario's faults happen, and calls and events are counted. */
   async workload(run: () => Promise<void>): Promise<void> {
+    if (this.#options.from) await this.#warmUp();
     this.#perturbed = true;
     for (const { start } of this.#options.perturbations ?? []) start?.(this);
     await run();
@@ -338,6 +341,15 @@ export class World {
   }
 
   // -----------------------------------------------------------------------------------------------------------------------------------
+
+  /** The agents of a saved world are new. The functions know all that they have to tell at their start, so no event is sent. */
+  async #warmUp(): Promise<void> {
+    const { agents } = this.cluster;
+    const { sinks } = agents;
+    agents.sinks = { operator: async () => 204, archiver: async () => 204 };
+    await this.run(WARM_UP);
+    agents.sinks = sinks;
+  }
 
   #log(pod: string, message: string): void {
     this.trace(`agent ${pod}: ${message}`);
