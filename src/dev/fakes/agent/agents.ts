@@ -5,7 +5,7 @@ import { type Api, textAt } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { AgentContainer, type AgentHooks, type Node } from './container.ts';
-import type { Sinks } from './pod.ts';
+import type { Sinks } from './ports/pod.ts';
 
 /** Work in the background begins in one tick, and the next one takes its result. */
 const CATCH_UP_TICKS = 4;

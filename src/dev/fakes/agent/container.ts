@@ -4,7 +4,7 @@ import { type Api, type JsonObject, type SidecarState, textAt } from '../kuberne
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { AT_REST_AFTER, nextTickAt } from './pace.ts';
-import type { Pod, Sinks } from './pod.ts';
+import type { Pod, Sinks } from './ports/pod.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
 
 /** What a test can see of the agents, and do to them. */

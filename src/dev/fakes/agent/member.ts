@@ -3,8 +3,8 @@ import { notifying } from '../../../agent/tasks/notify.ts';
 import type { Publisher, PublishPort } from '../../../agent/tasks/publisher.ts';
 import { killingIfStalled } from '../../../agent/tasks/stall.ts';
 import type { Context, Task } from '../../../agent/tasks/task.ts';
-import type { Pod } from './pod.ts';
 import { notifyPort } from './ports/notify.ts';
+import type { Pod } from './ports/pod.ts';
 import { stallPort } from './ports/stall.ts';
 
 interface Ports {

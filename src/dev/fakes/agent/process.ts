@@ -3,8 +3,8 @@ import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
 import { type Clock, type Context, Disconnected, type Task, type Tick } from '../../../agent/tasks/task.ts';
 import { memberTasks } from './member.ts';
-import type { Pod } from './pod.ts';
-import { sessionPort } from './session.ts';
+import type { Pod } from './ports/pod.ts';
+import { sessionPort } from './ports/session.ts';
 
 /** A moment just before or after a call of a port. */
 export interface AgentStep {

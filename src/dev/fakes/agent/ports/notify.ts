@@ -1,5 +1,5 @@
 import type { NotifyPort } from '../../../../agent/tasks/notify.ts';
-import type { Pod } from '../pod.ts';
+import type { Pod } from './pod.ts';
 
 export const notifyPort = (pod: Pod): NotifyPort => ({
   notifyOperator: async (timeout) => void (await pod.post('operator', timeout)),

@@ -1,7 +1,7 @@
 import type { StallPort } from '../../../../agent/tasks/stall.ts';
 import { dialectFor } from '../../../../mysql/dialect.ts';
-import type { Pod } from '../pod.ts';
-import { connected } from '../session.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
 
 export const stallPort = (pod: Pod): StallPort => ({
   async isHalted() {

@@ -1,8 +1,8 @@
 /** The agent's session on its modelled server. */
-import type { StatusPort } from '../../../agent/tasks/loop.ts';
-import type { PublishPort } from '../../../agent/tasks/publisher.ts';
-import { Disconnected } from '../../../agent/tasks/task.ts';
-import type { Server } from '../mysql/index.ts';
+import type { StatusPort } from '../../../../agent/tasks/loop.ts';
+import type { PublishPort } from '../../../../agent/tasks/publisher.ts';
+import { Disconnected } from '../../../../agent/tasks/task.ts';
+import type { Server } from '../../mysql/index.ts';
 import type { Pod } from './pod.ts';
 
 /** The agent comes through the socket, so no partition is in its way. */

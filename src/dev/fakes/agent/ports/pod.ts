@@ -1,7 +1,7 @@
 /** What the ports of a modelled agent stand on. It outlives the agent, as the run folder does. */
-import type { MysqlRef } from '../../../api/names.ts';
-import type { Api } from '../kubernetes/index.ts';
-import type { GroupModel, Server } from '../mysql/index.ts';
+import type { MysqlRef } from '../../../../api/names.ts';
+import type { Api } from '../../kubernetes/index.ts';
+import type { GroupModel, Server } from '../../mysql/index.ts';
 
 /** The functions. Each resolves with the HTTP status of the answer; 0: there was none. */
 export interface Sinks {
