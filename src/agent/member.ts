@@ -12,6 +12,9 @@ import { sessionsPort } from './adapters/sessions.ts';
 import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
 import { storagePort, storageTiming } from './adapters/storage/storage.ts';
+import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
+import { tablesPort } from './adapters/tables/tables.ts';
+import { writablePort } from './adapters/writable.ts';
 import { handingOver } from './tasks/handover.ts';
 import { watchingIdle } from './tasks/idle.ts';
 import { notifying } from './tasks/notify.ts';
@@ -24,7 +27,11 @@ import { killingIfStalled } from './tasks/stall.ts';
 import { callingArchiver } from './tasks/storage/archive.ts';
 import { ArchiveProgress } from './tasks/storage/progress.ts';
 import { managingStorage } from './tasks/storage/storage.ts';
+import { TableFindings } from './tasks/tables/findings.ts';
+import { reportingRejected } from './tasks/tables/rejected.ts';
+import { watchingTables } from './tasks/tables/tables.ts';
 import type { Context, Task, Tick } from './tasks/task.ts';
+import { checkingWritable } from './tasks/writable.ts';
 
 export interface Member {
   readonly tasks: Readonly<Record<string, Task>>;
@@ -37,6 +44,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
   const sessions = closingSessions(context, sessionsPort(pod));
   const handover = handingOver(context, handoverPort(pod), sessions);
   const progress = new ArchiveProgress();
+  const findings = new TableFindings();
 
   const tasks = {
     routing: routing(context, routingPort(pod)),
@@ -47,6 +55,9 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     handover: handover.task,
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
+    writable: checkingWritable(context, writablePort(pod)),
+    tables: watchingTables(context, tablesPort(pod), findings),
+    rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
     idle: watchingIdle(context, idlePort(pod)),
 
     // the operator reads what is published when it is notified

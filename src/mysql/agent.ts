@@ -1,4 +1,6 @@
 /** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (`publish` in scripts/agent-lib.sh). */
+import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
+import { readValue } from './protocol/values.ts';
 import { rows, type Session } from './session.ts';
 
 /** Only the local account counts: any client could set variables of these names. */
@@ -7,18 +9,14 @@ const PUBLISHED =
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   " WHERE t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID";
 
-/** As in scripts/agent-tables.sh. */
-const DDL_COUNTERS =
-  "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_create_table', 'Com_alter_table', 'Com_rename_table', 'Com_drop_table'," +
-  " 'Com_create_index', 'Com_drop_index', 'Com_drop_db', 'Com_import')";
-
 export async function readPublished({ server }: Session): Promise<Readonly<Record<string, string>>> {
   // performance_schema shows an empty text as NULL
   const published: Record<string, string> = Object.fromEntries(
     (await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value ?? '')]),
   );
-  if (!published.ddl_count) return published;
+  const scanned = readValue(published, 'ddl_count');
+  if (scanned === undefined) return published;
   // the agent takes seconds to notice DDL, and a standalone member must not grow on a list from before it
-  const count = (await rows(server, DDL_COUNTERS)).reduce((sum, { Value }) => sum + Number(Value), 0);
-  return count === Number(published.ddl_count) ? published : { ...published, incompatible_tables: '' };
+  const count = ddlCountIn(await rows(server, showDdlCounters()));
+  return count === scanned ? published : { ...published, incompatible_tables: '' };
 }

@@ -1,6 +1,8 @@
-/** Tables that take no writes in a group, as the agent of a primary publishes them (scripts/agent-tables.sh). */
-import { nameFromHex } from './hex-name.ts';
+/** Tables that take no writes in a group, as the agent of a primary publishes them. */
+import { shownName } from './identifier.ts';
 import type { MemberAnswer } from './members.ts';
+import type { FaultyTable } from './protocol/tables.ts';
+import { readValue } from './protocol/values.ts';
 
 export interface IncompatibleTables {
   readonly count: number;
@@ -10,17 +12,15 @@ export interface IncompatibleTables {
 
 /** Undefined while unknown: on a secondary, in a pod of an earlier release, and from DDL until the end of the next scan. */
 export function incompatibleTables(answer: MemberAnswer | undefined): IncompatibleTables | undefined {
-  const [, total, list = ''] = /^(\d+)(?: (\S*))?$/.exec(answer?.agent?.incompatible_tables ?? '') ?? [];
-  if (total === undefined) return undefined;
-  const count = Number(total);
-  const named = tablesWithFault(list);
+  const published = readValue(answer?.agent, 'incompatible_tables');
+  if (!published) return undefined;
+  const { count } = published;
+  const named = published.tables.map(tableInWords);
   const more = count > named.length ? ` and ${count - named.length} more` : '';
   return { count, text: named.join(', ') + more };
 }
 
-/** Each entry of the list is `key:NAME` or `engine:NAME`, where NAME is in hex and may be qualified. */
-export const tablesWithFault = (list: string): readonly string[] =>
-  [...list.matchAll(/(key|engine):([0-9A-F.]+)/gi)].map(
-    ([, fault, name = '']) =>
-      `${name.split('.').map(nameFromHex).join('.')} (${fault === 'key' ? 'no primary key' : 'not InnoDB'})`,
-  );
+export function tableInWords({ fault, database, name }: FaultyTable): string {
+  const qualifier = database === undefined ? '' : `${shownName(database)}.`;
+  return `${qualifier}${shownName(name)} (${fault === 'key' ? 'no primary key' : 'not InnoDB'})`;
+}

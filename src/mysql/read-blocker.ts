@@ -3,7 +3,13 @@ import { type Blocker, parseBlocker } from './blocker.ts';
 import { rows, type Session } from './session.ts';
 
 const CLIENT = "NAME = 'thread/sql/one_connection'";
-const committing = (seconds: number): string =>
+
+// Expressions that aggregate performance_schema.threads, also for the agent's check
+export const CLIENTS = `SUM(${CLIENT})`;
+/** An election makes a primary read-only too. */
+export const IS_ELECTING = "SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%')";
+/** Only sessions of clients count: the server's own threads stay "waiting for handler commit" when they are idle. */
+export const committing = (seconds: number): string =>
   `SUM(${CLIENT} AND PROCESSLIST_COMMAND IN ('Query', 'Execute') AND PROCESSLIST_TIME >= ${seconds}` +
   " AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end'))";
 
@@ -16,10 +22,10 @@ export async function readBlocker({ server, dialect }: Session): Promise<Blocker
     server,
     `SELECT CASE WHEN ${committing(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
       WHEN @@global.offline_mode THEN 'OfflineMode'
-      WHEN SUM(NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%') THEN NULL
+      WHEN ${IS_ELECTING} THEN NULL
       WHEN @@global.read_only THEN 'PrimaryReadOnly'
       WHEN SUM(PROCESSLIST_STATE IN ('Waiting for global read lock', 'Waiting for commit lock') AND PROCESSLIST_TIME >= 10) THEN 'GlobalReadLock'
-      WHEN SUM(${CLIENT}) > @@global.max_connections THEN 'TooManyConnections'
+      WHEN ${CLIENTS} > @@global.max_connections THEN 'TooManyConnections'
       WHEN ${committing(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`,
   );
   return parseBlocker(row?.blocker);

@@ -1,6 +1,8 @@
 /** A group that is whole, and still cannot commit everywhere. The member agent wakes the function when that ends. */
+
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isOfDisk, isReadOnlyPrimary } from '../facts/blocked.ts';
+import { isOfDisk } from '../../mysql/blocker.ts';
+import { isReadOnlyPrimary } from '../facts/blocked.ts';
 import type { Rule } from './conclusion.ts';
 import { blockers } from './sentences.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';

@@ -1,9 +1,9 @@
 import { identityOf } from '../../kubernetes/cluster.ts';
+import { isOfDisk } from '../../mysql/blocker.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
 import { isAsAsked } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
-import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
 import type { Conclusion, Rule } from './conclusion.ts';

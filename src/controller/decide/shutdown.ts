@@ -2,10 +2,12 @@
  * Before the members of a Mysql with backups stop (docs/adr/0035): make the primary read-only, record its last transaction in the status, and wait
  * until that is archived. Once they have stopped, nobody can be asked what the bucket lacks.
  */
+
 import type { ShutdownRecord } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { contains, formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Action } from '../actions/action.ts';
 import { isCatchingUp } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -69,7 +71,8 @@ const isLeftReadOnly = ({ primary, readOnly, replicas, observed }: Facts): boole
   observed.mysql.status?.shutdown !== undefined &&
   replicas > 0 &&
   !readOnly &&
-  (primary?.answer?.superReadOnly === true || primary?.answer?.agent?.blocker === 'PrimaryReadOnly');
+  (primary?.answer?.superReadOnly === true ||
+    readValue(primary?.answer?.agent, 'blocker') === 'PrimaryReadOnly');
 
 /** When the members are not to stop after all. */
 export const resumeWrites = (facts: Facts): readonly Action[] =>

@@ -1,6 +1,6 @@
+import { isOfDisk } from '../../mysql/blocker.ts';
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
 import type { Action } from '../actions/action.ts';
-import { isOfDisk } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';

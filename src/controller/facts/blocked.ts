@@ -1,9 +1,11 @@
 /** What keeps a member from committing writes, and the way out. The sentences hold no figures: each change of the status wakes the function. */
+
 import { conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { type Blocker, parseBlocker } from '../../mysql/blocker.ts';
+import { type Blocker, isOfDisk, parseBlocker } from '../../mysql/blocker.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /** Each follows the member's name. */
@@ -16,10 +18,6 @@ export const BLOCKED: Readonly<Record<Blocker, string>> = {
   TooManyConnections: 'has no free connection: close some, or raise spec.config.max_connections',
   CommitsStalled: 'has commits that hang: check its log, its storage and the network between the members',
 };
-
-/** These matter on every member, the others only on the primary. */
-export const isOfDisk = (blocker: Blocker | undefined): boolean =>
-  blocker === 'DiskFull' || blocker === 'DiskError';
 
 export const isReadOnlyPrimary = (answer: MemberAnswer | undefined): boolean =>
   answer?.state === 'ONLINE' && answer.role === 'PRIMARY' && answer.superReadOnly;
@@ -40,7 +38,8 @@ export function blockerOf(report: MemberReport, { mysql: { status }, at }: Obser
     // Silence is no all-clear. And clients that wait for a disk soon use up the connections
     return report.crowded && !isOfDisk(before) ? 'TooManyConnections' : before;
   }
-  const blocker = parseBlocker(report.agent?.blocker ?? report.blocker);
+  const published = readValue(report.agent, 'blocker');
+  const blocker = published === 'none' ? undefined : (published ?? report.blocker);
   if (report.role !== 'PRIMARY') return isOfDisk(blocker) ? blocker : undefined;
   if (blocker !== 'PrimaryReadOnly') return blocker;
   // the agent of an earlier release knows nothing of the fence
@@ -50,5 +49,5 @@ export function blockerOf(report: MemberReport, { mysql: { status }, at }: Obser
   // without an agent that has seen it last, it counts only on a primary that has been in office
   const hasServed =
     available?.status === 'True' && at.getTime() - millisOf(available.lastTransitionTime) > JUST_STARTED;
-  return report.agent?.blocker || before || hasServed ? blocker : undefined;
+  return published || before || hasServed ? blocker : undefined;
 }

@@ -46,6 +46,10 @@ export interface Dialect {
   readonly waitsForRoom: string | undefined;
   /** An expression: the user has said how long binary logs are kept. */
   readonly hasOwnRetention: string;
+  /** Whether the definitions of all tables are read in one snapshot, so that members can compare them. */
+  readonly hasDataDictionary: boolean;
+  /** Makes a session see generated invisible primary keys. Undefined where there are none. */
+  readonly showGeneratedKeys: string | undefined;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */

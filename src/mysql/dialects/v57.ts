@@ -30,6 +30,8 @@ export const v57: Dialect = {
   persisted: undefined,
   waitsForRoom: undefined,
   hasOwnRetention: '@@global.expire_logs_days > 0',
+  hasDataDictionary: false,
+  showGeneratedKeys: undefined,
   setPrimary: undefined,
   users: undefined,
   hasMemberActions: false,

@@ -3,10 +3,12 @@
  * format never changes: a new one needs a new name.
  */
 
+import { BLOCKERS } from '../blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
 import { follow } from './follow.ts';
 import { uses } from './idle.ts';
 import { held, volumeUsage } from './storage.ts';
+import { datedDefinitions, ddlCount, incompatible, rejected } from './tables.ts';
 
 const CODECS = {
   follow,
@@ -19,6 +21,14 @@ const CODECS = {
   archive: oneOf('late'),
   storage: volumeUsage,
   binlog_held: held,
+  blocker: oneOf('none', ...BLOCKERS),
+  /** Somebody has lifted spec.readOnly by hand. */
+  unfenced: oneOf('yes'),
+  table_digest: datedDefinitions,
+  incompatible_tables: incompatible,
+  /** The sum of the DDL counters for which `incompatible_tables` of a standalone member holds. */
+  ddl_count: ddlCount,
+  rejected,
 } as const;
 
 export type ValueName = keyof typeof CODECS;

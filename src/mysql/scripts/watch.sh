@@ -18,9 +18,6 @@ set -uo pipefail
 . "$SCRIPTS/agent-time-zones.sh"
 . "$SCRIPTS/agent-peers.sh"
 . "$SCRIPTS/agent-init-sql.sh"
-. "$SCRIPTS/agent-writable.sh"
-. "$SCRIPTS/agent-tables.sh"
-. "$SCRIPTS/agent-rejected.sh"
 . "$SCRIPTS/agent-follow.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
@@ -35,9 +32,6 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   watch_settings
   align_peers
   run_init_sql
-  check_writable
-  watch_tables
-  report_rejected
   follow_source
   flush_published
   notify_operator

@@ -1,0 +1,45 @@
+/** Every member of a group publishes a digest of its table definitions, and a primary publishes the tables that would take no writes in a group. */
+import { isOfDisk } from '../../../mysql/blocker.ts';
+import { dialectFor } from '../../../mysql/dialect.ts';
+import { incompatible as incompatibleText } from '../../../mysql/protocol/tables.ts';
+import type { Context, Task, Tick } from '../task.ts';
+import type { TableFindings } from './findings.ts';
+import { Scanner, type TablesPort } from './scanner.ts';
+
+export function watchingTables(context: Context, port: TablesPort, findings: TableFindings): Task {
+  const scanner = new Scanner(context, port, findings);
+  let connection: number | undefined;
+  let canCompare = false;
+  let toldDigest: string | undefined;
+  let toldIncompatible = incompatibleText.write({ count: 0, tables: [] });
+
+  function publish({ total, role, standalone }: Tick): void {
+    const { known } = scanner;
+    const digest = total > 1 && canCompare ? known.digest : undefined;
+    const incompatible = role === 'PRIMARY' ? known.incompatible : undefined;
+    context.publish('table_digest', digest);
+    context.publish('incompatible_tables', incompatible);
+    context.publish('ddl_count', standalone && !scanner.isDue ? known.ddlCount : undefined);
+
+    // neither moving GTIDs nor a rescan with the same result are news
+    const list = incompatible ? incompatibleText.write(incompatible) : toldIncompatible;
+    if ((digest && digest.digest !== toldDigest) || list !== toldIncompatible) context.notify();
+    [toldDigest, toldIncompatible] = [digest?.digest, list];
+  }
+
+  return async (tick) => {
+    // a restart resets the counters, and a clone replaces the tables
+    if (tick.state !== 'ONLINE' || tick.connection !== connection) {
+      scanner.forget();
+      [connection, canCompare] = [tick.connection, dialectFor(tick.version).hasDataDictionary];
+    }
+    scanner.countTick();
+    const isHealthy =
+      tick.state === 'ONLINE' && tick.unreachable === 0 && !isOfDisk(context.published('blocker'));
+    try {
+      if (isHealthy && (tick.isFull || scanner.isDue)) await scanner.followDdl();
+    } finally {
+      publish(tick);
+    }
+  };
+}
