@@ -200,7 +200,7 @@ describe('a person with kubectl', async () => {
         await reported('apply', '--server-side', '--force-conflicts', '-f', 'crds/samples/mysql-sample.yaml'),
         /serverside-applied/,
       );
-      assert.match(await reported('get', 'pods', '-o', 'wide'), /mysql-sample-2\s+1\/1\s+Running/);
+      assert.match(await reported('get', 'pods', '-o', 'wide'), /mysql-sample-2\s+2\/2\s+Running/);
       assert.match(await reported('describe', 'mysql', 'mysql-sample'), /Normal\s+Healthy/);
       assert.match(await reported('events'), /Healthy/);
       await reported(

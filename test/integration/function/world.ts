@@ -14,7 +14,7 @@ export interface World extends ServedCluster {
   /** All requests to the API server, in order. */
   readonly requests: { readonly method: string; readonly path: string }[];
   readonly reconciles: { readonly key: string; readonly result: ReconcileResult }[];
-  /** Resolves once a reconcile of the Mysql has ended in this state. The first `since` passes do not count. */
+  /** Resolves once a reconcile of the Mysql has ended in this state. The first `since` reconciles do not count. */
   readonly until: (key: string, state: ReconcileResult['state'], since?: number) => Promise<void>;
 }
 
@@ -38,7 +38,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
   const reconciles: World['reconciles'] = [];
   const watchers = new Set<() => void>();
   const server = await startFunction({
-    config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20' }, undefined),
+    config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20', OPERATOR_IMAGE: 'mysql-operator' }, undefined),
     cluster: client,
     members: cluster.members,
     log: createLog('silent'),

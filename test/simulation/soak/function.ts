@@ -38,7 +38,7 @@ async function main(api: string): Promise<void> {
   const tell = (message: object) => void process.send?.(message);
   const members = new DistantMembers(tell);
   const server = await startFunction({
-    config: readConfig({ PORT: '0' }, undefined),
+    config: readConfig({ PORT: '0', OPERATOR_IMAGE: 'mysql-operator' }, undefined),
     cluster: clientOf(api),
     members,
     log: createLog('error'),
