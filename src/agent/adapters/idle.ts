@@ -1,13 +1,20 @@
 /** How the agent counts the clients of its server. */
+
 import { ROOT_CHECK_ADDRESS } from '../../api/accounts.ts';
+import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { fromHex } from '../../mysql/protocol/hex.ts';
 import type { IdlePort } from '../tasks/idle.ts';
 import { readLine } from './files.ts';
 import type { Pod } from './pod.ts';
 
-/** Failed logins and TCP probes have no user. The agent's own logins and scheduled events come from localhost. */
-const LOGINS =
-  "SELECT 'logins' AS kind, HEX(u.USER) AS user, u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0) - IFNULL(r.TOTAL_CONNECTIONS, 0) AS value" +
+/** Of the user `u`: ER_ACCESS_DENIED_ERROR. A few statements raise it too, so a short session with one such error passes for a refused login. */
+const REFUSED =
+  '(SELECT IFNULL(SUM(SUM_ERROR_RAISED), 0) FROM performance_schema.events_errors_summary_by_account_by_error e' +
+  ` WHERE e.USER = u.USER AND e.HOST NOT IN ('localhost', '${ROOT_CHECK_ADDRESS}') AND e.ERROR_NUMBER = 1045)`;
+/** TCP probes have no user. The agent's own logins and scheduled events come from localhost. */
+const logins = ({ countsRefusedLogins }: Dialect): string =>
+  "SELECT 'logins' AS kind, HEX(u.USER) AS user, u.TOTAL_CONNECTIONS - IFNULL(a.TOTAL_CONNECTIONS, 0) - IFNULL(r.TOTAL_CONNECTIONS, 0)" +
+  ` - ${countsRefusedLogins ? REFUSED : 0} AS value` +
   ` FROM performance_schema.users u LEFT JOIN performance_schema.accounts r ON r.USER = u.USER AND r.HOST = '${ROOT_CHECK_ADDRESS}'` +
   " LEFT JOIN performance_schema.accounts a ON a.USER = u.USER AND a.HOST = 'localhost' WHERE u.USER NOT IN ('', 'mysql')";
 /** No row without performance_schema. */
@@ -15,6 +22,7 @@ const LOST =
   "SELECT 'lost', '', VARIABLE_VALUE + 0 FROM performance_schema.global_status" +
   " WHERE VARIABLE_NAME = 'Performance_schema_users_lost' AND @@performance_schema";
 const IS_LOCAL = "CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost'";
+/** The session of an agent that was replaced a moment ago, or runs beside this one. */
 const OF_AGENT =
   "PROCESSLIST_USER = 'mysql' AND THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent')";
 const SESSIONS =
@@ -25,7 +33,7 @@ const SESSIONS =
 export const idlePort = ({ server, folders }: Pod): IdlePort => ({
   settings: () => readLine(folders.config, 'sleep'),
   async connections() {
-    const rows = await server.rows(`${LOGINS} UNION ${LOST} UNION ${SESSIONS}`);
+    const rows = await server.rows(`${logins(server.dialect)} UNION ${LOST} UNION ${SESSIONS}`);
     const of = (wanted: string) =>
       rows
         .filter(({ kind }) => kind === wanted)

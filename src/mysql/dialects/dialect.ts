@@ -50,6 +50,8 @@ export interface Dialect {
   readonly hasDataDictionary: boolean;
   /** Makes a session see generated invisible primary keys. Undefined where there are none. */
   readonly showGeneratedKeys: string | undefined;
+  /** Whether performance_schema counts a refused login for the user that it has named. */
+  readonly countsRefusedLogins: boolean;
   /** Makes a member the primary, by its server_uuid (a literal). Undefined where the server has no such order. */
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */

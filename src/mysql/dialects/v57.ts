@@ -32,6 +32,7 @@ export const v57: Dialect = {
   hasOwnRetention: '@@global.expire_logs_days > 0',
   hasDataDictionary: false,
   showGeneratedKeys: undefined,
+  countsRefusedLogins: false,
   setPrimary: undefined,
   users: undefined,
   hasMemberActions: false,

@@ -50,6 +50,7 @@ export const v84: Dialect = {
     " NOT IN ('binlog_expire_logs_seconds=2592000', 'binlog_expire_logs_auto_purge=ON', 'expire_logs_days=0')))",
   hasDataDictionary: true,
   showGeneratedKeys: 'SET show_gipk_in_create_table_and_information_schema = ON',
+  countsRefusedLogins: false,
   setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
   // it repeats the message every ten minutes
   waitsForRoom:
