@@ -34,6 +34,12 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
       assert.deepEqual(incompatibleTables(await answerOf(primary)), { count, text }),
     );
 
+  test('have the digest that agents of earlier releases publish', async () => {
+    await primary.sql('CREATE TABLE shop.`é` (a VARCHAR(9), b DECIMAL(9,2) NOT NULL, c INT UNSIGNED)');
+    assert.equal(await scanned(primary, 'shop', 2), '31FF73E9B340391');
+    await primary.sql('DROP TABLE shop.`é`');
+  });
+
   test('are listed as incompatible exactly when the server rejects their rows', async () => {
     const refused = {
       "`a'\\ $(é) does not b`": '(v INT NOT NULL)',

@@ -15,6 +15,7 @@ import { initialization } from './areas/initialization.ts';
 import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
+import { purge } from './areas/purge.ts';
 import { routing } from './areas/routing.ts';
 import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
@@ -41,6 +42,7 @@ export const guards: readonly Guard[] = [
   ...initialization,
   ...writeBlockers,
   ...volumeGrowth,
+  ...purge,
   ...memberChanges,
   ...versions,
   ...events,

@@ -52,4 +52,12 @@ export const sleep: readonly Guard[] = [
     replace: "(change.kind !== 'Service' || !isHeldBack(facts, change)) &&",
     killers: SLEEP,
   },
+  {
+    name: 'idle-needs-whole-time',
+    against: 'a new agent calls its member idle without having watched it',
+    file: 'src/agent/tasks/idle.ts',
+    find: ' && history.isLongEnough(now)',
+    replace: '',
+    killers: ['src/agent/tasks/idle.test.ts'],
+  },
 ];

@@ -26,4 +26,12 @@ export const writeBlockers: readonly Guard[] = [
     replace: '',
     killers: ['src/controller/decide/not-writable.test.ts'],
   },
+  {
+    name: 'blocker-outlives-agent',
+    against: 'a new agent withdraws a blocker that lasts',
+    file: 'src/agent/tasks/writable.ts',
+    find: 'memory.set(lasting);',
+    replace: '',
+    killers: ['src/agent/tasks/writable.test.ts'],
+  },
 ];
