@@ -1,5 +1,6 @@
 /** The tasks of a member's agent, each with its adapter, in the order in which they run. */
 
+import { followPort } from './adapters/follow/port.ts';
 import { handoverPort } from './adapters/handover.ts';
 import { idlePort } from './adapters/idle.ts';
 import { offlineModePort } from './adapters/offline-mode.ts';
@@ -15,6 +16,7 @@ import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
 import { writablePort } from './adapters/writable.ts';
+import { following } from './tasks/follow/task.ts';
 import { handingOver } from './tasks/handover.ts';
 import { watchingIdle } from './tasks/idle.ts';
 import { notifying } from './tasks/notify.ts';
@@ -59,6 +61,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     tables: watchingTables(context, tablesPort(pod), findings),
     rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
     idle: watchingIdle(context, idlePort(pod)),
+    follow: following(context, followPort(pod)),
 
     // the operator reads what is published when it is notified
     publish: publisher.flushing(pod.server),

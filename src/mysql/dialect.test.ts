@@ -4,7 +4,15 @@ import { compareVersions, dialectFor, mayBeMadePrimary } from './dialect.ts';
 
 /** The statements for one version, as the server gets them. */
 const spoken = (version: string) => {
-  const { recoveryAccount, setPrimary, startError, peers, view, ...rest } = dialectFor(version);
+  const {
+    recoveryAccount,
+    setPrimary,
+    startError,
+    peers,
+    view,
+    followsInParallel: _,
+    ...rest
+  } = dialectFor(version);
   return {
     ...rest,
     recoveryAccount: recoveryAccount("'u'", "'p'"),
@@ -116,6 +124,14 @@ describe('each server gets the statements of its version', () => {
   test('MySQL 11.2.0, which is not known yet, gets those of 9.x', () => {
     assert.equal(dialectFor('11.2.0').versions, '9.x');
   });
+});
+
+test("a follower's channel has several workers from 9.7.4 on", () => {
+  const versions = ['5.7.44', '8.0.40', '8.4.3', '9.7.3', '9.7.4', '10.0.0'];
+  assert.deepEqual(
+    versions.filter((version) => dialectFor(version).followsInParallel),
+    ['9.7.4', '10.0.0'],
+  );
 });
 
 test('versions are compared by their three numbers, whatever text follows', () => {

@@ -36,7 +36,7 @@ const PERSISTED =
   `SELECT VARIABLE_NAME AS name, ${text('VARIABLE_VALUE')} AS value FROM performance_schema.persisted_variables` +
   ` WHERE VARIABLE_NAME IN ('${[...new Set([...UNSAFE_NAMES, ...UNSAFE_NAMES.map(oldName)])].join("', '")}')`;
 
-/** A follower has one filter of the operator's (scripts/follow-channel.sh). Channels that a user has made are not ours to judge. */
+/** A follower has one filter of the operator's (src/agent/adapters/follow/channel.ts). Channels that a user has made are not ours to judge. */
 const FILTERS =
   `SELECT LOWER(FILTER_NAME) AS name, ${text('FILTER_RULE')} AS value FROM (` +
   'SELECT FILTER_NAME, FILTER_RULE FROM performance_schema.replication_applier_global_filters UNION' +

@@ -80,6 +80,52 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide'), [{ count: 101 }]);
   });
 
+  test('keeps its relay log and the cap on it while it retries a transaction that the source has purged', async () => {
+    const { site, source } = follower;
+    const channel = async () =>
+      (await follower.sql("SHOW REPLICA STATUS FOR CHANNEL 'follow'"))[0] ?? assert.fail('no channel');
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 2_000_000 } });
+    await eventually('the limit is set', 30, async () => {
+      const [row] = await follower.sql('SELECT @@group_replication_transaction_size_limit AS bytes');
+      return row?.bytes === 2_000_000;
+    });
+    await source.sql("INSERT INTO app.wide VALUES (200, REPEAT('x', 3 << 20))", 'FLUSH BINARY LOGS');
+    await site.until('db', 'FollowBroken', /error 3100/);
+    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await eventually('the source has purged it', 30, async () => {
+      const logs = await source.sql(`PURGE BINARY LOGS TO '${newest}'`, 'SHOW BINARY LOGS');
+      return logs.length === 1;
+    });
+    await source.sql(
+      ...Array.from(
+        { length: 100 },
+        (_, n) => `INSERT INTO app.wide VALUES (${n + 201}, REPEAT('x', 1 << 20))`,
+      ),
+    );
+    const full = await eventually('the receiver is stopped at the cap', 60, async () => {
+      const status = await channel();
+      return status.Replica_IO_Running === 'No' && status.Last_SQL_Errno === 3100 && status;
+    });
+    assert.equal(full.Last_IO_Errno, 0);
+    const retried = await eventually('the transaction has failed once more', 90, async () => {
+      const status = await channel();
+      return (
+        status.Last_SQL_Errno === 3100 &&
+        status.Last_SQL_Error_Timestamp !== full.Last_SQL_Error_Timestamp &&
+        status
+      );
+    });
+    assert.deepEqual(
+      [retried.Replica_IO_Running, retried.Retrieved_Gtid_Set],
+      ['No', full.Retrieved_Gtid_Set],
+    );
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide WHERE id >= 200'), [
+      { count: 101 },
+    ]);
+  });
+
   test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
     const { site, source } = follower;
     await source.sql(

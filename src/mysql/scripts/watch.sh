@@ -18,7 +18,6 @@ set -uo pipefail
 . "$SCRIPTS/agent-time-zones.sh"
 . "$SCRIPTS/agent-peers.sh"
 . "$SCRIPTS/agent-init-sql.sh"
-. "$SCRIPTS/agent-follow.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -32,7 +31,6 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   watch_settings
   align_peers
   run_init_sql
-  follow_source
   flush_published
   notify_operator
   rotate_passwords

@@ -1,6 +1,8 @@
 /** A model of MySQL servers in Group Replication, in memory. */
 export { callingForArchive } from './archive-calls.ts';
+export { PURGED, TOO_LARGE, UNREACHABLE } from './channels.ts';
 export { IdleWatch } from './idle.ts';
 export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
+export type { OutsideServer } from './outside.ts';
 export type { Rows, SavedVolume, Server } from './server.ts';

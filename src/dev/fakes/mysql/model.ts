@@ -8,6 +8,7 @@ import type { SetUsers } from '../../../mysql/members.ts';
 import { newTimeline } from '../../../mysql/timeline.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
+import { Channels } from './channels.ts';
 import { Joining } from './joining.ts';
 import { Registry } from './registry.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
@@ -56,6 +57,10 @@ export class GroupModel {
   readonly #unstartable = new Map<string, string>();
   /** Must stay empty: moments at which two servers of one cluster could both acknowledge writes. */
   readonly violations: string[] = [];
+  readonly channels: Channels = new Channels({
+    commit: (primary, gtid, row) => this.commitAs(primary, gtid, row),
+    changed: (server) => this.#used(server),
+  });
 
   constructor({ now = 0, speed = 1, cloneThreshold = 100_000, uuid, volumes = {} }: ModelOptions = {}) {
     this.times = timesAt(speed);
@@ -353,6 +358,13 @@ export class GroupModel {
     return this.#commit(server, groupName, { row });
   }
 
+  /** A transaction with a given GTID, which no fence refuses: one of a follower's source, or its promotion. True: a majority has it. */
+  commitAs(server: Server, gtid: string, row?: string): boolean {
+    const isAcknowledged = this.#transactions.commitAs(server, gtid, this.now, row);
+    this.#used(server);
+    return isAcknowledged;
+  }
+
   /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
   fence(server: Server, isFenced: boolean): void {
     for (const { volume } of server.view?.members ?? [server])
@@ -436,6 +448,7 @@ export class GroupModel {
   }
 
   #changed(server: Server): void {
+    this.channels.replicate();
     const writable = this.#writable(server.namespace, server.cluster).map((one) => one.pod);
     const violation = `${server.namespace}/${server.cluster}: ${writable.join(' and ')} are both writable`;
     if (writable.length > 1 && !this.violations.includes(violation)) this.violations.push(violation);

@@ -40,9 +40,7 @@ export class Transactions {
     const transaction = this.broadcast(primary, groupName, now, row);
     if (!transaction) return false;
     if (users !== undefined) this.#users.set(formatGtidSet(transaction), users);
-    if (row !== undefined) primary.receiveRows({ [formatGtidSet(transaction)]: row });
-    primary.volume.executed = union(primary.volume.executed, transaction);
-    this.#acknowledged.set(nameOf(primary), union(this.#acknowledgedOf(primary), transaction));
+    this.#acknowledge(primary, transaction, row);
     return true;
   }
 
@@ -54,6 +52,26 @@ export class Transactions {
       1 + (row === undefined ? this.#last : (primary.transactions.get(source)?.at(-1)?.[1] ?? 0));
     this.#last = Math.max(this.#last, number);
     const transaction = parseGtidSet(`${source}:${number}`);
+    this.#send(primary, transaction, now, row);
+    return transaction;
+  }
+
+  /** As `commit`, with a given GTID, and past the fence: a transaction of a follower's source, or its promotion. */
+  commitAs(primary: Server, gtid: string, now: number, row?: string): boolean {
+    if (!primary.believesWritable || !primary.hasMajority) return false;
+    const transaction = parseGtidSet(gtid);
+    this.#send(primary, transaction, now, row);
+    this.#acknowledge(primary, transaction, row);
+    return true;
+  }
+
+  #acknowledge(primary: Server, transaction: GtidSet, row: string | undefined): void {
+    if (row !== undefined) primary.receiveRows({ [formatGtidSet(transaction)]: row });
+    primary.volume.executed = union(primary.volume.executed, transaction);
+    this.#acknowledged.set(nameOf(primary), union(this.#acknowledgedOf(primary), transaction));
+  }
+
+  #send(primary: Server, transaction: GtidSet, now: number, row: string | undefined): void {
     this.#times.set(formatGtidSet(transaction), now);
     for (const member of primary.view?.members ?? []) {
       if (member === primary || !member.talks || member.view !== primary.view) continue;
@@ -61,7 +79,6 @@ export class Transactions {
       member.volume.received = union(member.volume.received, transaction);
       if (member.state === 'ONLINE' && !member.lags) member.catchUp();
     }
-    return transaction;
   }
 
   /** An empty transaction with a GTID of its own. */

@@ -1,0 +1,111 @@
+/** The statements about a follower's channel. */
+import { join } from 'node:path';
+import { CHANNEL_LOCK, CHANNEL_NAME, FOR_CHANNEL, ignoreMissingChannel } from '../../../mysql/channel.ts';
+import { serverError } from '../../../mysql/failure.ts';
+import { parseGtidSet } from '../../../mysql/gtid.ts';
+import type { ChannelPort, ChannelStatus, Login, Start } from '../../tasks/follow/port.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { literal, type Sql } from '../sql.ts';
+import { IS_PRIMARY } from './queries.ts';
+
+/** Milliseconds. A thread ends only after the transaction that it works on. */
+export const SLOW_TIMEOUT = 120_000;
+
+/** Account statements and the tables of `mysql` would change our own accounts. Their GTIDs still arrive. */
+const IGNORED_TABLES = 'mysql.%';
+const FILTER = `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('${IGNORED_TABLES}') ${FOR_CHANNEL}`;
+
+/** Until the session ends. Whoever hands the primary over holds it meanwhile. */
+export const takeLock = async (sql: Sql): Promise<boolean> =>
+  (await sql.value(`SELECT GET_LOCK(${CHANNEL_LOCK}, 0) AND ${IS_PRIMARY}`)) === '1';
+
+const failedTransaction = (sql: Sql) =>
+  sql.rows(
+    'SELECT LAST_ERROR_NUMBER AS number, APPLYING_TRANSACTION AS gtid FROM performance_schema.replication_applier_status_by_worker' +
+      ` WHERE CHANNEL_NAME = ${CHANNEL_NAME} AND LAST_ERROR_NUMBER <> 0 ORDER BY LAST_ERROR_TIMESTAMP LIMIT 1`,
+  );
+
+export async function readChannel(sql: Sql): Promise<ChannelStatus | undefined> {
+  const [row] = (await sql.rows(`SHOW REPLICA STATUS ${FOR_CHANNEL}`).catch(ignoreMissingChannel)) ?? [];
+  if (!row) return undefined;
+  const [receiverError, applierError] = [Number(row.Last_IO_Errno), Number(row.Last_SQL_Errno)];
+  const [failed] = applierError ? await failedTransaction(sql) : [];
+  const isPurged = /error 1236 .*(purged|missing transactions)/s.test(row.Last_IO_Error ?? '');
+  const receiver = row.Replica_IO_Running;
+  return {
+    address: {
+      host: row.Source_Host ?? '',
+      port: Number(row.Source_Port),
+      verifies: Boolean(row.Source_SSL_CA_File),
+    },
+    isFiltered: row.Replicate_Wild_Ignore_Table === IGNORED_TABLES,
+    receiver: receiver === 'Yes' ? 'running' : receiver === 'No' ? 'stopped' : 'connecting',
+    receiverError: receiverError ? { number: receiverError, isPurged } : undefined,
+    sourceUuid: row.Source_UUID ?? '',
+    received: parseGtidSet(row.Retrieved_Gtid_Set ?? ''),
+    relayLogBytes: Number(row.Relay_Log_Space),
+    isApplying: row.Replica_SQL_Running === 'Yes',
+    applierError: applierError
+      ? { number: Number(failed?.number ?? applierError), gtid: failed?.gtid ?? '' }
+      : undefined,
+    secondsBehind: row.Seconds_Behind_Source ? Number(row.Seconds_Behind_Source) : undefined,
+  };
+}
+
+const drop = async (sql: Sql): Promise<void> =>
+  void (await sql
+    .results(`STOP REPLICA ${FOR_CHANNEL}; RESET REPLICA ALL ${FOR_CHANNEL}`)
+    .catch(ignoreMissingChannel));
+
+const as = ({ user, password }: Login): string => `USER = ${literal(user)} PASSWORD = ${literal(password)}`;
+
+export function channelPort({ server, folders }: Pod): ChannelPort {
+  const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
+    server.inSession(undefined, work, SLOW_TIMEOUT);
+
+  const start = (work: (sql: Sql) => Promise<unknown>): Promise<Start> =>
+    inSession(async (sql) => {
+      if (!(await takeLock(sql))) return 'held';
+      try {
+        await work(sql);
+        return 'started';
+      } catch (error) {
+        // only the number, as the text may quote the password
+        const number = serverError(error);
+        if (number === undefined) throw error;
+        return { error: number };
+      } finally {
+        // the end of the session would free it too late for the next start
+        await sql.results(`DO RELEASE_LOCK(${CHANNEL_LOCK})`);
+      }
+    });
+
+  return {
+    create: (connection) =>
+      start(async (sql) => {
+        const ca = connection.verifies ? join(folders.follow, 'ca.crt') : '';
+        await drop(sql);
+        await sql.results(
+          `CHANGE REPLICATION SOURCE TO SOURCE_HOST = ${literal(connection.host)}, SOURCE_PORT = ${connection.port}, SOURCE_AUTO_POSITION = 1,` +
+            ` SOURCE_SSL = 1, SOURCE_SSL_CA = ${literal(ca)}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 ${FOR_CHANNEL};` +
+            ` ${FILTER}; START REPLICA ${as(connection)} ${FOR_CHANNEL}`,
+        );
+      }),
+    startReceiver: (login) =>
+      start((sql) => sql.results(`START REPLICA IO_THREAD ${as(login)} ${FOR_CHANNEL}`)),
+    startApplier: () => start((sql) => sql.results(`${FILTER}; START REPLICA SQL_THREAD ${FOR_CHANNEL}`)),
+    async stopReceiver() {
+      await inSession((sql) => sql.results(`STOP REPLICA IO_THREAD ${FOR_CHANNEL}`));
+    },
+    drop: () => inSession(drop),
+
+    needsOneWorker: () =>
+      !server.dialect.followsInParallel && !readLine(folders.config, 'my.cnf').includes('_parallel_workers'),
+    workers: async () =>
+      Number(await inSession((sql) => sql.value('SELECT @@global.replica_parallel_workers'))),
+    async setWorkers(count) {
+      await inSession((sql) => sql.results(`SET GLOBAL replica_parallel_workers = ${count}`));
+    },
+  };
+}

@@ -1,0 +1,104 @@
+/** A follower's own server, apart from its channel. */
+import { readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import {
+  CREATE_EVENT_RECORD,
+  EVENT_FINGERPRINT,
+  EVENT_RECORD,
+  EVENT_SESSION,
+  FIND_EVENT_RECORD,
+} from '../../../mysql/events.ts';
+import { IS_FENCED, setFence } from '../../../mysql/fence.ts';
+import { promotionSource } from '../../../mysql/follower.ts';
+import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
+import type { EventId, Member, MemberPort } from '../../tasks/follow/port.ts';
+import type { Pod } from '../pod.ts';
+import { literal, type Sql } from '../sql.ts';
+import { readChannel, SLOW_TIMEOUT, takeLock } from './channel.ts';
+import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readAccounts } from './queries.ts';
+
+const IS_ELECTING =
+  "EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%')";
+
+const STATUS =
+  `SELECT CASE WHEN NOT ${IS_PRIMARY} THEN 'other' WHEN ${HAS_BACKLOG} OR ${IS_ELECTING} THEN 'elected' ELSE 'primary' END AS role,` +
+  ` @@server_id AS id, @@global.super_read_only AND ${IS_FENCED} AS fenced, @@global.gtid_executed AS executed`;
+
+/** read_only stays on. The member may have been demoted since the check. */
+const LIFT_SUPER_READ_ONLY = `SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`;
+
+async function readStatus(sql: Sql): Promise<Member> {
+  const [row] = await sql.rows(STATUS);
+  return {
+    role: row?.role as Member['role'],
+    serverId: Number(row?.id),
+    isFenced: row?.fenced === '1',
+    executed: parseGtidSet(row?.executed ?? ''),
+    channel: await readChannel(sql),
+  };
+}
+
+async function promote(sql: Sql, group: string, events: readonly EventId[]): Promise<boolean> {
+  if (!(await takeLock(sql))) return false;
+  const hasRecord = (await sql.rows(`${EVENT_SESSION}; ${FIND_EVENT_RECORD}`)).length > 0;
+  // the events task enables what is recorded, also after a failover
+  const record = [
+    `DELETE FROM ${EVENT_RECORD}`,
+    `INSERT INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE FIND_IN_SET(${EVENT_ID}, ${literal(events.join())})`,
+  ];
+  const statements = [
+    LIFT_SUPER_READ_ONLY,
+    ...(!hasRecord && events.length > 0 ? [CREATE_EVENT_RECORD] : []),
+    `SET gtid_next = '${promotionSource(group)}:1'`,
+    'BEGIN',
+    ...(hasRecord || events.length > 0 ? record : []),
+    'COMMIT',
+    'SET gtid_next = AUTOMATIC',
+    `SET GLOBAL read_only = NOT ${IS_PRIMARY}`,
+    `DO ${setFence(false)}`,
+  ];
+  await sql.results(statements.join('; '));
+  return true;
+}
+
+export function memberPort({ server, folders }: Pod): MemberPort {
+  const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
+    server.inSession(undefined, work, SLOW_TIMEOUT);
+  const run = async (statements: string) => void (await inSession((sql) => sql.results(statements)));
+
+  const eventsFile = join(folders.volume, 'source-events');
+  const readEventsFile = () =>
+    readFile(eventsFile, 'utf8').catch((error: NodeJS.ErrnoException) => {
+      if (error.code !== 'ENOENT') throw error;
+      return '';
+    });
+
+  return {
+    status: () => inSession(readStatus),
+    accounts: () => inSession(readAccounts),
+    awaitExecuted: (transactions) =>
+      inSession(
+        async (sql) =>
+          (await sql.value(`SELECT WAIT_FOR_EXECUTED_GTID_SET('${formatGtidSet(transactions)}', 1)`)) === '0',
+      ),
+    async fence() {
+      try {
+        await run(`${LIFT_SUPER_READ_ONLY}; DO ${setFence(true)}; SET GLOBAL super_read_only = ON`);
+      } catch (error) {
+        await run('SET GLOBAL super_read_only = ON');
+        throw error;
+      }
+    },
+    promote: (group, events) => inSession((sql) => promote(sql, group, events)),
+    restoreReadOnly: () => run('SET GLOBAL super_read_only = @@global.read_only'),
+
+    sourceEvents: async () => (await readEventsFile()).trim().split(',').filter(Boolean),
+    async saveSourceEvents(events) {
+      if (!events) return rm(eventsFile, { force: true });
+      const text = `,${events.join()}\n`;
+      if (text === (await readEventsFile())) return;
+      await writeFile(`${eventsFile}.new`, text);
+      await rename(`${eventsFile}.new`, eventsFile);
+    },
+  };
+}

@@ -1,0 +1,124 @@
+/** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
+import type { SslOptions } from 'mysql2';
+import { EVENT_FINGERPRINT, EVENT_RECORD } from '../../../mysql/events.ts';
+import { serverError } from '../../../mysql/failure.ts';
+import { IS_FENCED } from '../../../mysql/fence.ts';
+import { parseGtidSet } from '../../../mysql/gtid.ts';
+import {
+  type Connection,
+  type EventId,
+  type Source,
+  SourceError,
+  type SourcePort,
+} from '../../tasks/follow/port.ts';
+import { inSession, type Sql } from '../sql.ts';
+import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readAccounts } from './queries.ts';
+
+/** Milliseconds for the login and for each statement. A server that hangs still accepts connections. */
+const TIMEOUT = 5_000;
+/** Bytes in one session: some 30,000 accounts. */
+const REPLY_LIMIT = 2 << 20;
+
+/** MySQL manual, Client Error Message Reference. */
+const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };
+/** ER_BAD_DB_ERROR and ER_NO_SUCH_TABLE */
+const NO_RECORD: ReadonlySet<number | undefined> = new Set([1049, 1146]);
+
+/** For one that the server may not have. */
+const variable = (name: string): string =>
+  `IFNULL((SELECT VARIABLE_VALUE FROM performance_schema.global_variables WHERE VARIABLE_NAME = '${name}'), '')`;
+
+const IS_REPLICA =
+  'EXISTS (SELECT 1 FROM performance_schema.replication_applier_status AS applier' +
+  ' JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)' +
+  " WHERE (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF') AND CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
+
+const IS_GROUP_FENCED =
+  `(/*!80026 ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
+  ` AND (${variable('group_replication_group_seeds')} = 'standalone' OR ${IS_PRIMARY}) OR */ FALSE)`;
+
+async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
+  const [row] = await sql.rows(
+    `SELECT @@server_uuid AS uuid, @@server_id AS id, ${variable('group_replication_group_name')} AS groupName,` +
+      ` @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${isGroupFenced} AS fenced,` +
+      ' @@global.gtid_executed AS executed, @@global.gtid_purged AS purged',
+  );
+  // an empty set would count as applied
+  if (!row?.uuid || typeof row.executed !== 'string') throw new SyntaxError('the reply is incomplete');
+  return {
+    uuid: row.uuid,
+    serverId: Number(row.id),
+    groupName: row.groupName ?? '',
+    isReadOnly: row.readOnly === '1',
+    isReplica: row.isReplica !== '0',
+    isGroupFenced: row.fenced === '1',
+    executed: parseGtidSet(row.executed),
+    purged: parseGtidSet(row.purged ?? ''),
+  };
+}
+
+async function readEvents(sql: Sql): Promise<EventId[]> {
+  const enabled = `SELECT ${EVENT_ID} AS id FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'`;
+  // after a failover, a fenced Mysql has its events only in the record
+  const rows = await sql
+    .rows(
+      `${enabled} OR STATUS <> 'DISABLED' AND ${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`,
+    )
+    .catch((error: unknown) => {
+      if (!NO_RECORD.has(serverError(error))) throw error;
+      return sql.rows(enabled);
+    });
+  const events = rows.map(({ id }) => id ?? '');
+  if (!events.every((id) => /^[0-9A-F]+\.[0-9A-F]+$/.test(id)))
+    throw new SyntaxError('not the name of an event');
+  return events;
+}
+
+function numberOf(error: unknown): number {
+  if (error instanceof SyntaxError) return CLIENT_ERROR.malformed;
+  const { code = '', message = '' } = (error as { cause?: NodeJS.ErrnoException }).cause ?? {};
+  if (/SSL|TLS/.test(code)) return CLIENT_ERROR.tls;
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return CLIENT_ERROR.unknownHost;
+  if (/AUTH_SWITCH|CLEAR_PASSWORD/.test(code)) return CLIENT_ERROR.plugin;
+  if (message.startsWith('its repl')) return CLIENT_ERROR.malformed;
+  return serverError(error) ?? CLIENT_ERROR.connection;
+}
+
+/** `readCa` gives the mounted CA. As with the mysql client's VERIFY_CA, the name in the certificate does not count. */
+export function sourcePort(readCa: () => string): SourcePort {
+  // The driver keeps its TLS context with these objects. An empty list of CAs spares it loading Node's own
+  const encrypted: SslOptions = { ca: [], rejectUnauthorized: false };
+  const verified: SslOptions = { rejectUnauthorized: true, verifyIdentity: false };
+
+  /** A new session each time: the address may lead to another server by now. */
+  async function ask<Value>(connection: Connection, work: (sql: Sql) => Promise<Value>): Promise<Value> {
+    const { host, port, user, password, verifies } = connection;
+    // without one, Node would trust the public CAs
+    if (verifies) verified.ca = readCa() || [];
+    const ssl = verifies ? verified : encrypted;
+    try {
+      return await inSession(
+        { host, port, user, password, ssl, timeout: TIMEOUT, replyLimit: REPLY_LIMIT },
+        async (sql) => {
+          await sql.results(
+            "SET sql_big_selects = ON, sql_select_limit = 18446744073709551615, time_zone = '+00:00'",
+          );
+          return work(sql);
+        },
+      );
+    } catch (cause) {
+      throw new SourceError(numberOf(cause), { cause });
+    }
+  }
+
+  return {
+    status: (connection) =>
+      ask(connection, async (sql) => {
+        const source = await readStatus(sql, 'FALSE');
+        // only the plugin brings the table of member actions
+        return source.isReadOnly && source.groupName ? readStatus(sql, IS_GROUP_FENCED) : source;
+      }),
+    enabledEvents: (connection) => ask(connection, readEvents),
+    accounts: (connection) => ask(connection, readAccounts),
+  };
+}

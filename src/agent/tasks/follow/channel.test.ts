@@ -1,0 +1,149 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FollowerRun, GROUP } from '../../../../test/support/follower.ts';
+import { EMPTY, parseGtidSet, union } from '../../../mysql/gtid.ts';
+
+/** Each unapplied transaction makes the relay log seem full. */
+function withSmallVolume(run: FollowerRun): void {
+  run.config.storage = '1000 25 default auto auto';
+  const { status } = run.port.member;
+  run.port.member.status = async () => {
+    const member = await status();
+    return { ...member, channel: member.channel && { ...member.channel, relayLogBytes: 40 << 20 } };
+  };
+}
+
+async function stoppedAtTransaction(): Promise<FollowerRun> {
+  const run = await FollowerRun.following();
+  run.channels.setFaults({ tooLarge: `${run.source.uuid}:2` });
+  run.source.write('large');
+  await run.seconds(6);
+  assert.match(run.line, /^applier:3100:[\w-]+:2 /);
+  return run;
+}
+
+test('a transaction that fails is retried from the relay log, and the source may purge it', async () => {
+  const run = await stoppedAtTransaction();
+  const { channel } = run;
+  await run.seconds(10);
+  assert.equal(run.channel, channel, 'it is not fetched again');
+  run.source.write('next');
+  run.source.purge();
+  await run.seconds(20);
+  run.channels.setFaults({ tooLarge: undefined });
+  await run.seconds(40);
+  assert.deepEqual([run.server.rows, run.line], [['large', 'next'], 'running 0 - - -']);
+});
+
+test('the cap on the relay log holds while a transaction is retried, and receiving resumes after it', async () => {
+  const run = await stoppedAtTransaction();
+  withSmallVolume(run);
+  await run.seconds(6);
+  run.source.write('next');
+  await run.seconds(20);
+  assert.deepEqual(Object.values(run.channel?.rows ?? {}), ['large']);
+  assert.match(run.line, /^applier:3100/);
+  run.channels.setFaults({ tooLarge: undefined });
+  await run.seconds(40);
+  assert.deepEqual(run.server.rows, ['large', 'next']);
+});
+
+test('the cap holds while the agent cannot log in', async () => {
+  const run = await FollowerRun.following();
+  run.port.login = () => undefined;
+  run.channels.setFaults({ isBlocked: true });
+  run.source.write('row');
+  withSmallVolume(run);
+  await run.seconds(6);
+  assert.deepEqual([run.channel?.isReceiving, run.line.split(' ')[0]], [false, 'secret']);
+});
+
+test('another address gets a new channel, but only when the relay log has no only copy', async () => {
+  const run = await stoppedAtTransaction();
+  run.source.purge();
+  run.channels.sources.set('new', run.source);
+  run.config.follow = 'follow new 3306 encrypt';
+  await run.seconds(10);
+  assert.deepEqual([run.channel?.host, run.channel?.isReceiving], ['old', false]);
+  run.channels.setFaults({ tooLarge: undefined });
+  await run.seconds(30);
+  assert.deepEqual([run.channel?.host, run.server.rows, run.line], ['new', ['large'], 'running 0 - - -']);
+});
+
+test('a relay log that cannot be read is fetched again', async () => {
+  const run = await stoppedAtTransaction();
+  const { channel } = run;
+  const { status } = run.port.member;
+  run.port.member.status = async () => {
+    const member = await status();
+    const applierError = { number: 13121, gtid: `${run.source.uuid}:2` };
+    return { ...member, channel: member.channel && { ...member.channel, applierError } };
+  };
+  await run.seconds(10);
+  assert.notEqual(run.channel, channel);
+});
+
+test('a new agent leaves a running channel alone, and another login restarts only its receiver', async () => {
+  const run = await FollowerRun.following();
+  const { channel } = run;
+  const logins: string[] = [];
+  const { startReceiver } = run.port.channel;
+  run.port.channel.startReceiver = (login) => {
+    logins.push(login.password);
+    return startReceiver(login);
+  };
+  run.restart();
+  await run.seconds(2);
+  assert.deepEqual([run.line, logins], ['running 0 - - -', []]);
+  run.port.login = () => ({ user: 'mover', password: 'another' });
+  await run.seconds(15);
+  assert.deepEqual([run.line, logins], ['running 0 - - -', ['another']]);
+  assert.equal(run.channel, channel);
+});
+
+test('the channel starts with one worker, and the next agent puts the number back if this one is killed', async () => {
+  const run = new FollowerRun();
+  run.killAfter(run.port.channel, 'create');
+  await run.seconds(1);
+  assert.equal(await run.port.channel.workers(), 1);
+  run.restart();
+  await run.seconds(1);
+  assert.equal(await run.port.channel.workers(), 4);
+});
+
+test('nothing is received from a source with our identity, or on a new timeline', async () => {
+  const marker = parseGtidSet('ffffffff-ffff-7fff-8fff-ffffffffffff:1');
+  const cases = [
+    ['identity', { serverId: 1 << 30 }, EMPTY],
+    ['identity', { groupName: GROUP }, EMPTY],
+    ['timeline', { executed: marker }, EMPTY],
+    // the marker may have been replicated before the check
+    ['timeline', { executed: marker }, marker],
+  ] as const;
+  for (const [state, says, replicated] of cases) {
+    const run = await FollowerRun.following();
+    run.server.volume.executed = union(run.server.volume.executed, replicated);
+    run.sourceSays(says);
+    await run.seconds(6);
+    assert.deepEqual([run.line.split(' ')[0], run.channel?.isReceiving], [state, false]);
+  }
+});
+
+test('no channel is made or resumed for a source that lacks what was replicated', async () => {
+  const [fresh, resumed] = [new FollowerRun(), await FollowerRun.following()];
+  for (const run of [fresh, resumed]) {
+    run.source.set({ isAway: true });
+    run.source.executed = EMPTY;
+    run.source.set({ isAway: false });
+    await run.seconds(30);
+    assert.match(run.line, /^ahead /);
+    assert.ok(!run.channel?.isReceiving);
+  }
+});
+
+test('a start that the server refuses is reported with its number', async () => {
+  const run = new FollowerRun();
+  run.port.channel.create = async () => ({ error: 3056 });
+  await run.seconds(5);
+  assert.match(run.line, /^channel:3056: /);
+});

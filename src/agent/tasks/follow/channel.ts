@@ -1,0 +1,129 @@
+/** Keeps the channel running. It hardly reconnects by itself: each start follows a check of the source, which may be another one by then. */
+import { hash } from 'node:crypto';
+import { contains, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import type { Channel } from '../../../mysql/protocol/follow.ts';
+import type { Context, Remembered } from '../task.ts';
+import type { ChannelPort, ChannelStatus, Connection, Login, Member, Source, Start } from './port.ts';
+import { isSetUpFor, needsNewChannel } from './relay-log.ts';
+import { STARTING, type Trouble } from './report.ts';
+import { isAhead } from './source.ts';
+import type { Workers } from './workers.ts';
+
+/** Milliseconds between two starts, doubled each time. */
+const [FIRST_BACKOFF, LONGEST_BACKOFF] = [1_000, 60_000];
+
+/** One check, in which the source has answered and may be followed. */
+export interface Check {
+  readonly group: string;
+  readonly member: Member;
+  readonly source: Source;
+  readonly connection: Connection;
+  readonly isRelayLogFull: boolean;
+  readonly isLagging: boolean;
+}
+
+const digestOf = ({ user, password }: Login): string => hash('sha256', JSON.stringify([user, password]));
+
+function receiverTrouble({ receiverError: error }: ChannelStatus): Trouble {
+  if (!error) return STARTING;
+  return error.isPurged ? { state: 'purged' } : { state: 'receiver', error: error.number };
+}
+
+export class ChannelKeeper {
+  readonly #context: Context;
+  readonly #port: ChannelPort;
+  readonly #workers: Workers;
+  /** A digest of the login that the receiver was started with, which the server does not show. */
+  readonly #login: Remembered<string>;
+  /** A transaction that has failed is tried again, as spec.config may have changed. It remains the trouble until it is applied. */
+  #failure: Trouble | undefined;
+  #retryAt = 0;
+  #backoff = FIRST_BACKOFF;
+
+  constructor(context: Context, port: ChannelPort, workers: Workers, before: Channel | undefined) {
+    this.#context = context;
+    this.#port = port;
+    this.#workers = workers;
+    this.#login = context.remembered('follow-login');
+    if (before?.state === 'applier')
+      this.#failure = { state: 'applier', error: Number(before.error), gtid: before.gtid };
+  }
+
+  async keepRunning(check: Check): Promise<Trouble | undefined> {
+    const { member, source, connection } = check;
+    this.#noteFailure(member);
+    if (member.channel && !needsNewChannel(member, source, connection))
+      return this.#resume(check, member.channel);
+    const trouble = this.#failure ?? STARTING;
+    if (!this.#isRetryDue) return trouble;
+    if (isAhead(member.executed, source, check.group)) return { state: 'ahead' };
+    this.#backOff();
+    const start = await this.#workers.startWithOne(() => this.#port.create(connection));
+    return this.#noteReceiverStart(start, connection) ?? trouble;
+  }
+
+  /** Starts the threads that have stopped, and keeps the relay log. */
+  async #resume(check: Check, channel: ChannelStatus): Promise<Trouble | undefined> {
+    const { member, source, connection } = check;
+    const mayReceive = isSetUpFor(channel, connection) && !check.isRelayLogFull;
+    const isToStop =
+      channel.receiver !== 'stopped' && (!mayReceive || this.#isConnectionStale(check, channel));
+    if (isToStop) await this.#port.stopReceiver();
+    const isReceiving = channel.receiver === 'running' && !isToStop;
+    const needsReceiver = mayReceive && (isToStop || channel.receiver === 'stopped');
+
+    const isWell = channel.isApplying && (isReceiving || check.isRelayLogFull);
+    const trouble = this.#failure ?? (isWell ? undefined : receiverTrouble(channel));
+    if (!trouble && isReceiving) this.#backoff = FIRST_BACKOFF;
+    if ((channel.isApplying && !needsReceiver) || !this.#isRetryDue) return trouble;
+    if (isAhead(union(member.executed, channel.received), source, check.group)) return { state: 'ahead' };
+
+    this.#backOff();
+    if (!channel.isApplying) {
+      const start = await this.#workers.startWithOne(() => this.#port.startApplier());
+      if (start !== 'started') return refusalOf(start) ?? trouble;
+    }
+    if (!needsReceiver) return trouble;
+    return this.#noteReceiverStart(await this.#port.startReceiver(connection), connection) ?? trouble;
+  }
+
+  #isConnectionStale({ connection, source, isLagging }: Check, channel: ChannelStatus): boolean {
+    // a connection to a server that has vanished would last a minute more
+    return this.#login.get() !== digestOf(connection) || (isLagging && channel.sourceUuid !== source.uuid);
+  }
+
+  #noteFailure({ channel, executed }: Member): void {
+    if (channel?.applierError) {
+      this.#failure = {
+        state: 'applier',
+        error: channel.applierError.number,
+        gtid: channel.applierError.gtid,
+      };
+      return;
+    }
+    const gtid = this.#failure?.gtid;
+    if (gtid === undefined || (isGtidSet(gtid) && !contains(executed, parseGtidSet(gtid)))) return;
+    this.#failure = undefined;
+    // a receiver that was stopped at the cap need not wait for the applier's next retry
+    if (gtid !== '') this.#retryAt = 0;
+  }
+
+  #noteReceiverStart(start: Start, connection: Connection): Trouble | undefined {
+    if (start !== 'started') return refusalOf(start);
+    this.#login.set(digestOf(connection));
+    this.#context.log(`replicating from ${connection.host}`);
+    return undefined;
+  }
+
+  get #isRetryDue(): boolean {
+    return this.#context.clock.now() >= this.#retryAt;
+  }
+
+  #backOff(): void {
+    this.#retryAt = this.#context.clock.now() + this.#backoff;
+    this.#backoff = Math.min(2 * this.#backoff, LONGEST_BACKOFF);
+  }
+}
+
+const refusalOf = (start: Exclude<Start, 'started'>): Trouble | undefined =>
+  start === 'held' ? undefined : { state: 'channel', error: start.error };

@@ -1,0 +1,148 @@
+/** The checks of a follower's primary, until it is promoted or demoted (docs/adr/0033). */
+import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import { hasPromotion } from '../../../mysql/follower.ts';
+import type { Channel } from '../../../mysql/protocol/follow.ts';
+import type { Context } from '../task.ts';
+import { ChannelKeeper } from './channel.ts';
+import { Lag } from './lag.ts';
+import { type Connection, type FollowPort, type Member, type Source, SourceError } from './port.ts';
+import { Promotion } from './promotion.ts';
+import { isRelayLogFull } from './relay-log.ts';
+import { Reporter, STARTING, type Trouble } from './report.ts';
+import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
+import { SourceDetails } from './source-details.ts';
+import { Workers } from './workers.ts';
+
+/** Milliseconds until the next check. */
+const PAUSE = { promoting: 250, starting: 1_000, resting: 5_000 };
+
+/** Why this member has no channel and needs no more checks. */
+export type End = 'promoted' | 'secondary' | 'noSettings';
+
+interface Reached {
+  readonly source: Source;
+  readonly connection: Connection;
+}
+
+export class Follower {
+  readonly #context: Context;
+  readonly #port: FollowPort;
+  readonly #group: string;
+  readonly #workers: Workers;
+  readonly #channel: ChannelKeeper;
+  readonly #promotion: Promotion;
+  readonly #details: SourceDetails;
+  readonly #lag: Lag;
+  readonly #reporter: Reporter;
+  /** At first false, as an agent before this one may have been killed within a promotion. */
+  #wasFenced = false;
+
+  /** `before` is what was last reported of this primary, by an earlier agent or before a check has failed. */
+  constructor(context: Context, port: FollowPort, group: string, before: Channel | undefined) {
+    this.#context = context;
+    this.#port = port;
+    this.#group = group;
+    this.#workers = new Workers(context, port.channel);
+    this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
+    this.#promotion = new Promotion(port, this.#workers);
+    this.#details = new SourceDetails(context, port, before?.differingAccounts ?? []);
+    this.#lag = new Lag(context.clock, before);
+    this.#reporter = new Reporter(context, before);
+  }
+
+  get report(): Channel | undefined {
+    return this.#reporter.report;
+  }
+
+  /** Resolves to the milliseconds until the next check, if there is to be one. */
+  async check(settings: FollowSettings | undefined): Promise<number | End> {
+    await this.#workers.restore();
+    const member = await this.#port.member.status();
+    if (hasPromotion(member.executed, this.#group)) return this.#end('promoted');
+    if (member.role === 'other') return this.#end('secondary');
+    if (!settings) return this.#end('noSettings');
+    await this.#keepFenced(member);
+
+    const found = await this.#checkSource(settings, member);
+    const reached = 'source' in found ? found : undefined;
+    let trouble = 'state' in found ? found : undefined;
+    let awaited: Channel['awaited'];
+    if (member.role === 'elected') trouble ??= STARTING;
+    else if (settings.mode === 'force') awaited = await this.#promotion.awaitedByForce(isReceiving(member));
+    else {
+      trouble = await this.#keepChannel(member, found);
+      if (settings.mode === 'promote') {
+        if (reached && isAhead(member.executed, reached.source, this.#group)) trouble = { state: 'ahead' };
+        awaited = await this.#promotion.awaited(trouble?.state === 'ahead' ? undefined : reached?.source);
+        if (reached && !awaited) await this.#details.read(reached.connection);
+      }
+    }
+    this.#lag.measure(member);
+    this.#reporter.update(trouble, this.#lag, {
+      awaited,
+      differingAccounts: this.#details.differingAccounts,
+    });
+
+    const isAsked = settings.mode === 'promote' || settings.mode === 'force';
+    if (isAsked && member.role === 'primary' && !awaited && (await this.#promotion.promote(this.#group))) {
+      this.#context.log('promoted: this member accepts writes');
+      return 'promoted';
+    }
+    if (this.#reporter.isTroubleLasting) return PAUSE.resting;
+    if (isAsked) return PAUSE.promoting;
+    return trouble ? PAUSE.starting : PAUSE.resting;
+  }
+
+  async #end(end: End): Promise<End> {
+    // also one that has come with a clone
+    await this.#port.channel.drop();
+    if (end === 'secondary') await this.#port.member.saveSourceEvents(undefined);
+    return end;
+  }
+
+  /** At the second check in a row: setting the accounts lifts super_read_only for a moment. */
+  async #keepFenced({ role, isFenced }: Member): Promise<void> {
+    if (role === 'primary' && !isFenced && !this.#wasFenced) {
+      this.#context.log('a follower takes no writes: making it read-only again');
+      await this.#port.member.fence();
+    }
+    this.#wasFenced = isFenced;
+  }
+
+  async #checkSource(settings: FollowSettings, member: Member): Promise<Reached | Trouble> {
+    const login = this.#port.login(settings);
+    if (!login) return { state: 'secret' };
+    const connection = { ...settings, ...login };
+    let source: Source;
+    try {
+      source = await this.#port.source.status(connection);
+    } catch (error) {
+      if (!(error instanceof SourceError)) throw error;
+      return { state: 'source', error: error.number };
+    }
+    if (sharesIdentity(source, member, this.#group)) return { state: 'identity' };
+    if (hasNewTimeline(source, member.executed)) return { state: 'timeline' };
+    this.#lag.sample(source, member);
+    await this.#details.readIfDue(connection, settings.mode);
+    return { source, connection };
+  }
+
+  async #keepChannel(member: Member, found: Reached | Trouble): Promise<Trouble | undefined> {
+    const isFull = isRelayLogFull(member, this.#port.volumeBytes());
+    if ('source' in found) {
+      const isLagging = this.#lag.seconds > 0;
+      return this.#channel.keepRunning({
+        ...found,
+        group: this.#group,
+        member,
+        isRelayLogFull: isFull,
+        isLagging,
+      });
+    }
+    const isStranger = found.state === 'identity' || found.state === 'timeline';
+    if ((isStranger || isFull) && isReceiving(member)) await this.#port.channel.stopReceiver();
+    return found;
+  }
+}
+
+const isReceiving = ({ channel }: Member): boolean => channel !== undefined && channel.receiver !== 'stopped';

@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { FollowerRun } from '../../../../test/support/follower.ts';
+import { followerGroupName } from '../../../mysql/follower.ts';
+import { EMPTY, parseGtidSet } from '../../../mysql/gtid.ts';
+
+async function asked(mode: 'promote' | 'force' = 'promote'): Promise<FollowerRun> {
+  const run = await FollowerRun.following();
+  run.ask(mode);
+  return run;
+}
+
+async function assertAwaits(run: FollowerRun, awaited: string): Promise<void> {
+  await run.seconds(3);
+  assert.deepEqual([run.line.split(' ')[3], run.isPromoted, run.server.isReadOnly], [awaited, false, true]);
+}
+
+test('a promotion waits until the source is read-only and all of it is applied', async () => {
+  const run = await asked();
+  await assertAwaits(run, 'writable');
+  run.channels.setFaults({ isBlocked: true });
+  run.source.write('last');
+  run.source.set({ isReadOnly: true });
+  await assertAwaits(run, 'applying');
+  const { news } = run.publisher;
+  run.channels.setFaults({ isBlocked: false });
+  await run.seconds(2);
+  assert.deepEqual([run.isPromoted, run.server.isReadOnly, run.server.rows], [true, false, ['last']]);
+  assert.deepEqual([run.channel, run.publisher.news > news], [undefined, true]);
+});
+
+test('a source that is read-only for another reason than a fence sets off no promotion', async () => {
+  const cases = [
+    ['replica', { isReplica: true }],
+    ['follower', { groupName: followerGroupName('other'), isGroupFenced: true }],
+    ['member', { groupName: '3e11fa47-71ca-11e1-9e33-c80aa9429562' }],
+    ['channel', { executed: EMPTY }],
+  ] as const;
+  for (const [awaited, says] of cases) {
+    const run = await asked();
+    run.sourceSays({ isReadOnly: true, ...says });
+    await assertAwaits(run, awaited);
+  }
+});
+
+test('a promotion waits while a read-only source still commits, and while it is away', async () => {
+  const run = await asked();
+  const { status } = run.port.source;
+  run.port.source.status = async (connection) => {
+    run.source.write('late');
+    return { ...(await status(connection)), isReadOnly: true };
+  };
+  await assertAwaits(run, 'moving');
+  run.source.set({ isAway: true });
+  await assertAwaits(run, 'channel');
+});
+
+test('a forced promotion applies what was received, and takes no more', async () => {
+  const run = await asked('force');
+  run.channels.setFaults({ isBlocked: true });
+  run.source.write('received');
+  await assertAwaits(run, 'applying');
+  run.source.write('later');
+  run.channels.setFaults({ isBlocked: false });
+  await run.seconds(1);
+  assert.deepEqual([run.isPromoted, run.server.rows], [true, ['received']]);
+});
+
+test('a forced promotion gives up a transaction that fails', async () => {
+  const run = await asked('force');
+  run.channels.setFaults({ tooLarge: `${run.source.uuid}:2` });
+  run.source.write('large');
+  await run.seconds(1);
+  assert.deepEqual([run.isPromoted, run.server.rows], [true, []]);
+});
+
+test('a new primary neither follows nor promotes before it has applied its backlog', async () => {
+  const run = new FollowerRun();
+  run.server.volume.received = parseGtidSet(`${run.source.uuid}:2`);
+  await run.seconds(2);
+  assert.equal(run.channel, undefined);
+  run.ask('force');
+  await run.seconds(2);
+  assert.equal(run.isPromoted, false);
+});
+
+test('the promotion records the events that the source had enabled last, also when it is gone', async () => {
+  const run = new FollowerRun();
+  const { member, source } = run.port;
+  const { promote } = member;
+  let [saved, recorded]: (readonly string[] | undefined)[] = [];
+  source.enabledEvents = async () => ['61.62'];
+  member.saveSourceEvents = async (events) => {
+    saved = events;
+  };
+  member.sourceEvents = async () => saved ?? [];
+  member.promote = (group, events) => {
+    recorded = events;
+    return promote(group, events);
+  };
+  await run.seconds(3);
+  run.source.set({ isAway: true });
+  run.ask('force');
+  await run.seconds(1);
+  assert.deepEqual(recorded, ['61.62']);
+});
+
+test('after an agent was killed before the deciding transaction, the next one fences at once and follows again', async () => {
+  const run = await asked('force');
+  run.killAfter(run.port.member, 'promote', () => run.model.fence(run.server, false));
+  await run.seconds(1);
+  assert.deepEqual([run.channel, run.server.isReadOnly], [undefined, false]);
+  run.ask('follow');
+  run.restart();
+  await run.seconds(1);
+  assert.deepEqual([run.channel?.isReceiving, run.server.isReadOnly], [true, true]);
+});
+
+test('after the deciding transaction no agent follows or fences, whatever its settings say', async () => {
+  const run = await asked('force');
+  run.killAfter(run.port.member, 'promote');
+  await run.seconds(1);
+  run.ask('follow');
+  run.restart();
+  await run.seconds(12);
+  assert.deepEqual([run.channel, run.server.isReadOnly, run.publisher.news], [undefined, false, 1]);
+});
+
+test('a promotion that fails leaves the server read-only', async () => {
+  const run = await asked('force');
+  run.port.member.promote = async () => {
+    run.model.fence(run.server, false);
+    throw new Error('Lock wait timeout exceeded');
+  };
+  run.port.member.restoreReadOnly = async () => run.model.fence(run.server, true);
+  await run.seconds(1);
+  assert.equal(run.server.isReadOnly, true);
+  await assert.rejects(run.seconds(1), /Lock wait/);
+});

@@ -1,0 +1,141 @@
+/** A follower's modelled server, channel and source. They have no accounts, events or passwords, and nobody holds the channel's lock. */
+import {
+  type ChannelPort,
+  type ChannelStatus,
+  type FollowPort,
+  type MemberPort,
+  SourceError,
+  type SourcePort,
+  type Start,
+} from '../../../../agent/tasks/follow/port.ts';
+import { parseFollowSettings } from '../../../../mysql/follow-settings.ts';
+import { followerGroupIn, promotionSource } from '../../../../mysql/follower.ts';
+import { contains, count, subtract } from '../../../../mysql/gtid.ts';
+import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
+import { PURGED, TOO_LARGE, UNREACHABLE } from '../../mysql/index.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+/** Bytes of the relay log. */
+const TRANSACTION_BYTES = 1_000;
+const PORT = 3306;
+/** Milliseconds, as the real port allows the source. */
+const SLOWEST_ANSWER = 5_000;
+
+function channelStatus({ server, model }: Pod): ChannelStatus | undefined {
+  const channel = model.channels.of(server);
+  if (!channel) return undefined;
+  const { host, received, receiverError, failed } = channel;
+  return {
+    address: { host, port: PORT, verifies: false },
+    isFiltered: channel.server === server && channel.life === server.life,
+    receiver: channel.isReceiving ? 'running' : 'stopped',
+    receiverError: receiverError ? { number: receiverError, isPurged: receiverError === PURGED } : undefined,
+    sourceUuid: model.channels.sources.get(host)?.uuid ?? '',
+    received,
+    relayLogBytes: TRANSACTION_BYTES * count(subtract(received, server.volume.executed)),
+    isApplying: channel.isApplying,
+    applierError: failed ? { number: TOO_LARGE, gtid: failed } : undefined,
+    secondsBehind: undefined,
+  };
+}
+
+function memberPort(pod: Pod): MemberPort {
+  const { server, model } = pod;
+  return {
+    async status() {
+      const { believesWritable, isReadOnly, volume } = connected(pod);
+      const hasBacklog = !contains(volume.executed, volume.received);
+      return {
+        role: believesWritable ? (hasBacklog ? 'elected' : 'primary') : 'other',
+        serverId: 1 << 30,
+        isFenced: isReadOnly,
+        executed: volume.executed,
+        channel: channelStatus(pod),
+      };
+    },
+    accounts: async () => new Map(),
+    awaitExecuted: async (transactions) => contains(connected(pod).volume.executed, transactions),
+    async fence() {
+      model.fence(connected(pod), true);
+      pod.acted();
+    },
+    async promote(group) {
+      if (!model.commitAs(connected(pod), `${promotionSource(group)}:1`)) return false;
+      model.fence(server, false);
+      pod.acted();
+      return true;
+    },
+    restoreReadOnly: async () => void connected(pod),
+    sourceEvents: async () => [],
+    saveSourceEvents: async () => undefined,
+  };
+}
+
+function channelPort(pod: Pod): ChannelPort {
+  const { server } = pod;
+  const { channels } = pod.model;
+  let workers = 4;
+  async function start(work: () => void): Promise<Start> {
+    if (!connected(pod).believesWritable) return 'held';
+    work();
+    pod.acted();
+    return 'started';
+  }
+  return {
+    create: ({ host }) =>
+      start(() => {
+        channels.create(server, host);
+        channels.start(server, 'receiver');
+        channels.start(server, 'applier');
+      }),
+    startReceiver: () => start(() => channels.start(server, 'receiver')),
+    startApplier: () => start(() => channels.start(server, 'applier')),
+    async stopReceiver() {
+      const channel = channels.of(connected(pod));
+      if (channel) channel.isReceiving = false;
+    },
+    drop: async () => channels.drop(connected(pod)),
+    needsOneWorker: () => true,
+    workers: async () => workers,
+    async setWorkers(count) {
+      workers = count;
+    },
+  };
+}
+
+function sourcePort(pod: Pod): SourcePort {
+  const { server, model } = pod;
+  let last = { state: '', since: model.now };
+  return {
+    async status({ host }) {
+      // a promotion that waits for hours asks four times a second. As with the ticks, the answers get slower while nothing changes
+      const delay = Math.min((model.now - last.since) / 3, SLOWEST_ANSWER);
+      if (delay >= 1_000 && !pod.config('follow').startsWith('follow'))
+        await new Promise<void>((resolve) => model.after(Math.floor(delay), resolve));
+      const source = model.channels.reach(server, host);
+      const state = `${source?.condition.isReadOnly} ${pod.config('follow')}`;
+      if (state !== last.state) last = { state, since: model.now };
+      if (!source) throw new SourceError(UNREACHABLE);
+      const { uuid, serverId, executed, purged, condition } = source;
+      const alone = { groupName: '', isReplica: false, isGroupFenced: false };
+      return { uuid, serverId, executed, purged, isReadOnly: condition.isReadOnly, ...alone };
+    },
+    enabledEvents: async () => [],
+    accounts: async () => new Map(),
+  };
+}
+
+type InSteps = <Port extends object>(name: string, port: Port) => Port;
+
+/** `inSteps` is given each of its parts. */
+export const followPort = (pod: Pod, inSteps: InSteps = (_, port) => port): FollowPort =>
+  inSteps('follow', {
+    followerGroup: () => followerGroupIn(pod.config('my.cnf')),
+    settings: () => parseFollowSettings(pod.config('follow')),
+    login: () => ({ user: 'mover', password: 'modelled' }),
+    volumeBytes: () => storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0,
+    member: inSteps('follow.member', memberPort(pod)),
+    channel: inSteps('follow.channel', channelPort(pod)),
+    source: inSteps('follow.source', sourcePort(pod)),
+  });

@@ -1,0 +1,139 @@
+/** The replication channels of followers. A transaction is received and applied in the moment of its commit, unless a fault is in the way. */
+import { contains, EMPTY, type GtidSet, subtract, union } from '../../../mysql/gtid.ts';
+import { OutsideServer } from './outside.ts';
+import type { Rows, Server, Volume } from './server.ts';
+
+/** CR_CONN_HOST_ERROR, ER_SOURCE_FATAL_ERROR_READING_BINLOG and ER_RUN_HOOK_ERROR. */
+export const [UNREACHABLE, PURGED, TOO_LARGE] = [2003, 13114, 3100];
+
+/** It is on the volume with its relay log. Its threads end when its server stops being the primary. */
+export class Channel {
+  readonly host: string;
+  received: GtidSet = EMPTY;
+  rows: Rows = {};
+  isReceiving = false;
+  isApplying = false;
+  receiverError: number | undefined;
+  /** The transaction at which the applier has stopped. */
+  failed: string | undefined;
+  server: Server;
+  life: number;
+
+  constructor(host: string, server: Server) {
+    this.host = host;
+    this.server = server;
+    this.life = server.life;
+  }
+}
+
+export interface ChannelsOptions {
+  /** Commits a transaction of the source in the group. False: there is no majority. */
+  readonly commit: (primary: Server, gtid: string, row: string | undefined) => boolean;
+  /** Called when a channel or its source has changed. */
+  readonly changed: (server: Server) => void;
+}
+
+interface Faults {
+  /** Appliers run, and wait for a lock. */
+  isBlocked: boolean;
+  /** Appliers stop at this transaction. */
+  tooLarge: string | undefined;
+}
+
+export class Channels {
+  /** By host name. */
+  readonly sources = new Map<string, OutsideServer>();
+  readonly #channels = new Map<Volume, Channel>();
+  readonly #faults: Faults = { isBlocked: false, tooLarge: undefined };
+  readonly #options: ChannelsOptions;
+
+  constructor(options: ChannelsOptions) {
+    this.#options = options;
+  }
+
+  addSource(host: string): OutsideServer {
+    const source = new OutsideServer(() => this.#touchAll());
+    this.sources.set(host, source);
+    return source;
+  }
+
+  /** Undefined: this server cannot connect to it now. */
+  reach(server: Server, host: string): OutsideServer | undefined {
+    const source = this.sources.get(host);
+    return server.partitioned || source?.condition.isAway ? undefined : source;
+  }
+
+  of({ volume }: Server): Channel | undefined {
+    return this.#channels.get(volume);
+  }
+
+  create(server: Server, host: string): void {
+    this.#channels.set(server.volume, new Channel(host, server));
+  }
+
+  drop({ volume }: Server): void {
+    this.#channels.delete(volume);
+  }
+
+  start(server: Server, thread: 'receiver' | 'applier'): void {
+    const channel = this.of(server);
+    if (!channel) throw new Error(`${server.pod} has no channel`);
+    Object.assign(
+      channel,
+      { server, life: server.life },
+      thread === 'receiver'
+        ? { isReceiving: true, receiverError: undefined }
+        : { isApplying: true, failed: undefined },
+    );
+    this.replicate();
+  }
+
+  setFaults(faults: Partial<Faults>): void {
+    Object.assign(this.#faults, faults);
+    this.#touchAll();
+  }
+
+  /** Lets all threads do what they can now. */
+  replicate(): void {
+    for (const channel of this.#channels.values()) {
+      const { server } = channel;
+      if (server.life !== channel.life || server.role !== 'PRIMARY')
+        Object.assign(channel, { isReceiving: false, isApplying: false });
+      if (server.process !== 'running') continue;
+      if (channel.isReceiving) this.#receive(channel);
+      if (channel.isApplying && !this.#faults.isBlocked) this.#apply(channel);
+    }
+  }
+
+  #touchAll(): void {
+    this.replicate();
+    for (const { server } of this.#channels.values()) this.#options.changed(server);
+  }
+
+  #receive(channel: Channel): void {
+    const source = this.reach(channel.server, channel.host);
+    const known = union(channel.server.volume.executed, channel.received);
+    if (!source || !contains(known, source.purged)) {
+      Object.assign(channel, { isReceiving: false, receiverError: source ? PURGED : UNREACHABLE });
+      return;
+    }
+    channel.received = union(channel.received, subtract(source.executed, known));
+    channel.rows = source.rows;
+  }
+
+  #apply(channel: Channel): void {
+    for (const gtid of gtidsIn(subtract(channel.received, channel.server.volume.executed))) {
+      if (gtid === this.#faults.tooLarge) {
+        Object.assign(channel, { isApplying: false, failed: gtid });
+        return;
+      }
+      if (!this.#options.commit(channel.server, gtid, channel.rows[gtid])) return;
+    }
+  }
+}
+
+function* gtidsIn(set: GtidSet): Generator<string> {
+  for (const [source, intervals] of set)
+    for (const [first, last] of intervals)
+      for (let number = first; number <= last; number += 1) yield `${source}:${number}`;
+}

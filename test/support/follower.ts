@@ -1,0 +1,91 @@
+/** The follower's task on a modelled group of one, with a source. Tests replace single methods of `port`. */
+import assert from 'node:assert/strict';
+import type { FollowPort } from '../../src/agent/tasks/follow/port.ts';
+import { following } from '../../src/agent/tasks/follow/task.ts';
+import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
+import type { Pod } from '../../src/dev/fakes/agent/ports/pod.ts';
+import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
+import { followerGroupName, hasPromotion } from '../../src/mysql/follower.ts';
+import { formatGtidSet } from '../../src/mysql/gtid.ts';
+import { writeValue } from '../../src/mysql/protocol/values.ts';
+import { PRIMARY, TaskRun } from './agent.ts';
+
+export const GROUP = followerGroupName('uid');
+
+export class FollowerRun extends TaskRun {
+  readonly model = new GroupModel();
+  readonly channels = this.model.channels;
+  readonly source = this.channels.addSource('old');
+  readonly server;
+  readonly port: FollowPort;
+  /** The ConfigMap. */
+  readonly config: Record<string, string> = {
+    'my.cnf': `loose_group_replication_group_name = ${GROUP}`,
+    follow: 'follow old 3306 encrypt',
+  };
+
+  constructor() {
+    super((context) => following(context, this.port));
+    const { model, source } = this;
+    const [namespace, name] = ['shop', 'db'];
+    model.restore(
+      'data',
+      { namespace, name },
+      { executed: formatGtidSet(source.executed), version: '8.4.0' },
+    );
+    const pod = { namespace, cluster: name, pod: 'db-0', host: 'db-0', address: 'db-0' };
+    this.server = model.start({ ...pod, image: 'mysql:8.4', volume: 'data' });
+    model.advance(60_000);
+    model.fence(this.server, true);
+    model.bootstrap(this.server);
+    const config = (key: string) => this.config[key] ?? '';
+    this.port = followPort({ server: this.server, model, config, acted() {} } as unknown as Pod);
+  }
+
+  /** One whose channel runs. */
+  static async following(): Promise<FollowerRun> {
+    const run = new FollowerRun();
+    await run.seconds(3);
+    assert.equal(run.line, 'running 0 - - -');
+    return run;
+  }
+
+  /** As it is published. */
+  get line(): string {
+    return writeValue('follow', this.publisher.published('follow'));
+  }
+
+  get channel() {
+    return this.channels.of(this.server);
+  }
+
+  get isPromoted(): boolean {
+    return hasPromotion(this.server.volume.executed, GROUP);
+  }
+
+  seconds(count: number): Promise<void> {
+    return this.ticks(count, PRIMARY);
+  }
+
+  ask(mode: 'follow' | 'promote' | 'force'): void {
+    this.config.follow = `${mode} old 3306 encrypt`;
+  }
+
+  /** Changes what the source answers. */
+  sourceSays(changes: object): void {
+    const { status } = this.port.source;
+    this.port.source.status = async (connection) => ({ ...(await status(connection)), ...changes });
+  }
+
+  /** The next call has its effect, if any, and then the agent is killed. */
+  killAfter<Port extends object>(port: Port, method: keyof Port, effect?: () => void): void {
+    const real = port[method] as (...args: unknown[]) => Promise<unknown>;
+    Object.assign(port, {
+      [method]: async (...args: unknown[]) => {
+        Object.assign(port, { [method]: real });
+        await (effect ?? real)(...args);
+        await new Promise(() => undefined);
+      },
+    });
+  }
+}
