@@ -91,7 +91,7 @@ async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
   run.excuses.add(() => run.outages.isStoreAway);
   run.reactions.add(() => retryRestore(run));
   run.act('restore');
-  run.change({ restore: {} });
+  run.change({ restore: {}, follow: null });
   run.hibernate(isHibernated);
   run.create();
 }
@@ -99,6 +99,8 @@ async function replaceByRestore(run: Run, isPlanned: boolean): Promise<void> {
 export const restore: Feature = {
   name: 'restore',
   shows: 'Restoring',
+  // what is restored follows no source
+  hides: ['Following', 'Promoting'],
   // docs/user/restore.md#restore-under-the-original-name
   plain: () => ({ begin: (run) => replaceByRestore(run, true) }),
   troubles: { 'volumes-lost': () => ({ begin: (run) => replaceByRestore(run, false) }) },

@@ -17,6 +17,10 @@ export class Client {
   owed: readonly Write[] = [];
   /** The first of the visits that have failed since the last one that was served. */
   failingSince: number | undefined;
+  /** Called at each visit: it uses a follower's source too. */
+  alsoVisits = (): void => undefined;
+  /** False: the Mysql is a follower, and only serves reads. */
+  expectsWrites = (): boolean => true;
   readonly #world: World;
   #rows = 0;
   #isWaiting = false;
@@ -27,6 +31,7 @@ export class Client {
 
   visit(): void {
     if (this.isIdle || this.#isWaiting) return;
+    this.alsoVisits();
     const world = this.#world;
     const began = world.time.now;
     this.#isWaiting = true;
@@ -41,7 +46,7 @@ export class Client {
         world.trace(`client: ${server.pod} has ${row}`);
         this.owed = [...this.owed, { row, at: world.time.now }];
       }
-      const isServed = isAcknowledged || (server && mysqlIn(world)?.spec.readOnly);
+      const isServed = isAcknowledged || (server && (mysqlIn(world)?.spec.readOnly || !this.expectsWrites()));
       this.failingSince = isServed ? undefined : (this.failingSince ?? began);
     });
   }

@@ -14,6 +14,10 @@ export interface Feature {
   readonly name: string;
   /** Fields of the manifest from its first day. */
   readonly created?: JsonObject;
+  /** Before the Mysql is created. */
+  readonly prepare?: (run: Run) => void;
+  /** What other features cannot show beside this one. */
+  readonly hides?: readonly string[];
   /** A reason of Ready or Protected that shows that the feature was used. */
   readonly shows: string;
   /** Called once for each scenario, so that the two acts can share variables. */

@@ -3,6 +3,7 @@ import { podName } from '../../../src/api/names.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { archive, restore, snapshots } from './backups.ts';
 import type { Feature, Workload } from './feature.ts';
+import { FOLLOWERS } from './followers.ts';
 import { loss } from './loss.ts';
 import { LONGEST_OUTAGE } from './oracles.ts';
 import type { Run } from './run.ts';
@@ -137,4 +138,5 @@ export const FEATURES: readonly Feature[] = [
   upgrade,
   loss,
   recreate,
+  ...FOLLOWERS,
 ];

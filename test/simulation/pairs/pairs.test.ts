@@ -1,13 +1,15 @@
 /** A sample of ../pairs, and tests of its oracles. It stands here to share a process with the other scenarios. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { promotionSource } from '../../../src/mysql/follower.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { FEATURES } from './features.ts';
+import { FOLLOW, Migration } from './migration.ts';
 import { BUCKET } from './oracles.ts';
 import { Run } from './run.ts';
 import { pairs, play, scenarioOf } from './scenarios.ts';
-import { HOUR, MINUTE } from './site.ts';
+import { HOUR, MINUTE, mysqlIn } from './site.ts';
 
 /** Each of these has lost writes, or hidden their loss. */
 const KNOWN = [
@@ -16,13 +18,14 @@ const KNOWN = [
   'pair/after/no-archive,sleep:long',
   'pair/after/standalone,growth:no-group',
 ];
+const KILLED_AGENT = 'pair/after/standalone,promotion:agent-killed';
 const DRAWN = 1;
 
 const random = new Random(SEED);
 const all = pairs();
 // troubles last for hours, and cost several times as much
 const plain = all.filter((id) => !id.includes(':'));
-for (const id of [...KNOWN, ...Array.from({ length: DRAWN }, () => random.pick(plain))]) {
+for (const id of [...KNOWN, KILLED_AGENT, ...Array.from({ length: DRAWN }, () => random.pick(plain))]) {
   test(`${id} keeps every write, and is Protected only while a restore has them`, async () => {
     assert.ok(all.includes(id), 'it is one of the generated scenarios');
     assert.deepEqual(await play(scenarioOf(id)), []);
@@ -31,6 +34,7 @@ for (const id of [...KNOWN, ...Array.from({ length: DRAWN }, () => random.pick(p
 
 async function aSingleMember(spec = {}): Promise<Run> {
   const run = new Run({ size: 1, ...spec });
+  if ('follow' in spec) Migration.of(run);
   run.act('create');
   run.create();
   await run.wait(MINUTE);
@@ -58,6 +62,23 @@ test('Protected is wrong when a restore lacks a write that is older than the RPO
   const bucket = run.world.cluster.buckets.find(BUCKET) ?? assert.fail();
   for (const name of await bucket.names()) if (name.includes('/log/')) await bucket.remove(name);
   await assert.rejects(run.wait(HOUR), /Protected is True .* but a restore lacks/);
+});
+
+test('a follower must be read-only, report a channel that stands still, and be promoted with all rows', async () => {
+  const run = await aSingleMember({ follow: FOLLOW });
+  const { model, agents } = run.world.cluster;
+  const server = run.world.server(DB, 0) ?? assert.fail();
+  model.fence(server, false);
+  await assert.rejects(run.wait(1), /db-0 takes writes before its promotion/);
+  model.fence(server, true);
+
+  // an agent that hangs goes on publishing
+  Object.assign(agents.of(server) ?? assert.fail(), { tick: () => undefined });
+  model.channels.drop(server);
+  await assert.rejects(run.wait(5 * MINUTE), /no channel has run since .* \(Following/);
+
+  model.commitAs(server, `${promotionSource(mysqlIn(run.world)?.status?.groupName ?? '')}:1`);
+  await assert.rejects(run.wait(1), /db-0 is promoted without source-/);
 });
 
 test('every two features meet in some scenario', () => {

@@ -88,13 +88,14 @@ export async function play(
   trace?: (line: string) => void,
 ): Promise<string[]> {
   const run = new Run(Object.assign({}, ...variants.map(({ feature }) => feature.created)), trace);
+  for (const { feature } of variants) feature.prepare?.(run);
   const workloads = variants.map(({ make }) => make());
   try {
     await run.world.workload(async () => {
       run.act('create');
       run.create();
       await run.settle();
-      run.seen.clear();
+      if (turns.length > 0) run.seen.clear();
       for (const [index, [which, act, wait]] of turns.entries()) {
         run.act(`${variants[which]?.name} ${act}s`);
         await workloads[which]?.[act]?.(run);
@@ -103,7 +104,8 @@ export async function play(
       }
       await finish(run);
     });
-    const unused = isUndisturbed ? variants.filter(({ feature }) => !run.seen.has(feature.shows)) : [];
+    const excused = new Set([...run.seen, ...variants.flatMap(({ feature }) => feature.hides ?? [])]);
+    const unused = isUndisturbed ? variants.filter(({ feature }) => !excused.has(feature.shows)) : [];
     return unused.map(
       ({ name, feature }) => `${name} had no effect: the status never showed ${feature.shows}`,
     );

@@ -19,6 +19,7 @@ import { inWords, planRestore, type RestorePlan } from '../../../backup/restore/
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
+import { parseFollowSettings } from '../../../mysql/follow-settings.ts';
 import { count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 
@@ -125,8 +126,14 @@ function clusterBehind(donor: string, { namespace }: MysqlRef): MysqlRef {
   return { namespace: within, name: service.replace(/-(nodes|read)$/, '') };
 }
 
-async function seed(): Promise<undefined> {
-  throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
+/** Only tests have modelled sources. There is no preflight check. */
+async function seed({ env, model, image, left }: Desk): Promise<undefined> {
+  const { host = '' } = parseFollowSettings(env.FOLLOW_SOURCE ?? '') ?? {};
+  const source = model.channels.sources.get(host);
+  if (!source) throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
+  if (source.condition.isAway) throw new Permanent(`no connection to ${host}`);
+  left.data = { executed: formatGtidSet(source.executed), version: versionOf(image), rows: source.rows };
+  left.outcome = { restored: { message: `Copied ${host} by a dump.` } };
 }
 
 async function upload({ env, store, left, mark, now, say }: Desk): Promise<TerminationMessage> {

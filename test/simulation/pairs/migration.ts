@@ -1,0 +1,116 @@
+/** The Mysql is created as a follower of a server outside. The client writes to that server too, for as long as it takes writes. */
+import { ANNOTATION, LOST_SOURCE } from '../../../src/api/names.ts';
+import type { OutsideServer, Server } from '../../../src/dev/fakes/mysql/index.ts';
+import { hasPromotion, isFollowerGroup } from '../../../src/mysql/follower.ts';
+import { inWords, type Write } from './client.ts';
+import { Broken, type Run } from './run.ts';
+import { clockTime, conditionIn, mysqlIn, SECOND, serversIn, statusInWords } from './site.ts';
+
+export const FOLLOW = { host: 'old.example.com', credentialsSecret: 'old' };
+
+/** The 20 s in which trouble is no news, and the ticks of a modelled agent that come late. */
+const LONGEST_UNREPORTED = 75 * SECOND;
+
+const migrations = new WeakMap<Run, Migration>();
+
+/** The source, what the user does about it, and the oracles of a follower. */
+export class Migration {
+  readonly source: OutsideServer;
+  readonly #run: Run;
+  /** What the source has acknowledged, and no primary of the Mysql has shown yet. From then on, the client's own oracles watch a row. */
+  #pending: readonly Write[] = [];
+  #rows = 0;
+  #isPromoted = false;
+  #isLossAccepted = false;
+  #reportedRightAt = 0;
+
+  /** Two features of one scenario share it. */
+  static of(run: Run): Migration {
+    const migration = migrations.get(run) ?? new Migration(run);
+    migrations.set(run, migration);
+    return migration;
+  }
+
+  private constructor(run: Run) {
+    this.#run = run;
+    this.source = run.world.cluster.model.channels.addSource(FOLLOW.host);
+    run.client.alsoVisits = () => this.#write();
+    run.client.expectsWrites = () => this.#isPromoted || !run.spec.follow;
+    run.reactions.add(() => this.#step());
+  }
+
+  get isPromoted(): boolean {
+    return this.#isPromoted;
+  }
+
+  acceptLoss(): void {
+    this.#isLossAccepted = true;
+    // the annotation goes with a Mysql that is deleted
+    this.#run.reactions.add(() => {
+      const mysql = mysqlIn(this.#run.world);
+      if (mysql?.spec.follow && !this.#isPromoted && !mysql.metadata.annotations?.[ANNOTATION.acceptDataLoss])
+        this.#run.annotate(ANNOTATION.acceptDataLoss, LOST_SOURCE);
+    });
+  }
+
+  #write(): void {
+    this.#rows += 1;
+    const write = { row: `source-${this.#rows}`, at: this.#run.world.time.now };
+    if (this.source.write(write.row)) this.#pending = [...this.#pending, write];
+  }
+
+  #step(): void {
+    const run = this.#run;
+    const { world } = run;
+    // a restore of a follower's backup is a Mysql of its own
+    if (!run.spec.follow) return;
+    const primaries = serversIn(world).filter((one) => one.believesWritable && one.hasMajority);
+    const primary = primaries.find(({ partitioned }) => !partitioned);
+    if (primary) this.#noteReplicated(primary);
+    const broken =
+      primaries.map((one) => this.#brokenOn(one)).find(Boolean) ?? this.#wronglyFollowing(primary);
+    if (broken) throw new Broken(`${clockTime(world.time.now)}: ${broken}`);
+    if (/To start with their data, remove spec.follow/.test(conditionIn(world, 'Ready')?.message ?? '')) {
+      run.act('spec.follow is removed');
+      run.change({ follow: null });
+    }
+  }
+
+  #noteReplicated(primary: Server): void {
+    if (this.#pending.length === 0) return;
+    const { client, world } = this.#run;
+    const rows = new Set(primary.rows);
+    const arrived = this.#pending.filter(({ row }) => rows.has(row));
+    if (arrived.length === 0) return;
+    client.owed = [...client.owed, ...arrived.map(({ row }) => ({ row, at: world.time.now }))];
+    this.#pending = this.#pending.filter(({ row }) => !rows.has(row));
+  }
+
+  #brokenOn(primary: Server): string | undefined {
+    const group = mysqlIn(this.#run.world)?.status?.groupName ?? '';
+    if (!this.#isPromoted && isFollowerGroup(group) && hasPromotion(primary.volume.executed, group)) {
+      this.#isPromoted = true;
+      const rows = new Set(primary.rows);
+      // also those that a lost member had replicated, as the source still has them
+      const lost = Object.values(this.source.rows).filter((row) => !rows.has(row));
+      if (lost.length > 0 && !this.#isLossAccepted)
+        return `${primary.pod} is promoted without ${lost.join()}`;
+    }
+    if (!this.#isPromoted)
+      return primary.isReadOnly ? undefined : `${primary.pod} takes writes before its promotion`;
+    return this.#pending.length > 0 && !this.#isLossAccepted
+      ? `${primary.pod} is promoted, and lacks the source's ${inWords(this.#pending)}`
+      : undefined;
+  }
+
+  #wronglyFollowing(primary: Server | undefined): string | undefined {
+    const { world } = this.#run;
+    const channel = primary && world.cluster.model.channels.of(primary);
+    const isRight =
+      conditionIn(world, 'Ready')?.reason !== 'Following' || (channel?.isReceiving && channel.isApplying);
+    if (isRight) this.#reportedRightAt = world.time.now;
+    return world.time.now - this.#reportedRightAt > LONGEST_UNREPORTED
+      ? `no channel has run since ${clockTime(this.#reportedRightAt)}, but ${statusInWords(world, 'Ready')}`
+      : undefined;
+  }
+}
