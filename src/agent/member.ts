@@ -1,8 +1,10 @@
 /** The tasks of a member's agent, each with its adapter, in the order in which they run. */
 
+import { configPort, settingsPort } from './adapters/config/port.ts';
 import { followPort } from './adapters/follow/port.ts';
 import { handoverPort } from './adapters/handover.ts';
 import { idlePort } from './adapters/idle.ts';
+import { initSqlPort } from './adapters/init-sql/port.ts';
 import { offlineModePort } from './adapters/offline-mode.ts';
 import { pacingPort } from './adapters/pacing.ts';
 import type { Pod } from './adapters/pod.ts';
@@ -16,9 +18,12 @@ import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
 import { writablePort } from './adapters/writable.ts';
+import { applyingConfig } from './tasks/config/apply.ts';
+import { watchingSettings } from './tasks/config/settings.ts';
 import { following } from './tasks/follow/task.ts';
 import { handingOver } from './tasks/handover.ts';
 import { watchingIdle } from './tasks/idle.ts';
+import { runningInitSql } from './tasks/init-sql/task.ts';
 import { notifying } from './tasks/notify.ts';
 import { leavingOfflineMode } from './tasks/offline-mode.ts';
 import { pacing } from './tasks/pacing.ts';
@@ -52,6 +57,9 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     routing: routing(context, routingPort(pod)),
     offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
+    config: applyingConfig(context, configPort(pod)),
+    settings: watchingSettings(context, settingsPort(pod)),
+    ...(pod.env.INIT_SQL_KIND && { initSql: runningInitSql(context, initSqlPort(pod)) }),
     probeState: writingProbeState(pod),
     sessions: sessions.task,
     handover: handover.task,

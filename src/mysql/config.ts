@@ -10,7 +10,7 @@ import { storageSettingsLine } from './protocol/storage.ts';
 /**
  * Variables that are fixed when a data directory is made (MySQL manual: lower_case_table_names, innodb_page_size, innodb_data_file_path
  * and, for 5.7, innodb_undo_tablespaces). The CRD forbids a change of them, but only by these names. In another spelling
- * (lower-case-table-names), the members refuse it (scripts/reconfigure.sh).
+ * (lower-case-table-names), the members refuse it (src/agent/tasks/config).
  */
 export const FIXED: readonly string[] = [
   'innodb_data_file_path',
@@ -33,13 +33,16 @@ const UNLOGGED: readonly string[] = [
   'partial_revokes',
 ];
 
-/** The shared part of my.cnf. `config` must have passed refusedConfig. Running members take it up when `stamp` changes (scripts/agent-config.sh). */
+/** The entries of spec.config follow this line. scripts/options.sh knows it too. */
+export const SPEC_HEADING = '# spec.config';
+
+/** The shared part of my.cnf. `config` must have passed refusedConfig. Running members take it up when `stamp` changes (src/agent/tasks/config). */
 export function myCnf(groupName: string, config: Config, stamp = ''): string {
   return [
     ...BASE,
     `loose_group_replication_group_name = ${groupName}`,
     '',
-    `# spec.config ${stamp}`.trim(),
+    `${SPEC_HEADING} ${stamp}`.trim(),
     ...optionLines(config),
     '',
   ].join('\n');

@@ -1,4 +1,4 @@
-/** The entries of spec.config as options of mysqld. Which ones exist, and of what type, only the server knows (scripts/options.sh). */
+/** The entries of spec.config as options of mysqld. Which ones exist, and of what type, only the server knows (src/agent/adapters/config/dry-run.ts). */
 import { RESERVED, type Reserved } from './reserved.ts';
 import { isUnsafe } from './unsafe.ts';
 

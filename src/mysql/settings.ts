@@ -11,7 +11,7 @@ export const BINLOG_OPTIONS: readonly string[] = ['binlog_do_db', 'binlog_ignore
 /** A server that cannot open their files at its start turns them off. */
 export const QUERY_LOGS: readonly string[] = ['slow_query_log', 'general_log'];
 
-/** scripts/agent-config.sh notifies the operator when one of the dynamic ones changes. */
+/** The member agent notifies the operator when one of the dynamic ones changes. */
 export const VARIABLES: readonly string[] = [
   'binlog_error_action',
   'binlog_format',
@@ -43,6 +43,21 @@ const FILTERS =
   " SELECT FILTER_NAME, FILTER_RULE FROM performance_schema.replication_applier_filters WHERE CHANNEL_NAME = 'follow'" +
   " AND (FILTER_NAME, FILTER_RULE) <> ('REPLICATE_WILD_IGNORE_TABLE', 'mysql.%')) filters WHERE FILTER_RULE <> ''";
 
+const variablesOf = (version: string): readonly string[] =>
+  compareVersions(version, '8.0.26') >= 0 ? VARIABLES : VARIABLES.map(oldName);
+
+/** One row of checksums, which change with what `readSettings` reads of variables and filters. */
+export function settingsDigestQuery(version: string): string {
+  const running = variablesOf(version).map((name) => `@@global.${name}`);
+  const query = `SELECT CRC32(CONCAT_WS(',', ${running.join(', ')})) AS running`;
+  if (compareVersions(version, '8.0.0') < 0) return query;
+  return (
+    `${query}, (SELECT SUM(CRC32(CONCAT(VARIABLE_NAME, VARIABLE_VALUE))) FROM performance_schema.persisted_variables) AS persisted,` +
+    ' (SELECT SUM(CRC32(FILTER_RULE)) FROM performance_schema.replication_applier_global_filters) AS filters,' +
+    " (SELECT SUM(CRC32(FILTER_RULE)) FROM performance_schema.replication_applier_filters WHERE FILTER_RULE <> 'mysql.%') AS channels"
+  );
+}
+
 /** Milliseconds. */
 const LOG_STATUS_TIMEOUT = 250;
 
@@ -54,9 +69,7 @@ export async function readSettings(session: Session): Promise<ServerSettings | u
   const { server, version } = session;
   const atLeast = (since: string): boolean => compareVersions(version, since) >= 0;
   const logStatus = atLeast('8.2.0') ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
-  const columns = VARIABLES.map((name) => (atLeast('8.0.26') ? name : oldName(name))).map(
-    (name) => `${text(`@@global.${name}`)} AS ${name}`,
-  );
+  const columns = variablesOf(version).map((name) => `${text(`@@global.${name}`)} AS ${name}`);
   try {
     const [[{ waiting, ...variables } = {}], persisted, filters] = await Promise.all([
       rows(

@@ -122,15 +122,17 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
       'CREATE TABLE shop.cache (id INT PRIMARY KEY) ENGINE = MEMORY',
       'INSERT INTO shop.cache VALUES (1)',
     );
-    await mountInitSql(source, SPEC);
-    assert.equal((await source.run('init-sql.sh')).stdout, 'skipped\n');
-    await source.sql("UPDATE mysql_operator.init_sql SET state = 'pending'");
+    // as in a backup that was taken before the last file
+    await source.sql(
+      'CREATE DATABASE IF NOT EXISTS mysql_operator',
+      "CREATE TABLE mysql_operator.init_sql (file VARCHAR(253) PRIMARY KEY, state VARCHAR(16) NOT NULL, error VARCHAR(600) NOT NULL DEFAULT '')",
+      "INSERT INTO mysql_operator.init_sql (file, state) VALUES ('', 'pending')",
+    );
     const job = join(copy.folder, 'volume', 'job');
     await mkdir(job);
     await writeFile(join(job, 'donors'), `127.0.0.1:${source.port}\n`);
     await copy.finish('clone.sh');
     await source.sql('UPDATE shop.cache SET id = 2', 'INSERT INTO shop.cache VALUES (3)');
-    source.variables = {};
     await source.configure({});
     await source.stop();
     await restart(source);

@@ -1,6 +1,6 @@
 /** What applications expect of a new server. The tests follow one member in order; defaults-group.test.ts has groups and existing data. */
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { gzipSync } from 'node:zlib';
@@ -99,6 +99,32 @@ describe('a new member', { skip: noMysqld || without('attributes of accounts', '
     await publishes(pod, 'failed 3.sql error 1064 (42000) at line 1');
   });
 
+  test('lets a file run on while its agent is replaced, and keeps none of its text', async () => {
+    const requests = join(pod.folder, 'run', 'requests');
+    const holder = await pod.connect();
+    await holder.query("DO GET_LOCK('gate', 0)");
+    const slow = gzipSync(
+      "CREATE TABLE once (id INT PRIMARY KEY); SELECT GET_LOCK('gate', 600); DROP TABLE once;",
+    );
+    files.update({ ...FILES, '3a.sql.gz': slow, '3b.sql': 'CREATE hunter2;' });
+    await eventually('the file runs', 60, () => pod.sql('TABLE shop.once'));
+    await pod.stopAgent();
+    assert.ok(!(await readdir(join(requests, 'init-sql'))).includes('input'));
+    pod.startAgent();
+    await publishes(pod, 'running 3a.sql.gz');
+    holder.destroy();
+    await publishes(pod, 'failed 3b.sql error 1064 (42000) at line 1');
+    assert.deepEqual(await pod.sql("SHOW TABLES FROM shop LIKE 'once'"), []);
+    assert.ok(!(await readdir(requests)).includes('init-sql'));
+  });
+
+  test('runs nothing of a file that it cannot record', async () => {
+    await pod.sql("ALTER TABLE mysql_operator.init_sql ADD CONSTRAINT closed CHECK (file <> '3c.sql')");
+    files.update({ ...FILES, '3c.sql': "CALL step('unrecorded');" });
+    await eventually('the client has ended', 30, async () => pod.log.includes('3c.sql has not started'));
+    assert.equal(await select(pod, STEPS), 'é🐬,before');
+  });
+
   test('lets an owner make triggers, functions and MEMORY tables', async () => {
     const rows = await sqlAs('app', 'made', pod.port, [
       'USE shop',
@@ -142,7 +168,12 @@ describe('a new member', { skip: noMysqld || without('attributes of accounts', '
   test('runs no file that is added afterwards', async () => {
     const executed = await executedOn(pod);
     files.update({ 'late.sql': "CALL step('late');" });
-    assert.equal((await pod.run('init-sql.sh')).stdout, 'completed\n');
+    await pod.stopAgent();
+    pod.log = '';
+    pod.startAgent();
+    await eventually('the new agent has checked', 30, async () =>
+      pod.log.includes('spec.initSql: completed'),
+    );
     assert.deepEqual(await executedOn(pod), executed);
   });
 });

@@ -11,21 +11,24 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
   writeSync,
 } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Disconnected } from '../tasks/task.ts';
 import { readText } from './files.ts';
 
 export interface Request {
-  readonly tool: 'mysqld' | 'mysql' | 'accounts' | 'zones' | 'memory-limit' | 'kill';
+  readonly tool: 'mysqld' | 'mysql' | 'accounts' | 'zones' | 'respell' | 'memory-limit' | 'kill';
   /** Paths of the mounts are the same in both containers. */
   readonly args?: readonly string[];
   readonly input?: string | Buffer;
   /** Seconds until mysqld or mysql is ended. Default: never. */
   readonly timeout?: number;
+  readonly discardsOutput?: boolean;
 }
 
 export interface Outcome {
@@ -57,13 +60,20 @@ export class Tools {
   }
 
   /** The tool runs on when the agent ends. A restart of the server's container removes all requests. */
-  start(name: string, { tool, args = [], input = '', timeout = 0 }: Request): void {
-    const draft = this.#folder(`.${name}`);
-    rmSync(draft, { recursive: true, force: true });
-    mkdirSync(draft, { recursive: true, mode: 0o700 });
-    writeFileSync(join(draft, 'command'), [tool, timeout, ...args].map((word) => `${word}\0`).join(''));
-    writeFileSync(join(draft, 'input'), input);
-    this.remove(name);
+  start(name: string, request: Request): void {
+    const draft = this.#draft(name, request);
+    writeFileSync(join(draft, 'input'), request.input ?? '');
+    renameSync(draft, this.#folder(name));
+  }
+
+  /** All of the input is in the run folder before the tool starts. Through a pipe, it would be cut short when the agent ends. */
+  async startStreamed(
+    name: string,
+    request: Omit<Request, 'input'>,
+    input: AsyncIterable<Buffer>,
+  ): Promise<void> {
+    const draft = this.#draft(name, request);
+    await writeFile(join(draft, 'input'), input);
     renameSync(draft, this.#folder(name));
   }
 
@@ -88,8 +98,19 @@ export class Tools {
     }
   }
 
+  /** Also what a killed agent has left of its draft. */
   remove(name: string): void {
-    rmSync(this.#folder(name), { recursive: true, force: true });
+    for (const folder of [name, `.${name}`]) rmSync(this.#folder(folder), { recursive: true, force: true });
+  }
+
+  /** tools.sh does not see it until it is renamed. */
+  #draft(name: string, { tool, args = [], timeout = 0, discardsOutput }: Request): string {
+    const draft = this.#folder(`.${name}`);
+    this.remove(name);
+    mkdirSync(draft, { recursive: true, mode: 0o700 });
+    writeFileSync(join(draft, 'command'), [tool, timeout, ...args].map((word) => `${word}\0`).join(''));
+    if (discardsOutput) symlinkSync('/dev/null', join(draft, 'output'));
+    return draft;
   }
 
   #isUnderWay(name: string): boolean {

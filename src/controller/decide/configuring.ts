@@ -2,6 +2,7 @@
 
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Action } from '../actions/action.ts';
 import { configDigest, NO_CONFIG } from '../desired/config-digest.ts';
 import { configOn } from '../facts/config.ts';
@@ -45,7 +46,7 @@ export const configuring: Rule = (facts) => {
 /** A changed annotation also makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
 export const noteConfig = ({ staying }: Facts): readonly Action[] =>
   staying.flatMap(({ pod, config, answer, deleting }): Action[] => {
-    if (!pod || !config || deleting || !answer?.agent?.config) return [];
+    if (!pod || !config || deleting || !readValue(answer?.agent, 'config')) return [];
     const { wanted, is } = config;
     const isNoted =
       (is === 'applied' ? configOn(pod) : pod.metadata.annotations?.[ANNOTATION.configOffered]) === wanted;

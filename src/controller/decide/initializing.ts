@@ -38,7 +38,7 @@ function obstacle({ initSql, spec, users }: Facts): string | undefined {
     case 'misnamed':
       return `${file} in ${source} does not end in .sql or .sql.gz. Rename or remove the key`;
     case 'unreadable':
-      return `${file} in ${source} is damaged, or the image has no gzip. Replace it`;
+      return `${file} in ${source} is damaged. Replace it`;
     case 'unlogged':
       return `${file} in ${source} sets SQL_LOG_BIN or GTID_PURGED at line ${detail}, which breaks replication and backups. Remove these statements, or dump with --set-gtid-purged=OFF`;
     case 'failed':

@@ -1,4 +1,4 @@
-/** What a member needs for spec.initSql (src/mysql/scripts/init-sql.sh). The operator itself never reads the files. */
+/** What a member needs for spec.initSql (src/agent/tasks/init-sql). The operator itself never reads the files. */
 import type { EnvVar, Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 

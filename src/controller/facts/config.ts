@@ -1,10 +1,11 @@
 /**
- * Whether a member has spec.config. Its agent sets dynamic variables and publishes the outcome (src/mysql/scripts/agent-config.sh). For the times
+ * Whether a member has spec.config. Its agent sets dynamic variables and publishes the outcome (src/agent/tasks/config). For the times
  * when the agent cannot be heard, annotations on the pod keep what it has said.
  */
 import type { Pod, PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import { NO_CONFIG } from '../desired/config-digest.ts';
 
 export interface MemberConfig {
@@ -26,14 +27,15 @@ export function memberConfig(
   { isStuck, isReplaced, isAgentAway }: Readonly<Record<'isStuck' | 'isReplaced' | 'isAgentAway', boolean>>,
 ): MemberConfig {
   const wanted = configOn(template);
-  const [digest, outcome, ...words] = answer?.agent?.config?.split(' ') ?? [];
+  const said = readValue(answer?.agent, 'config');
   const that = (is: MemberConfig['is'], detail = ''): MemberConfig => ({ wanted, is, detail });
   // a server is no judge of the variables of another version. The image alone does not tell: admission webhooks rewrite it
   const getsImage = pod.spec?.containers[0]?.image !== template.spec?.containers[0]?.image;
-  if (digest === wanted && outcome === 'refused' && getsImage && isReplaced) return that('restart');
-  if (digest === wanted)
-    return that(outcome === 'applied' || outcome === 'refused' ? outcome : 'restart', words.join(' '));
-  if (digest) return that('pending');
+  if (said?.digest === wanted)
+    return said.outcome === 'refused' && getsImage && isReplaced
+      ? that('restart')
+      : that(said.outcome, said.detail);
+  if (said) return that('pending');
   if (configOn(pod) === wanted) return that('applied');
   // a server is not restarted for the lack of its agent, with a configuration that nobody has checked
   const hasAgent = isAgentAway || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;

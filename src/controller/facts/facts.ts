@@ -9,6 +9,7 @@ import { compareVersions } from '../../mysql/dialect.ts';
 import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import type { InitSqlProgress } from '../../mysql/protocol/init-sql.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -19,7 +20,7 @@ import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
 import { type Follow, followOf } from './follow.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
-import { type InitSql, initSqlOf } from './init-sql.ts';
+import { initSqlOf } from './init-sql.ts';
 import { type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { membershipOf, notedMembers } from './membership.ts';
 import { isLongOut } from './outage.ts';
@@ -98,7 +99,7 @@ export interface Facts {
   readonly pendingJobs: readonly PendingJob[];
   /** Undefined: the spec names no databases and users, or they are not known yet. */
   readonly users: Users | undefined;
-  readonly initSql: InitSql | undefined;
+  readonly initSql: InitSqlProgress | undefined;
   readonly follow: Follow | undefined;
   /** The primary is to refuse writes: by spec.readOnly, or until a follower is promoted. */
   readonly readOnly: boolean;

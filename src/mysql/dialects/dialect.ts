@@ -56,6 +56,8 @@ export interface Dialect {
   readonly setPrimary: ((uuid: string) => string) | undefined;
   /** One row (users): what the last `setUsers` left, as JSON. Undefined where accounts have no attributes: there, users cannot be declared. */
   readonly users: string | undefined;
+  /** Whether mysqld has --validate-config. */
+  readonly validatesOptions: boolean;
   /** Whether a primary can be kept read-only across elections (fence.ts). */
   readonly hasMemberActions: boolean;
   /** Whether a follower's channel may have several workers. Before the fix of MySQL bug 35206392, they can deadlock with a member that joins. */

@@ -35,6 +35,7 @@ export const v57: Dialect = {
   countsRefusedLogins: false,
   setPrimary: undefined,
   users: undefined,
+  validatesOptions: false,
   hasMemberActions: false,
   followsInParallel: false,
   groupPort: GROUP_PORT_57,

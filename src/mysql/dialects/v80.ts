@@ -17,6 +17,7 @@ export const v80 = (patch: number): Dialect => ({
   ...(patch < 21 ? { users: undefined } : {}),
   ...(patch < 22 ? { refusal: v57.refusal, startError: undefined, waitsForRoom: undefined } : {}),
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),
+  validatesOptions: patch >= 16,
   hasMemberActions: patch >= 26,
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 30 ? { showGeneratedKeys: undefined } : {}),

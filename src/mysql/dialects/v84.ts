@@ -58,6 +58,7 @@ export const v84: Dialect = {
   users:
     "SELECT ATTRIBUTE->'$.users' AS users FROM information_schema.USER_ATTRIBUTES" +
     ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`,
+  validatesOptions: true,
   hasMemberActions: true,
   followsInParallel: false,
   groupPort: 3306,

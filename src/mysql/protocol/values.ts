@@ -5,12 +5,18 @@
 
 import { BLOCKERS } from '../blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
+import { configReport } from './config.ts';
 import { follow } from './follow.ts';
 import { uses } from './idle.ts';
+import { initSqlProgress } from './init-sql.ts';
 import { held, volumeUsage } from './storage.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './tables.ts';
 
 const CODECS = {
+  config: configReport,
+  init_sql: initSqlProgress,
+  /** Checksums of the settings that the operator judges. Only a change means something. */
+  settings: plainText,
   follow,
   /** `ok`, or why the member cannot move the role labels. */
   routing: plainText,

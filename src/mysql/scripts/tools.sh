@@ -6,6 +6,7 @@ shopt -s nullglob
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/memory.sh"
+. "$SCRIPTS/options.sh"
 . "$SCRIPTS/time-zones.sh"
 
 run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
@@ -14,6 +15,7 @@ run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
     mysql) timeout "$2" "${CLIENT_COMMAND[@]}" "${@:3}" ;;
     accounts) bash "$SCRIPTS/accounts.sh" running ;;
     zones) zone_statements ;;
+    respell) read_kinds "$3" && respell "$(cat)" ;;
     memory-limit) memory_limit ;;
     kill) [ "$3" = "$(<"$RUN/mysqld.pid")" ] && kill -KILL "$3" ;;
     *) return 127 ;;
@@ -22,7 +24,9 @@ run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
 serve() { # serve FOLDER
   local word words=()
   while IFS= read -r -d '' word; do words+=("$word"); done <"$1/command"
-  run_tool "${words[@]}" <"$1/input" >"$1/output" 2>"$1/errors"
+  # the input may be large, or the text of a Secret: it goes with the tool, also when no agent is there to remove it
+  # shellcheck disable=SC2094
+  { rm -f "$1/input"; run_tool "${words[@]}"; } <"$1/input" >"$1/output" 2>"$1/errors"
   echo "$?" >"$1/exit-code"
 }
 

@@ -4,20 +4,17 @@
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
-. "$SCRIPTS/options.sh"
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/events.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-notify.sh"
 . "$SCRIPTS/agent-passwords.sh"
-. "$SCRIPTS/agent-config.sh"
 . "$SCRIPTS/agent-tls.sh"
 . "$SCRIPTS/agent-auth-cache.sh"
 . "$SCRIPTS/agent-events.sh"
 . "$SCRIPTS/agent-time-zones.sh"
 . "$SCRIPTS/agent-peers.sh"
-. "$SCRIPTS/agent-init-sql.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -27,10 +24,7 @@ for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
   confirm_time_zones
   manage_events
-  apply_config
-  watch_settings
   align_peers
-  run_init_sql
   flush_published
   notify_operator
   rotate_passwords

@@ -1,4 +1,4 @@
-/** Guards: time zones, MEMORY tables and spec.initSql. These killers need a real server (MYSQLD_DIR). */
+/** Guards: time zones, MEMORY tables and spec.initSql. Killers in test/mysqld need a real server (MYSQLD_DIR). */
 import type { Guard } from './guard.ts';
 
 export const initialization: readonly Guard[] = [
@@ -13,34 +13,43 @@ export const initialization: readonly Guard[] = [
   {
     name: 'init-sql-twice',
     against: 'an interrupted file of spec.initSql runs again',
-    file: 'src/mysql/scripts/init-sql.sh',
-    find: 'open_record\n',
-    replace: 'open_record; query "DELETE FROM $RECORD WHERE state = \'started\'"\n',
-    killers: ['test/mysqld/defaults.test.ts'],
+    file: 'src/agent/tasks/init-sql/run.ts',
+    find: 'const record = await port.record();',
+    replace:
+      "const record = new Map([...(await port.record())].filter(([, { state }]) => state !== 'started'));",
+    killers: ['src/agent/tasks/init-sql/task.test.ts'],
   },
   {
     name: 'init-sql-existing',
     against: 'spec.initSql runs on the data that a new member has cloned',
-    file: 'src/mysql/scripts/init-sql.sh',
-    find: ' && [ "$tables" = 0 ]',
+    file: 'src/agent/tasks/init-sql/run.ts',
+    find: ' && !(await port.hasUserTables())',
     replace: '',
-    killers: ['test/mysqld/defaults-group.test.ts'],
+    killers: ['src/agent/tasks/init-sql/task.test.ts'],
+  },
+  {
+    name: 'init-sql-unseen-join',
+    against: 'spec.initSql runs on the data of a group that a member has joined without its agent',
+    file: 'src/agent/tasks/init-sql/task.ts',
+    find: "!hasSeenServer && state === 'ONLINE'",
+    replace: 'false',
+    killers: ['src/agent/tasks/init-sql/task.test.ts'],
   },
   {
     name: 'init-sql-restored',
     against: 'spec.initSql runs on restored data',
-    file: 'src/mysql/scripts/init-sql.sh',
-    find: '[ -f "$DATA/restore-done" ] || [ -f "$DATA/restored" ] || ',
+    file: 'src/agent/tasks/init-sql/run.ts',
+    find: ' || (await port.isRestored())',
     replace: '',
-    killers: ['test/mysqld/defaults-group.test.ts'],
+    killers: ['src/agent/tasks/init-sql/task.test.ts'],
   },
   {
     name: 'init-sql-secret',
     against: 'the status quotes the SQL of a Secret',
-    file: 'src/mysql/scripts/init-sql.sh',
-    find: '[ "$INIT_SQL_KIND" = Secret ] || ',
-    replace: '',
-    killers: ['test/mysqld/defaults.test.ts'],
+    file: 'src/agent/tasks/init-sql/run.ts',
+    find: 'describe(failure, port.isSecret)',
+    replace: 'describe(failure, false)',
+    killers: ['src/agent/tasks/init-sql/task.test.ts'],
   },
   {
     name: 'own-time-zones',

@@ -1,0 +1,95 @@
+/** The option files of a member, and the variables of its server. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { SPEC_HEADING } from '../../../mysql/config.ts';
+import { CLIENTS } from '../../../mysql/read-blocker.ts';
+import { settingsDigestQuery } from '../../../mysql/settings.ts';
+import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
+import type { SettingsPort } from '../../tasks/config/settings.ts';
+import { readLine, readText, replaceFile } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { literal, type Sql } from '../sql.ts';
+import { DryRuns, textOf } from './dry-run.ts';
+import { resultOfError, setGlobal } from './set-global.ts';
+
+/** Milliseconds. */
+const STATEMENT_TIMEOUT = 20_000;
+/** In the run folder. scripts/options.sh makes it. */
+const KEPT = 'shared.cnf';
+
+/** `base`: the operator's own lines. */
+function split(text: string): SpecConfig & { readonly base: readonly string[] } {
+  const lines = text.split('\n');
+  const at = lines.findIndex((line) => line.startsWith(SPEC_HEADING));
+  if (at < 0) return { base: lines, stamp: undefined, entries: [] };
+  const [digest, pods = ''] = lines[at]?.slice(SPEC_HEADING.length + 1).split(' ') ?? [];
+  const stamp = digest ? { digest, pods } : undefined;
+  return { base: lines.slice(0, at), stamp, entries: lines.slice(at + 1).filter(Boolean) };
+}
+
+export function configPort(pod: Pod): ConfigPort {
+  const { server, tools, folders } = pod;
+  const dryRuns = new DryRuns(pod);
+  const keptBase = () => split(readLine(folders.run, KEPT)).base;
+  // one for each statement: spec.config may end a session that is idle during a dry run
+  const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
+    server.inSession(undefined, work, STATEMENT_TIMEOUT);
+
+  return {
+    wanted: () => split(readLine(folders.config, 'my.cnf')),
+    kept() {
+      const text = readText(folders.run, KEPT);
+      return text === undefined ? undefined : split(text);
+    },
+    keep({ stamp, entries }) {
+      const heading = stamp ? `${SPEC_HEADING} ${stamp.digest} ${stamp.pods}` : SPEC_HEADING;
+      replaceFile(join(folders.run, KEPT), textOf([...keptBase(), heading, ...entries]));
+    },
+
+    dryRun(entries) {
+      // the last line of the member's own file includes the kept one
+      const own = readLine(folders.run, 'my.cnf').split('\n');
+      if (!own.pop()?.startsWith('!include ')) throw new Error("the member's my.cnf is incomplete");
+      return dryRuns.read([...own, ...keptBase(), ...entries]);
+    },
+    respell: (entries) => dryRuns.respell(entries),
+    validate: async () => (server.dialect.validatesOptions ? dryRuns.validate() : undefined),
+    async memoryLimit() {
+      const { output } = await tools.run('config-memory-limit', { tool: 'memory-limit' });
+      return Number(output.toString()) || undefined;
+    },
+
+    async serverStart() {
+      await inSession((sql) => sql.results('DO 0'));
+      // in a new container, mysqld may get the same pid
+      return `${readLine(folders.run, 'mysqld.pid')} ${statSync(join(folders.run, 'mysqld.pid')).mtimeMs}`;
+    },
+    async isInstalled(name) {
+      const text = literal(name);
+      const query =
+        `SELECT COUNT(*) FROM performance_schema.global_variables WHERE VARIABLE_NAME = ${text}` +
+        ` AND (INSTR(${text}, '.') OR EXISTS (SELECT 1 FROM mysql.plugin WHERE INSTR(${text}, name) = 1))`;
+      return (await inSession((sql) => sql.value(query))) === '1';
+    },
+    setGlobal: (assignments) => inSession((sql) => setGlobal(sql, assignments)).catch(resultOfError),
+
+    isOutOfConnections: async () =>
+      (await server.value(
+        `SELECT ${CLIENTS} >= @@global.max_connections FROM performance_schema.threads`,
+      )) === '1',
+    async raiseMaxConnections(limit) {
+      await server.results(
+        `SET GLOBAL max_connections = GREATEST(@@global.max_connections, CAST(${limit} AS UNSIGNED))`,
+      );
+    },
+  };
+}
+
+export const settingsPort = ({ server }: Pod): SettingsPort => ({
+  async settingsDigest() {
+    const [row = {}] = await server.rows(settingsDigestQuery(server.version));
+    return Object.values(row)
+      .map((value) => value ?? 'NULL')
+      .join(' ');
+  },
+});

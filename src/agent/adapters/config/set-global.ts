@@ -1,0 +1,36 @@
+/** SET GLOBAL, and what the server's answer to it means. */
+import { serverError } from '../../../mysql/failure.ts';
+import type { Assignments, SetResult } from '../../tasks/config/port.ts';
+import { messageOf } from '../../tasks/task.ts';
+import { literal, type Sql } from '../sql.ts';
+
+const WRONG_TYPE = 1232;
+const UNKNOWN_VARIABLE = 1193;
+/** Too many connections, a shutdown, a lock wait timeout, an interrupted query. */
+const BUSY: readonly number[] = [1040, 1053, 1205, 1317];
+/** Read-only, of sessions only, not while Group Replication runs. */
+const STATIC: readonly number[] = [1238, 1228, 3093];
+
+const NUMBER = /^(TRUE|FALSE|-?\d+(\.\d+)?(e[-+]\d+)?)$/;
+
+export async function setGlobal(sql: Sql, assignments: Assignments): Promise<SetResult> {
+  const set = (write: (value: string) => string) => {
+    const parts = Object.entries(assignments).map(
+      ([name, value]) => `GLOBAL ${name} = ${value === undefined ? 'DEFAULT' : write(value)}`,
+    );
+    return sql.rows(`SET ${parts.join(', ')}; SHOW WARNINGS`);
+  };
+  const warnings = await set((value) => (NUMBER.test(value) ? value : literal(value))).catch((error) => {
+    // text that looks like a number
+    if (serverError(error) === WRONG_TYPE) return set(literal);
+    throw error;
+  });
+  return { is: warnings.length > 0 ? 'adjusted' : 'set' };
+}
+
+export function resultOfError(error: unknown): SetResult {
+  const [code, why] = [serverError(error), messageOf(error)];
+  if (code === undefined || BUSY.includes(code) || / ongoing| in progress/.test(why)) return { is: 'busy' };
+  if (code === UNKNOWN_VARIABLE) return { is: 'unknown' };
+  return STATIC.includes(code) ? { is: 'static' } : { is: 'refused', why };
+}

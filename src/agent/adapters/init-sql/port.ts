@@ -1,0 +1,140 @@
+/** The files of spec.initSql, their record, and the client of the MySQL image that runs them. */
+import { readdir, rm, stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { OPERATOR_USER } from '../../../api/accounts.ts';
+import { serverError } from '../../../mysql/failure.ts';
+import { type InitSqlPort, type RecordState, WHOLE } from '../../tasks/init-sql/port.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { literal } from '../sql.ts';
+import { chunksOf, statementsOf, unloggedLine } from './text.ts';
+
+const [SCHEMA, TABLE] = ['mysql_operator', 'init_sql'];
+const RECORD = `${SCHEMA}.${TABLE}`;
+const CREATE_RECORD =
+  `CREATE DATABASE IF NOT EXISTS ${SCHEMA}; CREATE TABLE IF NOT EXISTS ${RECORD} (file VARCHAR(253) PRIMARY KEY,` +
+  " state VARCHAR(16) NOT NULL, error VARCHAR(600) NOT NULL DEFAULT '') ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin";
+/** spec.config may turn off autocommit. */
+const insert = (file: string, state: RecordState): string =>
+  `INSERT INTO ${RECORD} (file, state) VALUES (${literal(file)}, '${state}'); COMMIT`;
+
+const USER_TABLE =
+  'SELECT 1 FROM information_schema.TABLES' +
+  ` WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', '${SCHEMA}') LIMIT 1`;
+/** src/mysql/users.ts writes this attribute last. */
+const REFUSED_USERS =
+  "SELECT JSON_LENGTH(ATTRIBUTE, '$.users.refused') FROM information_schema.USER_ATTRIBUTES" +
+  ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`;
+
+/** Milliseconds. A commit waits for the group. */
+const STATEMENT_TIMEOUT = 60_000;
+const REQUEST = 'init-sql';
+/** --binary-mode turns off the client's commands, such as `system`, except for DELIMITER. */
+const CLIENT_OPTIONS = [
+  '--binary-mode',
+  '--comments',
+  '--skip-reconnect',
+  '--local-infile=0',
+  '--max-allowed-packet=1G',
+];
+const CLIENT_ERROR = /ERROR((?: \d+)?(?: \([0-9A-Z]{5}\))?(?: at line \d+)?): ([^\n]*)/;
+
+const unlessAbsent = (error: NodeJS.ErrnoException): undefined => {
+  if (error.code !== 'ENOENT') throw error;
+};
+const unlessRefused = (error: unknown): undefined => {
+  if (serverError(error) === undefined) throw error;
+};
+
+export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
+  const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT);
+  const value = async (query: string) => Object.values((await rows(query))[0] ?? {})[0];
+  const sizeOf = async (path: string) => (await stat(path).catch(unlessAbsent))?.size;
+  // scripts/init.sh makes it empty
+  const marker = join(folders.data, 'init-sql-due');
+
+  return {
+    isSecret: env.INIT_SQL_KIND === 'Secret',
+    settings() {
+      const [, when, database = ''] = /^(\S+) ?(.*)/.exec(readLine(folders.config, 'init-sql')) ?? [];
+      if (!when) return undefined;
+      return { when: when === 'never' || when === 'after-users' ? when : 'now', database };
+    },
+    async files() {
+      // the kubelet's own names begin with two dots
+      const names = ((await readdir(folders.initSql).catch(unlessAbsent)) ?? []).sort();
+      return [/^\.[^.]/, /^[^.]/].flatMap((kind) => names.filter((name) => kind.test(name)));
+    },
+    check: (file) =>
+      unloggedLine(chunksOf(join(folders.initSql, file))).then(
+        (line) => ({ isReadable: true, unloggedLine: line }),
+        () => ({ isReadable: false }),
+      ),
+
+    async origin() {
+      const size = await sizeOf(marker);
+      if (size === undefined) return 'old';
+      return size === 0 ? 'new' : 'joined';
+    },
+    async markJoined() {
+      if ((await sizeOf(marker)) === 0) await writeFile(marker, 'joined\n');
+    },
+    markOld: () => rm(marker, { force: true }),
+    async isRestored() {
+      const marks = ['restore-done', 'restored'].map((name) =>
+        stat(join(folders.data, name)).catch(unlessAbsent),
+      );
+      return (await Promise.all(marks)).some((mark) => mark?.isFile());
+    },
+
+    isWritable: async () => (await value('SELECT @@global.super_read_only')) === '0',
+    hasUserTables: async () => (await value(USER_TABLE)) !== undefined,
+    hasUsers: async () => (await value(REFUSED_USERS).catch(unlessRefused)) === '0',
+    canUse: async (database) =>
+      (await rows(`USE \`${database.replaceAll('`', '``')}\``).catch(unlessRefused)) !== undefined,
+
+    async record() {
+      const exists = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${SCHEMA}' AND TABLE_NAME = '${TABLE}'`;
+      // even a CREATE that does nothing is a transaction
+      if (!(await value(exists))) await rows(CREATE_RECORD);
+      const entries = await rows(`SELECT file, state, error FROM ${RECORD}`);
+      return new Map(
+        entries.map(({ file, state, error }) => [
+          file ?? WHOLE,
+          { state: state as RecordState, error: error ?? '' },
+        ]),
+      );
+    },
+    openRecord: async (state) => void (await rows(insert(WHOLE, state))),
+    async closeEntry(file, { state, error }) {
+      await rows(
+        `UPDATE ${RECORD} SET state = '${state}', error = ${literal(error)}` +
+          ` WHERE file = ${literal(file)} AND state IN ('started', 'pending'); COMMIT`,
+      );
+    },
+
+    startClient: (file, database) =>
+      tools.startStreamed(
+        REQUEST,
+        {
+          tool: 'mysql',
+          // the client ends when this command fails
+          args: [
+            ...CLIENT_OPTIONS,
+            `--init-command=${insert(file, 'started')}`,
+            ...(database ? [`--database=${database}`] : []),
+          ],
+          discardsOutput: true,
+        },
+        statementsOf(() => chunksOf(join(folders.initSql, file))),
+      ),
+    hasClient: () => tools.has(REQUEST),
+    async clientError() {
+      const { exitCode, errors } = await tools.outcome(REQUEST);
+      if (exitCode === 0) return undefined;
+      const [, where = '', message = ''] = CLIENT_ERROR.exec(Buffer.from(errors).toString('latin1')) ?? [];
+      return { where, message };
+    },
+    removeClient: () => tools.remove(REQUEST),
+  };
+}

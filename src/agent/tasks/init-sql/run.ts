@@ -1,0 +1,92 @@
+/** Takes spec.initSql as far as it can go. A file is recorded before it starts, so it never starts twice, whenever the agent or the server ends. */
+import { type InitSqlProgress, progressAt } from '../../../mysql/protocol/init-sql.ts';
+import type { Remembered } from '../task.ts';
+import { type ClientError, type InitSqlPort, type InitSqlSettings, type RecordState, WHOLE } from './port.ts';
+
+export interface InitSqlRun {
+  readonly port: InitSqlPort;
+  /** The file that the client has got. */
+  readonly current: Remembered<string>;
+  report(progress: InitSqlProgress): void;
+}
+
+/** Characters of MySQL's message. */
+const LONGEST_MESSAGE = 500;
+
+/** Undefined: this server cannot tell. Rejects when it is to be tried again. */
+export async function advance(run: InitSqlRun): Promise<InitSqlProgress | undefined> {
+  const { port } = run;
+  const settings = port.settings();
+  if (!settings || !(await port.isWritable())) return undefined;
+  const whole = await openRecord(port, settings);
+  if (whole !== 'pending') return progressAt(whole === 'completed' ? whole : 'skipped');
+
+  const files = await port.files();
+  if (files.length === 0) return progressAt('missing');
+  const record = await port.record();
+  for (const file of files) {
+    const entry = record.get(file);
+    if (entry && entry.state !== 'completed') return progressAt('failed', file, entry.error);
+    const fault = entry ? undefined : await faultOf(port, file);
+    if (fault) return fault;
+  }
+  if (settings.when === 'after-users' && !(await port.hasUsers())) return progressAt('waiting');
+  if (settings.database && !(await port.canUse(settings.database))) return progressAt('waiting');
+
+  for (const file of files.filter((one) => !record.has(one))) {
+    run.current.set(file);
+    await port.startClient(file, settings.database);
+    const error = await awaitClient(run);
+    const entry = (await port.record()).get(file);
+    if (!entry) throw new Error(`${file} has not started: ${error}`);
+    if (entry.state !== 'completed') return progressAt('failed', file, entry.error);
+  }
+  await port.closeEntry(WHOLE, { state: 'completed', error: '' });
+  return progressAt('completed');
+}
+
+/** Records the outcome of the client, which an earlier agent may have started. If the server does not take that, the file counts as interrupted. */
+export async function awaitClient({ port, current, report }: InitSqlRun): Promise<string> {
+  const file = current.get();
+  try {
+    if (file === undefined || !port.hasClient()) return '';
+    report(progressAt('running', file));
+    const failure = await port.clientError();
+    const error = failure ? describe(failure, port.isSecret) : '';
+    await port.closeEntry(file, { state: failure ? 'failed' : 'completed', error });
+    return error;
+  } finally {
+    port.removeClient();
+    current.set(undefined);
+  }
+}
+
+/** MySQL's messages quote statements and values. The record takes ASCII. */
+function describe({ where, message }: ClientError, isSecret: boolean): string {
+  if (!message) return '';
+  const text = isSecret ? `error${where}` : `error${where}: ${message.slice(0, LONGEST_MESSAGE)}`;
+  return text.replace(/[^ -~]/g, '?');
+}
+
+async function openRecord(port: InitSqlPort, { when }: InitSqlSettings): Promise<RecordState> {
+  let whole = (await port.record()).get(WHOLE)?.state;
+  if (!whole) {
+    const origin = await port.origin();
+    // a new volume that has joined a group holds the data of that group
+    const isEmpty = origin === 'new' || (origin === 'joined' && !(await port.hasUserTables()));
+    whole = isEmpty ? 'pending' : 'skipped';
+    await port.openRecord(whole);
+  }
+  await port.markOld();
+  // a backup may have been taken before the last file
+  if (whole !== 'pending' || !(when === 'never' || (await port.isRestored()))) return whole;
+  await port.closeEntry(WHOLE, { state: 'skipped', error: '' });
+  return 'skipped';
+}
+
+async function faultOf(port: InitSqlPort, file: string): Promise<InitSqlProgress | undefined> {
+  if (!/\.sql(\.gz)?$/.test(file)) return progressAt('misnamed', file);
+  const { isReadable, unloggedLine } = await port.check(file);
+  if (!isReadable) return progressAt('unreadable', file);
+  return unloggedLine === undefined ? undefined : progressAt('unlogged', file, String(unloggedLine));
+}

@@ -1,0 +1,62 @@
+/** Has the primary run spec.initSql until there is nothing left to do, and publishes how far it is (src/controller/facts/init-sql.ts). */
+import type { InitSqlProgress } from '../../../mysql/protocol/init-sql.ts';
+import { writeValue } from '../../../mysql/protocol/values.ts';
+import { Background } from '../background.ts';
+import { type Context, isPrimary, type Task } from '../task.ts';
+import type { InitSqlPort } from './port.ts';
+import { advance, awaitClient, type InitSqlRun } from './run.ts';
+
+/** Milliseconds by which the pause between two runs grows. */
+const PAUSE_STEP = 1_000;
+
+export function runningInitSql(context: Context, port: InitSqlPort): Task {
+  const { log, publish, published, repeat } = context;
+  const run: InitSqlRun = { port, current: context.remembered('init-sql-file'), report };
+  const work = new Background();
+  let [nextAt, pause] = [-Infinity, 0];
+  let hasSeenServer = false;
+  /** Whether the volume is yet to be marked as one that has joined a group. */
+  let mustMark = false;
+  /** The connection in which it was. */
+  let markedIn: number | undefined;
+
+  function report(progress: InitSqlProgress): void {
+    const text = writeValue('init_sql', progress);
+    if (text !== writeValue('init_sql', published('init_sql'))) log(`spec.initSql: ${text}`);
+    publish('init_sql', progress, true);
+  }
+
+  async function mark(connection: number): Promise<void> {
+    await port.markJoined();
+    [mustMark, markedIn] = [false, connection];
+  }
+
+  return (tick) => {
+    const { state, role, standalone, connection, now } = tick;
+    const step = published('init_sql')?.step;
+    if (step === 'completed' || step === 'skipped') return;
+    if (role === 'SECONDARY' && markedIn !== connection) mustMark = true;
+    // it may have joined, and become the primary, while it had no agent
+    if (!hasSeenServer && state === 'ONLINE' && !standalone) mustMark = true;
+    hasSeenServer ||= state !== 'DOWN';
+    if (work.isRunning) return;
+
+    const result = work.take();
+    if (result) {
+      [nextAt, pause] = [now + pause, Math.min(pause + PAUSE_STEP, repeat)];
+      if (!result.ok) throw result.error;
+    } else if (run.current.get() !== undefined) {
+      work.start(async () => void (await awaitClient(run)));
+    } else if (!isPrimary(tick)) {
+      publish('init_sql', undefined);
+      [nextAt, pause] = [-Infinity, 0];
+      if (mustMark) work.start(() => mark(connection));
+    } else if (now >= nextAt) {
+      work.start(async () => {
+        if (mustMark) await mark(connection);
+        const progress = await advance(run);
+        if (progress) report(progress);
+      });
+    }
+  };
+}
