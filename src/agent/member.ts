@@ -1,12 +1,17 @@
 /** The tasks of a member's agent, each with its adapter, in the order in which they run. */
 
+import { rootPort } from './adapters/accounts/root.ts';
+import { rotationPort } from './adapters/accounts/rotation.ts';
+import { userPasswordsPort } from './adapters/accounts/user-passwords.ts';
 import { configPort, settingsPort } from './adapters/config/port.ts';
+import { eventsPort } from './adapters/events/events.ts';
 import { followPort } from './adapters/follow/port.ts';
 import { handoverPort } from './adapters/handover.ts';
 import { idlePort } from './adapters/idle.ts';
 import { initSqlPort } from './adapters/init-sql/port.ts';
 import { offlineModePort } from './adapters/offline-mode.ts';
 import { pacingPort } from './adapters/pacing.ts';
+import { peersPort } from './adapters/peers.ts';
 import type { Pod } from './adapters/pod.ts';
 import { notifyPort } from './adapters/post.ts';
 import { writingProbeState } from './adapters/probe-state.ts';
@@ -17,9 +22,15 @@ import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
 import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
+import { timeZonesPort } from './adapters/time-zones.ts';
+import { tlsPort } from './adapters/tls.ts';
 import { writablePort } from './adapters/writable.ts';
+import { checkingRoot } from './tasks/accounts/root.ts';
+import { Rotation } from './tasks/accounts/rotation.ts';
+import { watchingUserPasswords } from './tasks/accounts/user-passwords.ts';
 import { applyingConfig } from './tasks/config/apply.ts';
 import { watchingSettings } from './tasks/config/settings.ts';
+import { managingEvents } from './tasks/events/events.ts';
 import { following } from './tasks/follow/task.ts';
 import { handingOver } from './tasks/handover.ts';
 import { watchingIdle } from './tasks/idle.ts';
@@ -27,6 +38,7 @@ import { runningInitSql } from './tasks/init-sql/task.ts';
 import { notifying } from './tasks/notify.ts';
 import { leavingOfflineMode } from './tasks/offline-mode.ts';
 import { pacing } from './tasks/pacing.ts';
+import { aligningPeers } from './tasks/peers.ts';
 import type { Publisher } from './tasks/publisher.ts';
 import { routing } from './tasks/routing.ts';
 import { closingSessions } from './tasks/sessions.ts';
@@ -38,6 +50,8 @@ import { TableFindings } from './tasks/tables/findings.ts';
 import { reportingRejected } from './tasks/tables/rejected.ts';
 import { watchingTables } from './tasks/tables/tables.ts';
 import type { Context, Task, Tick } from './tasks/task.ts';
+import { confirmingTimeZones } from './tasks/time-zones.ts';
+import { reloadingTls } from './tasks/tls.ts';
 import { checkingWritable } from './tasks/writable.ts';
 
 export interface Member {
@@ -52,6 +66,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
   const handover = handingOver(context, handoverPort(pod), sessions);
   const progress = new ArchiveProgress();
   const findings = new TableFindings();
+  const rotation = new Rotation(context, rotationPort(pod));
 
   const tasks = {
     routing: routing(context, routingPort(pod)),
@@ -70,6 +85,13 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
     idle: watchingIdle(context, idlePort(pod)),
     follow: following(context, followPort(pod)),
+    timeZones: confirmingTimeZones(context, timeZonesPort(pod)),
+    events: managingEvents(context, eventsPort(pod)),
+    peers: aligningPeers(context, peersPort(pod)),
+    rotation: rotation.task,
+    root: checkingRoot(context, rootPort(pod), rotation),
+    userPasswords: watchingUserPasswords(context, userPasswordsPort(pod)),
+    tls: reloadingTls(context, tlsPort(pod)),
 
     // the operator reads what is published when it is notified
     publish: publisher.flushing(pod.server),

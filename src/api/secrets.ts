@@ -8,6 +8,8 @@ export const SECRET_KEY = {
   root: 'root-password',
   groupName: 'group-name',
 } as const;
+/** In a member's mount alone: root-password of spec.credentialsSecret, which wins over the generated one. */
+export const USER_ROOT_KEY = 'user-root-password';
 /** Only once spec.metrics has been set. */
 export const METRICS_KEY = 'metrics-password';
 export type SecretKey =

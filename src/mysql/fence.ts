@@ -49,7 +49,7 @@ export async function fenceBeforeStart(session: Session, isToFence: boolean): Pr
 }
 
 /** The member may have been demoted since the decision. */
-const IS_PRIMARY = `(${IS_STANDALONE} OR EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY'))`;
+export const IS_PRIMARY = `(${IS_STANDALONE} OR EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY'))`;
 
 /** Cut short at any point, the next report shows that the order is still due. */
 export async function fencePrimary(session: Session, readOnly: ReadOnly): Promise<void> {

@@ -48,7 +48,6 @@ async function earlier(machine: Machine, ordinal: number): Promise<Pod> {
   const pod = await empty(machine, ordinal);
   pod.variables = { [ordinal === 0 ? 'ZONEINFO' : 'TZINFO_TO_SQL']: join(pod.folder, 'none') };
   await appendFile(join(pod.folder, 'config', 'my.cnf'), 'log_bin_trust_function_creators = OFF\n');
-  await writeFile(join(pod.folder, 'config', 'agent-peers.sh'), 'align_peers() { :; }');
   await restart(pod);
   assert.equal(await select(pod, SUMMER_HOUR), null);
   return pod;

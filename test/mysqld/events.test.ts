@@ -1,8 +1,10 @@
 /** Scheduled events follow the primary. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
-import { appendFile, mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { primaryEvents } from '../../src/agent/adapters/events/primary.ts';
+import { dialectFor } from '../../src/mysql/dialect.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
 import { eventually } from '../support/eventually.ts';
 import { executedOn } from './content.ts';
@@ -67,23 +69,10 @@ async function bootstrap(pod: Pod) {
   await until(pod, 'NOT @@super_read_only');
 }
 
-/** Decides races. `app.raced` is disabled just before the agent alters it, and `hold` makes the agent too late for everything. */
-const RACES = `
-eval "real_$(declare -f on_primary)"
-on_primary() {
-  [[ $1 != *'ALTER DEFINER'*raced* ]] || real_on_primary 'ALTER EVENT app.raced DISABLE'
-  real_on_primary "$@"
-}
-eval "real_$(declare -f manage_events)"
-manage_events() {
-  if [ ! -s "$RUN/hold" ]; then real_manage_events; elif reap events_pid; then echo held >"$RUN/held"; fi
-}`;
-async function hold(pod: Pod): Promise<AsyncDisposable> {
-  const at = (name: string) => join(pod.folder, 'run', name);
-  await writeFile(at('held'), '');
-  await writeFile(at('hold'), 'yes');
-  await eventually('it is held', 60, async () => (await readFile(at('held'), 'utf8')) !== '');
-  return { [Symbol.asyncDispose]: () => writeFile(at('hold'), '') };
+/** Makes its agent too late for everything. */
+async function hold(pod: Pod): Promise<Disposable> {
+  await pod.stopAgent();
+  return { [Symbol.dispose]: () => pod.startAgent({ REPEAT: '1' }) };
 }
 
 describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, () => {
@@ -91,10 +80,9 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   let a: Pod;
   let b: Pod;
   let backup: Pod;
-  const lasting = ['beat', 'latín', 'later', ODD];
+  const lasting = ['beat', 'latín', '表', 'later', ODD];
   async function started(ordinal: number) {
     const pod = await machine.prepared(ordinal);
-    await appendFile(join(pod.folder, 'config', 'agent-events.sh'), RACES);
     pod.settings = ["default_time_zone = '+02:00'"];
     pod.start('run.sh', { REPEAT: '1' });
     await answers(pod);
@@ -110,7 +98,9 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
     await bootstrap(a);
     await joins(b, a);
   });
-  after(() => machine?.[Symbol.asyncDispose]());
+  after(async () => {
+    await machine?.[Symbol.asyncDispose]();
+  });
 
   test('cost no schema and no transaction while none is enabled', async () => {
     await a.sql(
@@ -145,6 +135,9 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
       `CREATE DEFINER = gone@nowhere EVENT ${id(ODD)}.${id(ODD)} ${DAILY}`,
       'SET NAMES latin1 COLLATE latin1_german2_ci',
       `CREATE EVENT app.latín ${DAILY} + LENGTH('é')`,
+      // in Shift JIS, the second byte of this name is a backslash
+      'SET NAMES sjis',
+      `CREATE EVENT app.\`表\` ${DAILY}`,
       'SET NAMES utf8mb4',
       "ALTER EVENT app.later ON COMPLETION PRESERVE COMMENT 'kept'",
     );
@@ -157,11 +150,29 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
     assert.deepEqual([await definitions(a), await definitions(b)], [before, before]);
   });
 
-  test('come back with the primary, also one that was never recorded, but not one that is disabled meanwhile', async () => {
+  test('are not enabled when a user has disabled them since the agent found them', async () => {
     await b.sql(`CREATE EVENT app.raced ${DAILY}`);
     await recorded(b, lasting.length + 1);
+    const [version] = await column(b, 'SELECT @@version');
+    const [fingerprint] = await column(b, `${FINGERPRINTS} AND EVENT_NAME = 'raced'`);
+    const login = { socketPath: join(b.folder, 'run', 'mysqld.sock'), user: 'mysql' };
+    const primary = primaryEvents(login, dialectFor(String(version)), signal);
+    const found = (await primary.find(String(fingerprint))) ?? assert.fail();
+    const [altered] = await column(
+      b,
+      "SELECT UNIX_TIMESTAMP(LAST_ALTERED) FROM information_schema.EVENTS WHERE EVENT_NAME = 'raced'",
+    );
+    // with the same fingerprint, so that only the check under the lock can tell
+    await b.sql(`SET timestamp = ${altered}`, 'ALTER EVENT app.raced DISABLE');
+    await assert.rejects(primary.alter(found, 'ENABLE'), { code: 'ER_SUBQUERY_NO_1_ROW' });
+    await enabled(b, lasting);
+    await b.sql('DROP EVENT app.raced');
+    await recorded(b, lasting.length);
+  });
+
+  test('come back with the primary, also one that was never recorded', async () => {
     {
-      await using _ = await hold(b);
+      using _ = await hold(b);
       await b.sql(`CREATE EVENT app.unrecorded ${DAILY}`);
       await switchTo(a);
     }

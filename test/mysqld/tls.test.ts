@@ -5,6 +5,8 @@ import { X509Certificate } from 'node:crypto';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { peerLogin } from '../../src/agent/adapters/peer.ts';
+import { inSession } from '../../src/agent/adapters/sql.ts';
 import type { Pair } from '../../src/controller/desired/pair.ts';
 import { issue } from '../../src/controller/issuer.ts';
 import type { Access } from '../../src/mysql/members.ts';
@@ -50,6 +52,21 @@ describe('the certificate of a member', { skip: noMysqld || without('RELOAD TLS'
     await ask('localhost');
     await assert.rejects(ask('127.0.0.1'), /SSL connection error/);
     await machine.remove([pod]);
+  });
+
+  test('must be from the CA of an agent that logs in from another member', async () => {
+    const [pod, other] = [await machine.started(0), await machine.prepared(1)];
+    const folders = { tls: join(other.folder, 'tls'), credentials: join(other.folder, 'credentials') };
+    const logIn = async () =>
+      inSession({ ...peerLogin(folders, { host: '127.0.0.1', port: pod.port }), timeout: 30_000 }, (sql) =>
+        sql.value('SELECT CURRENT_USER()'),
+      );
+    assert.equal(await logIn(), 'mysql_operator@%');
+    await other.setPair(await newPair());
+    await assert.rejects(logIn(), /certificate/);
+    await other.setPair({ ...PAIR, authority: '' });
+    await assert.rejects(logIn(), /has no ca\.crt/);
+    await machine.remove([pod, other]);
   });
 
   test('changes under load without a lost connection', async () => {

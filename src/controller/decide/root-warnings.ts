@@ -1,12 +1,14 @@
-/** Whether root gets in with the password of its Secret. Each member's agent tries it (src/mysql/scripts/agent-passwords.sh); older agents do not tell. */
+/** Whether root gets in with the password of its Secret. Each member's agent tries it (src/agent/tasks/accounts/root.ts); older agents do not tell. */
 import { secretName } from '../../api/names.ts';
+import type { RootLogin } from '../../mysql/protocol/root.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Facts } from '../facts/facts.ts';
 import { names } from './sentences.ts';
 
 export function rootWarnings({ name, spec, members }: Facts): readonly string[] {
   const secret = `the Secret ${spec.credentialsSecret ?? secretName(name)}`;
-  const on = (outcome: string): string =>
-    names(members.filter(({ answer }) => answer?.agent?.root === outcome));
+  const on = (outcome: RootLogin): string =>
+    names(members.filter(({ answer }) => readValue(answer?.agent, 'root') === outcome));
   const [missing, denied] = [on('missing'), on('denied')];
   const policy = "If MySQL has refused to set a password, as validate_password may, the pod's log says so.";
   return [

@@ -62,6 +62,12 @@ export interface Dialect {
   readonly hasMemberActions: boolean;
   /** Whether a follower's channel may have several workers. Before the fix of MySQL bug 35206392, they can deadlock with a member that joins. */
   readonly followsInParallel: boolean;
+  /** Whether LOCK INSTANCE FOR BACKUP keeps out the DDL of other sessions. */
+  readonly hasBackupLock: boolean;
+  /** Whether the event scheduler, which stops on a read-only server, starts again by itself. Otherwise only SET starts it. */
+  readonly resumesScheduler: boolean;
+  /** Makes the running server show the certificate in that folder. Undefined where it can show only one that it has made itself. */
+  readonly showPair: ((folder: string) => string) | undefined;
   /** The port on which members talk to each other: that of SQL with the communication stack MYSQL, otherwise XCom's own. */
   readonly groupPort: number;
 }

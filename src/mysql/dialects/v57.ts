@@ -38,5 +38,8 @@ export const v57: Dialect = {
   validatesOptions: false,
   hasMemberActions: false,
   followsInParallel: false,
+  hasBackupLock: false,
+  resumesScheduler: false,
+  showPair: undefined,
   groupPort: GROUP_PORT_57,
 };

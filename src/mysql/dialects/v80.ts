@@ -19,6 +19,8 @@ export const v80 = (patch: number): Dialect => ({
   ...(patch < 23 ? { recoveryAccount: v57.recoveryAccount } : {}),
   validatesOptions: patch >= 16,
   hasMemberActions: patch >= 26,
+  resumesScheduler: patch >= 26,
+  ...(patch < 16 ? { showPair: undefined } : {}),
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 30 ? { showGeneratedKeys: undefined } : {}),
   ...(patch < 29 ? { setPrimary: (uuid: string) => `SELECT group_replication_set_as_primary(${uuid})` } : {}),

@@ -61,5 +61,9 @@ export const v84: Dialect = {
   validatesOptions: true,
   hasMemberActions: true,
   followsInParallel: false,
+  hasBackupLock: true,
+  resumesScheduler: true,
+  showPair: (folder) =>
+    `SET GLOBAL ssl_ca = '${folder}/ca.crt', GLOBAL ssl_cert = '${folder}/tls.crt', GLOBAL ssl_key = '${folder}/tls.key'; ALTER INSTANCE RELOAD TLS;`,
   groupPort: 3306,
 };

@@ -9,6 +9,7 @@ import { configReport } from './config.ts';
 import { follow } from './follow.ts';
 import { uses } from './idle.ts';
 import { initSqlProgress } from './init-sql.ts';
+import { rootLogin } from './root.ts';
 import { held, volumeUsage } from './storage.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './tables.ts';
 
@@ -35,6 +36,7 @@ const CODECS = {
   /** The sum of the DDL counters for which `incompatible_tables` of a standalone member holds. */
   ddl_count: ddlCount,
   rejected,
+  root: rootLogin,
 } as const;
 
 export type ValueName = keyof typeof CODECS;

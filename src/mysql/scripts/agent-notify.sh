@@ -6,8 +6,7 @@ notify_pid='' notified='' deferred='' notified_at=0 notify_pause=$REPEAT notify_
 notify_operator() {
   local trouble='' news
   [ "$state $unreachable" = 'ONLINE 0' ] || trouble=yes
-  news="$state $role $trouble $account_changes $published_news"
-  [ "$role" != PRIMARY ] || news+=" $password_changes" # the function sets them, on the primary alone
+  news="$state $role $trouble $published_news"
   if reap notify_pid && [ -n "$code" ]; then notify_failed=${code#0}; fi
   if [ "$news" != "$notified" ]; then
     # the new primary moves the labels first: a reconcile in this moment would only get in its way

@@ -28,7 +28,7 @@ start_server() { # start_server [OPTION…]: starts mysqld in the background, wi
   mysqld_pid=$!
 }
 start_member() { # as start_server, and the init_file also prepares the data
-  local start_sql=$RUN/start.sql
+  local start_sql=$RUN/start.sql # by its time, the agent knows whether this start has taken the mounted Secret
   { memory_table_statements; zones_at_start; } >"$start_sql"
   [ ! -e "$ZONE_DEFERRED" ] || set -- "$@" --default-time-zone=SYSTEM
   start_server "$@"

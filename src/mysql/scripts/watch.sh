@@ -4,17 +4,9 @@
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/versions.sh"
-. "$SCRIPTS/time-zones.sh"
-. "$SCRIPTS/events.sh"
 . "$SCRIPTS/agent-lib.sh"
 . "$SCRIPTS/agent-state.sh"
 . "$SCRIPTS/agent-notify.sh"
-. "$SCRIPTS/agent-passwords.sh"
-. "$SCRIPTS/agent-tls.sh"
-. "$SCRIPTS/agent-auth-cache.sh"
-. "$SCRIPTS/agent-events.sh"
-. "$SCRIPTS/agent-time-zones.sh"
-. "$SCRIPTS/agent-peers.sh"
 TICK_SECONDS=${TICK_SECONDS:-1}
 
 ending=0
@@ -22,15 +14,8 @@ trap 'ending=1' TERM INT # no more than this: the timeout of a `read` can cut a 
 trap '' PIPE # writing to a client that has ended must not end this script: it connects again
 for ((tick = 0; !ending; tick = (tick + 1) % 5)); do
   poll_state
-  confirm_time_zones
-  manage_events
-  align_peers
   flush_published
   notify_operator
-  rotate_passwords
-  check_root
-  reload_tls
-  warm_auth_cache
   pause "$TICK_SECONDS"
 done
 for pid in $(jobs -p); do kill "$pid" 2>/dev/null; done

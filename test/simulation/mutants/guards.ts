@@ -1,5 +1,6 @@
 /** The guards of every area. When no test notices that one is gone, either a test is missing or the guard does nothing. */
 
+import { agentAccounts } from './areas/agent-accounts.ts';
 import { agentUpgrades } from './areas/agent-upgrades.ts';
 import { apiWrites } from './areas/api-writes.ts';
 import { archive } from './areas/archive.ts';
@@ -33,6 +34,7 @@ export const guards: readonly Guard[] = [
   ...settings,
   ...shutdown,
   ...cloudRole,
+  ...agentAccounts,
   ...apiWrites,
   ...agentUpgrades,
   ...membership,

@@ -1,0 +1,45 @@
+/** Sets a member's own accounts with the statements of accounts.sh, which a start needs too. */
+import { statSync } from 'node:fs';
+import { join } from 'node:path';
+import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
+import type { RotationPort } from '../../tasks/accounts/rotation.ts';
+import { digestOf } from '../digest.ts';
+import { readText } from '../files.ts';
+import type { Pod } from '../pod.ts';
+
+const KEYS = [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.root, USER_ROOT_KEY];
+
+const BACKUP_LOCKS =
+  "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND LOCK_TYPE = 'SHARED'";
+
+/** The scripts begin each line of their log with the time. */
+const TIME = /^\d{4}-\S+Z /gm;
+
+/** Milliseconds since the epoch; 0 when there is no such file. */
+const modified = (path: string): number => statSync(path, { throwIfNoEntry: false })?.mtimeMs ?? 0;
+
+export const rotationPort = ({ server, tools, folders: { credentials, run } }: Pod): RotationPort => ({
+  secret: () => digestOf(KEYS.map((key) => readText(credentials, key))),
+  lastStart() {
+    // each start writes this file just before it reads the Secret (start_member in server.sh)
+    const started = modified(join(run, 'start.sql'));
+    // the time of the folder tells of a key that was removed
+    return {
+      id: started,
+      hasSecret: ['.', ...KEYS].every((key) => modified(join(credentials, key)) < started),
+    };
+  },
+  async setAccounts(signal) {
+    const statements = await tools.run('accounts', { tool: 'accounts' }, signal);
+    if (statements.exitCode !== 0) throw new Error(statements.errors.replace(TIME, '').trim());
+    if ((await server.inSession(signal, (sql) => sql.value(BACKUP_LOCKS))) !== '0') return 'locked';
+    // the client outlives the agent, and goes on after an error, so it always comes to the statement that sets super_read_only
+    const { exitCode, errors } = await tools.run(
+      'set-accounts',
+      { tool: 'mysql', args: ['--force'], input: statements.output },
+      signal,
+    );
+    if (exitCode !== 0 || errors) throw new Error(errors.trim() || `mysql ended with ${exitCode}`);
+    return 'set';
+  },
+});

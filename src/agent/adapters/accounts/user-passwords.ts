@@ -1,0 +1,26 @@
+/** The mounted passwords of spec.users, and logins with them over the socket. */
+import { readdirSync } from 'node:fs';
+import { passwordKey } from '../../../api/secrets.ts';
+import type { UserPasswordsPort } from '../../tasks/accounts/user-passwords.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { Session } from '../sql.ts';
+
+const PREFIX = passwordKey('');
+const STAMP =
+  "SHOW GLOBAL STATUS LIKE 'Com_flush'; SELECT COUNT(*), SUM(CRC32(authentication_string)) FROM mysql.user";
+/** Milliseconds. */
+const TIMEOUT = 10_000;
+
+export const userPasswordsPort = ({ server, socket, folders: { credentials } }: Pod): UserPasswordsPort => ({
+  passwords: () =>
+    new Map(
+      readdirSync(credentials)
+        .filter((key) => key.startsWith(PREFIX))
+        .map((key) => [key.slice(PREFIX.length), readLine(credentials, key)]),
+    ),
+  cacheStamp: async () => JSON.stringify(await server.results(STAMP)),
+  async logIn(user, password, signal) {
+    (await Session.login({ socketPath: socket, user, password, timeout: TIMEOUT, signal })).close();
+  },
+});

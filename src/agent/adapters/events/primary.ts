@@ -1,0 +1,120 @@
+/** The statements that change the record and the scheduled events of a primary. */
+import type { Dialect } from '../../../mysql/dialects/dialect.ts';
+import {
+  CREATE_EVENT_RECORD,
+  EVENT_FINGERPRINT,
+  EVENT_RECORD,
+  EVENT_SESSION,
+  eventFingerprintAt,
+  FIND_EVENT_RECORD,
+} from '../../../mysql/events.ts';
+import type { Fingerprint, PrimaryEvents, ScheduledEvent } from '../../tasks/events/port.ts';
+import { onlyIf } from '../conditional.ts';
+import type { Login } from '../peer.ts';
+import { inSession, literal, type Row, type Sql } from '../sql.ts';
+
+/** Milliseconds for each statement. */
+const TIMEOUT = 30_000;
+
+/**
+ * The driver sends each character of a statement as one byte, whatever character set the server is told. So a statement can be in any of them,
+ * although the bundle has no tables of encodings.
+ */
+const AS_BYTES = { charset: 'binary', flags: ['-LOCAL_FILES', '-SESSION_TRACK'] };
+
+const EVENTS = 'information_schema.EVENTS';
+
+/** LAST_ALTERED has whole seconds. Until its second is over, the event could be disabled and keep its fingerprint. */
+export const IS_ENABLED = "STATUS = 'ENABLED' AND UNIX_TIMESTAMP(LAST_ALTERED) < UNIX_TIMESTAMP()";
+
+/** The third status has two names, by version. */
+const STATUS =
+  "CASE STATUS WHEN 'ENABLED' THEN 'enabled' WHEN 'DISABLED' THEN 'disabled' ELSE 'replicated' END";
+
+export const fingerprintsIn = (rows: readonly Row[]): Fingerprint[] =>
+  rows.flatMap(({ fingerprint }) => fingerprint ?? []);
+
+const fromEvent = (fingerprint: Fingerprint): string =>
+  `FROM ${EVENTS} WHERE ${EVENT_FINGERPRINT} = ${literal(fingerprint)}`;
+
+/** Arguments of CONCAT. */
+const backquoted = (name: string): string => `'\`', REPLACE(${name}, '\`', '\`\`'), '\`'`;
+const HOST = "SUBSTRING_INDEX(DEFINER, '@', -1)";
+const USER = `LEFT(DEFINER, CHAR_LENGTH(DEFINER) - CHAR_LENGTH(${HOST}) - 1)`;
+const NAME = 'EVENT_NAME COLLATE utf8_bin';
+/** An expression: the statement up to the event's name. Without a definer, ALTER EVENT would store the account of its session. */
+const ALTER = `CONCAT('ALTER DEFINER = ', ${backquoted(USER)}, '@', ${backquoted(HOST)}, ' EVENT ', ${backquoted('EVENT_SCHEMA')}, '.', ${backquoted(NAME)})`;
+
+export function primaryEvents(login: Login, dialect: Dialect, signal: AbortSignal): PrimaryEvents {
+  const session = <Value>(work: (sql: Sql) => Promise<Value>): Promise<Value> =>
+    inSession({ ...login, ...AS_BYTES, timeout: TIMEOUT, signal }, async (sql) => {
+      await sql.results(`SET NAMES utf8mb4; ${EVENT_SESSION}`);
+      return work(sql);
+    });
+  return {
+    hasRecord: () => session(async (sql) => (await sql.rows(FIND_EVENT_RECORD)).length > 0),
+    createRecord: () => session(async (sql) => void (await sql.results(CREATE_EVENT_RECORD))),
+    updateRecord: () => session((sql) => updateRecord(sql, dialect)),
+    find: (fingerprint) => session((sql) => find(sql, fingerprint)),
+    alter: (event, action) => session((sql) => alter(sql, event, action)),
+  };
+}
+
+/** Neither write is a transaction unless it changes a row. */
+async function updateRecord(sql: Sql, { resumesScheduler }: Dialect): Promise<Fingerprint[]> {
+  const statements = [
+    `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM ${EVENTS} WHERE ${IS_ENABLED}`,
+    `DELETE FROM ${EVENT_RECORD} WHERE fingerprint NOT IN (SELECT ${EVENT_FINGERPRINT} FROM ${EVENTS})`,
+    ...(resumesScheduler ? [] : [onlyIf("@@event_scheduler = 'ON'", 'SET GLOBAL event_scheduler = ON')]),
+    `SELECT ${EVENT_FINGERPRINT} AS fingerprint FROM ${EVENTS} WHERE STATUS <> 'ENABLED' AND ${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`,
+  ];
+  return fingerprintsIn(await sql.rows(statements.join('; ')));
+}
+
+async function find(sql: Sql, fingerprint: Fingerprint): Promise<ScheduledEvent | undefined> {
+  const [row] = await sql.rows(
+    `SELECT JSON_QUOTE(CONCAT(EVENT_SCHEMA, '.', ${NAME})) AS name, ${STATUS} AS status, CHARACTER_SET_CLIENT AS charset,` +
+      ` COLLATION_CONNECTION AS collation, IFNULL(EXECUTE_AT, ENDS) <= CONVERT_TZ(NOW(), '+00:00', TIME_ZONE) AS isOver ${fromEvent(fingerprint)}`,
+  );
+  return (
+    row && {
+      fingerprint,
+      name: row.name ?? '',
+      status: row.status as ScheduledEvent['status'],
+      isOver: row.isOver === '1',
+      charset: row.charset ?? '',
+      collation: row.collation ?? '',
+    }
+  );
+}
+
+/** ALTER EVENT stores the character set of its session, and the body is read in that character set from then on. */
+async function alter(
+  sql: Sql,
+  { fingerprint, status, charset, collation }: ScheduledEvent,
+  action: 'ENABLE' | 'DISABLE',
+): Promise<'altered' | 'unspellable'> {
+  const event = fromEvent(fingerprint);
+  const spelled = `CONVERT(${ALTER} USING ${charset})`;
+  const hex = await sql.value(
+    `SELECT HEX(${spelled}) ${event} AND HEX(CONVERT(${spelled} USING utf8mb4)) = HEX(${ALTER})`,
+  );
+  if (hex === undefined) return 'unspellable';
+  // The next fingerprint is recorded ahead, for a failover right after this, and is dated back to a second that is over. Not so for an event that
+  // runs here already: it might repeat a run
+  const runsHere = status === 'enabled';
+  const recordAhead = `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${eventFingerprintAt('UNIX_TIMESTAMP()')} ${event}`;
+  await sql.results(
+    `SET character_set_client = ${literal(charset)}, collation_connection = ${literal(collation)}`,
+  );
+  const statements = [
+    `SET timestamp = UNIX_TIMESTAMP() - ${runsHere ? 0 : 1}`,
+    // the lock keeps out the DDL of other sessions, and the UNION fails if one came first
+    'LOCK INSTANCE FOR BACKUP',
+    `SET @unchanged = (SELECT 1 UNION SELECT COUNT(*) ${event} AND ${STATUS} = '${status}')`,
+    ...(action === 'ENABLE' && !runsHere ? [recordAhead] : []),
+    `${Buffer.from(hex, 'hex').toString('latin1')} ${action}`,
+  ];
+  await sql.results(statements.join('; '));
+  return 'altered';
+}

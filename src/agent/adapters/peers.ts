@@ -1,0 +1,67 @@
+/** Gives another member the time zones of this image, and the setting for functions. */
+import { IS_PRIMARY } from '../../mysql/fence.ts';
+import type { Peer, PeersPort } from '../tasks/peers.ts';
+import { onlyIf } from './conditional.ts';
+import { peerLogin, readPeers } from './peer.ts';
+import type { Pod } from './pod.ts';
+import { inSession, type Sql } from './sql.ts';
+import { HAS_ZONES } from './time-zones.ts';
+
+/** Milliseconds for a login or a quick statement, and for one that may wait for a lock. */
+const [TIMEOUT, LOCK_TIMEOUT] = [10_000, 90_000];
+/** Bytes. All zones have 1.6 MB, and a string of that size would grow the heap for good. */
+const BATCH = 32 * 1024;
+
+const TRUSTS = '@@global.log_bin_trust_function_creators';
+const onSecondary = (statement: string): string => onlyIf(`NOT ${IS_PRIMARY}`, statement);
+const PROTECT = onSecondary('SET GLOBAL super_read_only = ON');
+
+/** Whole statements, each of which ends its line. */
+export function* batchesOf(statements: Buffer, size: number): Generator<string> {
+  for (let start = 0; start < statements.length; ) {
+    const found = statements.indexOf(';\n', start + size);
+    const end = found < 0 ? statements.length : found + 2;
+    yield statements.toString('utf8', start, end);
+    start = end;
+  }
+}
+
+export function peersPort({ server, tools, folders }: Pod): PeersPort {
+  const on = <Value>(peer: Peer, signal: AbortSignal, work: (sql: Sql) => Promise<Value>): Promise<Value> =>
+    inSession({ ...peerLogin(folders, peer), timeout: TIMEOUT, signal }, work);
+  return {
+    isSupported: () => server.dialect.showPair !== undefined,
+    group: (signal) =>
+      server.inSession(signal, async (sql) => ({
+        trustsFunctions: (await sql.value(`SELECT ${TRUSTS}`)) === '1',
+        peers: await readPeers(sql),
+      })),
+    async inspect(peer, signal) {
+      const [row] = await on(peer, signal, (sql) =>
+        sql.rows(`SELECT ${TRUSTS} AS trusts, ${HAS_ZONES} AS zones`),
+      );
+      return { trustsFunctions: row?.trusts === '1', hasZones: row?.zones === '1' };
+    },
+    async trustFunctions(peer, signal) {
+      await on(peer, signal, (sql) => sql.results(`SET ${TRUSTS} = ON`));
+    },
+    async loadZones(peer, signal) {
+      const { exitCode, output } = await tools.run('zones', { tool: 'zones' }, signal);
+      if (exitCode !== 0) return false;
+      await on(peer, signal, async (sql) => {
+        // the agents of other members do the same at the same time
+        await sql.results(
+          "SET wait_timeout = 30; DO GET_LOCK('mysql_operator.time_zones', 60)",
+          LOCK_TIMEOUT,
+        );
+        await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT);
+        for (const batch of batchesOf(output, BATCH)) await sql.results(batch, LOCK_TIMEOUT);
+        await sql.results(PROTECT, LOCK_TIMEOUT);
+      });
+      return true;
+    },
+    async protect(peer, signal) {
+      await on(peer, signal, (sql) => sql.results(PROTECT, LOCK_TIMEOUT));
+    },
+  };
+}

@@ -1,0 +1,28 @@
+/** The mounted certificate, and the statements that load it. */
+import { PAIR_KEY } from '../../api/secrets.ts';
+import { serverError } from '../../mysql/failure.ts';
+import { messageOf } from '../tasks/task.ts';
+import type { TlsPort } from '../tasks/tls.ts';
+import { digestOf } from './digest.ts';
+import { readText } from './files.ts';
+import type { Pod } from './pod.ts';
+
+/** ER_DA_SSL_LIBRARY_ERROR */
+const PAIR_REFUSED = 3888;
+
+export const tlsPort = ({ server, folders }: Pod): TlsPort => ({
+  mountedPair() {
+    const texts = Object.values(PAIR_KEY).map((key) => readText(folders.tls, key));
+    return texts.some((text) => text !== undefined) ? digestOf(texts) : undefined;
+  },
+  async reload(signal) {
+    const statements = server.dialect.showPair?.(folders.tls);
+    try {
+      if (statements) await server.inSession(signal, (sql) => sql.results(statements));
+      return undefined;
+    } catch (error) {
+      if (serverError(error) !== PAIR_REFUSED) throw error;
+      return `ERROR ${PAIR_REFUSED}: ${messageOf(error)}`;
+    }
+  },
+});

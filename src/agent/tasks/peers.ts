@@ -1,0 +1,94 @@
+/**
+ * A member of an earlier release has no time zones, and log_bin_trust_function_creators off. Its applier would stop at a statement that this member
+ * accepts as the primary. So this member gives it both as soon as they share a group (docs/adr/0030).
+ */
+import { Background } from './background.ts';
+import { type Context, doubled, messageOf, type Task } from './task.ts';
+
+export interface Peer {
+  readonly host: string;
+  readonly port: number;
+  readonly isPrimary: boolean;
+}
+
+export interface PeersPort {
+  /** Whether servers of this version show a certificate that can be verified. */
+  isSupported(): boolean;
+  /** This member's own setting, and the others in its group. */
+  group(signal: AbortSignal): Promise<{ readonly trustsFunctions: boolean; readonly peers: readonly Peer[] }>;
+  inspect(
+    peer: Peer,
+    signal: AbortSignal,
+  ): Promise<{ readonly trustsFunctions: boolean; readonly hasZones: boolean }>;
+  trustFunctions(peer: Peer, signal: AbortSignal): Promise<void>;
+  /** False: this image has none. A secondary is without super_read_only meanwhile, and stays so if this is cut short. read_only stays on. */
+  loadZones(peer: Peer, signal: AbortSignal): Promise<boolean>;
+  /** Sets super_read_only, unless it is the primary by now. */
+  protect(peer: Peer, signal: AbortSignal): Promise<void>;
+}
+
+/** Milliseconds. */
+const FIRST_BACKOFF = 1_000;
+
+const addressOf = ({ host, port }: Peer): string => `${host}:${port}`;
+
+export function aligningPeers({ log, remembered }: Context, port: PeersPort): Task {
+  const work = new Background();
+  /** The peer that may be without super_read_only. */
+  const loading = remembered<Peer>('loading-zones');
+  let [membership, lastFailure, backoff] = ['', '', FIRST_BACKOFF];
+  let dueAt: number | undefined;
+
+  async function protectAgain(signal: AbortSignal): Promise<void> {
+    const peer = loading.get();
+    if (peer) await port.protect(peer, signal);
+    loading.set(undefined);
+  }
+
+  async function align(peer: Peer, trustsFunctions: boolean, signal: AbortSignal): Promise<void> {
+    const found = await port.inspect(peer, signal);
+    if (trustsFunctions && !found.trustsFunctions) await port.trustFunctions(peer, signal);
+    if (found.hasZones) return;
+    await protectAgain(signal);
+    loading.set(peer);
+    try {
+      if (await port.loadZones(peer, signal)) log(`loaded the time zones on ${addressOf(peer)}`);
+      loading.set(undefined);
+    } finally {
+      await protectAgain(signal);
+    }
+  }
+
+  async function alignAll(signal: AbortSignal): Promise<void> {
+    const { trustsFunctions, peers } = await port.group(signal);
+    const unprotected = loading.get();
+    // a member that leaves its group sets super_read_only itself
+    if (unprotected && !peers.map(addressOf).includes(addressOf(unprotected))) loading.set(undefined);
+    const failures: unknown[] = [];
+    const note = (error: unknown): void => void failures.push(error);
+    await protectAgain(signal).catch(note);
+    for (const peer of peers) if (!peer.isPrimary) await align(peer, trustsFunctions, signal).catch(note);
+    // the primary comes last: it must accept nothing that another member would refuse
+    if (failures.length > 0) throw failures[0];
+    for (const peer of peers) if (peer.isPrimary) await align(peer, trustsFunctions, signal);
+  }
+
+  return ({ state, role, unreachable, total, now }) => {
+    const current = `${state} ${role} ${unreachable} ${total}`;
+    if (current !== membership) [membership, dueAt, backoff] = [current, now, FIRST_BACKOFF];
+    if (work.isRunning) return;
+    const result = work.take();
+    if (result && !result.ok) {
+      [dueAt, backoff] = [now + backoff, doubled(backoff)];
+      const failure = messageOf(result.error);
+      if (failure !== lastFailure)
+        log(`the time zones and settings of another member could not be checked: ${failure}`);
+      lastFailure = failure;
+    }
+    if (dueAt === undefined || now < dueAt) return;
+    dueAt = undefined;
+    const isWhole = state === 'ONLINE' && unreachable === 0;
+    if (isWhole && (total > 1 || loading.get()) && port.isSupported()) work.start(alignAll);
+    else if (loading.get()) work.start(protectAgain);
+  };
+}

@@ -1,0 +1,79 @@
+/** Guards of the member agent: passwords, scheduled events, time zones and sessions on other members. */
+import type { Guard } from './guard.ts';
+
+const ROTATION = {
+  file: 'src/agent/tasks/accounts/rotation.ts',
+  killers: ['src/agent/tasks/accounts/rotation.test.ts'],
+};
+const PEERS = { file: 'src/agent/tasks/peers.ts', killers: ['src/agent/tasks/peers.test.ts'] };
+const EVENTS_TEST = 'src/agent/tasks/events/events.test.ts';
+
+export const agentAccounts: readonly Guard[] = [
+  {
+    name: 'secret-while-no-agent',
+    against: 'a Secret that changed while no agent ran is never applied',
+    ...ROTATION,
+    find: 'hasSecret && !isDue',
+    replace: '!isDue',
+  },
+  {
+    name: 'rotation-once',
+    against: 'each new agent makes a secondary writable for a moment',
+    ...ROTATION,
+    find: 'if (known?.start === start) return known;',
+    replace: '',
+  },
+  {
+    name: 'partial-rotation',
+    against: 'accounts keep the passwords of a refused Secret when the former one returns',
+    ...ROTATION,
+    find: 'this.#applied.set({ start });',
+    replace: '',
+  },
+  {
+    name: 'interrupted-zone-load',
+    against: 'an agent that dies leaves another member without super_read_only',
+    ...PEERS,
+    find: 'else if (loading.get()) work.start(protectAgain);',
+    replace: '',
+  },
+  {
+    name: 'primary-aligned-last',
+    against: 'the primary accepts a time zone at which a secondary stops',
+    ...PEERS,
+    find: 'if (failures.length > 0) throw failures[0];',
+    replace: '',
+  },
+  {
+    name: 'peer-certificate',
+    against: 'the agent sends the password of the operator to a stranger at the address of a member',
+    file: 'src/agent/adapters/peer.ts',
+    find: 'rejectUnauthorized: true',
+    replace: 'rejectUnauthorized: false',
+    killers: ['test/mysqld/tls.test.ts'],
+  },
+  {
+    name: 'shutdown-for-zone',
+    against: 'a server whose default zone is SYSTEM is shut down',
+    file: 'src/agent/tasks/time-zones.ts',
+    find: ' && port.isDefaultDeferred()',
+    replace: '',
+    killers: ['src/agent/tasks/time-zones.test.ts'],
+  },
+  {
+    name: 'event-over',
+    against: 'a new primary repeats a one-time event',
+    file: 'src/agent/tasks/events/claim.ts',
+    find: " || (status === 'replicated' && isOver)",
+    replace: '',
+    killers: [EVENTS_TEST],
+  },
+  {
+    name: 'event-unchanged',
+    against: 'the agent enables an event that a user has just disabled',
+    file: 'src/agent/adapters/events/primary.ts',
+    find: 'SELECT 1 UNION SELECT COUNT(*)',
+    replace: 'SELECT COUNT(*)',
+    killers: ['test/mysqld/events.test.ts'],
+  },
+];
