@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../src/api/mysql.ts';
-import { ANNOTATION } from '../../src/api/names.ts';
+import { AGENT_CONTAINER, ANNOTATION } from '../../src/api/names.ts';
 import { eventually } from '../support/eventually.ts';
 import { exits } from '../support/plugin.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
@@ -19,6 +19,26 @@ describe('a follower', { skip: noFollower }, () => {
     follower = await aFollower(1, tables, { storage: { size: '512Mi' } });
   });
   after(() => follower?.[Symbol.asyncDispose]());
+
+  test('keeps the threads of its channel when its agent is replaced', async () => {
+    const threads = () =>
+      follower.sql(
+        "SELECT THREAD_ID FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'follow'" +
+          " UNION SELECT THREAD_ID FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = 'follow'",
+      );
+    const reporting = async () => {
+      const [row] = await follower.sql(
+        "SELECT THREAD_ID AS id FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent_follow' AND VARIABLE_VALUE LIKE 'running %'",
+      );
+      return row?.id;
+    };
+    const [before, old] = [await threads(), await reporting()];
+    await follower.site.kubectl(['set', 'image', 'pod/db-0', `${AGENT_CONTAINER}=mysql-operator:next`]);
+    await eventually('a new agent reports', 60, async () => ((await reporting()) ?? old) !== old);
+    await follower.site.until('db', 'Following');
+    await follower.replicates();
+    assert.deepEqual(await threads(), before);
+  });
 
   test('tells of a source that is away, with the time that it is complete up to, and heals', async () => {
     const { site, source } = follower;
