@@ -35,7 +35,6 @@ const NAMES = [
   'agent-writable.sh',
   'agent-tables.sh',
   'agent-rejected.sh',
-  'agent-follow.sh',
   'probe.sh',
   'stop.sh',
   'job.sh',
@@ -50,10 +49,6 @@ const NAMES = [
   'seed-checks.sh',
   'seed-dump.sh',
   'seed-accounts.sh',
-  'follow.sh',
-  'follow-channel.sh',
-  'follow-source.sh',
-  'follow-promote.sh',
 ] as const;
 
 /** Throws when a file is missing: a function without its scripts must not start. */

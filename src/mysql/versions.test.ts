@@ -101,7 +101,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
   can_follow: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
-  can_follow_in_parallel: { no: '5.7.22 to 9.0.1', yes: '9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },
   version_options: {
@@ -169,10 +168,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   end_replay: {
     "STOP SLAVE FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',
     "STOP REPLICA FOR CHANNEL 'restore'": '8.0.22 to 9.7.4',
-  },
-  member_action: {
-    "group_replication_X_member_action('mysql_disable_super_read_only_if_primary', 'AFTER_PRIMARY_ELECTION')":
-      '5.7.22 to 9.7.4',
   },
   is_fenced: {
     FALSE: '5.7.22 to 8.0.23',

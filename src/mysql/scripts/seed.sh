@@ -8,7 +8,6 @@ set -euo pipefail
 . "$SCRIPTS/seed-checks.sh"
 . "$SCRIPTS/seed-dump.sh"
 . "$SCRIPTS/seed-accounts.sh"
-source_timeout=120 # information_schema is slow with many tables
 
 keep_off_data
 ! restored || exit 0

@@ -23,7 +23,6 @@ can_apply_in_parallel() { at_least 8.0.27; } # by default, and in commit order
 can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only tested from here on
 can_clone() { at_least 8.0.17; }
 can_follow() { at_least 8.0.27; }
-can_follow_in_parallel() { at_least 9.7.4; } # the oldest server known to have the fix of MySQL bug 35206392
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
 # --- my.cnf
@@ -121,7 +120,6 @@ end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'
 
 # --- fencing (src/mysql/fence.ts): without this member action, an elected primary stays read-only
 FENCE_ACTION=mysql_disable_super_read_only_if_primary
-member_action() { echo "group_replication_$1_member_action('$FENCE_ACTION', 'AFTER_PRIMARY_ELECTION')"; } # member_action enable|disable
 is_fenced() { # an expression
   if at_least 8.0.26; then echo "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = '$FENCE_ACTION' AND NOT enabled)"
   else echo FALSE; fi
