@@ -1,20 +1,32 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { compareVersions, dialectFor, mayBeMadePrimary } from './dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 
-/** The statements for one version, as the server gets them. */
+/** What the member agent asks of a dialect, with the oldest of these versions that has it. */
+const SOME_VERSIONS =
+  '5.7.44 8.0.13 8.0.14 8.0.15 8.0.16 8.0.25 8.0.26 8.0.29 8.0.30 8.4.3 9.7.3 9.7.4'.split(' ');
+const SINCE: Partial<Record<keyof Dialect, string>> = {
+  ownRole: '5.7.44',
+  hasOwnRetention: '5.7.44',
+  countsErrors: '8.0.13',
+  hasBackupLock: '8.0.13',
+  hasDataDictionary: '8.0.13',
+  hasConsistentReads: '8.0.14',
+  showPair: '8.0.16',
+  validatesOptions: '8.0.16',
+  resumesScheduler: '8.0.26',
+  showGeneratedKeys: '8.0.30',
+  halted: '8.4.3',
+  countsRefusedLogins: '9.7.3',
+  followsInParallel: '9.7.4',
+};
+
+/** The other statements for one version, as the server gets them. */
 const spoken = (version: string) => {
-  const {
-    recoveryAccount,
-    setPrimary,
-    startError,
-    peers,
-    view,
-    followsInParallel: _,
-    ...rest
-  } = dialectFor(version);
+  const { recoveryAccount, setPrimary, startError, peers, view, ...rest } = dialectFor(version);
   return {
-    ...rest,
+    ...Object.fromEntries(Object.entries(rest).filter(([name]) => !(name in SINCE))),
     recoveryAccount: recoveryAccount("'u'", "'p'"),
     setPrimary: setPrimary?.("'uuid'"),
     startError: startError?.(7),
@@ -144,4 +156,13 @@ test('a group takes no member as its primary that is newer than its oldest one; 
   assert.equal(mayBeMadePrimary('8.4.3', ['8.4.3', '8.4.4']), true);
   assert.equal(mayBeMadePrimary('8.4.4', ['8.4.3', '8.4.4']), false);
   assert.equal(mayBeMadePrimary('5.7.44', ['5.7.44', '5.7.44']), false);
+});
+
+test('what the agent needs comes with one version, and stays', () => {
+  for (const [name, since] of Object.entries(SINCE))
+    assert.deepEqual(
+      SOME_VERSIONS.filter((version) => dialectFor(version)[name as keyof Dialect]),
+      SOME_VERSIONS.slice(SOME_VERSIONS.indexOf(since)),
+      name,
+    );
 });
