@@ -1,6 +1,6 @@
 /**
  * The ConfigMap `<name>-config`: option files of mysqld, the pod's scripts and the addresses to which they post. Nothing in it restarts a running member,
- * and of the settings only the dynamic variables of spec.config reach it (src/mysql/scripts/agent-config.sh).
+ * and of the settings only the dynamic variables of spec.config reach it (src/agent/tasks/config).
  */
 import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';

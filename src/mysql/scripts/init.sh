@@ -26,7 +26,7 @@ else
   rm -rf "$DATA.new"
   make_data "$DATA.new"
 fi
-[ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/${NEW_DATA##*/}"
+[ -z "${INIT_SQL_KIND:-}" ] || : >"$DATA.new/init-sql-due" # for the agent (src/agent/adapters/init-sql/port.ts)
 rm -f "$DATA.new/auto.cnf" # each server gives itself a server_uuid at its first start
 sync
 [ ! -e "$DATA" ] || rmdir "$DATA"

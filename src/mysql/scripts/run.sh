@@ -27,12 +27,6 @@ START_MIB=32          # a start needs room for temporary tablespaces and redo lo
 { echo "${TIMER_SLACK:-50000000}" >/proc/self/timerslack_ns; } 2>/dev/null
 mysqld_pid='' watch_pid='' ending='' upgrading=''
 
-keep_config() ( # The ConfigMap changes under all pods at once. Each pod keeps its first settings, and those that its agent has applied
-  [ ! -e "$RUN/shared.cnf" ] || exit 0
-  split_config "$CONFIG/my.cnf"
-  if [ -n "$entries" ] && read_options ''; then entries=$(respell "$entries"); fi
-  save_config "$stamp" "$entries"
-)
 group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
 }

@@ -15,7 +15,7 @@ run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
     mysql) timeout "$2" "${CLIENT_COMMAND[@]}" "${@:3}" ;;
     accounts) bash "$SCRIPTS/accounts.sh" running ;;
     zones) zone_statements ;;
-    respell) read_kinds "$3" && respell "$(cat)" ;;
+    respell) respell "$3" ;;
     memory-limit) memory_limit ;;
     kill) [ "$3" = "$(<"$RUN/mysqld.pid")" ] && kill -KILL "$3" ;;
     *) return 127 ;;
