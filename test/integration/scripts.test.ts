@@ -8,13 +8,9 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { createServer as createHttpServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
@@ -371,135 +367,5 @@ describe('probe.sh, the readiness probe', () => {
     assert.equal(await ready(pod, `${now()} RECOVERING SECONDARY 0 3`), false);
     assert.equal(await ready(pod, `${now()} DOWN - 0 0`), false);
     assert.equal(await ready(pod, `${now() - 60} ONLINE PRIMARY 0 3`), false);
-  });
-});
-
-describe('watch.sh, the watch in a member’s pod', () => {
-  test('posts its nudge as a CloudEvent, and lives on when nobody listens', async () => {
-    using pod = aPod();
-    await using cleanup = new AsyncDisposableStack();
-    const heard = Promise.withResolvers<string>();
-    const server = createServer((socket) => {
-      let head = '';
-      // bash may send the request line by line
-      socket.on('data', (chunk) => {
-        head += chunk.toString();
-        if (!head.endsWith('\r\n\r\n')) return;
-        socket.end('HTTP/1.1 204 No Content\r\nConnection: close\r\n\r\n');
-        heard.resolve(head);
-      });
-      socket.on('error', () => undefined);
-    }).listen(0, '127.0.0.1');
-    cleanup.defer(() => void server.close());
-    await once(server, 'listening');
-    pod.mount({ 'nudge-url': `http://127.0.0.1:${(server.address() as AddressInfo).port}/hook` });
-    const child = execFile('bash', [join(pod.env.CONFIG, 'watch.sh')], { env: pod.env });
-    cleanup.defer(async () => {
-      if (child.kill('SIGTERM')) await once(child, 'exit');
-    });
-    const head = await heard.promise;
-    assert.match(head, /^POST \/hook HTTP\/1\.1\r\nHost: 127\.0\.0\.1:\d+\r\n/);
-    assert.match(head, /\r\nce-type: com\.example\.mysql\.nudge\r\n/);
-    assert.match(head, /\r\nce-subject: shop\/db\r\n/);
-    assert.match(head, /\r\nContent-Length: 0\r\n/);
-    server.close();
-    assert.equal(child.exitCode, null);
-  });
-
-  /**
-   * A watch whose seconds are short. Its server has the state and the transactions that the test says. `posts` tells who was called; the archive
-   * function answers with `answers.archive`.
-   */
-  async function aWatch() {
-    await using cleanup = new AsyncDisposableStack();
-    const pod = cleanup.use(aPod());
-    const posts = { nudge: 0, archive: 0 };
-    const answers = { archive: 204 };
-    const server = createHttpServer((request, response) => {
-      const called = request.url === '/archive' ? 'archive' : 'nudge';
-      posts[called] += 1;
-      response.writeHead(called === 'archive' ? answers.archive : 204).end();
-    }).listen(0, '127.0.0.1');
-    cleanup.defer(() => void server.close());
-    await once(server, 'listening');
-    const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    pod.mount({
-      'nudge-url': `${address}/`,
-      'archive-url': `${address}/archive`,
-    });
-    const [MYSQL, state, executed, asked] = ['mysql', 'says', 'executed', 'asked'].map((name) =>
-      join(pod.folder, name),
-    ) as [string, string, string, string];
-    const is = (role: string, transactions: string) => {
-      for (const [file, text] of [
-        [state, `ONLINE\t${role}\t0\t3\n`],
-        [executed, `${transactions}\n`],
-      ] as const) {
-        // the server never answers with half a file
-        writeFileSync(`${file}.new`, text);
-        renameSync(`${file}.new`, file);
-      }
-    };
-    is('PRIMARY', 'a:1');
-    writeFileSync(asked, '');
-    writeFileSync(
-      MYSQL,
-      `#!/bin/bash
-      while read -r query; do case $query in
-        'SELECT @@global.gtid_executed;') read -r answer <'${executed}'; printf . >>'${asked}' ;;
-        *) read -r answer <'${state}'; printf _ >>'${asked}' ;;
-      esac; printf '%s\n' "$answer"; done`,
-    );
-    chmodSync(MYSQL, 0o755);
-    const socket = createServer().listen(join(pod.run, 'mysqld.sock'));
-    cleanup.defer(() => void socket.close());
-    const watch = spawn('bash', [join(pod.env.CONFIG, 'watch.sh')], {
-      env: {
-        ...pod.env,
-        MYSQL,
-        TICK_SECONDS: '0.01',
-        ALERT_SECONDS: '0',
-        REPEAT: '0',
-      },
-      stdio: 'ignore',
-    });
-    const ended = once(watch, 'exit');
-    cleanup.defer(async () => {
-      watch.kill('SIGTERM');
-      await ended;
-    });
-    const until = async (isSo: () => boolean) => {
-      for (const end = Date.now() + 20_000; !isSo(); await pause(20))
-        assert.ok(Date.now() < end, JSON.stringify(posts));
-    };
-    const resources = cleanup.move();
-    return {
-      pod,
-      posts,
-      answers,
-      is,
-      until,
-      /** Until the watch has looked at its server so many times more. */
-      looks: async (count: number) => {
-        const looks = () => readFileSync(asked, 'utf8').replaceAll('.', '').length;
-        const before = looks();
-        await until(() => looks() >= before + count);
-      },
-      [Symbol.asyncDispose]: () => resources.disposeAsync(),
-    };
-  }
-
-  test('tells the operator of a new password in the spec’s users, once and from the primary alone', async () => {
-    await using watch = await aWatch();
-    const { posts } = watch;
-    await watch.looks(20);
-    const { nudge } = posts;
-    watch.pod.secret('password.app', 'new');
-    await watch.until(() => posts.nudge === nudge + 1);
-    watch.is('SECONDARY', 'a:1');
-    await watch.until(() => posts.nudge === nudge + 2);
-    watch.pod.secret('password.app', 'newer');
-    await watch.looks(50);
-    assert.equal(posts.nudge, nudge + 2);
   });
 });

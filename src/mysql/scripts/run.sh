@@ -22,10 +22,10 @@ MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
 SHUTDOWN_IDLE=${SHUTDOWN_IDLE:-45} # seconds. A member without a majority waits 30 s for its group, and then ends in good order
 START_MIB=32          # a start needs room for temporary tablespaces and redo logs
-# nanoseconds that the timers of mysqld and watch.sh may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
+# nanoseconds that the timers of mysqld may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
 # (InnoDB's log governor and XCom). Sockets and locks still wake them at once.
 { echo "${TIMER_SLACK:-50000000}" >/proc/self/timerslack_ns; } 2>/dev/null
-mysqld_pid='' watch_pid='' ending='' upgrading=''
+mysqld_pid='' tools_pid='' ending='' upgrading=''
 
 group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
@@ -124,7 +124,6 @@ write_config >"$RUN/my.cnf"
 keep_config || exit 1
 rm -rf "$RUN/requests" "$RUN/stopping" # of the container before this one
 keep_running tools.sh & tools_pid=$!
-keep_running watch.sh & watch_pid=$!
 crashes=()
 while :; do
   kills=$(memory_kills) why=''
@@ -147,7 +146,7 @@ while :; do
   [ "${#crashes[@]}" -le "$MOST_CRASHES" ] || break
   ! refuses_setting || break
 done
-kill "$tools_pid" "$watch_pid" 2>/dev/null
+kill "$tools_pid" 2>/dev/null
 rm -f "$STATE"
 [ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then
