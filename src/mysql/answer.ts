@@ -1,10 +1,10 @@
 /** Reads over one session what a member says about itself and its group. */
 
 import { readPublished } from './agent.ts';
+import { readBlocker } from './blocker.ts';
 import { type LastClone, lastClone } from './clone.ts';
 import { isFenced } from './fence.ts';
 import type { MemberAnswer, MemberRole, MemberState, Peer, Refusals, SetUsers } from './members.ts';
-import { readBlocker } from './read-blocker.ts';
 import { settingsDigest } from './replay-settings.ts';
 import { jsonIn, type Row, rows, type Session } from './session.ts';
 import { readSettings } from './settings.ts';

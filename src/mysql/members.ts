@@ -6,7 +6,7 @@
  * is under way; then the next report shows the result. Commands throw `Retryable` or `Permanent` (src/errors.ts).
  */
 
-import type { Blocker } from './blocker.ts';
+import type { Blocker } from './protocol/blocker.ts';
 import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */

@@ -1,5 +1,5 @@
 /** The digest of a member's table definitions, and when two of them may be compared. */
-import { contains, type GtidSet, parseGtidSet } from './gtid.ts';
+import { contains, type GtidSet, isGtidSet, parseGtidSet } from './gtid.ts';
 import { shownName } from './identifier.ts';
 import type { MemberAnswer } from './members.ts';
 import type { Tables } from './protocol/tables.ts';
@@ -15,7 +15,7 @@ export interface TableDigest extends Tables {
 
 export function tableDigest(answer: MemberAnswer | undefined): TableDigest | undefined {
   const published = answer?.state === 'ONLINE' ? readValue(answer.agent, 'table_digest') : undefined;
-  if (!published) return undefined;
+  if (!published || !isGtidSet(published.covers) || !isGtidSet(published.within)) return undefined;
   const { covers, within, databases } = published;
   return {
     ...published,

@@ -2,7 +2,7 @@
  * Publishes why a write would not commit on this member, or `none`. It commits nothing to find out, because a transaction would move the GTIDs
  * and wake the archiver. A check is five ticks from the next.
  */
-import { type Blocker, isOfDisk } from '../../mysql/blocker.ts';
+import { type Blocker, isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { Background } from './background.ts';
 import { type Context, isPrimary, type Task, type Tick } from './task.ts';
 

@@ -1,7 +1,7 @@
 /** A group that is whole, and still cannot commit everywhere. The member agent wakes the function when that ends. */
 
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isOfDisk } from '../../mysql/blocker.ts';
+import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { isReadOnlyPrimary } from '../facts/blocked.ts';
 import type { Rule } from './conclusion.ts';
 import { blockers } from './sentences.ts';

@@ -1,6 +1,6 @@
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { isOfDisk } from '../../mysql/blocker.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
+import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import { isAppliedFrom } from '../desired/digest.ts';
 import { isAsAsked } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';

@@ -1,5 +1,5 @@
-import { isOfDisk } from '../../mysql/blocker.ts';
 import { compareVersions, mayBeMadePrimary } from '../../mysql/dialect.ts';
+import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';

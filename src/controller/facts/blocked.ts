@@ -2,9 +2,9 @@
 
 import { conditionOf } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
-import { type Blocker, isOfDisk, parseBlocker } from '../../mysql/blocker.ts';
 import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
+import { type Blocker, isOfDisk, parseBlocker } from '../../mysql/protocol/blocker.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
 

@@ -4,7 +4,6 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
 import { revisionsAsAsked } from '../../api/revisions.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
-import type { Blocker } from '../../mysql/blocker.ts';
 import { type Group, inSomeGroup } from '../../mysql/group.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type {
@@ -16,6 +15,7 @@ import type {
   Peer,
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
+import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import { withoutMarkers } from '../../mysql/timeline.ts';
 import type { Observed } from '../observe/observed.ts';
 import { agentOf, type MemberAgent } from './agent.ts';

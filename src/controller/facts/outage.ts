@@ -1,6 +1,6 @@
 /** How long there has been no writable group, as the status has told it. */
 import { conditionOf } from '../../api/mysql.ts';
-import { parseBlocker } from '../../mysql/blocker.ts';
+import { parseBlocker } from '../../mysql/protocol/blocker.ts';
 import type { Observed } from '../observe/observed.ts';
 
 /** Milliseconds. Longer than a member takes to start, and than group_replication_unreachable_majority_timeout (20 s). */

@@ -1,8 +1,8 @@
 /** When the member that spec.primary names bootstraps. Otherwise a switchover follows, which drops the clients that have only just connected. */
 
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
-import { isOfDisk } from '../../mysql/blocker.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
+import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Answering, MemberView } from './member-view.ts';
 import { harmOf } from './settings.ts';
 

@@ -6,7 +6,7 @@ import type { ConditionType, ReasonOf } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
-import { isOfDisk } from '../../mysql/blocker.ts';
+import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/sentences.ts';
 import { isCatchingUp } from '../facts/blocked.ts';

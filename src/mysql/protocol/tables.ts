@@ -1,5 +1,4 @@
 /** What the agent publishes about the tables of its server. */
-import { isGtidSet } from '../gtid.ts';
 import type { Codec } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
 
@@ -47,9 +46,9 @@ export interface DatedDefinitions extends Definitions {
 export const datedDefinitions: Codec<DatedDefinitions> = {
   write: (value) => `${value.covers} ${value.within} ${definitions.write(value)}.`,
   read(text) {
-    const [, covers = '', within = '', rest = ''] = /^(\S*) (\S*) (.+)\.$/.exec(text) ?? [];
+    const [, covers = '', within = '', rest = ''] = /^([\w:,-]*) ([\w:,-]*) (.+)\.$/.exec(text) ?? [];
     const found = definitions.read(rest);
-    return found && isGtidSet(covers) && isGtidSet(within) ? { ...found, covers, within } : undefined;
+    return found && { ...found, covers, within };
   },
 };
 

@@ -3,7 +3,7 @@
  * format never changes: a new one needs a new name.
  */
 
-import { BLOCKERS } from '../blocker.ts';
+import { BLOCKERS } from './blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
 import { configReport } from './config.ts';
 import { follow } from './follow.ts';

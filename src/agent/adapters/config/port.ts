@@ -1,8 +1,8 @@
 /** The option files of a member, and the variables of its server. */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { CLIENTS } from '../../../mysql/blocker.ts';
 import { SPEC_HEADING } from '../../../mysql/config.ts';
-import { CLIENTS } from '../../../mysql/read-blocker.ts';
 import { settingsDigestQuery } from '../../../mysql/settings.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
 import type { SettingsPort } from '../../tasks/config/settings.ts';

@@ -1,6 +1,7 @@
 /** Every member of a group publishes a digest of its table definitions, and a primary publishes the tables that would take no writes in a group. */
-import { isOfDisk } from '../../../mysql/blocker.ts';
+
 import { dialectFor } from '../../../mysql/dialect.ts';
+import { isOfDisk } from '../../../mysql/protocol/blocker.ts';
 import { incompatible as incompatibleText } from '../../../mysql/protocol/tables.ts';
 import type { Context, Task, Tick } from '../task.ts';
 import type { TableFindings } from './findings.ts';
