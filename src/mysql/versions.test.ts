@@ -238,6 +238,7 @@ const SHARED: readonly (readonly [
 ])[] = [
   ['can_clone', isYes, ({ clone }) => clone !== undefined],
   ['is_fenced', has('member_actions'), ({ hasMemberActions }) => hasMemberActions],
+  ['show_pair', (lines) => lines.join(' '), ({ showPair }) => showPair?.('/etc/mysql-tls') ?? ''],
   ['uses_xcom', isYes, ({ groupPort }) => groupPort !== 3306],
   ['group_port', only, ({ groupPort }) => String(groupPort)],
   ['version_options', has('mysql_clone.so'), ({ clone }) => clone !== undefined],

@@ -6,7 +6,9 @@ import { after, before, describe, test } from 'node:test';
 import { primaryEvents } from '../../src/agent/adapters/events/primary.ts';
 import { dialectFor } from '../../src/mysql/dialect.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
+import { bundle } from '../../src/tools/build/bundle.ts';
 import { eventually } from '../support/eventually.ts';
+import { temporaryFolder } from '../support/folder.ts';
 import { executedOn } from './content.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
@@ -80,9 +82,12 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   let a: Pod;
   let b: Pod;
   let backup: Pod;
+  let built: ReturnType<typeof temporaryFolder>;
   const lasting = ['beat', 'latín', '表', 'later', ODD];
   async function started(ordinal: number) {
     const pod = await machine.prepared(ordinal);
+    // the bundle, which lacks the tables of most encodings
+    pod.agentProgram = join(built.path, 'agent.cjs');
     pod.settings = ["default_time_zone = '+02:00'"];
     pod.start('run.sh', { REPEAT: '1' });
     await answers(pod);
@@ -93,6 +98,8 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
     await eventually('it is ONLINE', 90, async () => (await stateOf(pod)) === 'ONLINE');
   }
   before(async () => {
+    built = temporaryFolder();
+    await bundle(join(import.meta.dirname, '../..'), built.path);
     machine = await Machine.create();
     [a, b] = await Promise.all([started(0), started(1)]);
     await bootstrap(a);
@@ -100,6 +107,7 @@ describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, (
   });
   after(async () => {
     await machine?.[Symbol.asyncDispose]();
+    built?.[Symbol.dispose]();
   });
 
   test('cost no schema and no transaction while none is enabled', async () => {

@@ -53,6 +53,8 @@ export class Pod {
   settings: readonly string[] = [];
   /** Environment variables that only this pod has. */
   variables: NodeJS.ProcessEnv = {};
+  /** What `startAgent` runs. */
+  agentProgram: string = programPath('agent');
   /** Everything that the scripts, the server and the agent have printed. */
   log = '';
   #container: Container | undefined;
@@ -183,7 +185,7 @@ export class Pod {
   startAgent(environment: NodeJS.ProcessEnv = {}): void {
     void this.#agent?.kill();
     this.#agent = new Container({
-      command: [process.execPath, programPath('agent')],
+      command: [process.execPath, this.agentProgram],
       env: { NODE_COMPILE_CACHE, ...this.#environment, ...environment },
       log: (text) => {
         this.log += text;
