@@ -181,8 +181,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'SET GLOBAL restrict_fk_on_non_standard_key = OFF': '8.4.3 to 9.7.4',
   },
   privilege_here: { X: '5.7.22 to 9.7.4' },
-  can_compare_tables: { no: '5.7.22 to 5.7.44', yes: '8.0.11 to 9.7.4' },
-  show_generated_keys: { 'SET show_gipk_in_create_table_and_information_schema = ON;': '8.0.30 to 9.7.4' },
   show_pair: {
     "SET GLOBAL ssl_ca = '/etc/mysql-tls/ca.crt', GLOBAL ssl_cert = '/etc/mysql-tls/tls.crt', GLOBAL ssl_key = '/etc/mysql-tls/tls.key';":
       '8.0.16 to 9.7.4',

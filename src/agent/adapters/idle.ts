@@ -22,13 +22,9 @@ const LOST =
   "SELECT 'lost', '', VARIABLE_VALUE + 0 FROM performance_schema.global_status" +
   " WHERE VARIABLE_NAME = 'Performance_schema_users_lost' AND @@performance_schema";
 const IS_LOCAL = "CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost'";
-/** The session of an agent that was replaced a moment ago, or runs beside this one. */
-const OF_AGENT =
-  "PROCESSLIST_USER = 'mysql' AND THREAD_ID IN (SELECT THREAD_ID FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent')";
 const SESSIONS =
   `SELECT IF(${IS_LOCAL}, 'local', 'connected'), HEX(PROCESSLIST_USER), IF(${IS_LOCAL}, THREAD_ID, 0) FROM performance_schema.threads` +
-  " WHERE PROCESSLIST_ID <> CONNECTION_ID() AND PROCESSLIST_USER <> '' AND (CONNECTION_TYPE IS NOT NULL OR NAME = 'thread/sql/event_worker')" +
-  ` AND NOT (${OF_AGENT})`;
+  " WHERE PROCESSLIST_ID <> CONNECTION_ID() AND PROCESSLIST_USER <> '' AND (CONNECTION_TYPE IS NOT NULL OR NAME = 'thread/sql/event_worker')";
 
 export const idlePort = ({ server, folders }: Pod): IdlePort => ({
   settings: () => readLine(folders.config, 'sleep'),

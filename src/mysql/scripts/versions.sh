@@ -136,10 +136,6 @@ disable_on_replica() { if at_least 8.2.0; then echo 'DISABLE ON REPLICA'; else e
 allow_old_foreign_keys() { if at_least 8.4.0; then echo 'SET GLOBAL restrict_fk_on_non_standard_key = OFF'; else echo 'DO 0'; fi; }
 privilege_here() { if [ "$1" = SET_USER_ID ] && at_least 8.2.0; then echo 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER'; else echo "$1"; fi; }
 
-# --- tables
-can_compare_tables() { at_least 8.0.0; } # the data dictionary is read in one snapshot
-show_generated_keys() { if at_least 8.0.30; then echo 'SET show_gipk_in_create_table_and_information_schema = ON;'; fi; }
-
 # --- TLS
 # Makes the running server show the mounted certificate. That never stands in my.cnf: with a bad pair there, mysqld starts without TLS, and lets
 # nobody in. Older servers show the certificate that they have made themselves
