@@ -7,7 +7,7 @@ import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_FENCED } from '../../mysql/fence.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/writable.ts';
 import type { Pod } from './pod.ts';
-import { fileSystemOf } from './storage/volume.ts';
+import { fileSystemOf } from './volume.ts';
 
 function primaryCheck({ hasMemberActions }: Dialect): string {
   const isFenced = hasMemberActions ? IS_FENCED : 'FALSE';

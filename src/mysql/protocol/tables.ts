@@ -42,11 +42,14 @@ export interface DatedDefinitions extends Definitions {
   readonly within: string;
 }
 
+const GTIDS = '((?:[0-9a-f-]{36}:[\\w:,-]+)?)';
+const DATED = new RegExp(`^${GTIDS} ${GTIDS} (.+)\\.$`);
+
 /** The full stop shows that nothing was cut off. */
 export const datedDefinitions: Codec<DatedDefinitions> = {
   write: (value) => `${value.covers} ${value.within} ${definitions.write(value)}.`,
   read(text) {
-    const [, covers = '', within = '', rest = ''] = /^([\w:,-]*) ([\w:,-]*) (.+)\.$/.exec(text) ?? [];
+    const [, covers = '', within = '', rest = ''] = DATED.exec(text) ?? [];
     const found = definitions.read(rest);
     return found && { ...found, covers, within };
   },

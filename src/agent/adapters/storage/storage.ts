@@ -6,8 +6,8 @@ import type { PurgePort } from '../../tasks/storage/purge.ts';
 import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
+import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from '../volume.ts';
 import { hasArchive } from './archive.ts';
-import { ensureReserve, exists, fileSystemOf, logName, logsIn, sizeOfFilesIn } from './volume.ts';
 
 /** ER_WARN_PURGE_LOG_IN_USE, ER_NO_SUCH_THREAD */
 const [LOG_IN_USE, NO_SUCH_THREAD] = ['1867', 1094];

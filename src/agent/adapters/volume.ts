@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { access } from 'node:fs';
 import { lstat, readdir, readFile, stat, statfs, writeFile } from 'node:fs/promises';
 import { extname, join, resolve } from 'node:path';
-import { type BinaryLog, type FileSystem, MIB } from '../../tasks/storage/volume.ts';
+import { type BinaryLog, type FileSystem, MIB } from '../tasks/storage/volume.ts';
 
 export const logName = (number: number): string => `binlog.${String(number).padStart(6, '0')}`;
 
