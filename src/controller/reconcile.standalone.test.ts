@@ -48,7 +48,7 @@ test('it grows without a lost write or a reported outage, and then keeps its gro
 
 test('a table without a key is named, and the member serves on until it has one', async () => {
   await using stage = await aConvergedStage({ size: 1 });
-  stage.server(0).keylessTables = ['shop.shelf'];
+  stage.cluster.model.alterTables(stage.server(0), ['shop.shelf']);
   await after(stage, { size: 3 });
   assert.match(String((await crash(stage)).message), /keeps serving alone.*shop\.shelf \(no primary key\)/);
   assert.equal(conditionOf(stage.live('Mysql').status, 'Available')?.status, 'True');
@@ -56,13 +56,13 @@ test('a table without a key is named, and the member serves on until it has one'
   stage.requests.length = 0;
   await stage.reconcile();
   assert.deepEqual(stage.requests.filter(isWrite), []);
-  stage.server(0).keylessTables = [];
+  stage.cluster.model.alterTables(stage.server(0), []);
   assert.equal((await stage.converged()).state, 'Healthy');
 });
 
 test('no group starts before the tables are known', async () => {
   await using stage = await aConvergedStage({ size: 1 });
-  stage.server(0).keylessTables = undefined;
+  stage.cluster.model.alterTables(stage.server(0));
   stage.apply({ size: 3 });
   for (let round = 0; round < 10; round += 1) await stage.reconcile();
   assert.ok(isStandalone(stage));

@@ -99,9 +99,11 @@ describe('a Mysql that is gone', () => {
     assert.equal(stage.requests.length, 1);
   });
 
-  const remove = ({ cluster }: Stage) => {
+  /** The primary's pod is the last to end. */
+  const remove = async ({ cluster, pass }: Stage) => {
     cluster.api.delete(cluster.api.kindOf(API_VERSION, 'Mysql'), REF.namespace, REF.name);
     cluster.settle();
+    await pass(4_000);
   };
 
   test('leaves its volumes and passwords to the next Mysql of the same name', async () => {
@@ -110,7 +112,7 @@ describe('a Mysql that is gone', () => {
     const { data: certificate } = stage.live('Secret', 'db-certificate');
     const groupName = 'cccccccc-cccc-4ccc-8ccc-cccccccccccc';
     assert.ok(stage.cluster.model.write(stage.server(0), groupName));
-    remove(stage);
+    await remove(stage);
     assert.equal((await stage.reconcile()).writes, 0);
     assert.deepEqual(stage.objects(), [
       'PersistentVolumeClaim data-db-0',
@@ -128,7 +130,7 @@ describe('a Mysql that is gone', () => {
 
   test('leaves nothing when that is asked for', async () => {
     await using stage = await aConvergedStage({ storage: { whenDeleted: 'Delete' } });
-    remove(stage);
+    await remove(stage);
     assert.deepEqual(stage.objects(), []);
   });
 
@@ -137,7 +139,7 @@ describe('a Mysql that is gone', () => {
     const { data } = stage.live('Secret', 'db-credentials');
     stage.apply({ storage: { whenDeleted: 'Retain' } });
     await stage.converged();
-    remove(stage);
+    await remove(stage);
     assert.deepEqual(stage.live('Secret', 'db-credentials').data, data);
   });
 
@@ -151,7 +153,7 @@ describe('a Mysql that is gone', () => {
       assert.equal((await stage.converged()).state, 'Hibernated');
       stage.apply({ size: 0, storage: { whenDeleted: last } });
       await stage.converged();
-      remove(stage);
+      await remove(stage);
       assert.equal(stage.objects().length, left);
     });
   }

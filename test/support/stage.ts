@@ -83,6 +83,8 @@ export async function aStage(): Promise<Stage> {
     },
   });
   const { cluster, client } = served;
+  // the tests run the functions themselves
+  cluster.agents.sinks = { operator: async () => 204, archiver: async () => 204 };
   const ports: Ports = {
     cluster: client,
     members: cluster.members,

@@ -73,7 +73,7 @@ describe('the action', () => {
     const observed = await decideOnce(stage);
     const target = podIn(observed, 1);
     await carryOut(stage, observed, [{ do: 'delete', target }]);
-    stage.cluster.settle();
+    await stage.pass(2_000);
     assert.notEqual(stage.live('Pod', 'db-1').metadata.uid, target.uid);
   });
 
@@ -205,7 +205,7 @@ describe('a StatefulSet that has just changed', () => {
         { do: 'setPrimary', via, target, uuid: stage.server(1).volume.uuid },
       ]);
       assert.equal(stage.server(1).role, isDone ? 'PRIMARY' : 'SECONDARY');
-      stage.cluster.settle();
+      await stage.pass(2_000);
       assert.equal(stage.live('Pod', 'db-2').metadata.uid !== observed.pods[2]?.metadata?.uid, isDone);
     }
   });

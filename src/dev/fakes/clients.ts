@@ -1,11 +1,5 @@
 /** Clients of modelled servers: they come through the Services, and a modelled doorbell holds them as src/doorbell does. */
-import {
-  awakeServiceName,
-  configMapName,
-  LABEL,
-  type MysqlRef,
-  primaryServiceName,
-} from '../../api/names.ts';
+import { awakeServiceName, LABEL, type MysqlRef, primaryServiceName } from '../../api/names.ts';
 import type { DoorbellAnswer } from '../../api/sleep.ts';
 import {
   type Api,
@@ -16,7 +10,7 @@ import {
   type Runtime,
   textAt,
 } from './kubernetes/index.ts';
-import { type GroupModel, IdleWatch, type Server } from './mysql/index.ts';
+import type { GroupModel, Server } from './mysql/index.ts';
 
 export interface Client {
   state: 'held' | 'served' | 'failed';
@@ -38,34 +32,15 @@ export class ModelledClients implements Runtime {
   blocked: 'primary' | 'function' | 'status' | undefined;
   readonly #model: GroupModel;
   readonly #api: () => Api;
-  readonly #idle: IdleWatch;
   readonly #doorbells = new Map<string, Doorbell>();
   #notify = (_namespace: string, _name: string): void => {};
 
   constructor(model: GroupModel, api: () => Api) {
     this.#model = model;
     this.#api = api;
-    this.#idle = new IdleWatch(
-      model,
-      ({ namespace, cluster }) =>
-        textAt(
-          api().find(api().kindOf('v1', 'ConfigMap'), namespace, configMapName(cluster)),
-          'data',
-          'sleep',
-        ) ?? '',
-      ({ namespace, cluster }) => this.#notify(namespace, cluster),
-    );
   }
 
-  /** Call it once the API is there. */
-  agentSettings(): void {
-    this.#api().onChange(({ stored: { resource, namespace, object } }) => {
-      const cluster = resource === 'configmaps.' && textAt(object, 'metadata', 'labels', LABEL.cluster);
-      if (cluster) for (const server of this.#model.clusterOf(namespace, cluster)) this.#idle.review(server);
-    });
-  }
-
-  /** Of agents whose member has become idle or busy, and of doorbells. */
+  /** Of doorbells. */
   onNotification(notify: (namespace: string, name: string) => void): void {
     this.#notify = notify;
   }
@@ -79,7 +54,7 @@ export class ModelledClients implements Runtime {
     const client: Client = { state: 'held', close: () => undefined };
     const serve = (server: Server | undefined): void => {
       client.state = server ? 'served' : 'failed';
-      if (server) Object.assign(client, { server, close: this.#idle.login(server, user) });
+      if (server) Object.assign(client, { server, close: this.#model.login(server, user) });
       served?.(client);
     };
     const [address = ''] = endpointsOf(this.#api(), namespace, service);

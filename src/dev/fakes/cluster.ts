@@ -55,7 +55,6 @@ export class EmbeddedCluster extends KubernetesCluster {
     this.buckets = buckets;
     this.members = new ModelMembers(model);
     this.clients = clients;
-    clients.agentSettings();
     this.agents = agents;
     agents.watchMounts();
     this.#clock = clock;

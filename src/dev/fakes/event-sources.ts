@@ -3,13 +3,11 @@
  * (knative/base/source.yaml), and the watch in each member's pod. The third source, the resync, is a process of its own (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
-import { isArchived, type Mysql } from '../../api/mysql.ts';
-import { API_VERSION, KIND, type MysqlRef, refOf } from '../../api/names.ts';
+import { API_VERSION, KIND, type MysqlRef } from '../../api/names.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import type { ModelledAgents } from './agent/index.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
-import { callingForArchive } from './mysql/index.ts';
 
 export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'resources'> {
   /** Called after every notification with the status of the answer; 0: there was none. */
@@ -18,18 +16,13 @@ export interface EventSourcesOptions extends Omit<ForwarderOptions, 'api' | 'res
   readonly archive?: (mysql: MysqlRef) => Promise<boolean>;
 }
 
-/** Milliseconds. The watch in a real pod checks its server every second; modelled servers may be quicker than real ones. */
-const PROBE_PERIOD = 250;
-
 export class EventSources {
-  /** The watch in every pod checks its server once. `now` is in milliseconds. */
-  readonly probe: (now: number) => void;
   readonly #forwarder: Forwarder;
   readonly #agents: ModelledAgents;
   #stopped = false;
 
   constructor(
-    { api, model, clients, agents }: EmbeddedCluster,
+    { api, clients, agents }: EmbeddedCluster,
     { onNotified, archive = async () => false, ...options }: EventSourcesOptions,
   ) {
     const mysqls = { kind: api.kindOf(API_VERSION, KIND) };
@@ -46,26 +39,14 @@ export class EventSources {
       if (!this.#stopped) onNotified?.({ namespace, name }, status);
       return status;
     };
-    const notify = (namespace: string, name: string) => void operator({ namespace, name });
     this.#agents = agents;
     agents.sinks = { operator, archiver: async (mysql) => ((await archive(mysql)) ? 204 : 503) };
-    clients.onNotification(notify);
-    const callForArchive = callingForArchive({
-      model,
-      archived: () => (api.list(mysqls.kind) as unknown as Mysql[]).filter(isArchived).map(refOf),
-      call: archive,
-      notify,
-    });
-    this.probe = (now) => {
-      callForArchive(now);
-    };
+    clients.onNotification((namespace, name) => void operator({ namespace, name }));
   }
 
-  /** Runs in real time until the returned function is called. */
+  /** They post until the returned function is called. */
   run(): () => Promise<void> {
-    const timer = setInterval(() => this.probe(Date.now()), PROBE_PERIOD);
     return async () => {
-      clearInterval(timer);
       this.#stopped = true;
       this.#agents.sinks = undefined;
       await this.#forwarder.stop();

@@ -39,6 +39,7 @@ export class ModelledServers implements Runtime {
       image: textAt(objectsAt(pod, 'spec', 'containers')[0], 'image') ?? '',
       volume: volumes[0] || uidOf(pod),
     });
+    const hasStopHook = (pod as Pod).spec?.containers[0]?.lifecycle?.preStop !== undefined;
     const agent = this.#agents.start(server);
     const agentName = agentContainerOf((pod as Pod).spec)?.name;
     return {
@@ -46,12 +47,9 @@ export class ModelledServers implements Runtime {
         return agent.isRunning && server.answers && server.state === 'ONLINE';
       },
       failure: server.failure,
-      runSidecar: (container, image) => {
-        if (container !== agentName) return undefined;
-        server.hasAgent = image !== undefined;
-        return agent.run(image);
-      },
+      runSidecar: (container, image) => (container === agentName ? agent.run(image) : undefined),
       stop: () => {
+        if (hasStopHook && !agent.stop()) return false;
         this.#agents.end(server);
         model.stop(server);
         return true;

@@ -14,8 +14,6 @@ export class Broken extends Error {
   override readonly name = 'Broken';
 }
 
-/** Between two calls of the archiver by a real agent. */
-const AGENT = 45 * SECOND;
 /** A status that stays the same for so long has converged. More than `afterIdle`, and than the wait before a loss may be accepted. */
 const CALM = 75 * SECOND;
 const LONGEST_CHANGE = 6 * MINUTE;
@@ -51,7 +49,6 @@ export class Run {
     this.world.cluster.applyYaml(
       JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata, stringData: KEYS }),
     );
-    this.#every(AGENT, () => this.world.probe());
     this.#every(RESYNC, () => void this.world.scheduledResync(RESYNC / MINUTE));
   }
 

@@ -4,6 +4,7 @@
  */
 
 import { Random } from '../../support/random.ts';
+import { agentKilledAt, DOWNTIMES, lateRequests } from './agent-faults.ts';
 import {
   adapterDown,
   archivedTwiceAt,
@@ -27,7 +28,6 @@ import {
   type Trouble,
   troubledAt,
 } from './perturbations.ts';
-import { routedByMembers } from './routing.ts';
 import type { Recorded } from './run.ts';
 import type { Perturbation } from './world.ts';
 
@@ -174,13 +174,20 @@ const KINDS_ALONE: readonly ScenarioKind[] = [
   },
   {
     name: 'member-routing',
-    about:
-      'elected primaries move the role labels too, at once or late, and one member is paused for a while',
+    about: 'the requests of elected primaries arrive late, and one member is paused for a while',
     points: () => seeds(SEEDS),
     at: (point, { fresh }) => {
       const random = new Random(point.text);
-      return [routedByMembers(random), troubledAt(random.pick(fresh), random.below(MEMBERS), 'is-paused')];
+      return [lateRequests(random), troubledAt(random.pick(fresh), random.below(MEMBERS), 'is-paused')];
     },
+  },
+  {
+    name: 'agent-killed',
+    about:
+      "a member's agent dies before or after a call of a port; the next one starts at once or 90 s later",
+    points: ({ agentSteps }) =>
+      agentSteps.flatMap((step) => Object.keys(DOWNTIMES).map((down) => `step=${step},down=${down}`)),
+    at: (point) => [agentKilledAt(point.number('step'), DOWNTIMES[point.oneOf('down', ['briefly', 'long'])])],
   },
   {
     name: 'job-lost',

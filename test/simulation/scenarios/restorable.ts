@@ -4,19 +4,26 @@ import { isArchived, type Mysql } from '../../../src/api/mysql.ts';
 import { refKey, refOf } from '../../../src/api/names.ts';
 import { readSettings } from '../../../src/backup/job/settings.ts';
 import { planRestore } from '../../../src/backup/restore/plan.ts';
+import type { Buckets } from '../../../src/dev/fakes/backup/index.ts';
 import { formatGtidSet, type GtidSet, parseGtidSet, subtract, union } from '../../../src/mysql/gtid.ts';
 import { KEYS } from './workloads.ts';
 import type { World } from './world.ts';
 
-/** Everything that would be missing. A Mysql that does not say that it is protected may lack anything. */
+/** Everything that would be missing, and all that was purged before it was archived. A Mysql that does not say that it is protected may lack anything. */
 export async function notRestorable(world: World): Promise<string[]> {
   const missing: string[] = [];
   for (const mysql of world.mysqls() as unknown as Mysql[]) {
     const ref = refOf(mysql);
     const primary = world.primary(ref);
     if (!primary || !isArchived(mysql) || !isProtected(mysql)) continue;
-    const lost = formatGtidSet(subtract(primary.volume.executed, await restorable(mysql, world)));
+    const lost = formatGtidSet(
+      subtract(primary.volume.executed, await restorable(mysql, world.cluster.buckets, world)),
+    );
     if (lost) missing.push(`${refKey(ref)} says that it is protected, but a restore would lack ${lost}`);
+  }
+  for (const { pod, mysql, purged, buckets } of world.purges.filter(({ mysql }) => isArchived(mysql))) {
+    const lost = formatGtidSet(subtract(purged, await restorable(mysql, buckets, world)));
+    if (lost) missing.push(`${pod} purged ${lost}, which was not archived`);
   }
   return missing;
 }
@@ -24,7 +31,7 @@ export async function notRestorable(world: World): Promise<string[]> {
 const isProtected = ({ status }: Mysql): boolean =>
   status?.conditions?.some((one) => one.type === 'Protected' && one.status === 'True') ?? false;
 
-async function restorable({ metadata, spec }: Mysql, { cluster, time }: World): Promise<GtidSet> {
+async function restorable({ metadata, spec }: Mysql, buckets: Buckets, { time }: World): Promise<GtidSet> {
   const env = {
     ...KEYS,
     STORE_BUCKET: spec.backup?.store.bucket,
@@ -32,7 +39,7 @@ async function restorable({ metadata, spec }: Mysql, { cluster, time }: World): 
     CLUSTER_NAME: metadata.name,
   };
   const { signal } = new AbortController();
-  const store = cluster.buckets.open(env);
+  const store = buckets.open(env);
   const { backup, segments } = await planRestore(
     { settings: readSettings(env), store, signal },
     new Date(time.now),

@@ -1,5 +1,6 @@
 /** Runs a workload with or without a fault: its steps, then one resync until everything is at rest, then all events once more. */
 
+import { AgentSteps } from './agent-faults.ts';
 import type { Step } from './archivist.ts';
 import { endState } from './mask.ts';
 import { type Baseline, countsOf, faultsOf } from './oracles.ts';
@@ -12,6 +13,8 @@ export interface Recorded extends Baseline {
   readonly moments: readonly Moment[];
   readonly events: number;
   readonly steps: readonly Step[];
+  /** Numbers of the agents' steps at which a kill makes a difference. */
+  readonly agentSteps: readonly number[];
   /** Numbers of the reconciles before which something had changed. */
   readonly fresh: readonly number[];
 }
@@ -25,6 +28,7 @@ export interface RunOptions {
 /** Milliseconds that a step may take, and the rest after the resync. */
 const STEP = 60_000;
 const END = 600_000;
+const SECOND = 1_000;
 
 const rests = new Map<string, Promise<Rest>>();
 const recorded = new Map<string, Promise<Recorded>>();
@@ -38,7 +42,8 @@ export function baselineOf(workload: Workload, requeues = true): Promise<Recorde
 }
 
 async function record(workload: Workload, requeues: boolean): Promise<Recorded> {
-  const world = await play(workload, { requeues });
+  const agentSteps = new AgentSteps();
+  const world = await play(workload, { requeues, perturbations: [agentSteps] });
   const restless = await rested(world);
   const baseline = requeues
     ? { end: endState(world), counts: countsOf(world) }
@@ -56,6 +61,7 @@ async function record(workload: Workload, requeues: boolean): Promise<Recorded> 
     moments: world.moments,
     events: world.events.length,
     steps: world.steps,
+    agentSteps: [...new Set(agentSteps.distinct)],
     fresh: world.fresh,
   };
 }
@@ -73,10 +79,11 @@ export async function check(name: string, options: RunOptions): Promise<string[]
 async function play(workload: Workload, options: RunOptions): Promise<World> {
   const world = new World({ ...options, from: await restBefore(workload) });
   await world.workload(async () => {
-    for (const { say, act, most = STEP } of workload.steps) {
+    for (const { say, act, most = STEP, until } of workload.steps) {
       world.trace(`==    ${say}`);
       act(world);
-      await world.run(most);
+      if (!until) await world.run(most);
+      else for (let left = most; left > 0 && !until(world); left -= SECOND) await world.run(SECOND);
     }
   });
   return world;

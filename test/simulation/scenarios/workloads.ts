@@ -10,7 +10,7 @@ import {
   podName,
 } from '../../../src/api/names.ts';
 import { groupName } from '../../../src/controller/desired/secret.ts';
-import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { at, endpointsOf, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { World } from './world.ts';
 
 export interface Step {
@@ -18,6 +18,8 @@ export interface Step {
   readonly act: (world: World) => void;
   /** Milliseconds until the next step, or sooner, when nothing more happens. */
   readonly most?: number;
+  /** The next step comes within a second after this is true. */
+  readonly until?: (world: World) => boolean;
 }
 
 export interface Workload {
@@ -95,6 +97,36 @@ const visit = (most: number): Step => ({
     }),
 });
 
+function leadsToDoorbell({ cluster: { api } }: World): boolean {
+  const service = api.find(api.kindOf('v1', 'Service'), DB.namespace, DB.name);
+  return at(service, 'spec', 'selector', LABEL.doorbell) !== undefined;
+}
+
+function expectRouteToPrimary(world: World): void {
+  const route = endpointsOf(world.cluster.api, DB.namespace, DB.name);
+  const primary = world.primary(DB);
+  if (route.join() !== primary?.address)
+    world.violations.push(`without the function, the Service leads to [${route}], not to ${primary?.pod}`);
+}
+
+/** Its binary logs may take a tenth of the volume, so the second of these writes makes a purge due. */
+const SMALL: JsonObject = { ...BACKED_UP, storage: { size: '1Gi', binlogPercent: 10 } };
+const LARGE_WRITE: Step = {
+  say: 'a client writes 60 MiB',
+  most: 20_000,
+  act: (world) => {
+    write(world);
+    const primary = world.primary(DB);
+    if (primary) world.cluster.model.fillLog(primary, 60 * 2 ** 20);
+  },
+};
+const storeIs = (state: 'away' | 'back'): Step => ({
+  say: `the store is ${state}`,
+  act: ({ cluster }) => {
+    cluster.buckets.isAway = state === 'away';
+  },
+});
+
 export const WORKLOADS: readonly Workload[] = [
   {
     name: 'create',
@@ -161,7 +193,12 @@ export const WORKLOADS: readonly Workload[] = [
     name: 'sleep-called-off',
     about: 'a client comes while the Services lead to the doorbell and the members still run',
     before: (world) => world.apply(DB, sleepy('24h')),
-    steps: [apply('sleep after a minute', sleepy('1m'), 65_000), visit(ASLEEP_WITHIN), visit(ASLEEP_WITHIN)],
+    steps: [
+      { ...apply('sleep after a minute', sleepy('1m'), ASLEEP_WITHIN), until: leadsToDoorbell },
+      { say: 'a moment passes', act: nothing, most: 4_000 },
+      visit(ASLEEP_WITHIN),
+      visit(ASLEEP_WITHIN),
+    ],
   },
   {
     name: 'bad-image',
@@ -177,6 +214,30 @@ export const WORKLOADS: readonly Workload[] = [
       { say: 'a client writes', act: write },
       { say: 'the primary is gone', act: (world) => losePod(world, 0) },
       { say: 'a client writes', act: write },
+    ],
+  },
+  {
+    name: 'function-down',
+    about: 'the primary crashes while the function is down: its successor moves the labels',
+    before: atRest(DB),
+    steps: [
+      {
+        say: 'the function is down, and the primary crashes',
+        act: (world) => {
+          world.setFunctionDown(true);
+          const primary = world.primary(DB);
+          if (primary) world.cluster.model.kill(primary);
+        },
+        most: 300_000,
+      },
+      {
+        say: 'the function is back',
+        act: (world) => {
+          expectRouteToPrimary(world);
+          world.setFunctionDown(false);
+          world.resync();
+        },
+      },
     ],
   },
   {
@@ -424,6 +485,22 @@ export const WORKLOADS: readonly Workload[] = [
       },
       { say: 'a backup', act: (world) => world.backUp(DB, 'db-backup-c'), most: 3_000 },
       { say: 'the primary is gone', act: (world) => losePod(world, 0) },
+    ],
+  },
+  {
+    name: 'purge',
+    about: 'binary logs outgrow their share, also while the store is away',
+    before: (world) => {
+      keepKeys(world);
+      world.apply(DB, SMALL);
+    },
+    steps: [
+      LARGE_WRITE,
+      LARGE_WRITE,
+      { ...storeIs('away'), most: 0 },
+      LARGE_WRITE,
+      LARGE_WRITE,
+      storeIs('back'),
     ],
   },
   {

@@ -16,6 +16,7 @@ import {
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import { resync } from '../../../src/controller/resync/resync.ts';
+import type { AgentContainer, AgentStep } from '../../../src/dev/fakes/agent/index.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources, notificationHeaders } from '../../../src/dev/fakes/event-sources.ts';
 import {
@@ -37,6 +38,7 @@ import { NOTIFICATION, RESYNC } from '../../../src/runtime/event/concern.ts';
 import { applyMysql, deleteObject, editObject, primaryOf, runNow } from '../../support/hands.ts';
 import { sendTo } from '../../support/in-process.ts';
 import { someSettings } from '../../support/settings.ts';
+import { type Purge, watchLabels, watchPurges, watchSleep } from './agent-oracles.ts';
 import { Archivist, type Step } from './archivist.ts';
 import type { Around, Call, Go } from './calls.ts';
 import { Instance, REPLY_BUDGET, type Sent, type Watched } from './instance.ts';
@@ -63,6 +65,8 @@ export interface Perturbation {
   readonly reconcile?: (number: number, ref: MysqlRef, world: World) => void;
   /** Called at every step of the archive function. */
   readonly archive?: <T>(number: number, step: Step, go: () => Promise<T>, world: World) => Promise<T>;
+  /** Called before and after every call of a port by a member's agent. */
+  readonly agent?: (number: number, agent: AgentContainer, step: AgentStep, world: World) => void;
   /** Makes every call wait, and chooses the one that goes on. */
   readonly schedule?: (waiting: number, world: World) => number;
   /** Two processes get every event. */
@@ -79,12 +83,8 @@ export interface WorldOptions {
 
 export const START = Date.parse('2026-01-02T03:04:05Z');
 const NAMESPACES = ['shop', 'lab'];
-/** Milliseconds. */
-const PROBE_PERIOD = 1_000;
-/** Schedules, and Jobs that are cleaned up long after their end, are no part of what happens now. */
+/** Milliseconds. Schedules, and Jobs that are cleaned up long after their end, are no part of what happens now. */
 const ANOTHER_DAY = 1_800_000;
-/** Without a change for so long, the watches in the pods have nothing new to tell. They stop until the next change. */
-const PROBES_REST_AFTER = 25_000;
 /** A new agent has done each of its tasks by then. */
 const WARM_UP = 15_000;
 /** More steps than this in one `run` mean that the world runs in circles while time stands still. */
@@ -106,25 +106,24 @@ export class World {
   readonly fresh: number[] = [];
   /** Must stay empty: promises that the function broke. */
   readonly violations: string[] = [];
+  readonly purges: Purge[] = [];
   /** All writes of the function, also those after the workload. */
   writes = 0;
   readonly #options: WorldOptions;
   readonly #ports: { readonly cluster: Cluster; readonly settings: DesiredSettings };
-  readonly #sources: EventSources;
   #instance: Instance;
   #twin: Instance | undefined;
   #archivist: Archivist;
   /** Uploads that wait until nothing else happens. */
   readonly #uploads: { readonly work: Promise<unknown>; readonly release: () => void }[] = [];
   #perturbed = false;
+  #isFunctionDown = false;
   #requeues: boolean;
   #writesOfWorkload = 0;
   #uids: number;
-  #changedAt: number;
   /** Number of changes of objects and members: now, and when the last reconcile began. */
   #changes = 0;
   #changesBefore = -1;
-  #probing = false;
   /** Goes up whenever something happens. While it stays the same, nothing more happens at this moment. */
   #stirred = 0;
   readonly #held: (() => void)[] = [];
@@ -135,7 +134,6 @@ export class World {
     this.#requeues = options.requeues ?? true;
     this.#uids = from?.uids ?? 0;
     this.time = new VirtualTime(from?.now ?? START);
-    this.#changedAt = this.time.now;
     const clock = () => new Date(this.time.now);
     const uid = () => {
       this.#uids += 1;
@@ -145,6 +143,7 @@ export class World {
     if (from) store.restore(from.snapshot);
     const earlier = from ? { volumes: from.volumes, buckets: from.buckets.copy() } : {};
     this.cluster = new EmbeddedCluster({ clock, uid, store, ...earlier });
+    this.#watchAgents();
     if (from) adopt(this.cluster, from, (by) => this.#move(this.time.now + by));
     else this.#prepare();
     this.past = new Past(this.cluster.api);
@@ -159,7 +158,7 @@ export class World {
     this.#instance = this.#newInstance('');
     this.#archivist = this.#newArchivist();
     const { api, model } = this.cluster;
-    this.#sources = new EventSources(this.cluster, {
+    new EventSources(this.cluster, {
       source: 'https://10.96.0.1:443',
       sink: 'http://unused',
       clock,
@@ -170,8 +169,6 @@ export class World {
     const stir = () => {
       this.#stirred += 1;
       this.#changes += 1;
-      this.#changedAt = this.time.now;
-      this.#keepProbing();
     };
     api.onChange(({ type, stored }) => {
       stir();
@@ -179,7 +176,6 @@ export class World {
         this.trace(`      ${type.toLowerCase()} ${stored.resource.split('.')[0]} ${stored.name}`);
     });
     model.onChange(stir);
-    this.cluster.agents.hooks = { log: ({ pod }, message) => this.#log(pod, message) };
   }
 
   trace(line: string): void {
@@ -238,8 +234,17 @@ export class World {
     this.#instance = this.#newInstance('');
   }
 
+  /** While it is down, no process of the function runs or starts. */
+  setFunctionDown(isDown: boolean): void {
+    this.#isFunctionDown = isDown;
+    this.crash();
+    this.#twin?.kill();
+    this.#twin = undefined;
+  }
+
   /** Delivers an event to every process of the function, without the scenario's fault. */
   async deliver(sent: Sent): Promise<number> {
+    if (this.#isFunctionDown) return 0;
     if (this.#options.perturbations?.some(({ twins }) => twins)) {
       const [status] = await Promise.all([this.#instance.post(sent), this.#second().post(sent)]);
       return status;
@@ -308,11 +313,6 @@ export class World {
     await resync(options, new AbortController().signal);
   }
 
-  /** Every member's agent checks its server once. They do that by themselves only for a while after a change. */
-  probe(): void {
-    this.#sources.probe(this.time.now);
-  }
-
   /** Posts all events of the workload again, all at the same moment. */
   async replay(): Promise<void> {
     const statuses = Promise.all(this.events.map((sent) => this.deliver(sent)));
@@ -351,10 +351,25 @@ export class World {
     agents.sinks = sinks;
   }
 
-  #log(pod: string, message: string): void {
-    this.trace(`agent ${pod}: ${message}`);
-    // modelled ports fail only as the tasks expect
-    if (/^\w+ has failed: /.test(message)) this.violations.push(`in the agent of ${pod}, ${message}`);
+  #watchAgents(): void {
+    const { cluster } = this;
+    const report = (violation: string) => void this.violations.push(violation);
+    watchLabels(cluster, report);
+    watchSleep(cluster, report);
+    watchPurges(cluster, this.purges);
+    const log = ({ pod }: Server, message: string): void => {
+      this.trace(`agent ${pod}: ${message}`);
+      // modelled ports fail only as the tasks expect
+      if (/^\w+ has failed: /.test(message)) report(`in the agent of ${pod}, ${message}`);
+    };
+    const watchers = this.#options.perturbations?.flatMap(({ agent }) => agent ?? []) ?? [];
+    let steps = 0;
+    const step = (agent: AgentContainer, one: AgentStep): void => {
+      if (!this.#perturbed) return;
+      for (const watcher of watchers) watcher(steps, agent, one, this);
+      steps += 1;
+    };
+    cluster.agents.hooks = { log, ...(watchers.length > 0 && { step }) };
   }
 
   #prepare(): void {
@@ -405,16 +420,6 @@ export class World {
     const [release] = this.#held.splice(schedule?.(this.#held.length, this) ?? 0, 1);
     release?.();
     return true;
-  }
-
-  #keepProbing(): void {
-    if (this.#probing || this.time.now - this.#changedAt > PROBES_REST_AFTER) return;
-    this.#probing = true;
-    this.time.after(PROBE_PERIOD, () => {
-      this.#probing = false;
-      this.#sources.probe(this.time.now);
-      this.#keepProbing();
-    });
   }
 
   async #post(sent: Sent): Promise<number> {

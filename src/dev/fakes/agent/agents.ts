@@ -5,10 +5,11 @@ import { type Api, textAt } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { AgentContainer, type AgentHooks, type Node } from './container.ts';
+import { TICKS_TO_REACT } from './pace.ts';
 import type { Sinks } from './ports/pod.ts';
 
-/** Work in the background begins in one tick, and the next one takes its result. */
-const CATCH_UP_TICKS = 4;
+/** What a task does is a change too, so one reaction may lead to the next. */
+const CATCH_UP_TICKS = 3 * TICKS_TO_REACT;
 
 export class ModelledAgents implements Node {
   readonly model: GroupModel;
@@ -79,7 +80,7 @@ export class ModelledAgents implements Node {
     for (let round = 0; round < CATCH_UP_TICKS; round += 1) {
       const behind = [...this.busy].filter(({ isBehind }) => isBehind);
       if (behind.length === 0) return;
-      for (const container of behind) container.tick();
+      for (const container of behind) container.tick(round === 0);
       await nextTurn();
     }
   }

@@ -1,10 +1,11 @@
 /** The agent's container in the pod of a modelled member: it starts and ends processes, and lets them tick. */
-import { configMapName } from '../../../api/names.ts';
-import { type Api, type JsonObject, type SidecarState, textAt } from '../kubernetes/index.ts';
+import type { Api, SidecarState } from '../kubernetes/index.ts';
 import type { GroupModel, Server } from '../mysql/index.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
-import { AT_REST_AFTER, nextTickAt } from './pace.ts';
-import type { Pod, Sinks } from './ports/pod.ts';
+import { mountsOf } from './mounts.ts';
+import { AT_REST_AFTER, nextTickAt, TICKS_TO_REACT } from './pace.ts';
+import type { Mounts, Pod, Sinks } from './ports/pod.ts';
+import { answersLocally } from './ports/session.ts';
 import { AgentProcess, type AgentStep } from './process.ts';
 
 /** What a test can see of the agents, and do to them. */
@@ -12,6 +13,8 @@ export interface AgentHooks {
   readonly log?: (server: Server, message: string) => void;
   /** Reaches the processes that start after it was set. */
   readonly step?: (agent: AgentContainer, step: AgentStep) => void;
+  /** Milliseconds for the next request to the API that may be late. */
+  readonly requestDelay?: () => number;
 }
 
 /** What the containers of one cluster share. */
@@ -28,23 +31,27 @@ export interface Node {
   changed(server: Server): void;
 }
 
+/** Milliseconds that stop.sh waits: in all, and for an agent that has stopped ticking. */
+const [HOOK_TIMEOUT, HOOK_GIVES_UP] = [45_000, 5_000];
+
 export class AgentContainer implements Pod {
   readonly server: Server;
   readonly model: GroupModel;
   readonly api: Api;
-  /** How often a port has changed something. */
+  /** How often a port has changed or sent something. */
   acts = 0;
   readonly #node: Node;
   readonly #remembered = new Map<string, string>();
   #process: AgentProcess | undefined;
-  #configMap: JsonObject | undefined;
+  #mounts: Mounts | undefined;
+  #stop: 'requested' | 'confirmed' | undefined;
   #image: string | undefined;
   #restarts = 0;
   #changedAt = 0;
-  #isBehind = false;
+  #ticksSinceChange = 0;
   #isTicking = false;
   #next: { readonly at: number; readonly cancel: () => void } | undefined;
-  #cancelRestart: (() => void) | undefined;
+  #cancelTimer: (() => void) | undefined;
 
   constructor(server: Server, node: Node) {
     this.server = server;
@@ -58,23 +65,48 @@ export class AgentContainer implements Pod {
     return this.#process !== undefined;
   }
 
-  /** Something has changed that no tick has seen yet. */
+  /** The tasks may not have dealt with the last change yet. */
   get isBehind(): boolean {
-    return this.#isBehind && this.isRunning && !this.#isTicking;
+    return this.#ticksSinceChange < TICKS_TO_REACT && this.isRunning && !this.#isTicking;
+  }
+
+  get mounts(): Mounts {
+    this.#mounts ??= mountsOf(this.api, this.server);
+    return this.#mounts;
+  }
+
+  get isStopRequested(): boolean {
+    return this.#stop === 'requested';
   }
 
   config(key: string): string {
-    const { api, server } = this;
-    this.#configMap ??= api.find(
-      api.kindOf('v1', 'ConfigMap'),
-      server.namespace,
-      configMapName(server.cluster),
-    );
-    return textAt(this.#configMap, 'data', key) ?? '';
+    return this.mounts.config[key] ?? '';
+  }
+
+  requestDelay(): number {
+    return this.#node.hooks.requestDelay?.() ?? 0;
+  }
+
+  /** The pod is deleted: SIGTERM for the agent, and stop.sh for the server. True: that hook has ended. */
+  stop(): boolean {
+    if (this.#stop) return this.#stop === 'confirmed';
+    if (!this.#process || !answersLocally(this.server)) return true;
+    this.#stop = 'requested';
+    this.#cancelTimer = this.model.after(HOOK_TIMEOUT, () => this.confirmStop());
+    this.noteChange();
+    void this.#process.finish();
+    return false;
+  }
+
+  confirmStop(): void {
+    this.#stop = 'confirmed';
+    this.acted();
+    this.#node.changed(this.server);
   }
 
   async post(sink: keyof Sinks, timeout: number): Promise<number> {
     const { namespace, cluster: name, partitioned } = this.server;
+    this.acts += 1;
     const answer = Promise.withResolvers<number>();
     const cancel = this.model.after(timeout, () => answer.resolve(0));
     const send = partitioned ? undefined : this.#node.sinks?.[sink];
@@ -91,7 +123,9 @@ export class AgentContainer implements Pod {
 
   /** What is mounted may be something else now. */
   refresh(): void {
-    this.#configMap = undefined;
+    // a terminating pod is told nothing
+    if (this.#stop) return;
+    this.#mounts = undefined;
     this.noteChange();
   }
 
@@ -99,28 +133,30 @@ export class AgentContainer implements Pod {
   noteChange(): void {
     if (!this.isRunning) return;
     this.#changedAt = this.model.now;
-    this.#isBehind = true;
+    this.#ticksSinceChange = 0;
     this.#node.busy.add(this);
     this.#schedule();
   }
 
   /** Ticks now, unless the last tick is still under way. */
-  tick(): void {
+  tick(mustBeFull = false): void {
     if (this.model.now - this.#changedAt >= AT_REST_AFTER) this.#node.busy.delete(this);
     if (!this.#process || this.#isTicking) return;
-    this.#isBehind = false;
+    this.#ticksSinceChange += 1;
     this.#isTicking = true;
     const process = this.#process;
-    void process.tick().then(() => {
+    void process.tick(mustBeFull).then(() => {
       if (this.#process === process) this.#isTicking = false;
     });
   }
 
-  /** SIGKILL. The kubelet starts a new process after so many milliseconds. */
+  /** SIGKILL. The kubelet starts a new process after so many milliseconds, unless the pod is terminating. */
   kill(downFor: number): void {
     if (!this.isRunning) return;
     this.end();
-    this.#cancelRestart = this.model.after(downFor, () => this.#restart());
+    this.#cancelTimer = this.#stop
+      ? this.model.after(HOOK_GIVES_UP, () => this.confirmStop())
+      : this.model.after(downFor, () => this.#restart());
     this.#node.changed(this.server);
   }
 
@@ -137,7 +173,7 @@ export class AgentContainer implements Pod {
     this.#process?.kill();
     this.#process = undefined;
     this.#isTicking = false;
-    this.#cancelRestart?.();
+    this.#cancelTimer?.();
     this.#next?.cancel();
     this.#next = undefined;
     this.#node.busy.delete(this);

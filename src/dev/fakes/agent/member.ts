@@ -1,13 +1,33 @@
 /** The tasks of a modelled member, in the order of src/agent/member.ts. README.md says which are left out. */
 import { following } from '../../../agent/tasks/follow/task.ts';
+import { handingOver } from '../../../agent/tasks/handover.ts';
+import { watchingIdle } from '../../../agent/tasks/idle.ts';
+import { runningInitSql } from '../../../agent/tasks/init-sql/task.ts';
 import { notifying } from '../../../agent/tasks/notify.ts';
 import type { Publisher, PublishPort } from '../../../agent/tasks/publisher.ts';
+import type { RoutingApi } from '../../../agent/tasks/relabel.ts';
+import { routing } from '../../../agent/tasks/routing.ts';
+import { closingSessions } from '../../../agent/tasks/sessions.ts';
 import { killingIfStalled } from '../../../agent/tasks/stall.ts';
+import { ARCHIVE_TIMING, callingArchiver } from '../../../agent/tasks/storage/archive.ts';
+import { ArchiveProgress } from '../../../agent/tasks/storage/progress.ts';
+import { managingStorage } from '../../../agent/tasks/storage/storage.ts';
+import { TableFindings } from '../../../agent/tasks/tables/findings.ts';
+import { watchingTables } from '../../../agent/tasks/tables/tables.ts';
 import type { Context, Task } from '../../../agent/tasks/task.ts';
+import { checkingWritable } from '../../../agent/tasks/writable.ts';
 import { followPort } from './ports/follow.ts';
+import { handoverPort } from './ports/handover.ts';
+import { idlePort } from './ports/idle.ts';
+import { initSqlPort } from './ports/init-sql.ts';
 import { notifyPort } from './ports/notify.ts';
 import type { Pod } from './ports/pod.ts';
+import { routingPort } from './ports/routing.ts';
+import { sessionsPort } from './ports/sessions.ts';
 import { stallPort } from './ports/stall.ts';
+import { archivePort, storagePort } from './ports/storage.ts';
+import { tablesPort } from './ports/tables.ts';
+import { writablePort } from './ports/writable.ts';
 
 interface Ports {
   readonly pod: Pod;
@@ -16,16 +36,33 @@ interface Ports {
   port<Port extends object>(name: string, port: Port): Port;
 }
 
-export function memberTasks(
-  context: Context,
-  publisher: Publisher,
-  { pod, session, port }: Ports,
-): Record<string, Task> {
-  return {
+interface Member {
+  readonly tasks: Readonly<Record<string, Task>>;
+  readonly finish: () => Promise<void>;
+}
+
+export function memberOf(context: Context, publisher: Publisher, { pod, session, port }: Ports): Member {
+  const sessions = closingSessions(context, port('sessions', sessionsPort(pod)));
+  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions);
+  const progress = new ArchiveProgress();
+  const archiveTiming = { ...ARCHIVE_TIMING, every: (ARCHIVE_TIMING.every * pod.model.times.tick) / 1_000 };
+  const inSteps = (api: RoutingApi) => port('api', api);
+
+  const tasks = {
+    routing: routing(context, port('routing', routingPort(pod, inSteps))),
     stall: killingIfStalled(context, port('stall', stallPort(pod))),
+    ...(pod.config('init-sql') && { initSql: runningInitSql(context, port('initSql', initSqlPort(pod))) }),
+    sessions: sessions.task,
+    handover: handover.task,
+    storage: managingStorage(context, port('storage', storagePort(pod)), progress),
+    archive: callingArchiver(context, port('archive', archivePort(pod)), progress, archiveTiming),
+    writable: checkingWritable(context, port('writable', writablePort(pod))),
+    tables: watchingTables(context, port('tables', tablesPort(pod)), new TableFindings()),
+    idle: watchingIdle(context, port('idle', idlePort(pod))),
     follow: following(context, followPort(pod, port)),
 
     publish: publisher.flushing(session),
     notify: notifying(context, port('notify', notifyPort(pod)), publisher),
   };
+  return { tasks, finish: handover.finish };
 }

@@ -1,8 +1,8 @@
 /** One process of a modelled member's agent: the real tasks in the real loop. It can be killed at any call of a port. */
 import { ticking } from '../../../agent/tasks/loop.ts';
 import { Publisher } from '../../../agent/tasks/publisher.ts';
-import { type Clock, type Context, Disconnected, type Task, type Tick } from '../../../agent/tasks/task.ts';
-import { memberTasks } from './member.ts';
+import { type Clock, type Context, Disconnected, type Tick } from '../../../agent/tasks/task.ts';
+import { memberOf } from './member.ts';
 import type { Pod } from './ports/pod.ts';
 import { sessionPort } from './ports/session.ts';
 
@@ -30,9 +30,16 @@ export interface ProcessOptions {
 /** As in the real loop. */
 const TICKS_PER_FULL = 5;
 const TICKS_PER_REPEAT = 10;
+const SECOND = 1_000;
+/** Milliseconds. A task that sleeps so briefly polls, and can find something new only after a change, which a tick follows. */
+const LONGEST_POLL = 100;
 
 export class AgentProcess {
+  /** SIGTERM. */
+  readonly finish: () => Promise<void>;
   readonly #options: ProcessOptions;
+  /** Sleeps that end with the next tick. */
+  readonly #polls: (() => void)[] = [];
   readonly #newLoop: () => () => Promise<Tick>;
   #loop: (() => Promise<Tick>) | undefined;
   #fullAt = 0;
@@ -53,23 +60,26 @@ export class AgentProcess {
       remembered: (name) => this.#remembered(name),
     };
     const session = this.#inSteps('session', sessionPort(pod));
-    const tasks: Record<string, Task> = memberTasks(context, publisher, {
+    const { tasks, finish } = memberOf(context, publisher, {
       pod,
       session,
       port: (name, port) => this.#inSteps(name, port),
     });
+    this.finish = () => finish().catch((error) => this.#failWith(error));
     this.#newLoop = () => ticking(context, session, tasks);
   }
 
-  async tick(): Promise<void> {
+  async tick(mustBeFull: boolean): Promise<void> {
     const { pod, period } = this.#options;
+    for (const wake of this.#polls.splice(0)) wake();
     // if a full tick was among those that were left out, this one makes up for it: a loop begins with one
-    if (!this.#loop || pod.model.now - this.#fullAt > TICKS_PER_FULL * period) this.#loop = this.#newLoop();
+    if (!this.#loop || mustBeFull || pod.model.now - this.#fullAt > TICKS_PER_FULL * period)
+      this.#loop = this.#newLoop();
     try {
       const { isFull, now } = await this.#loop();
       if (isFull) this.#fullAt = now;
     } catch (error) {
-      if (this.#isAlive) throw error;
+      this.#failWith(error);
     }
   }
 
@@ -79,16 +89,23 @@ export class AgentProcess {
     this.#options.pod.server.published = {};
   }
 
+  /** The calls of a killed process throw. */
+  #failWith(error: unknown): void {
+    if (this.#isAlive) throw error;
+  }
+
   #clock(): Clock {
     const { model } = this.#options.pod;
     const now = () => model.now;
     const sleep: Clock['sleep'] = (duration, signal) =>
       new Promise((resolve, reject) => {
-        model.after(duration, () => {
+        const wake = (): void => {
           if (!this.#isAlive) return;
           if (signal?.aborted) reject(signal.reason);
           else resolve();
-        });
+        };
+        if (duration <= LONGEST_POLL) this.#polls.push(wake);
+        else model.after((duration * model.times.tick) / SECOND, wake);
       });
     return { now, date: now, sleep };
   }
@@ -124,21 +141,19 @@ export class AgentProcess {
 
   #stepped(call: string, go: (...args: unknown[]) => unknown): (...args: unknown[]) => unknown {
     const { onStep } = this.#options;
-    const pass = (when: AgentStep['when'], args: unknown[], result?: unknown): unknown => {
+    const pass = (when: AgentStep['when'], args: unknown[], result?: unknown): void => {
       if (this.#isAlive) onStep?.({ call, when, args, result });
-      if (!this.#isAlive) throw new Disconnected('the agent was killed');
-      return result;
     };
     return (...args) => {
       pass('before', args);
+      if (!this.#isAlive) throw new Disconnected('the agent was killed');
       const result = go(...args);
-      // promises are most of the cost of a tick
       if (!onStep) return result;
-      if (!(result instanceof Promise)) return pass('after', args, result);
-      return result.then(
-        (value) => pass('after', args, value),
-        (error) => Promise.reject(pass('after', args, error)),
-      );
+      const after = (outcome: unknown) => pass('after', args, outcome);
+      // beside the promise and not in its way, so that a run is the same with and without `onStep`
+      if (result instanceof Promise) result.then(after, after);
+      else after(result);
+      return result;
     };
   }
 }

@@ -22,6 +22,7 @@ export {
   type ServerOptions,
   serveApi,
 } from './api/server.ts';
+export { StatusError } from './api/status-error.ts';
 export { type Change, type Snapshot, Store, type Stored } from './api/store.ts';
 export { follow } from './api/watch.ts';
 export { KubernetesCluster, type KubernetesOptions } from './cluster.ts';

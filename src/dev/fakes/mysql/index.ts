@@ -1,7 +1,7 @@
 /** A model of MySQL servers in Group Replication, in memory. */
-export { callingForArchive } from './archive-calls.ts';
+
+export { logsOf } from './binary-logs.ts';
 export { PURGED, TOO_LARGE, UNREACHABLE } from './channels.ts';
-export { IdleWatch } from './idle.ts';
 export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
 export type { OutsideServer } from './outside.ts';

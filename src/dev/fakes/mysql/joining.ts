@@ -58,6 +58,7 @@ export class Joining {
       server.volume.received = donor.transactions;
       server.volume.purged = donor.transactions;
       server.volume.halfCloned = false;
+      Object.assign(server.volume, { closedLogs: [], openLog: 1 });
       if (donor.volume.rows || server.volume.rows) server.volume.rows = donor.volume.rows ?? {};
       server.clonedAt = time.now;
       server.forget();

@@ -68,7 +68,7 @@ test('reports come in the order of the members; a member that does not answer is
     clonedAt: undefined,
     refused: undefined,
     users: undefined,
-    agent: { blocker: 'none', incompatible_tables: '0 ', init_sql: 'skipped' },
+    agent: {},
     trouble: '',
   });
   assert.deepEqual(second, {
@@ -89,7 +89,7 @@ test('reports come in the order of the members; a member that does not answer is
     clonedAt: undefined,
     refused: undefined,
     users: undefined,
-    agent: { blocker: 'none' },
+    agent: {},
     trouble: '',
   });
   assert.deepEqual(third, { answered: false, name: 'db-2', why: 'does not answer in time' });

@@ -11,8 +11,8 @@ import type {
   ReadOnly,
   WantedUsers,
 } from '../../../mysql/members.ts';
+import { readValue, type Texts } from '../../../mysql/protocol/values.ts';
 import type { GroupModel } from './model.ts';
-import { publishedBy } from './published.ts';
 import type { Server } from './server.ts';
 
 export class ModelMembers implements Members {
@@ -141,9 +141,7 @@ export class ModelMembers implements Members {
             }
           : undefined,
       users: this.#model.usersOf(server),
-      agent: server.hasAgent
-        ? { blocker: 'none', ...publishedBy(server), ...server.idleness, ...server.published }
-        : {},
+      agent: publishedBy(server),
       trouble: server.trouble,
     };
   }
@@ -153,4 +151,10 @@ export class ModelMembers implements Members {
     if (!server?.answers) throw new Retryable(`${member.name} does not answer`);
     return server;
   }
+}
+
+/** As src/mysql/agent.ts reads it: a list of tables from before the last DDL does not count. */
+function publishedBy({ published, ddlCount }: Server): Texts {
+  const isStale = (readValue(published, 'ddl_count') ?? ddlCount) !== ddlCount;
+  return isStale ? { ...published, incompatible_tables: '' } : published;
 }

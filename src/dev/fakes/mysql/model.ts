@@ -8,10 +8,12 @@ import type { SetUsers } from '../../../mysql/members.ts';
 import { newTimeline } from '../../../mysql/timeline.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
+import { purgeBefore, rotate } from './binary-logs.ts';
 import { Channels } from './channels.ts';
 import { Joining } from './joining.ts';
 import { Registry } from './registry.ts';
 import { newVolume, restoredVolume, type SavedVolume, Server, savedVolume, type Volume } from './server.ts';
+import { Sessions } from './sessions.ts';
 import { type Times, timesAt } from './times.ts';
 import { type Content, Transactions } from './transactions.ts';
 import { isDonor, Views } from './views.ts';
@@ -50,6 +52,7 @@ export class GroupModel {
   readonly #volumes: Map<string, Volume>;
   readonly #listeners = new Set<(server: Server) => void>();
   readonly #useListeners = new Set<(server: Server) => void>();
+  readonly #purgeListeners = new Set<(server: Server) => void>();
   readonly #uuid: () => string;
   /** As `namespace/pod`. The next pod of that name runs on the same node, where its volume is. */
   readonly #partitioned = new Set<string>();
@@ -183,6 +186,10 @@ export class GroupModel {
   /** `listener` is called when a server has executed a client's statement or login, which changes nothing that Kubernetes sees. */
   onUse(listener: (server: Server) => void): void {
     this.#useListeners.add(listener);
+  }
+
+  onPurge(listener: (server: Server) => void): void {
+    this.#purgeListeners.add(listener);
   }
 
   // --- faults ----------------------------------------------------------------------------------------------------------------------
@@ -365,6 +372,33 @@ export class GroupModel {
     return isAcknowledged;
   }
 
+  /** A client logs in. The returned function ends its session. */
+  login(server: Server, user: string): () => void {
+    const { sessions } = server;
+    const session = sessions.login(user);
+    this.#used(server);
+    return () => {
+      sessions.open.delete(session);
+      this.#used(server);
+    };
+  }
+
+  /** DDL after which these tables lack a primary key. Without them, it begins and does not end. */
+  alterTables(server: Server, keylessTables?: readonly string[]): void {
+    server.ddlCount += 1;
+    server.isDdlRunning = keylessTables === undefined;
+    server.keylessTables = keylessTables ?? server.keylessTables;
+    this.#used(server);
+  }
+
+  /** The last transactions were so large: each ONLINE member of the server's group closes a binary log of that many bytes. */
+  fillLog(server: Server, bytes: number): void {
+    for (const member of (server.view?.members ?? []).filter(isDonor)) {
+      rotate(member.volume, bytes);
+      this.#used(member);
+    }
+  }
+
   /** Disables or enables the member action that makes a primary writable, in the server's whole view. */
   fence(server: Server, isFenced: boolean): void {
     for (const { volume } of server.view?.members ?? [server])
@@ -397,6 +431,12 @@ export class GroupModel {
     this.#transactions.outsideTheGroup(server);
   }
 
+  /** PURGE BINARY LOGS TO the file with this number. */
+  purgeBefore(server: Server, log: number): void {
+    purgeBefore(server.volume, log);
+    for (const listener of this.#purgeListeners) listener(server);
+  }
+
   /** Removes the binary logs: a joiner that lacks a transaction in them has to clone. */
   purge(server: Server): void {
     server.volume.purged = server.volume.executed;
@@ -424,6 +464,7 @@ export class GroupModel {
     server.process = 'starting';
     server.starts += 1;
     server.published = {};
+    server.sessions = new Sessions();
     // the operator counts refusals in the error log, which begins anew
     server.refusals = 0;
     server.hangs = false;

@@ -4,6 +4,7 @@ import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../.
 import type { MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
 import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
+import { Sessions } from './sessions.ts';
 
 /** By GTID: the row that the transaction wrote. After a loss or a restore, one GTID stands for different rows on different volumes. */
 export type Rows = Readonly<Record<string, string>>;
@@ -26,6 +27,18 @@ export interface Volume {
   fenced?: boolean;
   /** Of executed and received transactions. Only those of clients that name their rows. */
   rows?: Rows;
+  /** Of the binary log, oldest first. */
+  closedLogs?: readonly ClosedLog[];
+  /** The number of the file that is being written. Default: 1. */
+  openLog?: number;
+}
+
+interface ClosedLog {
+  readonly number: number;
+  /** Bytes. */
+  readonly size: number;
+  /** The GTIDs in it and before it. */
+  readonly upTo: string;
 }
 
 /** The view of a group. Members may hold different views for a while; the newest one is right. */
@@ -82,12 +95,12 @@ export class Server {
   hangs = false;
   /** It receives transactions and does not execute them. */
   lags = false;
-  /** Tables without a primary key, as `shop.shelf`. Undefined: its agent has yet to scan them. */
-  keylessTables: readonly string[] | undefined = [];
-  /** False: its agent does not run, so nothing is published and the probe fails. */
-  hasAgent = true;
-  /** What its agent publishes about clients (idle.ts). */
-  idleness: Readonly<Record<string, string>> = {};
+  /** Tables without a primary key, as `shop.shelf`. */
+  keylessTables: readonly string[] = [];
+  /** DDL statements that have begun. */
+  ddlCount = 0;
+  isDdlRunning = false;
+  sessions = new Sessions();
   /** The variables of its agent's session. */
   published: Texts = {};
   /** How often the process has started. No session outlives it. */

@@ -9,10 +9,25 @@ export interface Sinks {
   readonly archiver: (mysql: MysqlRef) => Promise<number>;
 }
 
+export interface Mounts {
+  /** The data of the ConfigMap. */
+  readonly config: Readonly<Record<string, string>>;
+  /** The pod's label; empty when it has none. */
+  readonly role: string;
+  /** For the API; empty when there is none. */
+  readonly token: string;
+}
+
 export interface Pod {
   readonly server: Server;
   readonly model: GroupModel;
   readonly api: Api;
+  readonly mounts: Mounts;
+  /** The preStop hook waits. */
+  readonly isStopRequested: boolean;
+  confirmStop(): void;
+  /** Milliseconds that the next request is on its way to the API. */
+  requestDelay(): number;
   /** The text under this key of the ConfigMap; empty when there is none. */
   config(key: string): string;
   /** Resolves with the HTTP status if that is 2xx. */

@@ -6,7 +6,7 @@ import type { Server } from '../../mysql/index.ts';
 import type { Pod } from './pod.ts';
 
 /** The agent comes through the socket, so no partition is in its way. */
-const answersLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
+export const answersLocally = ({ process, hangs }: Server): boolean => process === 'running' && !hangs;
 
 /** The server, for a statement. Throws if that would fail. */
 export function connected({ server }: Pod): Server {

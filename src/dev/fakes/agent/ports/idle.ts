@@ -1,0 +1,16 @@
+import type { IdlePort } from '../../../../agent/tasks/idle.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+export const idlePort = (pod: Pod): IdlePort => ({
+  settings: () => pod.config('sleep'),
+  async connections() {
+    const { open, logins } = connected(pod).sessions;
+    return {
+      logins: new Map(logins),
+      lostLogins: 0,
+      connected: [...open].map(({ user }) => user),
+      local: [],
+    };
+  },
+});

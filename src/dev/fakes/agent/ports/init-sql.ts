@@ -1,0 +1,31 @@
+import { type InitSqlPort, WHOLE } from '../../../../agent/tasks/init-sql/port.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+const noSql = (): Promise<never> => Promise.reject(new Error('a modelled server runs no SQL'));
+
+/** The record of every modelled server says that the files were skipped. */
+export const initSqlPort = (pod: Pod): InitSqlPort => ({
+  isSecret: false,
+  settings: () => ({ when: 'now', database: '' }),
+  isWritable: async () => pod.server.believesWritable && !pod.server.isReadOnly,
+  async record() {
+    connected(pod);
+    return new Map([[WHOLE, { state: 'skipped', error: '' }]]);
+  },
+  markJoined: async () => undefined,
+  markOld: async () => undefined,
+  hasClient: () => false,
+  removeClient: () => undefined,
+  files: noSql,
+  check: noSql,
+  origin: noSql,
+  isRestored: noSql,
+  hasUserTables: noSql,
+  hasUsers: noSql,
+  canUse: noSql,
+  openRecord: noSql,
+  closeEntry: noSql,
+  startClient: noSql,
+  clientError: noSql,
+});

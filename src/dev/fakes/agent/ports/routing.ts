@@ -1,0 +1,91 @@
+import { ApiError, type RoutingApi } from '../../../../agent/tasks/relabel.ts';
+import type { RoutingPort } from '../../../../agent/tasks/routing.ts';
+import { API_VERSION, agentName, KIND } from '../../../../api/names.ts';
+import { at, type JsonObject, objectsAt, StatusError, textAt, textsAt } from '../../kubernetes/index.ts';
+import type { Pod } from './pod.ts';
+import { answersLocally, connected } from './session.ts';
+
+/** Milliseconds, as in the real adapter. */
+const REQUEST_TIMEOUT = 5_000;
+
+/** `inSteps`: for the requests within `withApi`. */
+export function routingPort(pod: Pod, inSteps: (api: RoutingApi) => RoutingApi): RoutingPort {
+  const { server } = pod;
+  const api = inSteps(apiOf(pod));
+  const group = () => connected(pod).view?.id.split(':')[0];
+  return {
+    cluster: server.cluster,
+    pod: server.pod,
+    isEnabled: () => pod.config('member-routing') !== '',
+    token: () => pod.mounts.token,
+    group: async () => group(),
+    async provenView() {
+      if (!answersLocally(server) || !server.hasMajority) return undefined;
+      const online = server
+        .peersAt(pod.model.now, pod.model.times.unreachable)
+        .filter(({ state, host }) => state === 'ONLINE' && host !== server.host);
+      const others = online.map(({ host }) => host.split('.')[0] ?? '');
+      return { group: group() ?? '', isPrimary: server.believesWritable, others };
+    },
+    withApi: (_signal, work) => work(api).finally(() => pod.acted()),
+  };
+}
+
+function apiOf(pod: Pod): RoutingApi {
+  const { api, model } = pod;
+  const { namespace, cluster } = pod.server;
+  const pods = api.kindOf('v1', 'Pod');
+  const roles = api.kindOf('rbac.authorization.k8s.io/v1', 'Role');
+  const noAnswer = () => new ApiError('no answer', undefined);
+
+  /** A request that is late arrives all the same, also after its timeout and after the end of the agent. */
+  const request = <Value>(serve: () => Value, delay = 0) =>
+    new Promise<Value>((resolve, reject) => {
+      const arrive = (): void => {
+        try {
+          resolve(serve());
+        } catch (error) {
+          reject(error instanceof StatusError ? new ApiError(error.message, error.code) : error);
+        }
+      };
+      if (pod.server.partitioned) return reject(noAnswer());
+      if (delay === 0) return arrive();
+      model.after(delay, arrive);
+      if (delay > REQUEST_TIMEOUT) model.after(REQUEST_TIMEOUT, () => reject(noAnswer()));
+    });
+
+  /** The embedded API has no RBAC, so the Role is read here. */
+  function allowed(resource: string, name: string): string {
+    const rules = objectsAt(api.find(roles, namespace, agentName(cluster)), 'rules');
+    const covers = (rule: JsonObject) =>
+      textsAt(rule, 'resources').includes(resource) && textsAt(rule, 'resourceNames').includes(name);
+    if (!rules.some(covers)) throw new ApiError(`${resource} "${name}" is forbidden`, 403);
+    return name;
+  }
+
+  return {
+    isPaused: () =>
+      request(() => {
+        const mysql = api.get(api.kindOf(API_VERSION, KIND), namespace, allowed('mysqls', cluster));
+        return at(mysql, 'spec', 'paused') === true;
+      }, pod.requestDelay()),
+    getPod: (name) =>
+      request(() => {
+        const { metadata } = api.get(pods, namespace, allowed('pods', name));
+        const labels = (at(metadata, 'labels') ?? {}) as Readonly<Record<string, string>>;
+        return { name, resourceVersion: textAt(metadata, 'resourceVersion') ?? '', labels };
+      }),
+    patchPod: (name, metadata, dryRun) =>
+      request(
+        () => {
+          const patch = { metadata: { ...metadata } };
+          api.patch(pods, namespace, allowed('pods', name), 'merge', patch, {
+            manager: 'mysql-agent',
+            dryRun,
+          });
+          if (!dryRun) pod.acted();
+        },
+        dryRun ? 0 : pod.requestDelay(),
+      ),
+  };
+}

@@ -1,0 +1,59 @@
+import type { ArchivePort } from '../../../../agent/tasks/storage/archive.ts';
+import type { FileSizes } from '../../../../agent/tasks/storage/file-sizes.ts';
+import type { StoragePort } from '../../../../agent/tasks/storage/storage.ts';
+import { type FileSystem, MIB, sizeOf } from '../../../../agent/tasks/storage/volume.ts';
+import { formatGtidSet } from '../../../../mysql/gtid.ts';
+import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
+import { logsOf } from '../../mysql/index.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+const DEFAULT_SIZES: FileSizes = { max_binlog_size: 1_024 * MIB, innodb_max_undo_log_size: 1_024 * MIB };
+
+const hasArchive = (pod: Pod): boolean => pod.config('archive-url') !== '';
+
+/** A volume is as large as the operator wants it, and only binary logs take room on it. */
+export function fileSystemOf(pod: Pod): FileSystem {
+  const size = storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0;
+  return { size, free: Math.max(size - sizeOf(logsOf(pod.server.volume)), 0) };
+}
+
+export const archivePort = (pod: Pod): ArchivePort => ({
+  hasArchive: () => hasArchive(pod),
+  executed: async () => formatGtidSet(connected(pod).volume.executed),
+  async callArchiver(timeout) {
+    await pod.post('archiver', timeout).finally(() => pod.acted());
+    return 'archived';
+  },
+});
+
+/** Nobody reads a modelled log for long, and nothing depends on the sizes of files or on the reserve. */
+export function storagePort(pod: Pod): StoragePort {
+  const { volume } = pod.server;
+  let sizes = DEFAULT_SIZES;
+  return {
+    settings: () => pod.config('storage'),
+    hasArchive: () => hasArchive(pod),
+    hasLog: async (number) => number <= (volume.openLog ?? 1),
+    fileSystem: async () => fileSystemOf(pod),
+    logs: async () => logsOf(volume),
+    sizeOfFiles: async () => sizeOf(logsOf(volume)),
+    ensureReserve: async () => undefined,
+    releaseReserve: async () => undefined,
+    fileSizes: async () => sizes,
+    async setFileSizes(changed) {
+      sizes = { ...sizes, ...changed };
+    },
+    async obstacles() {
+      const server = connected(pod);
+      const hasJoiner = server.view?.members.some((one) => one !== server && one.state === 'RECOVERING');
+      return { hasRetention: false, isPurging: false, hasJoiner: hasJoiner ?? false };
+    },
+    async purgeBefore(log) {
+      pod.model.purgeBefore(connected(pod), log);
+      pod.acted();
+      return 'purged';
+    },
+    disconnectReaders: async () => undefined,
+  };
+}

@@ -1,0 +1,41 @@
+import type { TablesPort } from '../../../../agent/tasks/tables/scanner.ts';
+import { formatGtidSet } from '../../../../mysql/gtid.ts';
+import type { FaultyTable } from '../../../../mysql/protocol/tables.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+/** The model has no definitions, so those of all members are alike. */
+const DEFINITIONS = { count: 0, digest: '0', databases: [] };
+const MOST_NAMED = 5;
+
+function withoutKey(table: string): FaultyTable {
+  const [database = '', name = ''] = table.split('.');
+  return { fault: 'key', database, name };
+}
+
+export const tablesPort = (pod: Pod): TablesPort => ({
+  async counters(asksForRunningDdl) {
+    const { volume, ddlCount, isDdlRunning } = connected(pod);
+    return {
+      executed: formatGtidSet(volume.executed),
+      ddlCount,
+      isDdlRunning: asksForRunningDdl && isDdlRunning,
+      logWrittenAt: undefined,
+    };
+  },
+  async scan() {
+    const { volume, keylessTables } = connected(pod);
+    const executed = formatGtidSet(volume.executed);
+    const tables = keylessTables.map(withoutKey);
+    pod.acted();
+    return {
+      executedBefore: executed,
+      executedAfter: executed,
+      definitions: DEFINITIONS,
+      incompatible: { count: tables.length, tables: tables.slice(0, MOST_NAMED) },
+      isIncompatible: (name) => tables.some((table) => table.name === name),
+      isLocked: false,
+      duration: 0,
+    };
+  },
+});
