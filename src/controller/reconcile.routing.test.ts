@@ -11,7 +11,7 @@ async function aRoutedStage(published: Record<string, string | undefined> = {}) 
   members.report = async (...args) =>
     (await report(...args)).map((one) => {
       const routing = published[one.name];
-      return routing ? { ...one, agent: { routing } } : one;
+      return { ...one, agent: routing ? { routing } : {} };
     });
   return stage;
 }
