@@ -10,8 +10,7 @@ RUN node src/tools/build/main.ts
 
 FROM gcr.io/distroless/cc-debian12:nonroot
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
-COPY --from=build /src/dist/*.cjs /src/dist/*.cache /app/
-COPY --from=build /src/dist/scripts /app/scripts
+COPY --from=build /src/dist/*.cjs /src/dist/*.cache /src/dist/scripts.json /app/
 ENV NODE_ENV=production
 WORKDIR /app
 EXPOSE 8080

@@ -1,40 +1,31 @@
-/** The bash scripts of a member's pod, as text for the ConfigMap. Their folder lies beside this file and, in an image, beside the bundle. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** The bash scripts of members and Jobs, as text for the ConfigMap. A pod has them all in one folder, so each file name is unique. */
+import { existsSync, globSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { stripComments } from './strip-comments.ts';
 
-const NAMES = [
-  'env.sh',
-  'versions.sh',
-  'memory.sh',
-  'throughput.sh',
-  'options.sh',
-  'server.sh',
-  'passwd.sh',
-  'init.sh',
-  'time-zones.sh',
-  'memory-tables.sh',
-  'accounts.sh',
-  'events.sh',
-  'run.sh',
-  'tools.sh',
-  'probe.sh',
-  'stop.sh',
-  'job.sh',
-  'facts.sh',
-  'checks.sh',
-  'clone.sh',
-  'replay.sh',
-  'full-text.sh',
-  'adopt.sh',
-  'source.sh',
-  'seed.sh',
-  'seed-checks.sh',
-  'seed-dump.sh',
-  'seed-accounts.sh',
-] as const;
+/** By file name. */
+export type Scripts = Readonly<Record<string, string>>;
 
-/** Throws when a file is missing: a function without its scripts must not start. */
-export const readScripts = (
-  folder: string = join(import.meta.dirname, 'scripts'),
-): Readonly<Record<string, string>> =>
-  Object.fromEntries(NAMES.map((name) => [name, readFileSync(join(folder, name), 'utf8')]));
+/** A build writes `scriptsIn` of the source into this file, beside the bundle. */
+export const BUILT_SCRIPTS = 'scripts.json';
+
+/** Without comments. Throws when there are none: a function without its scripts must not start. */
+export function scriptsIn(folder: string): Scripts {
+  const scripts: Record<string, string> = {};
+  for (const path of globSync('**/*.sh', { cwd: folder }).sort()) {
+    if (basename(path) in scripts) throw new Error(`${path} has the name of another script in ${folder}`);
+    scripts[basename(path)] = stripComments(readFileSync(join(folder, path), 'utf8'));
+  }
+  if (Object.keys(scripts).length === 0) throw new Error(`there are no scripts in ${folder}`);
+  return scripts;
+}
+
+let known: Scripts | undefined;
+
+export function readScripts(): Scripts {
+  const built = join(import.meta.dirname, BUILT_SCRIPTS);
+  known ??= existsSync(built)
+    ? (JSON.parse(readFileSync(built, 'utf8')) as Scripts)
+    : scriptsIn(join(import.meta.dirname, 'scripts'));
+  return known;
+}

@@ -5,6 +5,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { SCRIPTS } from '../../test/support/scripts.ts';
 import { compareVersions, dialectFor } from './dialect.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { readScripts } from './scripts.ts';
@@ -24,7 +25,7 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
     {
       env: {
         PATH: process.env.PATH ?? '',
-        CONFIG: join(import.meta.dirname, 'scripts'),
+        CONFIG: SCRIPTS,
         POD_NAME: 'db-0',
         HOST_NAME: 'db-0',
         MYSQLD_VERSION: '9.7.4',

@@ -8,7 +8,7 @@ import { MYSQLBINLOG, MYSQLDUMP } from '../mysqld/installation.ts';
 import type { Pod } from '../mysqld/pod.ts';
 
 const SCRIPT = `set -euo pipefail
-. "$CONFIG/env.sh"; . "$CONFIG/versions.sh"; . "$CONFIG/job.sh"
+. "$RUN/scripts/env.sh"; . "$SCRIPTS/versions.sh"; . "$SCRIPTS/job.sh"
 [ -d "$COPY" ] || make_data "$COPY"
 start_private "$COPY"
 own 'SET GLOBAL super_read_only = OFF'
@@ -18,7 +18,7 @@ echo "$began $EPOCHREALTIME" >"$TERMINATION_LOG"
 stop_private`;
 
 async function secondsOfClient(target: Pod, env: NodeJS.ProcessEnv): Promise<number> {
-  await writeFile(join(target.folder, 'config', 'bench.sh'), SCRIPT);
+  await writeFile(join(target.folder, 'config', 'script.bench.sh'), SCRIPT);
   const [began, ended] = (await target.finish('bench.sh', env)).split(' ');
   return Number(ended) - Number(began);
 }

@@ -48,9 +48,9 @@ const SETTINGS = [
 
 /** On the private server of a Job. Its termination message is the milliseconds that the replay took. */
 const REPLAY = `set -euo pipefail
-. "$CONFIG/env.sh"
-. "$CONFIG/versions.sh"
-. "$CONFIG/job.sh"
+. "$RUN/scripts/env.sh"
+. "$SCRIPTS/versions.sh"
+. "$SCRIPTS/job.sh"
 start_private "$VOLUME/data"
 began=\${EPOCHREALTIME/./}
 if [ "$BY" = channel ]; then
@@ -120,7 +120,7 @@ async function replay(
   pod.settings = SETTINGS;
   await copyFile(file, join(pod.data, 'relay-restore.000001'));
   await writeFile(join(pod.data, 'relay-restore.index'), './relay-restore.000001\n');
-  await writeFile(join(pod.folder, 'config', 'bench.sh'), REPLAY);
+  await writeFile(join(pod.folder, 'config', 'script.bench.sh'), REPLAY);
   const env = { BY: by, PROMISED: promised, MYSQLBINLOG: MYSQLBINLOG ?? assert.fail() };
   const took = await pod.finish('bench.sh', env);
   await machine.remove([pod]);

@@ -1,12 +1,11 @@
 import assert from 'node:assert/strict';
-import { execFile, execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import {
   chmodSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
-  readdirSync,
   readFileSync,
   rmSync,
   writeFileSync,
@@ -18,9 +17,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { readScripts } from '../../src/mysql/scripts.ts';
 import { eventually } from '../support/eventually.ts';
-import { requires } from '../support/requires.ts';
-
-const FOLDER = join(import.meta.dirname, '../../src/mysql/scripts');
+import { SCRIPTS } from '../support/scripts.ts';
 
 /** The mounts and the environment of a pod, in a folder of this test. */
 function aPod() {
@@ -31,7 +28,7 @@ function aPod() {
   for (const path of [credentials, run, tls]) mkdirSync(path);
   const env = {
     PATH: process.env.PATH ?? '',
-    CONFIG: FOLDER,
+    CONFIG: SCRIPTS,
     CREDENTIALS: credentials,
     TLS: tls,
     RUN: run,
@@ -56,31 +53,10 @@ function aPod() {
         writeFileSync(join(env.CONFIG, name), text);
     },
     bash: (script: string, ...args: string[]) =>
-      promisify(execFile)('bash', [join(FOLDER, script), ...args], { env, timeout: 20_000 }),
+      promisify(execFile)('bash', [join(SCRIPTS, script), ...args], { env, timeout: 20_000 }),
     [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
   };
 }
-
-test('the scripts for the ConfigMap are complete, and bash can parse each', () => {
-  const scripts = readScripts();
-  assert.deepEqual(Object.keys(scripts).sort(), readdirSync(FOLDER).sort());
-  for (const name of Object.keys(scripts)) execFileSync('bash', ['-n', join(FOLDER, name)]);
-});
-
-test('shellcheck finds nothing in the pod’s scripts', {
-  skip: requires('shellcheck', '--version'),
-}, () => {
-  // each program together with the files that it sources, so that a variable which nobody sets is found
-  const programs = Object.entries(readScripts()).flatMap(([name, text]) =>
-    text.startsWith('#!') ? name : [],
-  );
-  const options = ['--severity=warning', '--external-sources', '--check-sourced', '--format=gcc'];
-  const { stdout, status } = spawnSync('shellcheck', [...options, ...programs], {
-    cwd: FOLDER,
-    encoding: 'utf8',
-  });
-  assert.deepEqual({ stdout, status }, { stdout: '', status: 0 });
-});
 
 describe('accounts.sh, which sets the accounts of a member', () => {
   test('passes passwords to SQL unchanged, whatever characters they hold', async () => {
@@ -259,7 +235,7 @@ describe('memory.sh', () => {
   const printed = async (command: string, file: string, text: string): Promise<string> => {
     using pod = aPod();
     writeFileSync(join(pod.folder, file), text);
-    const script = `. ${FOLDER}/env.sh; . ${FOLDER}/memory.sh; ${command}`;
+    const script = `. ${SCRIPTS}/env.sh; . ${SCRIPTS}/memory.sh; ${command}`;
     const env = { ...pod.env, CGROUP: pod.folder };
     return (await promisify(execFile)('bash', ['-c', script], { env })).stdout;
   };

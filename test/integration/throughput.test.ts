@@ -5,6 +5,7 @@ import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { SCRIPTS } from '../support/scripts.ts';
 
 const GIB = 2 ** 30;
 
@@ -21,7 +22,7 @@ function derived({ memory = 64, cpus = 4, claim = 1_000, freeMib = 1_000_000, co
   const script = `set -u; for name in env versions memory throughput; do . ./$name.sh; done
     stat() { echo ${freeMib}; }; throughput_options`;
   const text = execFileSync('bash', ['-c', script], {
-    cwd: join(import.meta.dirname, '../../src/mysql/scripts'),
+    cwd: SCRIPTS,
     env: {
       PATH: process.env.PATH,
       POD_NAME: 'db-0',

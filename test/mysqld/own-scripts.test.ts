@@ -11,14 +11,8 @@ import { noMysqld } from './installation.ts';
 test('a pod keeps its scripts until it is replaced', { skip: noMysqld }, async () => {
   await using machine = await Machine.create();
   const pod = await machine.started(0);
-  // The next release says so in each script: in those that the kubelet calls, right after they have looked for the pod's own
-  for (const [name, text] of Object.entries(readScripts())) {
-    const line = 'echo NEXT >&2\n';
-    const next = ['probe.sh', 'stop.sh'].includes(name)
-      ? text.replace('exit; }\n', `$&${line}`)
-      : line + text;
-    if (!['run.sh', 'env.sh'].includes(name)) await writeFile(join(pod.folder, 'config', name), next);
-  }
+  for (const [name, text] of Object.entries(readScripts()))
+    await writeFile(join(pod.folder, 'config', `script.${name}`), `echo NEXT >&2\n${text}`);
   await pod.stop();
   pod.start();
   await answers(pod);

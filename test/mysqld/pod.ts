@@ -11,6 +11,7 @@ import { promisify } from 'node:util';
 import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../src/api/secrets.ts';
 import type { Pair } from '../../src/controller/desired/pair.ts';
+import { scriptKeys } from '../../src/controller/desired/script-keys.ts';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
 import { programPath } from '../../src/dev/paths.ts';
 import { initCnf, myCnf } from '../../src/mysql/config.ts';
@@ -89,7 +90,7 @@ export class Pod {
     const { access, rootPassword, notifyUrl = 'http://127.0.0.1:9/' } = this.#options;
     for (const name of ['config', 'credentials', 'tls', 'volume', 'run', 'tmp'])
       await mkdir(join(this.folder, name), { recursive: true });
-    await this.#mount({ ...readScripts(), 'nudge-url': notifyUrl });
+    await this.#mount({ ...scriptKeys(readScripts()), 'nudge-url': notifyUrl });
     await writeFile(join(this.folder, 'termination-log'), '');
     await this.configure({});
     await this.setSecret(access.operator.password, access.replication.password, rootPassword);
@@ -170,7 +171,7 @@ export class Pod {
   /** Starts the container: that of a member, or one of a Job that has this volume. */
   start(name = 'run.sh', environment: NodeJS.ProcessEnv = {}): void {
     this.#container = new Container({
-      command: ['bash', join(this.folder, 'config', name)],
+      command: ['bash', join(this.folder, 'config', 'start.sh'), name],
       // a Job has no certificate
       env: { ...this.#environment, ...(name === 'run.sh' ? {} : { TLS: '/none' }), ...environment },
       log: (text) => {
@@ -245,7 +246,7 @@ export class Pod {
 
   /** Runs one of the scripts, as the kubelet does for a probe or a hook. */
   run(script: string, ...args: string[]): Promise<{ stdout: string; stderr: string }> {
-    const path = join(this.folder, 'config', script);
+    const path = join(this.folder, 'run', 'scripts', script);
     return promisify(execFile)('bash', [path, ...args], { env: this.#environment, timeout: 60_000 });
   }
 

@@ -40,7 +40,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'dev/fakes/store': '',
   'dev/fakes': 'api kubernetes mysql runtime agent/tasks backup/* dev/paths.ts dev/fakes/*',
   'dev/local': 'api kubernetes mysql runtime backup/* controller/* dev/paths.ts dev/fakes/*',
-  tools: 'api runtime dev/fakes/*',
+  tools: 'api mysql runtime dev/fakes/*',
 };
 
 /** These use no files, network or processes. */

@@ -15,6 +15,7 @@ import { type Children, owned } from './owned.ts';
 import { isOurs } from './owner.ts';
 import type { Pair } from './pair.ts';
 import { isSeeding } from './restore.ts';
+import { releasedReaders } from './script-keys.ts';
 import { groupNameOf } from './secret.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
 import { volumeSize } from './volume-size.ts';
@@ -25,14 +26,14 @@ interface Found {
   readonly claims: readonly Live<PersistentVolumeClaim>[];
   readonly pods?: readonly Live<Pod>[];
   readonly reports?: readonly MemberReport[];
-  readonly jobs: { readonly image: string | undefined };
+  readonly jobs: { readonly image: string | undefined; readonly pods?: readonly Live<Pod>[] };
   readonly pair: Pair | undefined;
   readonly sleepNote?: SleepNote | undefined;
 }
 
 /** In the order in which they should be done; none when all is as desired. */
 export function changes(
-  { mysql, children, claims, pods = [], reports = [], jobs: { image }, pair, sleepNote }: Found,
+  { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepNote }: Found,
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
@@ -46,10 +47,11 @@ export function changes(
     membership,
     settings,
     groupName,
-    image,
+    image: jobs.image,
     pair,
     canVerify,
     liveDoorbell,
+    releasedReaders: releasedReaders(children.statefulSet, pods, jobs.pods ?? []),
     declaredLost: claims.flatMap((claim) => lostMember(mysql, claim) ?? []),
     isStopped: isStopped(sleepNote),
   };

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
-import type { MysqlSpec } from '../../api/mysql.ts';
+import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { readScripts } from '../../mysql/scripts.ts';
 import { configMap } from './config-map.ts';
 import { groupName } from './secret.ts';
 
@@ -10,17 +11,24 @@ const settings = someSettings();
 describe('the ConfigMap of the pods', () => {
   test('holds the scripts, my.cnf and the address for notifications', () => {
     const { data } = configMap(aMysql({ config: { max_connections: '500' } }), undefined, settings);
-    assert.deepEqual(Object.keys(data ?? {}).sort(), [
-      'archive-url',
-      'init.cnf',
-      'my.cnf',
-      'nudge-url',
-      'run.sh',
-      'storage',
-    ]);
+    assert.deepEqual(
+      Object.keys(data ?? {})
+        .filter((key) => !key.endsWith('.sh'))
+        .sort(),
+      ['archive-url', 'init.cnf', 'my.cnf', 'nudge-url', 'storage'],
+    );
     assert.equal(data?.['nudge-url'], settings.notifyUrl);
-    assert.equal(data?.['run.sh'], settings.scripts['run.sh']);
+    assert.equal(data?.['script.run.sh'], settings.scripts['run.sh']);
     assert.match(data?.['my.cnf'] ?? '', /^max_connections = 500$/m);
+  });
+
+  test("has the seed's scripts only until a follower's group is started", () => {
+    const scripts = readScripts();
+    const hasSeed = (mysql: Mysql) =>
+      'script.seed-dump.sh' in (configMap(mysql, undefined, { ...settings, scripts }).data ?? {});
+    const follower = aMysql({ follow: { host: 'old', credentialsSecret: 'old' } });
+    const started = { ...follower, status: { bootstrap: { member: 'db-0' } } } as Mysql;
+    assert.deepEqual([aMysql(), follower, started].map(hasSeed), [false, true, false]);
   });
 
   test('tells the primary to call for the archive only when the binary log is to be archived', () => {

@@ -12,6 +12,7 @@ import { followSettings } from './follow.ts';
 import { idleSettings } from './idle.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
+import { type ReleasedReaders, scriptKeys, scriptsFor } from './script-keys.ts';
 import { groupNameOf } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
 import { bytesOf, largest } from './volume-size.ts';
@@ -20,6 +21,8 @@ export function configMap(
   mysql: Mysql,
   liveGroupName: string | undefined,
   settings: DesiredSettings,
+  live?: ConfigMap,
+  readers?: ReleasedReaders,
 ): Named<ConfigMap> {
   const { name } = mysql.metadata;
   const follow = followSettings(mysql);
@@ -29,7 +32,7 @@ export function configMap(
     kind: 'ConfigMap',
     metadata: ownedMetadata(mysql, configMapName(name)),
     data: {
-      ...settings.scripts,
+      ...scriptKeys(scriptsFor(mysql, settings.scripts), live?.data, readers),
       ...initSqlSettings(mysql.spec),
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(liveGroupName ?? groupNameOf(mysql), mysql.spec.config, configStamp(mysql.spec)),

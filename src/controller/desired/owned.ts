@@ -31,6 +31,7 @@ import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import { awakeService, doorbell, hasDoorbell } from './doorbell.ts';
 import type { Pair } from './pair.ts';
+import type { ReleasedReaders } from './script-keys.ts';
 import { secretChange } from './secret.ts';
 import { nodesService, primaryService, readService } from './services.ts';
 import type { DesiredSettings, Membership } from './settings.ts';
@@ -57,6 +58,7 @@ export interface BuildInput {
   readonly declaredLost?: readonly string[];
   /** The members sleep, or are not all back yet. */
   readonly isStopped?: boolean;
+  readonly releasedReaders?: ReleasedReaders;
   readonly liveDoorbell?: Live<Deployment> | undefined;
 }
 
@@ -166,7 +168,8 @@ const OWNED = {
   configMap: kept(
     'ConfigMap',
     configMapName,
-    ({ mysql, groupName, settings }) => configMap(mysql, groupName, settings),
+    ({ mysql, groupName, settings, releasedReaders }, live) =>
+      configMap(mysql, groupName, settings, live, releasedReaders),
     'noObjects',
   ),
   nodesService: kept('Service', nodesServiceName, ({ mysql }) => nodesService(mysql), 'none'),

@@ -37,6 +37,7 @@ import { memberResources } from './member-resources.ts';
 import { spreadAmongMembers } from './members-only.ts';
 import { withAdditions } from './pod-additions.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
+import { ownCopyCommand, startCommand } from './script-keys.ts';
 import type { PodDefaults } from './settings.ts';
 
 /** Seconds. First stop.sh hands the primary over (it waits up to 15 s for each of two answers), then mysqld shuts down cleanly. */
@@ -47,7 +48,7 @@ const GRACE_SECONDS = 120;
  * ONLINE for the first time. After that the role labels take a member out of its Services, and the probe is there for when nobody can write them.
  */
 const PROBE: Probe = {
-  exec: { command: ['bash', '/etc/mysql-operator/probe.sh'] },
+  exec: { command: ownCopyCommand('probe.sh') },
   timeoutSeconds: 2,
   successThreshold: 1,
 };
@@ -214,7 +215,7 @@ function container(mysql: Mysql): Container {
   return {
     name: SERVER_CONTAINER,
     image: mysql.spec.image,
-    command: ['bash', '/etc/mysql-operator/run.sh'],
+    command: startCommand('run.sh'),
     env: [
       { name: 'POD_NAME', valueFrom: { fieldRef: { apiVersion: 'v1', fieldPath: 'metadata.name' } } },
       {
@@ -235,7 +236,7 @@ function container(mysql: Mysql): Container {
     ...(resources && { resources }),
     startupProbe: { ...PROBE, periodSeconds: 1, failureThreshold: NEVER },
     readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
-    lifecycle: { preStop: { exec: { command: ['bash', '/etc/mysql-operator/stop.sh'] } } },
+    lifecycle: { preStop: { exec: { command: ownCopyCommand('stop.sh') } } },
     securityContext: restricted,
     volumeMounts: [
       ...memberMounts,

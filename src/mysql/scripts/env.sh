@@ -1,7 +1,7 @@
 # Names and places of this member, for all scripts here. Needs nothing but bash.
 # shellcheck shell=bash disable=SC2034
 CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, scripts, nudge-url, archive-url (the ConfigMap)
-SCRIPTS=${BASH_SOURCE%/*}                    # a member's own copy (run.sh); in Jobs and in pods of earlier releases, the ConfigMap
+SCRIPTS=${BASH_SOURCE%/*}                    # the pod's own copy (start.sh)
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
 POD_INFO=${POD_INFO:-/etc/mysql-pod}         # role: this pod's role label, by the downward API

@@ -2,9 +2,6 @@
 # Readiness: this member is ONLINE, and it reaches a majority of its group. This script only reads what watch.sh wrote a moment ago. It
 # starts no process, so it costs a few milliseconds.
 set -u
-own=${RUN:-/var/run/mysqld}/scripts/probe.sh # the kubelet calls the ConfigMap's, but a pod keeps its own (run.sh)
-# shellcheck source=/dev/null
-[ ! -e "$own" ] || [ "$own" -ef "${BASH_SOURCE[0]}" ] || { . "$own"; exit; }
 STATE=${RUN:-/var/run/mysqld}/state
 FRESH=5 # seconds
 read -r written state role unreachable total <"$STATE" 2>/dev/null || { echo "not looked at yet"; exit 1; }

@@ -3,16 +3,6 @@
 # again in place, because a container in CrashLoopBackOff would wait for minutes. It ends on a signal, or when mysqld keeps crashing.
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
-# An upgrade of the operator changes the ConfigMap under all pods at once. Each pod keeps the scripts that it started with
-if [ "$SCRIPTS" != "$RUN/scripts" ]; then
-  if [ ! -d "$RUN/scripts" ]; then
-    # the kubelet swaps the link ..data, so the folder behind it has the files of one version
-    (cd -P "$SCRIPTS/..data" 2>/dev/null || cd "$SCRIPTS" || exit
-      rm -rf "$RUN/scripts.new" && mkdir "$RUN/scripts.new" && cp ./*.sh "$RUN/scripts.new" && mv "$RUN/scripts.new" "$RUN/scripts") ||
-      give_up "the scripts cannot be copied to $RUN"
-  fi
-  exec bash "$RUN/scripts/run.sh"
-fi
 . "$SCRIPTS/versions.sh"
 . "$SCRIPTS/memory.sh"
 . "$SCRIPTS/throughput.sh"

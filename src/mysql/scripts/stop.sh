@@ -2,9 +2,6 @@
 # The kubelet runs this before it ends the container. It asks the member agent to hand the primary over, and waits for as long as that is alive
 # (src/agent/tasks/handover.ts).
 set -u
-own=${RUN:-/var/run/mysqld}/scripts/stop.sh # the kubelet calls the ConfigMap's, but a pod keeps its own (run.sh)
-# shellcheck source=/dev/null
-[ ! -e "$own" ] || [ "$own" -ef "${BASH_SOURCE[0]}" ] || { . "$own"; exit; }
 . "${BASH_SOURCE%/*}/env.sh"
 FRESH=5    # seconds
 TIMEOUT=45 # seconds: the shutdown needs the rest of the grace period

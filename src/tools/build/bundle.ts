@@ -1,7 +1,8 @@
 /** Makes one minified CommonJS bundle for each program, and says how large it may become. The build and the benchmark use it. */
-import { cpSync, globSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { globSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
+import { writeScripts } from './scripts.ts';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
@@ -97,7 +98,7 @@ export interface Bundled {
 
 /**
  * Writes two files into `folder` for each program and for each module on demand: NAME.bundle.cjs, and NAME.cjs, which loads the bundle with
- * its code cache. Also copies the pod's scripts there. First removes what an earlier build has written.
+ * its code cache. Also writes the pod's scripts there. First removes what an earlier build has written.
  */
 export async function bundle(root: string, folder: string): Promise<readonly Bundled[]> {
   mkdirSync(folder, { recursive: true });
@@ -128,7 +129,7 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
       plugins: [lean],
     }),
   );
-  cpSync(join(root, 'src/mysql/scripts'), join(folder, 'scripts'), { recursive: true });
+  writeScripts(root, folder);
   return Promise.all([...programs, ...onDemand]);
 }
 

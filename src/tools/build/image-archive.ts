@@ -2,6 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, readFileSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
+import { BUILT_SCRIPTS } from '../../mysql/scripts.ts';
 import { file, type Image, imageOf, type Layer, layerOf } from './oci.ts';
 
 export const NODE_PATH = 'usr/local/bin/node';
@@ -19,7 +20,7 @@ export const OWN_ARCHITECTURE: string = process.arch === 'x64' ? 'amd64' : proce
 
 /** The functions' files in `dist`, as /app. Code caches are good only for the Node that made them. */
 export function appLayer(dist: string, hasCaches = true): Promise<Layer> {
-  const files = globSync(['*.cjs', ...(hasCaches ? ['*.cache'] : []), 'scripts/*.sh'], { cwd: dist }).sort();
+  const files = globSync(['*.cjs', ...(hasCaches ? ['*.cache'] : []), BUILT_SCRIPTS], { cwd: dist }).sort();
   return layerOf(files.map((path) => file(join('app', path), readFileSync(join(dist, path)))));
 }
 

@@ -5,6 +5,7 @@ import { build } from 'esbuild';
 import project from '../../../package.json' with { type: 'json' };
 import { command } from '../command.ts';
 import { PROGRAM, pluginPackage } from './plugin-package.ts';
+import { writeScripts } from './scripts.ts';
 
 const HELP = `npm run prepare
 
@@ -37,7 +38,7 @@ async function main(): Promise<void> {
   ]);
   writeFileSync(join(outdir, `${PROGRAM}.cjs`), plugin.program, { mode: 0o755 });
   // the modules that read these look beside themselves
-  cpSync(join(root, 'src/mysql/scripts'), join(outdir, 'scripts'), { recursive: true });
+  writeScripts(root, outdir);
   cpSync(join(root, 'src/dev/local/page/index.html'), join(outdir, 'index.html'));
 }
 

@@ -48,6 +48,4 @@ describe('small members', { concurrency: 1 }, () => {
 
 /** How many of the pod's processes the kernel has killed for their memory. */
 const kills = async (at: E2eTest, pod: string): Promise<string> =>
-  (
-    await inMember(at, pod, '. /etc/mysql-operator/env.sh; . /etc/mysql-operator/memory.sh; memory_kills')
-  ).trim();
+  (await inMember(at, pod, '. /var/run/mysqld/scripts/env.sh; . $SCRIPTS/memory.sh; memory_kills')).trim();

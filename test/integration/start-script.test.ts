@@ -1,0 +1,83 @@
+/** How a container gets from the ConfigMap's keys to a script. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { type ReleasedReaders, scriptKeys } from '../../src/controller/desired/script-keys.ts';
+import { Mount } from '../../src/dev/fakes/processes/mount.ts';
+import { readScripts, type Scripts } from '../../src/mysql/scripts.ts';
+
+function aPod() {
+  const folder = mkdtempSync(join(tmpdir(), 'pod-'));
+  const config = new Mount(join(folder, 'config'));
+  const [RUN, TERMINATION_LOG] = [join(folder, 'run'), join(folder, 'termination-log')];
+  mkdirSync(RUN);
+  return {
+    RUN,
+    TERMINATION_LOG,
+    mount: (scripts: Scripts, readers?: ReleasedReaders) =>
+      config.update(scriptKeys({ ...readScripts(), ...scripts }, {}, readers)),
+    bash([key = '', ...args]: readonly string[], env: NodeJS.ProcessEnv = {}) {
+      const { status, stdout } = spawnSync('bash', [join(config.folder, key), ...args], {
+        env: { PATH: process.env.PATH, RUN, TERMINATION_LOG, ...env },
+        stdio: ['ignore', 'pipe', 'ignore'],
+        encoding: 'utf8',
+      });
+      return status === 0 ? stdout.trim() : status;
+    },
+    [Symbol.dispose]: () => rmSync(folder, { recursive: true, force: true }),
+  };
+}
+
+describe('start.sh', () => {
+  test("gives all containers of a pod the scripts of its first one's time", () => {
+    using pod = aPod();
+    pod.mount({ 'clone.sh': 'echo first', 'adopt.sh': 'echo first' });
+    assert.equal(pod.bash(['clone.sh']), 'first');
+    pod.mount({ 'adopt.sh': 'echo next' });
+    assert.equal(pod.bash(['adopt.sh']), 'first');
+  });
+
+  test('says so when it cannot copy them', () => {
+    using pod = aPod();
+    pod.mount({});
+    rmSync(pod.RUN, { recursive: true });
+    assert.equal(pod.bash(['start.sh', 'run.sh']), 1);
+    assert.match(readFileSync(pod.TERMINATION_LOG, 'utf8'), /cannot be copied/);
+    assert.equal(existsSync(pod.RUN), false);
+  });
+
+  test('lowers a huge limit of open files, and no other', () => {
+    using pod = aPod();
+    pod.mount({ 'run.sh': ':' });
+    // a test may not raise its limit, so this function stands for the builtin
+    const change = (limit: string) =>
+      pod.bash(['start.sh', 'run.sh'], { 'BASH_FUNC_ulimit%%': `() { echo "\${3:-${limit}}"; }` });
+    const limits = ['unlimited', '1073741816', '1048576', '1024'];
+    assert.deepEqual(limits.map(change), ['1048576', '1048576', '', '']);
+  });
+});
+
+describe('a released pod whose keys were deleted', () => {
+  test('goes on with its own copy', () => {
+    using pod = aPod();
+    pod.mount({}, 'members');
+    mkdirSync(join(pod.RUN, 'scripts'));
+    for (const name of ['run.sh', 'probe.sh', 'stop.sh', 'watch.sh'])
+      writeFileSync(join(pod.RUN, 'scripts', name), `echo own ${name}`);
+    for (const name of ['run.sh', 'probe.sh', 'stop.sh']) assert.equal(pod.bash([name]), `own ${name}`);
+  });
+
+  test('without one stays ready, but starts no server that would have no agent', () => {
+    using pod = aPod();
+    pod.mount({ 'passwd.sh': ':', 'run.sh': 'echo started' }, 'members');
+    writeFileSync(join(pod.RUN, 'state'), `${Math.ceil(Date.now() / 1_000) + 60} ONLINE PRIMARY 0 3\n`);
+    assert.match(String(pod.bash(['probe.sh'])), /^ONLINE PRIMARY/);
+    assert.equal(pod.bash(['run.sh']), 1);
+    pod.bash(['passwd.sh']);
+    rmSync(join(pod.RUN, 'scripts', 'watch.sh'), { force: true });
+    assert.equal(pod.bash(['run.sh']), 1);
+  });
+});

@@ -1,0 +1,9 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readScripts } from '../../src/mysql/scripts.ts';
+
+/** A folder with the scripts as a pod has them: side by side, and without comments. */
+export const SCRIPTS: string = mkdtempSync(join(tmpdir(), 'scripts-'));
+for (const [name, text] of Object.entries(readScripts())) writeFileSync(join(SCRIPTS, name), text);
+process.once('exit', () => rmSync(SCRIPTS, { recursive: true, force: true }));
