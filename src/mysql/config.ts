@@ -1,5 +1,5 @@
 /**
- * The part of my.cnf that is the same for every member and version. scripts/run.sh, which knows the server, adds the rest: server_id,
+ * The part of my.cnf that is the same for every member and version. scripts/member/run.sh, which knows the server, adds the rest: server_id,
  * report_host, buffer sizes, settings of one version. Settings of Group Replication begin with `loose_`, because mysqld does not know them
  * while it initialises a data directory.
  */
@@ -33,7 +33,7 @@ const UNLOGGED: readonly string[] = [
   'partial_revokes',
 ];
 
-/** The entries of spec.config follow this line. scripts/options.sh knows it too. */
+/** The entries of spec.config follow this line. scripts/member/options.sh knows it too. */
 export const SPEC_HEADING = '# spec.config';
 
 /** The shared part of my.cnf. `config` must have passed refusedConfig. Running members take it up when `stamp` changes (src/agent/tasks/config). */

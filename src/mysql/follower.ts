@@ -1,5 +1,5 @@
 /**
- * What tells the data of a follower from other data, for life (docs/adr/0033). Its group name is a UUID of version 8, from which scripts/run.sh
+ * What tells the data of a follower from other data, for life (docs/adr/0033). Its group name is a UUID of version 8, from which scripts/member/run.sh
  * derives the server ids. The same UUID with version 9 numbers the one transaction that promotes it (src/agent/tasks/follow/promotion.ts).
  */
 import { hash } from 'node:crypto';

@@ -113,7 +113,7 @@ export const optionLines = (config: Config, only?: readonly string[]): readonly 
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([name, value]) => lineOf(name, value));
 
-/** Those of init.cnf, which mysqld reads without the help of scripts/options.sh. */
+/** Those of init.cnf, which mysqld reads without the help of scripts/member/options.sh. */
 const SWITCHES: readonly string[] = ['innodb_ft_enable_stopword', 'mysql_native_password', 'partial_revokes'];
 
 function lineOf(name: string, value: unknown): string {

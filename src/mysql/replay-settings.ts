@@ -1,6 +1,6 @@
 /**
  * The settings on which it depends what a statement does, although the binary log does not carry them with it. Whoever applies the log must have the
- * same ones. scripts/job.sh has the names too; a test compares the two.
+ * same ones. scripts/job/job.sh has the names too; a test compares the two.
  */
 import { hash } from 'node:crypto';
 import { canClone } from './dialect.ts';

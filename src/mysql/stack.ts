@@ -5,7 +5,7 @@ import { rows, type Session } from './session.ts';
 
 export type Stack = 'MYSQL' | 'XCOM';
 
-/** At its start, each server is set to the newest stack that it knows (scripts/versions.sh). */
+/** At its start, each server is set to the newest stack that it knows (scripts/lib/versions.sh). */
 export const newestStack = ({ groupPort }: Dialect): Stack => (groupPort === SQL_PORT ? 'MYSQL' : 'XCOM');
 
 /**

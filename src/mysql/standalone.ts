@@ -5,7 +5,7 @@
 import type { MemberAnswer } from './members.ts';
 import { rows, type Session } from './session.ts';
 
-/** An expression. scripts/env.sh has the same. */
+/** An expression. scripts/lib/env.sh has the same. */
 export const IS_STANDALONE = "@@global.group_replication_group_seeds <=> 'standalone'";
 
 export const isStandalone = async ({ server }: Session): Promise<boolean> =>

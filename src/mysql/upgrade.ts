@@ -1,5 +1,5 @@
 /**
- * Which server can open the data of which other one (MySQL manual, Upgrade Paths and Downgrade Paths). scripts/versions.sh judges the data
+ * Which server can open the data of which other one (MySQL manual, Upgrade Paths and Downgrade Paths). scripts/lib/versions.sh judges the data
  * directory by the same rules, when a member starts.
  */
 import { compareVersions } from './dialect.ts';

@@ -1,4 +1,4 @@
-/** scripts/versions.sh: what it says to which servers, and that the operator's dialects say the same. */
+/** scripts/lib/versions.sh: what it says to which servers, and that the operator's dialects say the same. */
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
@@ -191,11 +191,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     [`SELECT VARIABLE_VALUE ${STATUS} ${PRIMARY_MEMBER}`]: '5.7.22 to 5.7.44',
     [`SELECT MEMBER_ID FROM ${GROUP_MEMBERS} WHERE MEMBER_ROLE = 'PRIMARY'`]: '8.0.11 to 9.7.4',
   },
-  own_role: {
-    [`(SELECT IF(VARIABLE_VALUE IN ('', 'UNDEFINED'), '-', IF(VARIABLE_VALUE = @@server_uuid, 'PRIMARY', 'SECONDARY')) ${STATUS} ${PRIMARY_MEMBER})`]:
-      '5.7.22 to 5.7.44',
-    "IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, NULLIF(MEMBER_ROLE, ''), NULL)), '-')": '8.0.11 to 9.7.4',
-  },
 };
 
 describe('versions.sh', () => {
@@ -244,8 +239,6 @@ const SHARED: readonly (readonly [
   ['version_options', has('communication_stack = MYSQL'), ({ groupPort }) => groupPort === 3306],
   ['recovery_account', only, ({ recoveryAccount }) => recoveryAccount("'mysql_replication'", 'X')],
   ['primary_query', has('MEMBER_ROLE'), ({ peers }) => peers.includes('MEMBER_ROLE')],
-  ['own_role', has('MEMBER_ROLE'), ({ peers }) => peers.includes('MEMBER_ROLE')],
-  ['own_role', has("IN ('', 'UNDEFINED')"), ({ peers }) => peers.includes("IN ('', 'UNDEFINED')")],
 ];
 
 describe('versions.sh and the dialects of the operator', () => {

@@ -77,7 +77,6 @@ describe('a released pod whose keys were deleted', () => {
     assert.match(String(pod.bash(['probe.sh'])), /^ONLINE PRIMARY/);
     assert.equal(pod.bash(['run.sh']), 1);
     pod.bash(['passwd.sh']);
-    rmSync(join(pod.RUN, 'scripts', 'watch.sh'), { force: true });
     assert.equal(pod.bash(['run.sh']), 1);
   });
 });

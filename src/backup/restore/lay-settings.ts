@@ -1,4 +1,4 @@
-/** Lays the settings that a backup has recorded on the volume, for the server that replays the log after it (scripts/replay.sh). */
+/** Lays the settings that a backup has recorded on the volume, for the server that replays the log after it (scripts/job/replay.sh). */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/replay-settings.ts';

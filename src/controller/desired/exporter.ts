@@ -1,4 +1,4 @@
-/** The sidecar of spec.metrics. Its account is made by src/mysql/scripts/accounts.sh, and is good only inside the pod. */
+/** The sidecar of spec.metrics. Its account is made by src/mysql/scripts/lib/accounts.sh, and is good only inside the pod. */
 import type { Container, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import { METRICS_USER } from '../../api/accounts.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';

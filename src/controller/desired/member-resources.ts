@@ -11,7 +11,7 @@ const MIB = 2 ** 20;
 const AGENT_BYTES = 64 * MIB;
 /** A tenth starts the agent about as fast as the rest starts mysqld. With this much, a failover's work fits into a few CFS periods. */
 const AGENT_MILLICORES = 200;
-/** The bytes of the memory limit that the agent has. MySQL is sized from the whole limit (scripts/memory.sh). */
+/** The bytes of the memory limit that the agent has. MySQL is sized from the whole limit (scripts/lib/memory.sh). */
 const AGENT_MEMORY = 'MYSQL_AGENT_MEMORY';
 
 /** In whole units: bytes or millicores. */

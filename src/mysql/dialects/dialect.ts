@@ -1,6 +1,6 @@
 /**
  * What the operator says differently to each server version: SQL as pure text, one file per version, so that the differences lie side by
- * side. scripts/versions.sh is the same for the scripts in a member's pod.
+ * side. scripts/lib/versions.sh is the same for the scripts in a member's pod.
  */
 export interface Dialect {
   /** The versions that speak it, in words for a person. */

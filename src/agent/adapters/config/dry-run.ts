@@ -28,7 +28,7 @@ export class DryRuns {
     return { lines, ...parseHelp(outcome, data) };
   }
 
-  /** The rule is in scripts/options.sh, as the first start of mysqld needs it too. */
+  /** The rule is in scripts/member/options.sh, as the first start of mysqld needs it too. */
   async respell(entries: readonly string[]): Promise<string[]> {
     const { exitCode, output, errors } = await this.#tools.run('respell', {
       tool: 'respell',

@@ -13,7 +13,7 @@ export const HAS_BACKLOG =
 /** An expression on information_schema.EVENTS. */
 export const EVENT_ID = "CONCAT(HEX(EVENT_SCHEMA), '.', HEX(EVENT_NAME))";
 
-/** Not ours, and not those with which a provider runs its service. The seed copies these (scripts/source.sh). */
+/** Not ours, and not those with which a provider runs its service. The seed copies these (scripts/job/source.sh). */
 export const USER_ACCOUNTS =
   "user NOT IN ('', 'root', 'mysql', 'mysql_operator', 'mysql_replication', 'mysql_metrics')" +
   " AND NOT REGEXP_LIKE(CONVERT(user USING utf8mb4), '^(mysql[.]|rds.*admin|cloudsql(?!superuser)|azure_superuser)')";

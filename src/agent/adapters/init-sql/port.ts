@@ -50,7 +50,7 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
   const rows = (query: string) => server.inSession(undefined, (sql) => sql.rows(query), STATEMENT_TIMEOUT);
   const value = async (query: string) => Object.values((await rows(query))[0] ?? {})[0];
   const sizeOf = async (path: string) => (await stat(path).catch(unlessAbsent))?.size;
-  // scripts/init.sh makes it empty
+  // scripts/member/init.sh makes it empty
   const marker = join(folders.data, 'init-sql-due');
 
   return {

@@ -266,7 +266,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'clone-verifies-donor',
     against: 'CLONE sends the replication password to a stranger',
-    file: 'src/mysql/scripts/clone.sh',
+    file: 'src/mysql/scripts/job/clone.sh',
     find: '"$settings" "$clone_tls"',
     replace: '"$settings"',
     killers: ['test/mysqld/backup-checks.test.ts'],
@@ -274,7 +274,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'backup-is-checked',
     against: 'a copy that no restore would accept becomes a backup',
-    file: 'src/mysql/scripts/clone.sh',
+    file: 'src/mysql/scripts/job/clone.sh',
     find: 'check_copy #',
     replace: ': #',
     killers: ['test/mysqld/backup-checks.test.ts'],

@@ -62,7 +62,7 @@ export const certificates: readonly Guard[] = [
     name: 'certificate-at-last',
     against:
       'a certificate that the server does not take leaves a starting member writable, or without accounts',
-    file: 'src/mysql/scripts/accounts.sh',
+    file: 'src/mysql/scripts/lib/accounts.sh',
     find: '  echo "SET GLOBAL super_read_only = ON;"\n',
     replace: '  show_pair\n  echo "SET GLOBAL super_read_only = ON;"\n  exit\n',
     killers: ['test/integration/scripts.test.ts'],

@@ -5,7 +5,7 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-server-id',
     against: 'a follower drops, without an error, what its source wrote under server_id 1',
-    file: 'src/mysql/scripts/run.sh',
+    file: 'src/mysql/scripts/member/run.sh',
     find: '<< 4) + ORDINAL',
     replace: '<< 4) * 0 + 1 + ORDINAL',
     killers: ['test/mysqld/follow-identity.test.ts'],

@@ -5,7 +5,7 @@ export const initialization: readonly Guard[] = [
   {
     name: 'memory-truncate',
     against: 'a MEMORY table makes a restarted member errant',
-    file: 'src/mysql/scripts/server.sh',
+    file: 'src/mysql/scripts/lib/server.sh',
     find: 'memory_table_statements; ',
     replace: '',
     killers: ['test/mysqld/defaults.test.ts'],
@@ -54,7 +54,7 @@ export const initialization: readonly Guard[] = [
   {
     name: 'own-time-zones',
     against: 'a start replaces the time zones that a user has loaded',
-    file: 'src/mysql/scripts/time-zones.sh',
+    file: 'src/mysql/scripts/lib/time-zones.sh',
     find: 'IF($HAS_ZONES,',
     replace: 'IF(FALSE,',
     killers: ['test/mysqld/defaults-group.test.ts'],

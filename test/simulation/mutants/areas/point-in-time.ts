@@ -81,7 +81,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'recorded-zone',
     against: 'DDL is replayed in another time zone, and shifts times',
-    file: 'src/mysql/scripts/adopt.sh',
+    file: 'src/mysql/scripts/job/adopt.sh',
     find: 'export TZ=:$RECORDED/zone',
     replace: ':',
     killers: ['test/mysqld/replay.test.ts'],
@@ -105,7 +105,7 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'memory-tables-only',
     against: 'a replay leaves out the rows of an InnoDB table',
-    file: 'src/mysql/scripts/replay.sh',
+    file: 'src/mysql/scripts/job/replay.sh',
     find: " HAVING MIN(ENGINE <=> 'MEMORY')",
     replace: '',
     killers: ['test/mysqld/replay.test.ts'],

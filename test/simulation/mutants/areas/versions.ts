@@ -21,7 +21,7 @@ export const versions: readonly Guard[] = [
   {
     name: 'foreign-data',
     against: 'a server changes data that it cannot open, so that no server opens it any more',
-    file: 'src/mysql/scripts/init.sh',
+    file: 'src/mysql/scripts/member/init.sh',
     find: `can_open "$found" || give_up`,
     replace: 'true || give_up',
     killers: ['test/integration/scripts.test.ts'],
@@ -29,7 +29,7 @@ export const versions: readonly Guard[] = [
   {
     name: 'upgrade-of-5.7',
     against: 'after the upgrade from 5.7, a member has no clone plugin and cannot report',
-    file: 'src/mysql/scripts/run.sh',
+    file: 'src/mysql/scripts/member/run.sh',
     find: `; set -- --init-file="$RUN/upgrade.sql"`,
     replace: '',
     killers: ['test/integration/scripts.test.ts'],

@@ -41,7 +41,7 @@ memory_options() { # lines for my.cnf; none without a limit
   echo 'key_buffer_size = 1M'
   echo 'table_open_cache = 400'
   echo 'table_definition_cache = 400'
-  # performance_schema still sees every thread and lock, which watch.sh and the operator rely on. It remembers less of the past
+  # performance_schema still sees every thread and lock, which the agent and the operator rely on. It remembers less of the past
   echo 'performance_schema_max_table_handles = 400'
   echo 'performance_schema_digests_size = 1000'
   echo 'loose_performance_schema_error_size = 0'

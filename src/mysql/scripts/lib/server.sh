@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2120
+# shellcheck shell=bash
 # How every script here makes data and starts mysqld on it: run.sh for a member, job.sh for a server that only one script can reach.
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/memory-tables.sh"

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash
 # The server of spec.follow, for the seed Job.
 SOURCE_CA=$FOLLOW_SECRET/ca.crt
 SYSTEM_SCHEMAS="'mysql', 'sys', 'information_schema', 'performance_schema'"

@@ -28,7 +28,7 @@ local_user=$(operating_system_user)
 echo "SET SESSION sql_log_bin = 0;"
 echo "SET SESSION sql_mode = '';"
 echo "SET NAMES utf8mb4;"
-# If mysqld stops here at an error (a password that the policy refuses), offline_mode keeps clients out until watch.sh has made the
+# If mysqld stops here at an error (a password that the policy refuses), offline_mode keeps clients out until the agent has made the
 # server read-only
 [ "$1" != start ] || echo "SET GLOBAL offline_mode = ON;"
 # a statement that waits for a lock would keep a secondary writable for as long

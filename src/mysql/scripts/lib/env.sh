@@ -1,17 +1,15 @@
 # Names and places of this member, for all scripts here. Needs nothing but bash.
-# shellcheck shell=bash disable=SC2034
-CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, scripts, nudge-url, archive-url (the ConfigMap)
+# shellcheck shell=bash
+CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, storage (the ConfigMap)
 SCRIPTS=${BASH_SOURCE%/*}                    # the pod's own copy (start.sh)
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
-POD_INFO=${POD_INFO:-/etc/mysql-pod}         # role: this pod's role label, by the downward API
-AGENT_TOKEN=${AGENT_TOKEN:-/etc/mysql-agent} # token, ca.crt: for the role labels alone
 FOLLOW_SECRET=${FOLLOW_SECRET:-/etc/mysql-follow} # username, password, ca.crt: for the source of spec.follow
 VOLUME=${VOLUME:-/var/lib/mysql}
 DATA=$VOLUME/data
 RUN=${RUN:-/var/run/mysqld}
 SOCKET=$RUN/mysqld.sock
-STATE=$RUN/state                             # "SECONDS STATE ROLE UNREACHABLE TOTAL", written by watch.sh
+STATE=$RUN/state                             # "SECONDS STATE ROLE UNREACHABLE TOTAL", written by the agent
 CGROUP=${CGROUP:-/sys/fs/cgroup}             # the container's own
 MYSQLD=${MYSQLD:-mysqld}
 MYSQL=${MYSQL:-mysql}

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # What a copy must pass to be restored. Each backup runs it too, so it commits no transaction. The private server (job.sh) runs on the copy.
 AT_ONCE=${AT_ONCE:-10000} # tables
 

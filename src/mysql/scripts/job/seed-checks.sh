@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # The preflight checks of spec.follow. One message names every obstacle, so that nobody has to find them one by one.
 MYSQLDUMP=${MYSQL}dump
 PRIVILEGES=(SELECT 'SHOW VIEW' TRIGGER EVENT 'LOCK TABLES' 'REPLICATION SLAVE' 'REPLICATION CLIENT')

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # What the scripts of a Job share: the folders on its volume, and a private server, which only they can reach. It uses as little memory as
 # the work allows, changes nothing by itself, and knows of spec.config little more than init.cnf has.
 . "$SCRIPTS/memory.sh"

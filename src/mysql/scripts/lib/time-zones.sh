@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash
 # Named time zones, from the files of the image. Each server gets them outside the binary log, and only while it has none (docs/adr/0030).
 ZONEINFO=${ZONEINFO:-/usr/share/zoneinfo}
 TZINFO_TO_SQL=${TZINFO_TO_SQL:-${MYSQL}_tzinfo_to_sql}

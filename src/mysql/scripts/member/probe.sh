@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Readiness: this member is ONLINE, and it reaches a majority of its group. This script only reads what watch.sh wrote a moment ago. It
+# Readiness: this member is ONLINE, and it reaches a majority of its group. This script only reads what the agent wrote a moment ago. It
 # starts no process, so it costs a few milliseconds.
 set -u
 STATE=${RUN:-/var/run/mysqld}/state

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # Carries out the log that `backup fetch` has laid on the volume: the private server (job.sh) reads it as if a replication source had sent it.
 LOOK=${LOOK:-5} # seconds between two lines about the progress
 RECORDED=$JOB/settings # of the members that wrote the log (src/backup/restore/lay-settings.ts). Without it, those of this Mysql apply

@@ -21,6 +21,7 @@ keep_off_data
 ! restored || exit 0
 tls=(--ssl-mode=REQUIRED) clone_tls=''
 if [ -n "${CLONE_USER:-}" ]; then
+  # shellcheck disable=SC2153 # from the Job
   IFS=, read -r -a donors <<<"$DONORS"
   user=$CLONE_USER password=$CLONE_PASSWORD ca=${CLONE_CA:-}
 else

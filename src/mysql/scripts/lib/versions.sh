@@ -3,7 +3,7 @@
 # needs to know a version number. The operator has its own list in src/mysql/dialects; a test compares the two.
 # Images of MySQL 5.7 have bash 4.2: no `local -n`, no `${x@Q}`, and under `set -u` no `${a[@]}` of an empty array.
 
-# MYSQLD_VERSION holds digits and dots only. Scripts that run.sh starts get it from there. The kubelet starts stop.sh, which has to ask.
+# MYSQLD_VERSION holds digits and dots only. The first script of a container asks, and those that it starts inherit it.
 if [ -z "${MYSQLD_VERSION:-}" ]; then
   MYSQLD_VERSION=$("$MYSQLD" --no-defaults --version 2>/dev/null) || { say "$MYSQLD does not run: is this an image of MySQL?"; exit 1; }
   MYSQLD_VERSION=${MYSQLD_VERSION#*Ver }
@@ -32,7 +32,7 @@ version_options() { # the lines that only some versions know or need
   if ! uses_xcom; then echo 'loose_group_replication_communication_stack = MYSQL'; fi
   # older Group Replication cannot read checksums
   if ! at_least 8.0.21; then echo 'binlog_checksum = NONE'; fi
-  # The defaults of 8.0. Group Replication needs the first four. watch.sh needs the last one: without it, metadata_locks is empty, and no
+  # The defaults of 8.0. Group Replication needs the first four. The agent needs the last one: without it, metadata_locks is empty, and no
   # backup can be seen
   if ! at_least 8.0.0; then
     printf '%s\n' 'master_info_repository = TABLE' 'relay_log_info_repository = TABLE' \
@@ -151,13 +151,5 @@ primary_query() { # the server_uuid of the primary
     echo "SELECT MEMBER_ID FROM performance_schema.replication_group_members WHERE MEMBER_ROLE = 'PRIMARY'"
   else
     echo "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'group_replication_primary_member'"
-  fi
-}
-own_role() { # PRIMARY, SECONDARY or '-': an expression for a query that aggregates performance_schema.replication_group_members
-  # in ERROR, 5.7 calls the primary UNDEFINED
-  if at_least 8.0.0; then
-    echo "IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, NULLIF(MEMBER_ROLE, ''), NULL)), '-')"
-  else
-    echo "(SELECT IF(VARIABLE_VALUE IN ('', 'UNDEFINED'), '-', IF(VARIABLE_VALUE = @@server_uuid, 'PRIMARY', 'SECONDARY')) FROM performance_schema.global_status WHERE VARIABLE_NAME = 'group_replication_primary_member')"
   fi
 }

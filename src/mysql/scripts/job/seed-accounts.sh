@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # Copies the accounts of the source after a dump, with their password hashes. `notes` collects what differs from the source.
 ACCOUNT="CONCAT(QUOTE(user), '@', QUOTE(host))"
 notes=''

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154
+# shellcheck shell=bash
 # After parallel appliers have written to a full-text index, phrase and ngram searches miss rows. So such a log is replayed by one thread.
 
 keep_full_text_in_order() {

@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034,SC2154
+# shellcheck shell=bash
 # Streams a dump of the source into the private server. mysqldump tells the GTIDs of its snapshot only under the global read lock, which managed
 # services refuse. So another session locks all tables, reads the GTIDs, and lets go as soon as the snapshot has begun.
 SILENT=${SILENT:-60} # seconds to wait for a source that does not answer
