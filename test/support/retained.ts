@@ -1,0 +1,52 @@
+/** What the objects of a class keep alive, by a snapshot of this process's heap. */
+import { json } from 'node:stream/consumers';
+import { getHeapSnapshot } from 'node:v8';
+
+interface Snapshot {
+  readonly snapshot: {
+    readonly meta: {
+      readonly node_fields: readonly string[];
+      readonly node_types: readonly [readonly string[]];
+      readonly edge_fields: readonly string[];
+      readonly edge_types: readonly [readonly string[]];
+    };
+  };
+  readonly nodes: readonly number[];
+  readonly edges: readonly number[];
+  readonly strings: readonly string[];
+}
+
+/** Bytes that would be freed with all of them. Without compiled code and its data, which grow as V8 warms up. */
+export async function retainedBy(className: string): Promise<number> {
+  const { snapshot, nodes, edges, strings } = (await json(getHeapSnapshot())) as Snapshot;
+  const { node_fields, node_types, edge_fields, edge_types } = snapshot.meta;
+  // a node and an edge are each known by where they begin in their array
+  const ofNode = (node: number, field: string) => nodes[node + node_fields.indexOf(field)] ?? 0;
+  const ofEdge = (edge: number, field: string) => edges[edge + edge_fields.indexOf(field)] ?? 0;
+  const typeOf = (node: number) => node_types[0][ofNode(node, 'type')];
+  const firstEdges = [0];
+  for (let node = 0, edge = 0; node < nodes.length; node += node_fields.length) {
+    edge += ofNode(node, 'edge_count') * edge_fields.length;
+    firstEdges.push(edge);
+  }
+
+  function reachableBytes(isLeftOut: (node: number) => boolean): number {
+    const reached = new Set([0]);
+    let bytes = 0;
+    for (const node of reached) {
+      bytes += ofNode(node, 'self_size');
+      const index = node / node_fields.length;
+      const [first = 0, end = 0] = [firstEdges[index], firstEdges[index + 1]];
+      for (let edge = first; edge < end; edge += edge_fields.length) {
+        const next = ofEdge(edge, 'to_node');
+        const isWeak = edge_types[0][ofEdge(edge, 'type')] === 'weak';
+        if (!isWeak && typeOf(next) !== 'code' && !isLeftOut(next)) reached.add(next);
+      }
+    }
+    return bytes;
+  }
+
+  const isOfClass = (node: number) =>
+    typeOf(node) === 'object' && strings[ofNode(node, 'name')] === className;
+  return reachableBytes(() => false) - reachableBytes(isOfClass);
+}
