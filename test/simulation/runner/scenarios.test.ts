@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { KINDS } from '../scenarios/kinds.ts';
-import { WORKLOADS } from '../scenarios/workloads.ts';
+import { baselineOf } from '../scenarios/run.ts';
+import { WORKLOADS, workloadOf } from '../scenarios/workloads.ts';
 import { type Result, run, scenariosOf, sequences, thinned } from './scenario.ts';
 
 const SCENARIOS = 150;
@@ -24,5 +25,9 @@ describe('scenarios', () => {
       results.filter(({ faults }) => faults.length > 0),
       [],
     );
+  });
+
+  test('every member purges in the workload for that, so its oracle has something to check', async () => {
+    assert.deepEqual((await baselineOf(workloadOf('purge'))).purgedBy, ['db-0', 'db-1', 'db-2']);
   });
 });

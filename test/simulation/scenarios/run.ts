@@ -15,6 +15,8 @@ export interface Recorded extends Baseline {
   readonly steps: readonly Step[];
   /** Numbers of the agents' steps at which a kill makes a difference. */
   readonly agentSteps: readonly number[];
+  /** The pods that purged binary logs. */
+  readonly purgedBy: readonly string[];
   /** Numbers of the reconciles before which something had changed. */
   readonly fresh: readonly number[];
 }
@@ -61,6 +63,7 @@ async function record(workload: Workload, requeues: boolean): Promise<Recorded> 
     moments: world.moments,
     events: world.events.length,
     steps: world.steps,
+    purgedBy: [...new Set(world.purges.map(({ pod }) => pod))].sort(),
     agentSteps: [...new Set(agentSteps.distinct)],
     fresh: world.fresh,
   };
