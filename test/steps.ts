@@ -96,6 +96,7 @@ export function gate(parts: Parts): readonly Step[] {
           'users',
           'unsafe',
           'settings',
+          'accounts',
           'own-scripts',
           'options-review',
         ),
