@@ -271,6 +271,24 @@ export const WORKLOADS: readonly Workload[] = [
     ],
   },
   {
+    name: 'all-crashed',
+    about:
+      'all servers crash in their pods; only the secondaries have the last write, so one of them bootstraps',
+    before: atRest(DB),
+    steps: [
+      { say: 'a client writes', act: write, most: 2_000 },
+      {
+        say: 'all servers die during a write',
+        act: (world) => {
+          const { model } = world.cluster;
+          const primary = world.primary(DB);
+          if (primary) model.writeUnfinished(primary, groupName(DB.namespace, DB.name));
+          for (const server of model.clusterOf(DB.namespace, DB.name)) model.kill(server);
+        },
+      },
+    ],
+  },
+  {
     name: 'lowered-by-hand',
     about: 'replicas lowered by hand while the last writes are on the members that go',
     before: atRest(DB),
