@@ -6,6 +6,7 @@ import type { Pod } from './adapters/pod.ts';
 import { Server } from './adapters/server.ts';
 import type { Settings } from './adapters/settings.ts';
 import { Tools } from './adapters/tools.ts';
+import { checkUid } from './adapters/uid.ts';
 import { memberOf } from './member.ts';
 import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
@@ -19,6 +20,7 @@ const clock: Clock = {
 
 export async function runAgent(settings: Settings, log: Context['log'], ending: AbortSignal): Promise<void> {
   const { folders, socket, duration } = settings;
+  checkUid(folders.run, process.geteuid?.());
   const pod: Pod = { ...settings, server: new Server(socket, log), tools: new Tools(folders.run) };
   const publisher = new Publisher();
   const { publish, published, notify } = publisher;
