@@ -88,7 +88,7 @@ export const ANNOTATION = {
   place: 'mysql.example.com/place',
   /** On the CronJob `<name>-backup`, by the archive function: what is archived (src/backup/status/archiver-status.ts). */
   archived: 'mysql.example.com/archived',
-  /** On the pods, by an elected primary that moves the role labels (src/mysql/scripts/route.sh): its name, and the time. */
+  /** On the pods, by an elected primary that moves the role labels (src/agent/tasks/relabel.ts): its name, and the time. */
   routedBy: 'mysql.example.com/routed-by',
   /** On the Mysql, by the user: the errant member (pod name) that is to be replaced by a clone. */
   rebuild: 'mysql.example.com/rebuild',

@@ -1,4 +1,4 @@
-/** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (`publish` in scripts/agent-lib.sh). */
+/** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (src/agent/tasks/publisher.ts). */
 import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
 import { readValue } from './protocol/values.ts';
 import { rows, type Session } from './session.ts';

@@ -258,7 +258,7 @@ describe('run.sh, which runs the server', () => {
     using pod = aPod();
     await using cleanup = new AsyncDisposableStack();
     for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
-    pod.mount({ 'my.cnf': '', 'nudge-url': 'http://127.0.0.1:9/' });
+    pod.mount({ 'my.cnf': '' });
     const data = join(pod.env.VOLUME, 'data');
     mkdirSync(join(data, 'mysql'), { recursive: true });
     writeFileSync(join(data, 'mysql', 'user.frm'), '');

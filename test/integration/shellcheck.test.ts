@@ -16,7 +16,10 @@ const UNUSED_VARIABLE = '[SC2034]';
 /** The file names of a script and of all that it sources. */
 function filesOf(name: string): string[] {
   const text = [...TEXTS].find(([path]) => basename(path) === name)?.[1] ?? assert.fail(`${name} is missing`);
-  return [name, ...[...text.matchAll(/^\. ".*\/(.*)"$/gm)].flatMap(([, sourced = '']) => filesOf(sourced))];
+  return [
+    name,
+    ...[...text.matchAll(/(?:^| )\. "\$.*\/(.*\.sh)"/gm)].flatMap(([, sourced = '']) => filesOf(sourced)),
+  ];
 }
 const callersOf = (name: string) => PROGRAMS.filter((path) => filesOf(basename(path)).includes(name));
 

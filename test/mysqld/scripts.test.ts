@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { mkdir, readdir, readFile, readlink, rm, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -190,20 +190,22 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('a mysqld or an agent that dies is started again in place; a mysqld that keeps dying ends the container', async () => {
+  test('a mysqld or tools.sh that dies is started again in place; a mysqld that keeps dying ends the container', async () => {
     const pod = await machine.started(0);
     await pod.signal('SIGKILL');
     await eventually('the crash is told', 30, async () => pod.log.includes('mysqld ended with 137 (1 times'));
     await answers(pod);
 
-    const [watch = assert.fail(pod.log)] = await processesOf(pod, 'watch.sh');
-    process.kill(watch, 'SIGKILL');
-    await eventually('another watch writes the state', 30, async () => {
-      const [other] = await processesOf(pod, 'watch.sh');
-      if (other === undefined || other === watch) return false;
-      const { stdout } = await probe(pod);
-      return stdout.startsWith('OFFLINE');
+    const [tools = assert.fail(pod.log)] = await processesOf(pod, 'tools.sh');
+    process.kill(tools, 'SIGKILL');
+    await eventually('another one runs', 30, async () => {
+      const [other] = await processesOf(pod, 'tools.sh');
+      return other !== undefined && other !== tools;
     });
+    await pod.setSecret('o4', 'r4', 'root4');
+    await eventually('it serves the agent', 30, () =>
+      sqlAs('root', 'root4', pod.port, ['SELECT 1']).then(() => true),
+    );
 
     for (let crash = 2; crash <= 6; crash += 1) {
       await eventually(
@@ -216,7 +218,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     }
     await eventually('the container ends', 20, async () => !pod.running);
     assert.equal(await pod.stop(), 1);
-    await eventually('nothing is left', 20, async () => (await processesOf(pod, 'watch.sh')).length === 0);
+    await eventually('nothing is left', 20, async () => (await processesOf(pod, 'tools.sh')).length === 0);
     await machine.remove([pod]);
   });
 
@@ -386,16 +388,14 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
     await machine.remove([pod]);
   });
 
-  test('the agent keeps only one client at a time when the server hangs', async () => {
+  test('the agent keeps only one connection at a time when the server hangs', async () => {
     const pod = await machine.started(0);
     await pod.signal('SIGSTOP');
     await eventually('it is noticed', 20, async () => (await probe(pod)).stdout.startsWith('DOWN'));
     await pause(12_000);
-    const clients = execFileSync('ps', ['-eo', 'args'], { encoding: 'utf8' })
-      .split('\n')
-      .filter((line) => line.includes(`--socket=${join(pod.folder, 'run')}`));
-    assert.ok(clients.length <= 1, clients.join('\n'));
+    const connections = await unixSocketsOf(pod.agentPid ?? assert.fail());
     await pod.signal('SIGCONT');
+    assert.ok(connections <= 1, `${connections} connections`);
     await machine.remove([pod]);
   });
 
@@ -542,6 +542,15 @@ async function processesOf(pod: Pod, script: string): Promise<number[]> {
     if (line.split('\0')[1] === path && parent) parents.set(pid, parent);
   }
   return [...parents].filter(([, parent]) => !parents.has(parent)).map(([pid]) => Number(pid));
+}
+
+/** Without the standard streams, which Node makes of such sockets too. */
+async function unixSocketsOf(pid: number): Promise<number> {
+  const files = (await readdir(`/proc/${pid}/fd`)).filter((fd) => Number(fd) > 2);
+  // it may have closed one since the folder was listed
+  const open = await Promise.all(files.map((fd) => readlink(`/proc/${pid}/fd/${fd}`).catch(() => '')));
+  const table = (await readFile(`/proc/${pid}/net/unix`, 'utf8')).split('\n');
+  return table.filter((row) => open.includes(`socket:[${row.split(/ +/)[6]}]`)).length;
 }
 
 async function filesIn(folder: string, names: RegExp): Promise<[name: string, content: string][]> {

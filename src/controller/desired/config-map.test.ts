@@ -31,6 +31,22 @@ describe('the ConfigMap of the pods', () => {
     assert.deepEqual([aMysql(), follower, started].map(hasSeed), [false, true, false]);
   });
 
+  test('has at most 50 kB once no released pod needs it', () => {
+    const { data = {} } = configMap(aMysql(), undefined, { ...settings, scripts: readScripts() });
+    const bytes = Buffer.byteLength(Object.entries(data).flat().join(''));
+    assert.ok(bytes <= 50_000, `${bytes} bytes`);
+  });
+
+  test('has each file that one of its scripts always sources', () => {
+    const { data = {} } = configMap(aMysql(), undefined, { ...settings, scripts: readScripts() });
+    const sourced = Object.values(data).flatMap((text) => text.match(/(?<=^\. "\$.*\/)[\w.-]+(?="$)/gm) ?? []);
+    assert.ok(sourced.includes('job.sh'));
+    assert.deepEqual(
+      sourced.filter((name) => !(`script.${name}` in data)),
+      [],
+    );
+  });
+
   test('tells the primary to call for the archive only when the binary log is to be archived', () => {
     const store = { bucket: 'backups' };
     const urlFor = (backup: MysqlSpec['backup']) =>

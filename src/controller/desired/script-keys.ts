@@ -42,9 +42,9 @@ const TO_OWN_COPY = forEach(['run.sh', 'probe.sh', 'stop.sh'], (name) =>
   ].join('\n'),
 );
 
-const OF_SEED = /^seed[.-]/;
+const OF_SEED = /^(seed|source|events)[.-]/;
 
-/** A quarter of the text is for the seed of a follower, which is over once it is recorded who starts the first group. */
+/** A third of the text is for the seed of a follower, which is over once it is recorded who starts the first group. */
 export const scriptsFor = ({ spec, status }: Mysql, scripts: Scripts): Scripts =>
   spec.follow && !status?.bootstrap
     ? scripts

@@ -5,7 +5,7 @@
 import type { MemberAnswer } from '../../mysql/members.ts';
 
 const AT_ONCE = 3;
-/** Seconds. The longest is below the five minutes after which the agent in the pod wakes the function again (src/mysql/scripts/watch.sh). */
+/** Seconds. The longest is below the five minutes after which the agent in the pod wakes the function again (LONGEST_BACKOFF in src/agent/tasks/task.ts). */
 const SHORTEST = 10;
 const LONGEST = 240;
 

@@ -8,7 +8,7 @@ set -euo pipefail
 . "$SCRIPTS/job.sh"
 . "$SCRIPTS/checks.sh"
 . "$SCRIPTS/full-text.sh"
-. "$SCRIPTS/events.sh"
+[ -z "${FOLLOW_SOURCE:-}" ] || . "$SCRIPTS/events.sh" # only a seed has it
 keep_off_data
 tell() { [ ! -e "$JOB/outcome" ] || printf '%s' "$(<"$JOB/outcome")" >"$TERMINATION_LOG"; } # what `backup fetch` has prepared
 if restored; then
