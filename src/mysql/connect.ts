@@ -6,6 +6,7 @@ import { TLSSocket } from 'node:tls';
 import type { Connection as Driver } from 'mysql2';
 import type { Connection } from 'mysql2/promise';
 import { bounded } from './bounds.ts';
+import { ignoringServerCharset } from './encoding.ts';
 import type { Access, Member } from './members.ts';
 
 export interface Target {
@@ -50,7 +51,10 @@ export async function connect({ name: _, certificates, replyLimit, ...target }: 
     // Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members
     ssl: { rejectUnauthorized: false, minVersion: 'TLSv1.2' },
   };
-  const server = bounded((bounds) => createConnection({ ...options, ...bounds }), replyLimit);
+  const server = bounded(
+    (bounds) => ignoringServerCharset(createConnection({ ...options, ...bounds })),
+    replyLimit,
+  );
   if (certificates) demandProof(server, certificates);
   const { promise, resolve, reject } = Promise.withResolvers<Connection>();
   server.once('connect', () => resolve(server.promise()));

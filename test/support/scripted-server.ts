@@ -82,7 +82,9 @@ const SSL_REQUEST = 36;
 const QUERY = 3;
 /** COM_BINLOG_DUMP_GTID. */
 const DUMP = 30;
-const OK = Buffer.from([0, 0, 0, 2, 0, 0, 0]);
+const OK = Buffer.from([0, 0, 0, 2, 0, 0, 0, ...Buffer.from('Records: 0')]);
+/** The server's default collation. The driver has no table for it, as the bundles have none for gbk or cp1251. */
+const DEC8 = 3;
 const END = Buffer.from([0xfe, 0, 0, 2, 0]);
 
 function send(socket: Socket, first: number, packets: readonly Buffer[]): void {
@@ -107,7 +109,7 @@ const greeting = (version: string): Buffer =>
       0,
       0x01,
       0x8a,
-      45,
+      DEC8,
       2,
       0,
       0x08,

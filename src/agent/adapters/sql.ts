@@ -8,6 +8,7 @@ import {
   type TypeCastField,
 } from 'mysql2';
 import { bounded } from '../../mysql/bounds.ts';
+import { ignoringServerCharset } from '../../mysql/encoding.ts';
 import { serverError } from '../../mysql/failure.ts';
 import { Disconnected } from '../tasks/task.ts';
 
@@ -69,7 +70,7 @@ export class Session implements Sql {
     this.#driver = replyLimit
       ? bounded(({ typeCast }) => connect(options, typeCast as Cast), replyLimit)
       : connect(options);
-    this.#driver.on('error', (error) => this.#end(error.message, error));
+    ignoringServerCharset(this.#driver).on('error', (error) => this.#end(error.message, error));
     signal?.addEventListener('abort', this.#abort);
   }
 
@@ -90,8 +91,8 @@ export class Session implements Sql {
   static async open(options: SessionOptions): Promise<Session> {
     const session = await Session.login(options);
     try {
-      // spec.config may make a backslash a plain character
-      await session.results("SET SESSION sql_mode = ''");
+      // spec.config may make a backslash a plain character, and have the server ignore the character set of the login
+      await session.results("SET NAMES utf8mb4 COLLATE utf8mb4_general_ci, SESSION sql_mode = ''");
     } catch (error) {
       session.close();
       throw error;
