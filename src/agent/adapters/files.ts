@@ -28,13 +28,22 @@ export function replaceFile(path: string, content: string | Buffer): void {
   renameSync(`${path}.new`, path);
 }
 
+/** The run folder outlives a crash of the node, which may leave zeros in a file. That must not end every later agent. */
+function parsed<Value>(text: string | undefined): Value | undefined {
+  try {
+    return text ? JSON.parse(text) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
 export function rememberedIn(run: string): Context['remembered'] {
   const folder = join(run, 'agent');
   mkdirSync(folder, { recursive: true });
   return <Value>(name: string) => {
     let text = readText(folder, name);
     return {
-      get: (): Value | undefined => (text ? JSON.parse(text) : undefined),
+      get: (): Value | undefined => parsed(text),
       set(value: Value | undefined): void {
         const next = value === undefined ? undefined : JSON.stringify(value);
         if (next === text) return;
