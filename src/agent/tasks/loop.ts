@@ -7,6 +7,8 @@ export interface StatusPort {
 }
 
 const TICKS_PER_FULL = 5;
+/** Milliseconds. A task that loses the session after so long has run into a timeout. */
+const SLOW = 1_000;
 
 /** The tasks run in the order of their names. */
 export function ticking(
@@ -16,22 +18,29 @@ export function ticking(
 ): () => Promise<Tick> {
   const entries = Object.entries(tasks);
   const lastErrors = new Map<string, string>();
+  /** A timeout ends the session for the rest of the tick. So these tasks are left out until all others have had their turn. */
+  const timedOut = new Set<string>();
   let count = 0;
 
   return async () => {
     const tick: Tick = { ...(await port.status()), now: clock.now(), isFull: count === 0 };
     count = (count + 1) % TICKS_PER_FULL;
+    const leftOut = timedOut.size;
     for (const [name, task] of entries) {
+      if (timedOut.has(name) && tick.state !== 'DOWN') continue;
+      const began = clock.now();
       try {
         const work = task(tick);
         if (work) await work;
       } catch (error) {
+        if (error instanceof Disconnected && clock.now() - began >= SLOW) timedOut.add(name);
         const message = messageOf(error);
         if (error instanceof Disconnected || lastErrors.get(name) === message) continue;
         lastErrors.set(name, message);
         log(`${name} has failed: ${message}`);
       }
     }
+    if (timedOut.size === leftOut) timedOut.clear();
     return tick;
   };
 }

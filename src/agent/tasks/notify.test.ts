@@ -5,7 +5,7 @@ import { notifying } from './notify.ts';
 
 /** `sent`: the seconds at which the operator was notified. */
 function aMember() {
-  const world = { listens: true };
+  const world = { listens: true, takesValues: true };
   const sent: number[] = [];
   const run = new TaskRun((context, publisher) => {
     const began = context.clock.now();
@@ -13,7 +13,14 @@ function aMember() {
       sent.push((context.clock.now() - began) / 1_000);
       if (!world.listens) throw new Error('refused');
     }
-    return notifying(context, { notifyOperator }, publisher);
+    const flush = publisher.flushing({
+      setPublished: async () => assert.ok(world.takesValues),
+    });
+    const notify = notifying(context, { notifyOperator }, publisher);
+    return async (tick) => {
+      await Promise.allSettled([flush(tick)]);
+      await notify(tick);
+    };
   });
   return { run, world, sent };
 }
@@ -44,4 +51,15 @@ test('a member that routes has one tick for the labels first, unless it is in tr
   await run.ticks(5, PRIMARY);
   await run.ticks(5, { ...PRIMARY, unreachable: 1 });
   assert.deepEqual(sent, [1, 5]);
+});
+
+test('the operator hears of a value only when it can read it', async () => {
+  const { run, world, sent } = aMember();
+  await run.ticks(10, PRIMARY);
+  world.takesValues = false;
+  run.publisher.publish('archive', 'late', true);
+  await run.ticks(3, PRIMARY);
+  world.takesValues = true;
+  await run.ticks(10, PRIMARY);
+  assert.deepEqual(sent, [0, 13]);
 });

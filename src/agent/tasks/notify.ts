@@ -10,14 +10,18 @@ export interface NotifyPort {
 /** Milliseconds. */
 const TIMEOUT = 5_000;
 
-export function notifying(context: Context, port: NotifyPort, publisher: { readonly news: number }): Task {
+export function notifying(
+  context: Context,
+  port: NotifyPort,
+  publisher: { readonly writtenNews: number },
+): Task {
   const request = new Background();
   let [notified, deferred] = ['', ''];
   let [sentAt, backoff, hasFailed] = [0, context.repeat, false];
 
   return ({ state, role, unreachable, now }) => {
     const isInTrouble = state !== 'ONLINE' || unreachable > 0;
-    const news = `${state} ${role} ${isInTrouble} ${publisher.news}`;
+    const news = `${state} ${role} ${isInTrouble} ${publisher.writtenNews}`;
     const result = request.take();
     if (result) hasFailed = !result.ok;
     if (news !== notified) {

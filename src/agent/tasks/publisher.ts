@@ -10,6 +10,8 @@ export interface PublishPort {
 export class Publisher implements Pick<Context, 'publish' | 'published' | 'notify'> {
   /** Goes up with all that the operator should hear of. */
   news = 0;
+  /** As much of `news` as the operator can read on the server. */
+  writtenNews = 0;
   readonly #values = new Map<ValueName, unknown>();
   readonly #texts: Record<string, string> = {};
   /** The session that has all of the texts. */
@@ -33,11 +35,13 @@ export class Publisher implements Pick<Context, 'publish' | 'published' | 'notif
 
   flushing(port: PublishPort): Task {
     return async ({ state, connection }) => {
-      if (state === 'DOWN' || this.#writtenTo === connection) return;
+      if (state === 'DOWN') return;
       // first, as work in the background may publish meanwhile
+      const [news, isWritten] = [this.news, this.#writtenTo === connection];
       this.#writtenTo = connection;
       try {
-        await port.setPublished({ ...this.#texts });
+        if (!isWritten) await port.setPublished({ ...this.#texts });
+        this.writtenNews = news;
       } catch (error) {
         this.#writtenTo = undefined;
         throw error;
