@@ -144,6 +144,8 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide WHERE id >= 200'), [
       { count: 101 },
     ]);
+    // a later test dumps this follower
+    await source.sql('TRUNCATE app.wide');
   });
 
   test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
