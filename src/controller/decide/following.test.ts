@@ -157,9 +157,13 @@ describe('a promotion that was cut short', () => {
 });
 
 describe('a follower whose primary has no agent', () => {
-  function without(failure: string | undefined) {
+  function without(failure: string | undefined, changes: object = {}) {
     const { status: before } = judged(aFollower(), 'running 60 - - -');
-    const facts = factsOf(aFollower().status(before).observed());
+    const facts = factsOf(
+      aFollower()
+        .status({ ...before, ...changes })
+        .observed(),
+    );
     const agent = { container: 'mysqld-agent', image: 'operator:2', isUp: false, isAway: true, failure };
     const primary = { ...(facts.primary ?? assert.fail()), agent };
     const answer = { ...(primary.answer ?? assert.fail()), fenced: true, superReadOnly: true };
@@ -176,6 +180,11 @@ describe('a follower whose primary has no agent', () => {
 
   test('stays Following while the agent is replaced', () =>
     assert.deepEqual(without(undefined), ['Following', { channel: 'Running', lagSeconds: 60 }]));
+
+  test('does not take the channel of another primary, or of an earlier spec, for running', () => {
+    for (const changes of [{ primary: 'db-1' }, { observedGeneration: 0 }])
+      assert.equal(without(undefined, changes)[0], 'Starting');
+  });
 
   test('does not claim to know its channel once the agent fails', () =>
     assert.deepEqual(without('crashes'), ['AgentFailing', {}]));

@@ -48,10 +48,12 @@ export const following: Rule = (facts) => {
   return promoting(`${awaited}.${remarks}`, isUnderWay);
 };
 
-/** The channel runs on without the agent, which only reports it. So what the status says of it stands. */
+/** The channel runs on without the agent, which only reports it. So what the status says of it stands, for the same primary and spec. */
 function whileAgentIsAway({ primary, observed: { mysql } }: Facts): Conclusion | undefined {
   const { reason, message = '' } = conditionOf(mysql.status, 'Ready') ?? {};
-  return primary?.agent?.isAway && (reason === 'Following' || reason === 'FollowBroken')
+  const isSame =
+    mysql.status?.primary === primary?.name && mysql.status?.observedGeneration === mysql.metadata.generation;
+  return primary?.agent?.isAway && isSame && (reason === 'Following' || reason === 'FollowBroken')
     ? { state: reason, message, transitional: false }
     : undefined;
 }
