@@ -4,8 +4,9 @@ import { deleteObject } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { agentContainerOf } from '../api/agent-container.ts';
-import { refKey } from '../api/names.ts';
+import { ANNOTATION, refKey } from '../api/names.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
+import type { Texts } from '../mysql/protocol/values.ts';
 import { doubtAbout } from './resync/converged.ts';
 import { Summaries } from './resync/summary.ts';
 
@@ -83,6 +84,21 @@ function silence(stage: Stage, pod: string, image: string) {
     );
 }
 
+/** From now on, the reports show this in place of what the agents publish. */
+function showPublished(stage: Stage, shown: (published: Texts, pod: string) => Texts) {
+  const { members } = stage.cluster;
+  const report = members.report.bind(members);
+  members.report = async (...args) =>
+    (await report(...args)).map((one) =>
+      one.answered ? { ...one, agent: shown(one.agent ?? {}, one.name) } : one,
+    );
+}
+
+const withFullVolume = (stage: Stage, name: string) =>
+  showPublished(stage, (published, pod) =>
+    pod === name && published.blocker ? { ...published, blocker: 'DiskFull' } : published,
+  );
+
 describe('an upgrade of the operator', () => {
   for (const [spec, order] of [
     [{ size: 3, primary: 2 }, ['db-1', 'db-0', 'db-2']],
@@ -158,6 +174,24 @@ describe('an upgrade of the operator', () => {
     await stage.reconcile();
     assert.deepEqual(imagesOf(stage), [OLD, OLD, NEW]);
     assert.equal(condition(stage, 'Progressing')?.message, 'Waiting for the agent of db-2 to come up.');
+  });
+
+  test('ends where performance_schema is off, so that nothing published can be read', async () => {
+    await using stage = await aConvergedStage();
+    showPublished(stage, () => ({}));
+    const seen = watch(stage);
+    install(stage, NEW);
+    await rollOut(stage);
+    assert.deepEqual([imagesOf(stage), publishesUnready(stage)], [[NEW, NEW, NEW], false]);
+    assert.ok(seen.at.slice(1).every((at, index) => at - (seen.at[index] ?? 0) >= MINUTE));
+  });
+
+  test('waits while a volume is full, which only its agent reports', async () => {
+    await using stage = await aConvergedStage();
+    withFullVolume(stage, 'db-2');
+    install(stage, NEW);
+    assert.deepEqual((await rollOut(stage)).slice(-1), ['StorageDegraded']);
+    assert.deepEqual(imagesOf(stage), [OLD, OLD, OLD]);
   });
 
   test('leaves a paused Mysql alone, also its failing agent', async () => {
@@ -274,6 +308,41 @@ describe('members whose agents fail from the start', () => {
     assert.equal((await stage.converged()).state, 'AgentFailing');
     assert.deepEqual(stage.live('Mysql').status.sleep, { keptAwakeBy: ['it is AgentFailing'] });
   });
+});
+
+test('a member is not restarted for a spec.config that comes before its agent has published', async () => {
+  await using stage = await aConvergedStage();
+  const uids = uidsOf(stage);
+  silence(stage, 'db-2', OLD);
+  stage.apply({ config: { max_connections: 500 } });
+  for (let reconciles = 0; reconciles < 4; reconciles += 1) {
+    await stage.reconcile();
+    stage.advance(10_000);
+  }
+  assert.deepEqual(uidsOf(stage), uids);
+  assert.equal(condition(stage, 'Ready')?.message, 'Waiting for db-2 to apply spec.config.');
+});
+
+test('a full volume of the primary is reported on while its agent is away', async () => {
+  await using stage = await aConvergedStage({ size: 1 });
+  withFullVolume(stage, 'db-0');
+  assert.equal((await stage.converged()).state, 'NotWritable');
+  const { api } = stage.cluster;
+  const patch = { spec: { containers: [{ name: 'mysqld-agent', image: NEW }] } };
+  const replacement = { image: NEW, at: stage.ports.clock(), previousImage: OLD, previousContainer: 'a' };
+  const metadata = { annotations: { [ANNOTATION.agentReplaced]: JSON.stringify(replacement) } };
+  api.patch(
+    api.kindOf('v1', 'Pod'),
+    REF.namespace,
+    'db-0',
+    'strategic',
+    { metadata, ...patch },
+    { manager: 'kubectl' },
+  );
+  stage.cluster.settle();
+  showPublished(stage, () => ({}));
+  await stage.reconcile();
+  assert.partialDeepStrictEqual(condition(stage, 'Available'), { status: 'False', reason: 'DiskFull' });
 });
 
 test('a rolling update stops at the first new pod whose agent fails', async () => {

@@ -70,13 +70,13 @@ function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefine
   );
 }
 
-/** Every member serves, and none is about to need its agent for a handover, a promotion or a file of spec.initSql. */
+/** Every member serves, and none needs its agent for a handover, a promotion, a file of spec.initSql or to report what blocks its writes. */
 const isQuiet = (
   { staying, primary, initSql, observed }: Facts,
   { state, transitional }: Conclusion,
 ): boolean =>
   primary !== undefined &&
-  staying.every(({ steady }) => steady) &&
+  staying.every(({ steady, blocker }) => steady && !blocker) &&
   !transitional &&
   state !== 'Promoting' &&
   initSql?.step !== 'running' &&

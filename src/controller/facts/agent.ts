@@ -28,8 +28,19 @@ const KUBELET_LAG = 5_000;
 /** Milliseconds for pulling the image, and again for the first published value. */
 const START_TIMEOUT = 120_000;
 
-/** Undefined: the pod is of a release whose agent runs in the server's container. */
-export function agentOf(pod: Pod, answer: MemberAnswer | undefined, now: Date): MemberAgent | undefined {
+export const hasPublished = (answer: MemberAnswer | undefined): boolean =>
+  Object.keys(answer?.agent ?? {}).length > 0;
+
+/**
+ * Undefined: the pod is of a release whose agent runs in the server's container. `anyPublishes`: false if no member shows a published value, as
+ * when performance_schema is off.
+ */
+export function agentOf(
+  pod: Pod,
+  answer: MemberAnswer | undefined,
+  now: Date,
+  anyPublishes = true,
+): MemberAgent | undefined {
   const container = agentContainerOf(pod.spec);
   const image = agentImageOn(pod);
   if (!container || image === undefined) return undefined;
@@ -39,7 +50,9 @@ export function agentOf(pod: Pod, answer: MemberAnswer | undefined, now: Date): 
   const server = pod.status?.containerStatuses?.find(({ name }) => name === SERVER_CONTAINER);
   const running = isOfImage(status, container.image, replacement) ? status?.state?.running : undefined;
   const uptime = running ? age(running.startedAt) : 0;
-  const publishes = Object.keys(answer?.agent ?? {}).length > 0;
+  const publishes = hasPublished(answer);
+  // by then the probe, which runs every 30 s, has judged this agent and not the one before it
+  const isProven = publishes ? uptime >= MIN_UPTIME : !anyPublishes && uptime >= STABLE_UPTIME;
   const isMute = answer?.state === 'ONLINE' && !publishes && !server?.ready;
 
   const failureOf = (): string | undefined => {
@@ -64,7 +77,7 @@ export function agentOf(pod: Pod, answer: MemberAnswer | undefined, now: Date): 
   return {
     container: container.name,
     image,
-    isUp: !failure && uptime >= MIN_UPTIME && publishes && server?.ready === true,
+    isUp: !failure && isProven && server?.ready === true,
     isAway: failure !== undefined || !running || isMute || (replacement !== undefined && uptime < MIN_UPTIME),
     failure,
   };

@@ -7,6 +7,7 @@ import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 import { type Blocker, isOfDisk, parseBlocker } from '../../mysql/protocol/blocker.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
+import type { MemberAgent } from './agent.ts';
 
 /** Each follows the member's name. */
 export const BLOCKED: Readonly<Record<Blocker, string>> = {
@@ -31,7 +32,11 @@ export const isCatchingUp = (answer: MemberAnswer | undefined): boolean =>
 /** Milliseconds after the start of a group in which a read-only primary proves nothing. */
 const JUST_STARTED = 30_000;
 
-export function blockerOf(report: MemberReport, { mysql: { status }, at }: Observed): Blocker | undefined {
+export function blockerOf(
+  report: MemberReport,
+  { mysql: { status }, at }: Observed,
+  agent?: MemberAgent,
+): Blocker | undefined {
   const available = status?.primary === report.name ? conditionOf(status, 'Available') : undefined;
   const before = parseBlocker(available?.reason);
   if (!report.answered) {
@@ -39,7 +44,9 @@ export function blockerOf(report: MemberReport, { mysql: { status }, at }: Obser
     return report.crowded && !isOfDisk(before) ? 'TooManyConnections' : before;
   }
   const published = readValue(report.agent, 'blocker');
-  const blocker = published === 'none' ? undefined : (published ?? report.blocker);
+  // one check by SQL misses most faults of a volume, so the last finding stays until the agent is back or fails
+  const kept = agent?.isAway && !agent.failure ? before : undefined;
+  const blocker = published === 'none' ? undefined : (published ?? report.blocker ?? kept);
   if (report.role !== 'PRIMARY') return isOfDisk(blocker) ? blocker : undefined;
   if (blocker !== 'PrimaryReadOnly') return blocker;
   // the agent of an earlier release knows nothing of the fence

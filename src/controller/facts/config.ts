@@ -24,7 +24,7 @@ export function memberConfig(
   pod: Pod,
   template: PodTemplateSpec,
   answer: MemberAnswer | undefined,
-  { isStuck, isReplaced, isAgentAway }: Readonly<Record<'isStuck' | 'isReplaced' | 'isAgentAway', boolean>>,
+  { isStuck, isReplaced, awaitsAgent }: Readonly<Record<'isStuck' | 'isReplaced' | 'awaitsAgent', boolean>>,
 ): MemberConfig {
   const wanted = configOn(template);
   const said = readValue(answer?.agent, 'config');
@@ -38,6 +38,6 @@ export function memberConfig(
   if (said) return that('pending');
   if (configOn(pod) === wanted) return that('applied');
   // a server is not restarted for the lack of its agent, with a configuration that nobody has checked
-  const hasAgent = isAgentAway || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
+  const hasAgent = awaitsAgent || pod.metadata?.annotations?.[ANNOTATION.configOffered] !== undefined;
   return that(hasAgent && !isStuck ? 'pending' : 'restart');
 }

@@ -18,7 +18,7 @@ import { memberOf } from '../../mysql/pods.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import { withoutMarkers } from '../../mysql/timeline.ts';
 import type { Observed } from '../observe/observed.ts';
-import { agentOf, type MemberAgent } from './agent.ts';
+import { agentOf, hasPublished, type MemberAgent } from './agent.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
@@ -112,10 +112,11 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
   const template = asAsked && set?.spec?.template;
   const isStuck = trouble?.stuck ?? false;
-  const agent = pod && agentOf(pod, answer, observed.at);
-  const isAgentAway = agent?.isAway ?? false;
-  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, isAgentAway });
-  const blocker = report && blockerOf(report, observed);
+  const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
+  const agent = pod && agentOf(pod, answer, observed.at, anyPublishes);
+  const awaitsAgent = agent !== undefined && (agent.isAway || (answer?.state === 'ONLINE' && !agent.isUp));
+  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, awaitsAgent });
+  const blocker = report && blockerOf(report, observed, agent);
   const said = report?.answered === false ? report.why : (answer?.trouble ?? '');
   // the blocker of a member that is just silent is only remembered
   const isBlockerSeen = blocker && (report.answered || report.crowded);
