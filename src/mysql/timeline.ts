@@ -4,7 +4,7 @@
  * wherever the data go: with a clone, a backup and a binary log. That UUID begins with the time, so the newest marker is the greatest.
  */
 import { hash } from 'node:crypto';
-import type { GtidSet, Interval } from './gtid.ts';
+import { EMPTY, type GtidSet, type Interval } from './gtid.ts';
 
 /** The timeline of data that were made before there were markers. */
 export const UNMARKED = '00000000-0000-0000-0000-000000000000';
@@ -47,3 +47,10 @@ export function newTimeline(now: Date, data: GtidSet, seed: string): string {
     random.slice(7, 19),
   ].join('-');
 }
+
+/** The timeline that a server without transactions begins. It is made of the server_uuid, so that `wasBegunBy` can tell. */
+export const firstTimeline = (now: Date, server: string): string => newTimeline(now, EMPTY, server);
+
+/** Whether these data began empty on the server with this server_uuid. No other volume has it, also after a clone or a restore. */
+export const wasBegunBy = (data: GtidSet, server: string): boolean =>
+  [...data].filter(isMarker).some(([marker]) => marker === firstTimeline(new Date(timeOf(marker)), server));

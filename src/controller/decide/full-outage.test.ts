@@ -11,9 +11,11 @@ import {
   settings,
   steps,
   TIMELINE,
+  uuidOf,
 } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { timeOf } from '../../mysql/timeline.ts';
+import { parseGtidSet } from '../../mysql/gtid.ts';
+import { timeOf, wasBegunBy } from '../../mysql/timeline.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
@@ -95,6 +97,15 @@ describe('the member that was chosen to start the group', () => {
 describe('a timeline', () => {
   const marked = `${gtids('1-5')},${MARKER}`;
   const begins = (cluster: ClusterBuilder) => cluster.decide().decision.bootstrap?.history;
+
+  test('tells which server has begun the data, if they were empty', () => {
+    const beginners = (cluster: ClusterBuilder) =>
+      [0, 1, 2].filter((one) =>
+        wasBegunBy(parseGtidSet(`${gtids('1-9')},${begins(cluster)}:1`), uuidOf(one)),
+      );
+    assert.deepEqual(beginners(aCluster()), [0]);
+    assert.deepEqual(beginners(allAt(gtids('1-5'))), []);
+  });
 
   test('goes on after an outage, unless a loss was accepted', () => {
     assert.equal(begins(allAt(marked)), undefined);

@@ -7,7 +7,7 @@
 import type { State } from '../../api/reasons.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members.ts';
-import { newTimeline, timelineOf, UNMARKED } from '../../mysql/timeline.ts';
+import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/timeline.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
@@ -149,7 +149,8 @@ export const choosingStarter: Rule = (facts) => {
 };
 
 /** New data begin a timeline, and so does a loss: the group will give the GTIDs of lost transactions to others. Otherwise the last one goes on. */
-function timelineToBegin(facts: Facts, { transactions }: Answering): string | undefined {
+function timelineToBegin(facts: Facts, { transactions, answer }: Answering): string | undefined {
+  if (transactions.size === 0) return firstTimeline(facts.at, answer.uuid);
   const hasLost = facts.acceptedLosses.size > 0 || wentBack(facts, transactions);
   if (!hasLost && timelineOf(transactions) !== UNMARKED) return undefined;
   const { uid, resourceVersion } = facts.observed.mysql.metadata;

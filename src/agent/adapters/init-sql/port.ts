@@ -3,6 +3,8 @@ import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OPERATOR_USER } from '../../../api/accounts.ts';
 import { serverError } from '../../../mysql/failure.ts';
+import { parseGtidSet } from '../../../mysql/gtid.ts';
+import { wasBegunBy } from '../../../mysql/timeline.ts';
 import { type InitSqlPort, type RecordState, WHOLE } from '../../tasks/init-sql/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
@@ -88,6 +90,10 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
     },
 
     isWritable: async () => (await value('SELECT @@global.super_read_only')) === '0',
+    async hasBegunData() {
+      const [row] = await rows('SELECT @@global.gtid_executed AS executed, @@server_uuid AS uuid');
+      return wasBegunBy(parseGtidSet(row?.executed ?? ''), row?.uuid ?? '');
+    },
     hasUserTables: async () => (await value(USER_TABLE)) !== undefined,
     hasUsers: async () => (await value(REFUSED_USERS).catch(unlessRefused)) === '0',
     canUse: async (database) =>

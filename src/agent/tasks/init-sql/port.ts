@@ -21,7 +21,7 @@ export const WHOLE = '';
 /**
  * - `old`: it was made without spec.initSql, or has had its record.
  * - `new`: it was made under spec.initSql.
- * - `joined`: the same, but the member may since have taken the data of a group.
+ * - `joined`: the same, but the member has since been seen as a secondary.
  */
 export type Origin = 'old' | 'new' | 'joined';
 
@@ -53,6 +53,8 @@ export interface InitSqlPort {
   isRestored(): Promise<boolean>;
 
   isWritable(): Promise<boolean>;
+  /** Whether its data began empty on this very server. */
+  hasBegunData(): Promise<boolean>;
   hasUserTables(): Promise<boolean>;
   /** Whether spec.databases and spec.users all exist. */
   hasUsers(): Promise<boolean>;

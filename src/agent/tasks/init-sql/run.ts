@@ -72,9 +72,10 @@ async function openRecord(port: InitSqlPort, { when }: InitSqlSettings): Promise
   let whole = (await port.record()).get(WHOLE)?.state;
   if (!whole) {
     const origin = await port.origin();
-    // a new volume that has joined a group holds the data of that group
-    const isEmpty = origin === 'new' || (origin === 'joined' && !(await port.hasUserTables()));
-    whole = isEmpty ? 'pending' : 'skipped';
+    // a new volume may have joined a group while it had no agent, and then holds the data of that group
+    const isOwn = origin === 'new' && (await port.hasBegunData());
+    const isNew = isOwn || (origin !== 'old' && !(await port.hasUserTables()));
+    whole = isNew ? 'pending' : 'skipped';
     await port.openRecord(whole);
   }
   await port.markOld();

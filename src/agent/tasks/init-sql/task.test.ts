@@ -32,6 +32,7 @@ function aMember(facts: Partial<InitSqlPort> = {}) {
     async markJoined() {
       if (member.origin === 'new') member.origin = 'joined';
     },
+    hasBegunData: async () => true,
     markOld: async () => void Object.assign(member, { origin: 'old' }),
     isRestored: async () => false,
     isWritable: async () => true,
@@ -128,11 +129,12 @@ for (const [said, facts] of [
     assert.deepEqual([await member.after(OFFLINE, PRIMARY), member.ran], [said, []]);
   });
 
-test('tables keep the files from running if the member has joined a group, or may have done so without an agent', async () => {
-  const withTables = (...statuses: Status[]) =>
-    aMember({ hasUserTables: async () => true }).member.after(...statuses);
-  assert.equal(await withTables(OFFLINE, PRIMARY), 'completed');
-  assert.equal(await withTables(OFFLINE, SECONDARY, PRIMARY), 'skipped');
-  assert.equal(await withTables(PRIMARY), 'skipped');
-  assert.equal(await aMember().member.after(OFFLINE, SECONDARY, PRIMARY), 'completed');
+test('tables keep the files from running, unless this member has begun the data and has joined no group', async () => {
+  const withTables = (hasBegun: boolean) =>
+    aMember({ hasUserTables: async () => true, hasBegunData: async () => hasBegun }).member;
+  assert.equal(await withTables(false).after(OFFLINE, PRIMARY), 'skipped', 'no agent has seen it join');
+  assert.equal(await withTables(true).after(OFFLINE, SECONDARY, PRIMARY), 'skipped');
+  assert.equal(await withTables(true).after(PRIMARY), 'completed', 'a client was faster than the agent');
+  const withoutTables = aMember({ hasBegunData: async () => false }).member;
+  assert.equal(await withoutTables.after(OFFLINE, SECONDARY, PRIMARY), 'completed');
 });

@@ -14,7 +14,6 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
   const run: InitSqlRun = { port, current: context.remembered('init-sql-file'), report };
   const work = new Background();
   let [nextAt, pause] = [-Infinity, 0];
-  let hasSeenServer = false;
   /** Whether the volume is yet to be marked as one that has joined a group. */
   let mustMark = false;
   /** The connection in which it was. */
@@ -32,13 +31,10 @@ export function runningInitSql(context: Context, port: InitSqlPort): Task {
   }
 
   return (tick) => {
-    const { state, role, standalone, connection, now } = tick;
+    const { role, connection, now } = tick;
     const step = published('init_sql')?.step;
     if (step === 'completed' || step === 'skipped') return;
     if (role === 'SECONDARY' && markedIn !== connection) mustMark = true;
-    // it may have joined, and become the primary, while it had no agent
-    if (!hasSeenServer && state === 'ONLINE' && !standalone) mustMark = true;
-    hasSeenServer ||= state !== 'DOWN';
     if (work.isRunning) return;
 
     const result = work.take();

@@ -30,9 +30,9 @@ export const initialization: readonly Guard[] = [
   {
     name: 'init-sql-unseen-join',
     against: 'spec.initSql runs on the data of a group that a member has joined without its agent',
-    file: 'src/agent/tasks/init-sql/task.ts',
-    find: "!hasSeenServer && state === 'ONLINE'",
-    replace: 'false',
+    file: 'src/agent/tasks/init-sql/run.ts',
+    find: ' && (await port.hasBegunData())',
+    replace: '',
     killers: ['src/agent/tasks/init-sql/task.test.ts'],
   },
   {

@@ -21,6 +21,7 @@ export const initSqlPort = (pod: Pod): InitSqlPort => ({
   check: noSql,
   origin: noSql,
   isRestored: noSql,
+  hasBegunData: noSql,
   hasUserTables: noSql,
   hasUsers: noSql,
   canUse: noSql,
