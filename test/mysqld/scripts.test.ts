@@ -390,10 +390,12 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
 
   test('the agent keeps only one connection at a time when the server hangs', async () => {
     const pod = await machine.started(0);
+    const agent = pod.agentPid ?? assert.fail();
+    await eventually('it is connected', 20, async () => (await unixSocketsOf(agent)) === 1);
     await pod.signal('SIGSTOP');
     await eventually('it is noticed', 20, async () => (await probe(pod)).stdout.startsWith('DOWN'));
     await pause(12_000);
-    const connections = await unixSocketsOf(pod.agentPid ?? assert.fail());
+    const connections = await unixSocketsOf(agent);
     await pod.signal('SIGCONT');
     assert.ok(connections <= 1, `${connections} connections`);
     await machine.remove([pod]);
