@@ -23,6 +23,12 @@ describe('a pod that does not start', () => {
     assert.equal(decision.transitional, false);
   });
 
+  test("names the agent's resources when a LimitRange refuses a container", () => {
+    const refusal = 'forbidden: minimum cpu usage per Container is 100m, but request is 50m';
+    const { decision } = aCluster().withoutPod(2).creationTrouble(refusal).decide();
+    assert.match(decision.message, /request is 50m\), .*spec\.agent\.resources/);
+  });
+
   test('has the cause that its Events tell when its node holds it up', () => {
     const warning = 'Multi-Attach error for volume "pvc-1"';
     const { decision } = aCluster().pod(2, { phase: 'Pending', warning }).decide();

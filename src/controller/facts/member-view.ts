@@ -171,5 +171,10 @@ const isThis = (peer: Peer, name: string, answer: MemberAnswer | undefined): boo
 function troubleOf(pod: Live<Pod> | undefined, { at, children, warnings }: Observed) {
   if (pod) return podTrouble(pod, at, warnings[pod.metadata.uid]);
   const warning = warnings[children.statefulSet?.metadata.uid ?? ''];
-  return warning ? { why: `has no pod (${warning})`, stuck: true } : { why: 'has no pod', stuck: false };
+  if (!warning) return { why: 'has no pod', stuck: false };
+  // the refusal of a LimitRange names no container, and numbers that the spec does not have
+  const advice = warning.includes('usage per Container')
+    ? ', where the server and its agent share spec.resources unless you set spec.agent.resources'
+    : '';
+  return { why: `has no pod (${warning})${advice}`, stuck: true };
 }
