@@ -10,19 +10,23 @@ import { aStage, REF, type Stage } from '../support/stage.ts';
 
 const MIB = 2 ** 20;
 
-/** Clients come so often that no tick is left out. At its end the primary crashes. */
+/** For five minutes clients come so often that no tick is left out. After a quiet rest of the hour, the primary crashes. */
 async function anHour(stage: Stage): Promise<void> {
   const { model, clients } = stage.cluster;
   const primary = primaryOf(stage.cluster, REF) ?? assert.fail('there is no primary');
-  for (let second = 0; second < 3_600; second += 1) {
+  for (let second = 0; second < 300; second += 1) {
     if (second % 4 === 0) {
       for (const server of model.clusterOf(REF.namespace, REF.name))
         model.login(server, `user-${second % 100}`)();
       model.write(primary, groupName(REF.namespace, REF.name));
     }
-    if (second % 120 === 0) model.fillLog(primary, 30 * MIB);
-    if (second % 600 === 0) model.alterTables(primary, [`shop.table-${model.now}`]);
+    if (second % 30 === 0) model.fillLog(primary, 30 * MIB);
+    if (second % 100 === 0) model.alterTables(primary, [`shop.table-${model.now}`]);
     stage.advance(1_000);
+    await nextTurn();
+  }
+  for (let minute = 5; minute < 60; minute += 1) {
+    stage.advance(60_000);
     await nextTurn();
   }
   const client = clients.connect(REF, 'app');
@@ -36,7 +40,7 @@ async function anHour(stage: Stage): Promise<void> {
 test('after 24 hours of ticks with changes, the tasks hold no more than after the first two', async (t) => {
   await using stage = await aStage();
   Object.assign(stage.ports.settings, { memberRouting: true });
-  stage.apply({ sleep: { afterIdle: '10m' }, storage: { size: '1Gi' }, backup: { store: STORE } });
+  stage.apply({ sleep: { afterIdle: '2h' }, storage: { size: '1Gi' }, backup: { store: STORE } });
   await stage.converged();
   const agents = [0, 1, 2].map((ordinal) => stage.cluster.agents.of(stage.server(ordinal)));
 

@@ -21,12 +21,19 @@ export async function retainedBy(className: string): Promise<number> {
   const { snapshot, nodes, edges, strings } = (await json(getHeapSnapshot())) as Snapshot;
   const { node_fields, node_types, edge_fields, edge_types } = snapshot.meta;
   // a node and an edge are each known by where they begin in their array
-  const ofNode = (node: number, field: string) => nodes[node + node_fields.indexOf(field)] ?? 0;
-  const ofEdge = (edge: number, field: string) => edges[edge + edge_fields.indexOf(field)] ?? 0;
-  const typeOf = (node: number) => node_types[0][ofNode(node, 'type')];
+  const field = (items: readonly number[], fields: readonly string[], name: string) => {
+    const offset = fields.indexOf(name);
+    return (item: number) => items[item + offset] ?? 0;
+  };
+  const typeOf = field(nodes, node_fields, 'type');
+  const nameOf = field(nodes, node_fields, 'name');
+  const sizeOf = field(nodes, node_fields, 'self_size');
+  const edgeCountOf = field(nodes, node_fields, 'edge_count');
+  const edgeTypeOf = field(edges, edge_fields, 'type');
+  const targetOf = field(edges, edge_fields, 'to_node');
   const firstEdges = [0];
   for (let node = 0, edge = 0; node < nodes.length; node += node_fields.length) {
-    edge += ofNode(node, 'edge_count') * edge_fields.length;
+    edge += edgeCountOf(node) * edge_fields.length;
     firstEdges.push(edge);
   }
 
@@ -34,19 +41,19 @@ export async function retainedBy(className: string): Promise<number> {
     const reached = new Set([0]);
     let bytes = 0;
     for (const node of reached) {
-      bytes += ofNode(node, 'self_size');
+      bytes += sizeOf(node);
       const index = node / node_fields.length;
       const [first = 0, end = 0] = [firstEdges[index], firstEdges[index + 1]];
       for (let edge = first; edge < end; edge += edge_fields.length) {
-        const next = ofEdge(edge, 'to_node');
-        const isWeak = edge_types[0][ofEdge(edge, 'type')] === 'weak';
-        if (!isWeak && typeOf(next) !== 'code' && !isLeftOut(next)) reached.add(next);
+        const next = targetOf(edge);
+        const isWeak = edge_types[0][edgeTypeOf(edge)] === 'weak';
+        if (!isWeak && node_types[0][typeOf(next)] !== 'code' && !isLeftOut(next)) reached.add(next);
       }
     }
     return bytes;
   }
 
   const isOfClass = (node: number) =>
-    typeOf(node) === 'object' && strings[ofNode(node, 'name')] === className;
+    node_types[0][typeOf(node)] === 'object' && strings[nameOf(node)] === className;
   return reachableBytes(() => false) - reachableBytes(isOfClass);
 }

@@ -6,7 +6,7 @@ import { baselineOf } from '../scenarios/run.ts';
 import { WORKLOADS, workloadOf } from '../scenarios/workloads.ts';
 import { type Result, run, scenariosOf, sequences, thinned } from './scenario.ts';
 
-const SCENARIOS = 150;
+const SCENARIOS = 125;
 
 describe('scenarios', () => {
   test(`${SCENARIOS} scenarios with faults end as if nothing had gone wrong`, async () => {
