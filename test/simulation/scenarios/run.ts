@@ -74,6 +74,8 @@ export async function check(name: string, options: RunOptions): Promise<string[]
   const workload = workloadOf(name);
   const baseline = await baselineOf(workload);
   const world = await play(workload, options);
+  // an agent that has crashed counts as failing until it has run for a minute, and only a resync notices that
+  if (options.perturbations?.some(({ agent }) => agent)) await world.run(END);
   const restless = await rested(world);
   const faults = [...faultsOf(world, workload, baseline), ...(await notRestorable(world))];
   return [...restless, ...faults, ...(await replayed(world))];
