@@ -119,6 +119,8 @@ function mask(value: Json, context: Context, key = ''): Json {
       ...Object.fromEntries(
         Object.entries(value)
           .filter(([name]) => !COUNTERS.has(name))
+          // a real API server leaves it out when it is false
+          .filter(([name, item]) => name !== 'publishNotReadyAddresses' || item)
           .map(([name, item]) => [name, mask(item, context, name)]),
       ),
     };
