@@ -8,7 +8,7 @@ import { agentBuild } from './agent-build.ts';
 test('the build changes with the bundle of the agent, and is unknown without one', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'agent-build-'));
   const buildOf = (bundle: string) => {
-    writeFileSync(join(folder.path, 'agent.cjs'), bundle);
+    writeFileSync(join(folder.path, 'agent.bundle.cjs'), bundle);
     return agentBuild(folder.path);
   };
   assert.equal(agentBuild(folder.path), undefined);

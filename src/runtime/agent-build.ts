@@ -8,7 +8,7 @@ import { join } from 'node:path';
 
 /** A digest of the agent's bundle and of the Node that runs it. Undefined outside the image. */
 export function agentBuild(folder: string = import.meta.dirname): string | undefined {
-  const bundle = join(folder, 'agent.cjs');
+  const bundle = join(folder, 'agent.bundle.cjs');
   if (!existsSync(bundle)) return undefined;
   return hash('sha256', `${process.version} ${hash('sha256', readFileSync(bundle))}`).slice(0, 16);
 }

@@ -16,7 +16,7 @@ export interface Variant {
 export async function withAgent(name: string, edit: (bundle: string) => string): Promise<Variant> {
   const dist = join(WORK, `dist-${name}`);
   cpSync(join(ROOT, 'dist'), dist, { recursive: true, filter: (path) => !path.endsWith('.tar') });
-  const bundle = join(dist, 'agent.cjs');
+  const bundle = join(dist, 'agent.bundle.cjs');
   writeFileSync(bundle, edit(readFileSync(bundle, 'utf8')));
   const image = `dev.local/mysql-operator:${name}-${Date.now().toString(36)}`;
   const archive = join(WORK, `image-${name}.tar`);
