@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
 import { inSession } from './sql.ts';
 
@@ -9,4 +10,15 @@ test('a session speaks UTF-8, whatever the default character set of the server',
   await using server = await scriptedServer('8.0.40');
   assert.deepEqual(await inSession({ ...LOGIN, port: server.port }, (sql) => sql.results('DO 0')), []);
   assert.match(server.reported[0] ?? '', /^SET NAMES utf8mb4/);
+});
+
+test('an answer counts that has arrived while the agent had no CPU', async ({ mock }) => {
+  await using server = await scriptedServer('8.4.2');
+  await inSession({ ...LOGIN, port: server.port }, async (sql) => {
+    mock.timers.enable({ apis: ['setTimeout'] });
+    const answer = sql.results('DO 0');
+    for (let turn = 0; turn < 10_000 && !server.reported.includes('DO 0'); turn += 1) await nextTurn();
+    mock.timers.tick(LOGIN.timeout);
+    assert.deepEqual(await answer, []);
+  });
 });

@@ -136,7 +136,11 @@ export class Session implements Sql {
   ): Promise<Value> {
     if (this.#ended) return Promise.reject(this.#ended);
     return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#end(`no answer within ${timeout / 1_000} s`), timeout);
+      const expire = (): void => {
+        if (this.#waiting.has(done)) this.#end(`no answer within ${timeout / 1_000} s`);
+      };
+      // Node runs timers before it reads sockets, and under a CPU limit the answer may have been there for long
+      const timer = setTimeout(() => setImmediate(expire), timeout);
       const done = (error: Error | null, value?: Value): void => {
         if (!this.#waiting.has(done)) return;
         if (error && !(error instanceof Disconnected) && serverError(error) === undefined)
