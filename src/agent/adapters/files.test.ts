@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, rmdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { temporaryFolder } from '../../../test/support/folder.ts';
@@ -12,4 +12,19 @@ test('a value outlives the agent, and one that a crash of the node has damaged i
   assert.deepEqual(ofNewAgent().get(), { serves: 2 });
   writeFileSync(join(run.path, 'agent', 'service'), Buffer.alloc(12));
   assert.equal(ofNewAgent().get(), undefined);
+});
+
+test('a value that cannot be stored fails its task once, and is stored later', () => {
+  using run = temporaryFolder();
+  const ofNewAgent = () => rememberedIn(run.path)('follow');
+  const value = ofNewAgent();
+  value.set('old');
+  const obstacle = join(run.path, 'agent', 'follow.new');
+  mkdirSync(obstacle);
+  assert.throws(() => value.set('new'));
+  value.set('new');
+  assert.deepEqual([value.get(), ofNewAgent().get()], ['new', undefined]);
+  rmdirSync(obstacle);
+  value.set('new');
+  assert.equal(ofNewAgent().get(), 'new');
 });

@@ -42,14 +42,24 @@ export function rememberedIn(run: string): Context['remembered'] {
   mkdirSync(folder, { recursive: true });
   return <Value>(name: string) => {
     let text = readText(folder, name);
+    let isStored = true;
     return {
       get: (): Value | undefined => parsed(text),
       set(value: Value | undefined): void {
         const next = value === undefined ? undefined : JSON.stringify(value);
-        if (next === text) return;
-        if (next === undefined) rmSync(join(folder, name), { force: true });
-        else replaceFile(join(folder, name), next);
-        text = next;
+        const isNew = next !== text;
+        if (!isNew && isStored) return;
+        [text, isStored] = [next, false];
+        const path = join(folder, name);
+        try {
+          if (next === undefined) rmSync(path, { force: true });
+          else replaceFile(path, next);
+          isStored = true;
+        } catch (error) {
+          // on a node whose disk is full, the task must go on, and a new agent must not find the value before
+          rmSync(path, { force: true });
+          if (isNew) throw error;
+        }
       },
     };
   };
