@@ -4,6 +4,7 @@ import { deleteObject } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { agentContainerOf } from '../api/agent-container.ts';
+import { agentStatusOf } from '../api/agent-image.ts';
 import { ANNOTATION, refKey } from '../api/names.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
 import type { Texts } from '../mysql/protocol/values.ts';
@@ -343,6 +344,24 @@ test('a full volume of the primary is reported on while its agent is away', asyn
   showPublished(stage, () => ({}));
   await stage.reconcile();
   assert.partialDeepStrictEqual(condition(stage, 'Available'), { status: 'False', reason: 'DiskFull' });
+});
+
+test('an agent that crashed once after its start is Healthy again without a further event', async () => {
+  await using stage = await aConvergedStage({ size: 1 });
+  const { cluster } = stage.ports;
+  const list = cluster.list.bind(cluster);
+  const now = stage.ports.clock().toISOString();
+  const crashed = {
+    state: { running: { startedAt: now } },
+    lastState: { terminated: { exitCode: 137, startedAt: now, finishedAt: now } },
+  };
+  cluster.list = async (...args) => {
+    const found = await list(...args);
+    for (const pod of args[0] === 'Pod' ? found : [])
+      Object.assign(agentStatusOf(pod as never) ?? {}, crashed);
+    return found;
+  };
+  assert.deepEqual(await rollOut(stage), ['AgentFailing', 'Healthy']);
 });
 
 test('a rolling update stops at the first new pod whose agent fails', async () => {

@@ -9,9 +9,16 @@ import type { Decision, Requeue } from './decision.ts';
 type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown' | 'agentProgress'>;
 
 export function requeueOf(facts: Facts, decided: Decided): Requeue {
-  const hasTimeout = decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true;
+  const hasTimeout =
+    (decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true) ||
+    hasRecoveringAgent(facts);
   return {
-    when: awaitsChange(facts, decided) ? 'always' : makesBackupDue(facts) ? 'afterStatusWrite' : 'never',
+    when:
+      awaitsChange(facts, decided) || hasRecoveringAgent(facts)
+        ? 'always'
+        : makesBackupDue(facts)
+          ? 'afterStatusWrite'
+          : 'never',
     hasTimeout,
     // members tell nothing of a timeout, nor of the archive
     awaitsOnlyMembers: decided.transitional && !hasTimeout && arePodsInPlace(facts),
@@ -30,6 +37,8 @@ const awaitsChange = (
   // no event tells when a doorbell has stopped ringing
   (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
   isPremature(observed.dueBackup, at);
+
+const hasRecoveringAgent = ({ staying }: Facts): boolean => staying.some(({ agent }) => agent?.isRecovering);
 
 /** The backup that is due follows from the status, so the next reconcile finds it. */
 const makesBackupDue = ({ protection: { reason } }: Facts): boolean =>

@@ -17,6 +17,8 @@ export interface MemberAgent {
   readonly isAway: boolean;
   /** Why it will not come up by itself. Follows "the agent of db-1". It holds nothing that changes with each attempt. */
   readonly failure: string | undefined;
+  /** It has crashed and runs again. No event tells when it has run for long enough. */
+  readonly isRecovering?: true;
 }
 
 /** Milliseconds that an agent must have run to be up. Most that crash do so in their first ticks. */
@@ -80,6 +82,7 @@ export function agentOf(
     isUp: !failure && isProven && server?.ready === true,
     isAway: failure !== undefined || !running || isMute || (replacement !== undefined && uptime < MIN_UPTIME),
     failure,
+    ...(failure !== undefined && running && uptime < STABLE_UPTIME && { isRecovering: true }),
   };
 }
 
