@@ -64,6 +64,12 @@ for (const [what, status, around, expected] of [
     'new is up',
   ],
   ['the failed pull of the previous image', waiting('ImagePullBackOff'), { replaced: 1 }, 'new is away'],
+  [
+    'a new container after a crash that the status had missed',
+    { ...running(11), ...ended('c', 20) },
+    { replaced: 12 },
+    'new is up',
+  ],
   ['a failed pull', waiting('ErrImagePull'), { replaced: 6 }, 'cannot pull the image new'],
   ['a slow pull', waiting('ContainerCreating'), { replaced: 100 }, 'new is away'],
   [

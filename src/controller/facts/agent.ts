@@ -111,6 +111,8 @@ function crashOf(
 ): string | undefined {
   const end = status?.state?.terminated ?? status?.lastState?.terminated;
   if (!end || (replacement && end.containerID === replacement.previousContainer)) return undefined;
+  // in a crash loop, the pod's status may have been a container behind
+  if (millisOf(end.startedAt) < millisOf(replacement?.at)) return undefined;
   const isLoop =
     status?.state?.waiting?.reason === 'CrashLoopBackOff' ||
     millisOf(end.finishedAt) - millisOf(end.startedAt) < STABLE_UPTIME;

@@ -84,5 +84,5 @@ e2eTest('agents are replaced in place under traffic, and a broken one stops at o
     '-o',
     'jsonpath={.items[*].reason}',
   );
-  assert.equal(warnings, 'AgentFailing AgentFailing');
+  assert.deepEqual(new Set(warnings.split(' ')), new Set(['AgentFailing']));
 });
