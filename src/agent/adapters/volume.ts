@@ -15,7 +15,8 @@ export const exists = (path: string): Promise<boolean> =>
   new Promise((done) => access(path, (error) => done(!error)));
 
 export async function fileSystemOf(folder: string): Promise<FileSystem> {
-  const { frsize, blocks, bfree, bavail } = await statfs(folder);
+  // early releases of Node 24 have only bsize, which is the same on most file systems
+  const { bsize, frsize = bsize, blocks, bfree, bavail } = await statfs(folder);
   return { size: (blocks - bfree + bavail) * frsize, free: bavail * frsize };
 }
 

@@ -39,7 +39,9 @@ describe('the ConfigMap of the pods', () => {
 
   test('has each file that one of its scripts always sources', () => {
     const { data = {} } = configMap(aMysql(), undefined, { ...settings, scripts: readScripts() });
-    const sourced = Object.values(data).flatMap((text) => text.match(/(?<=^\. "\$.*\/)[\w.-]+(?="$)/gm) ?? []);
+    const sourced = Object.values(data).flatMap(
+      (text) => text.match(/(?<=^\. "\$.*\/)[\w.-]+(?="$)/gm) ?? [],
+    );
     assert.ok(sourced.includes('job.sh'));
     assert.deepEqual(
       sourced.filter((name) => !(`script.${name}` in data)),
