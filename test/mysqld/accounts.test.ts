@@ -34,6 +34,13 @@ describe('the accounts of a member', { skip: noMysqld || without('RELOAD TLS', '
     await eventually('it is logged', 30, async () => pod.log.includes('accounts set again'));
   });
 
+  test('include that of the agent, whose session ends with its values a minute after it hangs', async () => {
+    const timeout = `SELECT t.VARIABLE_VALUE FROM performance_schema.variables_by_thread t
+      JOIN performance_schema.user_variables_by_thread v USING (THREAD_ID) WHERE v.VARIABLE_NAME = 'agent' AND t.VARIABLE_NAME = 'wait_timeout'`;
+    await eventually('it has published', 30, async () => (await value(timeout)) !== undefined);
+    assert.equal(await value(timeout), '60');
+  });
+
   test('are not set again by a new agent', async () => {
     await pod.stopAgent();
     const altered = await count('alter_user');

@@ -12,6 +12,8 @@ import { inSession, literal, type Row, Session, type Sql } from './sql.ts';
 
 /** Milliseconds for a statement of a tick, and by default for one in the background. */
 const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
+/** Seconds. The server then ends the session of an agent that hangs, so that what it has published does not count any more. */
+const IDLE_TIMEOUT = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
@@ -97,7 +99,7 @@ export class Server implements Sql, StatusPort, PublishPort {
     if (!existsSync(this.#socket)) throw new Disconnected('the server has no socket');
     this.#session = await Session.open({ socketPath: this.#socket, user: 'mysql', timeout: TICK_TIMEOUT });
     this.#connection += 1;
-    this.version = (await this.value('SELECT @@version')) ?? '';
+    this.version = (await this.value(`SET SESSION wait_timeout = ${IDLE_TIMEOUT}; SELECT @@version`)) ?? '';
     this.dialect = dialectFor(this.version);
   }
 
