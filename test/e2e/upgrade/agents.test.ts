@@ -26,6 +26,11 @@ const podsWith = async (at: E2eTest, { image }: Variant): Promise<string[]> =>
     .filter(({ spec }) => agentContainerOf(spec)?.image === image)
     .map(({ metadata }) => metadata.name);
 
+const warningsOf = async (at: E2eTest) =>
+  (await at.list('events'))
+    .filter(({ type, involvedObject }) => type === 'Warning' && involvedObject.kind === 'Mysql')
+    .map(({ metadata, reason }) => ({ uid: metadata.uid, reason }));
+
 const rolledOut = (at: E2eTest, variant: Variant) =>
   eventually(`every agent runs ${variant.image}`, 180, async () => {
     const isAtRest = (await at.list('mysql')).every(
@@ -53,6 +58,8 @@ e2eTest('agents are replaced in place under traffic, and a broken one stops at o
     pids: await Promise.all(PODS.map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid'))),
   });
   const before = await servers();
+  // a new pod may have waited for its volume
+  const earlierWarnings = new Set((await warningsOf(at)).map(({ uid }) => uid));
 
   await upgradeTo(good);
   await rolledOut(at, good);
@@ -77,12 +84,6 @@ e2eTest('agents are replaced in place under traffic, and a broken one stops at o
   assert.deepEqual(await servers(), before);
   for (const name of NAMES)
     assert.ok(!(await at.get('service', `${name}-read`)).spec.publishNotReadyAddresses);
-  const warnings = await at.kubectl(
-    'get',
-    'events',
-    '--field-selector=type=Warning,involvedObject.kind=Mysql',
-    '-o',
-    'jsonpath={.items[*].reason}',
-  );
-  assert.deepEqual(new Set(warnings.split(' ')), new Set(['AgentFailing']));
+  const warnings = (await warningsOf(at)).filter(({ uid }) => !earlierWarnings.has(uid));
+  assert.deepEqual(new Set(warnings.map(({ reason }) => reason)), new Set(['AgentFailing']));
 });
