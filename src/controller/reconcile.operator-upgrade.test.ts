@@ -7,6 +7,8 @@ import { ANNOTATION, FIELD_MANAGER } from '../api/names.ts';
 
 const CONFIG = { ...REF, name: 'db-config' };
 const PODS = ['db-0', 'db-1', 'db-2'];
+/** Milliseconds within which a deleted pod is gone. */
+const HANDOVER = 8_000;
 const RELEASED_KEYS = { 'run.sh': 'released', 'watch.sh': 'released', 'clone.sh': 'released' };
 
 const uids = (stage: Stage) => PODS.map((name) => stage.live('Pod', name).metadata.uid);
@@ -17,7 +19,7 @@ const runAs = (stage: Stage, image: string | undefined) =>
 
 async function replace(stage: Stage, name: string): Promise<void> {
   deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name });
-  stage.advance(1_000);
+  await stage.pass(HANDOVER);
   await stage.converged();
 }
 
@@ -62,7 +64,7 @@ async function aReleasedStage(): Promise<Stage> {
   });
   stage.cluster.settle();
   for (const name of PODS) deleteObject(stage.cluster, 'v1', 'Pod', { ...REF, name });
-  stage.advance(1_000);
+  await stage.pass(HANDOVER);
   return stage;
 }
 
