@@ -10,8 +10,8 @@ async function aRoutedStage(published: Record<string, string | undefined> = {}) 
   const report = members.report.bind(members);
   members.report = async (...args) =>
     (await report(...args)).map((one) => {
-      const routing = published[one.name];
-      return { ...one, agent: routing ? { routing } : {} };
+      if (!one.answered) return one;
+      return { ...one, agent: { ...one.agent, routing: published[one.name] ?? '' } };
     });
   return stage;
 }
