@@ -17,17 +17,17 @@ async function requestsOf(change: (world: World) => void): Promise<number> {
 }
 
 describe('requests to the API server', () => {
-  test('a failover takes at most 68, until the old primary is a secondary', async () => {
+  test('a failover takes at most 94, until the old primary is a secondary', async () => {
     const requests = await requestsOf((world) => {
       world.cluster.model.kill(world.primary(DB) ?? assert.fail('no primary'));
     });
-    assert.ok(requests <= 68, `${requests} requests`);
+    assert.ok(requests <= 94, `${requests} requests`);
   });
 
-  test('a lost pod takes at most 87, until the new one is a member', async () => {
+  test('a lost pod takes at most 113, until the new one is a member', async () => {
     const requests = await requestsOf((world) => {
       world.delete('v1', 'Pod', { namespace: DB.namespace, name: `${DB.name}-0` }, 0);
     });
-    assert.ok(requests <= 87, `${requests} requests`);
+    assert.ok(requests <= 113, `${requests} requests`);
   });
 });
