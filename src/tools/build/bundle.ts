@@ -135,15 +135,15 @@ export async function bundle(root: string, folder: string): Promise<readonly Bun
 
 /**
  * The content of NAME.cjs, the file that is run or required. It runs the bundle beside it with the code that V8 compiled at build time. V8
- * rejects a cache that another V8 made. Then the start is as slow as without a cache, nothing else happens, and the log says so. With
- * WRITE_CODE_CACHE=yes, the process writes the cache when it ends.
+ * rejects a cache that another V8 made. Then the start is as slow as without a cache, nothing else happens, and the log says so. It would always
+ * reject one under --jitless. With WRITE_CODE_CACHE=yes, the process writes the cache when it ends.
  */
 export const loader = (name: BundleName): string => `'use strict';
 const { readFileSync } = require('node:fs');
 const { Script } = require('node:vm');
 const filename = __dirname + '/${name}.bundle.cjs';
 let cachedData;
-try { cachedData = readFileSync(filename + '.cache'); } catch {}
+try { if (!process.execArgv.includes('--jitless')) cachedData = readFileSync(filename + '.cache'); } catch {}
 const source = '(function(exports,require,module,__filename,__dirname){' + readFileSync(filename, 'utf8') + '\\n})';
 const script = new Script(source, { filename, cachedData });
 if (script.cachedDataRejected) console.log(JSON.stringify({ level: 'warn', msg: 'the code cache is of another Node: starting without it' }));

@@ -28,6 +28,8 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     PORT: `${sink}`,
     LOG_LEVEL: 'error',
     K_SINK: `http://127.0.0.1:${sink}/`,
+    // without it a new Mysql gets no pods, and the driver is never loaded
+    OPERATOR_IMAGE: 'mysql-operator',
     ...api.env,
     WRITE_CODE_CACHE: 'yes',
   };
