@@ -442,10 +442,7 @@ function dockerfileCopies(dist: string): string[] {
       const target = (groups?.target ?? '').replace(/\/$/, '');
       return (groups?.sources ?? '').split(' ').flatMap((source) => {
         const pattern = source.replace('/src/dist/', '');
-        // a folder's content goes into the target, a file keeps its name
-        return pattern.includes('*')
-          ? globSync(pattern, { cwd: dist }).map((path) => `${target}/${path}`)
-          : globSync('*', { cwd: join(dist, pattern) }).map((path) => `${target}/${path}`);
+        return globSync(pattern, { cwd: dist }).map((path) => `${target}/${path}`);
       });
     },
   );

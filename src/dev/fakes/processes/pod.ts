@@ -340,6 +340,8 @@ export class PodProcesses implements Running {
     });
     return {
       PATH: process.env.PATH,
+      // or each agent strips the types of its source anew
+      NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
       ...Object.fromEntries(given.map(([name, value]) => [name, resolve(value)])),
       ...Object.fromEntries(places),
       POD_IP: HERE,
