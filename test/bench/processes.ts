@@ -80,6 +80,7 @@ export async function start(form: Form, stub: Stub, env: Record<string, string> 
       KUBERNETES_SERVICE_PORT: `${stub.port}`,
       SERVICE_ACCOUNT_FOLDER: stub.account,
       MOST_LOOKS: '0',
+      OPERATOR_IMAGE: 'mysql-operator',
       NODE_OPTIONS: nodeOptions('reconcile'),
       ...env,
     },
