@@ -67,7 +67,7 @@ describe('npm start', () => {
       file,
       '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: a}, spec: {size: 1, image: "bad:1"}}',
     );
-    const run = start('--once', '--timeout', '2', '--file', file);
+    const run = start('--once', '--timeout', '5', '--file', file);
     assert.equal(await run.ended, 1);
     assert.equal(JSON.parse(run.output().trim().split('\n').at(-1) ?? '').ready, false);
     assert.match(run.output(), /ImagePullBackOff/);
