@@ -42,4 +42,9 @@ export const SAMPLE: readonly string[] = [
   'follower-group-name',
   'follower-promoted-volumes',
   'unfence-after-backlog',
+  // the member agent
+  'bootstrapped-claim',
+  'purge-waits-for-archive',
+  'promotion-all-applied',
+  'init-sql-twice',
 ];
