@@ -59,7 +59,8 @@ describe('a migration by dump', {
   after(() => stack.disposeAsync());
 
   test('follows a source with the default server_id, and refuses root’s writes', async () => {
-    const { status } = await site.until('db', 'Following');
+    // a seed, three initializations and two clones
+    const { status } = await site.until('db', 'Following', /./, 180);
     assert.equal(status?.follow?.channel, 'Running');
     await assert.rejects(here('CREATE DATABASE mine'), { errno: 1290 });
     assert.deepEqual(await here("SHOW DATABASES LIKE 'later'"), []);

@@ -289,8 +289,9 @@ export async function sqlAs(
   password: string,
   port: number,
   statements: readonly string[],
+  connectTimeout?: number,
 ): Promise<Record<string, unknown>[]> {
-  const server = await connectAs(user, password, port);
+  const server = await connectAs(user, password, port, connectTimeout);
   try {
     let last: unknown;
     for (const statement of statements) [last] = await server.query(statement);
@@ -300,13 +301,18 @@ export async function sqlAs(
   }
 }
 
-export async function connectAs(user: string, password: string, port: number): Promise<Connection> {
+export async function connectAs(
+  user: string,
+  password: string,
+  port: number,
+  connectTimeout = 1_000,
+): Promise<Connection> {
   const server = await createConnection({
     host: '127.0.0.1',
     port,
     user,
     password,
-    connectTimeout: 1_000,
+    connectTimeout,
     ssl: { rejectUnauthorized: false },
   });
   server.on('error', () => undefined);

@@ -41,7 +41,8 @@ describe('after an upgrade of the operator', { skip: noMysqld || without('follow
   async function sql(name: string, ...statements: string[]) {
     const secret = all('Secret').find((one) => nameOf(one) === secretName(name));
     const password = atob(textAt(secret, 'data', 'root-password') ?? '');
-    return sqlAs('root', password, await released.servers.primaryPort(refOf(name)), statements);
+    // this process relays the connection, and is also the API server and the reconciler
+    return sqlAs('root', password, await released.servers.primaryPort(refOf(name)), statements, 10_000);
   }
   const ids = async (name: string) =>
     (await sql(name, 'SELECT id FROM app.t ORDER BY id')).map(({ id }) => id);
