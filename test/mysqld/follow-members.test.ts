@@ -1,6 +1,7 @@
 /** A follower whose members die, change places and restart. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { AGENT_CONTAINER } from '../../src/api/names.ts';
 import { promotionSource } from '../../src/mysql/follower.ts';
 import { eventually } from '../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
@@ -33,7 +34,9 @@ describe('a follower of three members', { skip: noFollower }, () => {
     await site.until('db', 'Following');
     await site.kubectl(['delete', 'pod', `db-${next}`, '--wait=false']);
     await eventually('it hands over', 30, async () =>
-      /handing over to \S+ Primary server switched/.test(await site.kubectl(['logs', `db-${next}`])),
+      /handing over to \S+ Primary server switched/.test(
+        await site.kubectl(['logs', `db-${next}`, '-c', AGENT_CONTAINER]),
+      ),
     );
     await site.until('db', 'Following', new RegExp(`^db-[^${next}] `));
     await site.patch('db', { podTemplate: { labels: { turn: '2' } } });
@@ -56,7 +59,7 @@ describe('a follower of three members', { skip: noFollower }, () => {
     ]);
     const primary = String((await site.mysql('db')).status?.primary);
     await eventually('the accounts are set', 30, async () =>
-      /accounts set again/.test(await site.kubectl(['logs', primary])),
+      /accounts set again/.test(await site.kubectl(['logs', primary, '-c', AGENT_CONTAINER])),
     );
     await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
     await follower.sql('SET GLOBAL read_only = OFF');

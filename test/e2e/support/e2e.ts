@@ -134,7 +134,10 @@ async function dump(name: string, namespace: string): Promise<void> {
   }
   const pods = (await look('-n', namespace, 'get', 'pods', '-o', 'name')).split('\n').filter(Boolean);
   for (const pod of pods.slice(0, 10)) {
-    save(`log-${pod.replace('pod/', '')}.txt`, await look('-n', namespace, 'logs', pod, '--tail=300'));
+    save(
+      `log-${pod.replace('pod/', '')}.txt`,
+      await look('-n', namespace, 'logs', pod, '--all-containers', '--tail=300'),
+    );
   }
   save('operator.txt', await look('-n', NAMESPACE, 'get', 'ksvc,apiserversource,pods,jobs', '-o', 'wide'));
   save('operator-pods.txt', await look('-n', NAMESPACE, 'describe', 'pods', '-l', FUNCTION_PODS));
