@@ -1,5 +1,6 @@
 /** How the replication channel of a follower is, as the agent of its primary sees it. */
 import type { Codec } from './codec.ts';
+import { fromHex, toHex } from './hex.ts';
 
 const STATES = [
   'starting',
@@ -35,9 +36,8 @@ export interface Channel {
 
 const LINE = /^([a-z]+)(?::(\d+):([\w:-]*))? (\d+) (\d{1,10}|-) (\S+) (\S+)$/;
 
-const toHex = (name: string): string => Buffer.from(name).toString('hex').toUpperCase();
 /** The names are the source's, and go into messages. */
-const fromHex = (hex: string): string => Buffer.from(hex, 'hex').toString().replace(/\p{C}/gu, '?');
+const shownFromHex = (hex: string): string => fromHex(hex).replace(/\p{C}/gu, '?');
 
 export const follow: Codec<Channel> = {
   write: ({ state, error, gtid, lagSeconds, caughtUpAt, awaited, differingAccounts }) =>
@@ -61,7 +61,7 @@ export const follow: Codec<Channel> = {
         caughtUpAt: caughtUp === '-' ? undefined : new Date(Number(caughtUp) * 1_000),
         awaited: AWAITED.find((one) => one === awaited),
         differingAccounts:
-          accounts === '-' ? [] : accounts.split(',').slice(0, MAX_DIFFERING_ACCOUNTS).map(fromHex),
+          accounts === '-' ? [] : accounts.split(',').slice(0, MAX_DIFFERING_ACCOUNTS).map(shownFromHex),
       }
     );
   },
