@@ -1,5 +1,6 @@
 /** What replication does not bring from the source: which of its events are enabled, and how its accounts differ. */
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { Difference } from '../../../mysql/source/difference.ts';
 import { type Context, Disconnected, messageOf } from '../task.ts';
 import { type Connection, type FollowPort, SourceError } from './port.ts';
 import { differingAccounts } from './source.ts';
@@ -9,6 +10,8 @@ const READ_EVERY = 6;
 
 export class SourceDetails {
   differingAccounts: readonly string[];
+  /** As of the last reading. Undefined before the first one, and after one that has failed. */
+  differences: readonly Difference[] | undefined;
   readonly #context: Context;
   readonly #port: FollowPort;
   #dueAt = 0;
@@ -31,8 +34,11 @@ export class SourceDetails {
   async read(connection: Connection): Promise<void> {
     const { source, member } = this.#port;
     await this.#attempt(async () => member.saveSourceEvents(await source.enabledEvents(connection)));
+    this.differences = undefined;
     await this.#attempt(async () => {
       this.differingAccounts = differingAccounts(await source.accounts(connection), await member.accounts());
+      const detail = 'it was created, dropped or given a password on the source';
+      this.differences = this.differingAccounts.map((name) => ({ kind: 'account', name, detail }));
     });
   }
 

@@ -1,0 +1,8 @@
+/** Something in which a follower is not like its source. */
+export interface Difference {
+  readonly kind: 'table' | 'account' | 'setting' | 'event';
+  /** `schema.table`, `user@host`, a server variable, or `schema.event`. It is the source's text. */
+  readonly name: string;
+  /** What differs and what cures it, without a full stop. Never a value of a row, or a password hash. */
+  readonly detail: string;
+}
