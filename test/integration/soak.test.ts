@@ -30,10 +30,18 @@ test('a soak of a few Mysqls for a few seconds ends with all of them at rest', {
 test('a soak reports a function that is gone, and every Mysql that does not come to rest', {
   timeout: 180_000,
 }, async () => {
-  const report = await soak({ ...options, mysqls: 3, timeout: 3, onMade: (process) => process.kill() });
+  const onMade: SoakOptions['onMade'] = (process, cluster) => {
+    process.kill();
+    // which turns are drawn depends on timing, and some need no operator
+    applyMysql(cluster, { namespace: 'soak-0', name: 'm-0' }, { size: 5, image: 'mysql:8.4' });
+  };
+  const report = await soak({ ...options, mysqls: 3, timeout: 3, onMade });
   assert.equal(report.ok, false);
   assert.ok(report.missed.some((line) => /the function's process ended with SIGKILL/.test(line)));
-  assert.ok(report.missed.some((line) => /^soak-\d\/m-\d after ".*", 3 s: its state is/.test(line)));
+  assert.match(
+    report.missed.join('\n'),
+    /^soak-0\/m-0 after "the end", 3 s: its state is about an earlier spec/m,
+  );
 });
 
 test('the auditor reports a volume claim that nobody asked to delete, and why a Mysql is not at rest', () => {

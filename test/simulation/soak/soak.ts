@@ -5,6 +5,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { API_VERSION, KIND, type MysqlRef, refKey } from '../../../src/api/names.ts';
 import { groupName } from '../../../src/controller/desired/secret.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
 import type { AdapterRequest } from '../../../src/dev/fakes/knative/index.ts';
 import { at, type Interception, type JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
@@ -31,7 +32,7 @@ export interface SoakOptions {
   readonly rest: number;
   readonly progress: (text: string) => void;
   /** Called once all Mysqls are made: tests of the soak break something then. */
-  readonly onMade?: (process: FunctionProcess) => void;
+  readonly onMade?: (process: FunctionProcess, cluster: EmbeddedCluster) => void;
 }
 
 export interface SoakReport {
@@ -153,7 +154,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   await Promise.all(refs.map((ref) => untilAtRest(ref, 'created')));
   await pause(rest * 1_000);
   const begin = await server.measure();
-  options.onMade?.(server);
+  options.onMade?.(server, cluster);
 
   progress(`${options.minutes} minutes of turns`);
   faults = true;
