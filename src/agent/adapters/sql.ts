@@ -8,6 +8,7 @@ import {
   type TypeCastField,
 } from 'mysql2';
 import { bounded } from '../../mysql/bounds.ts';
+import type { Queryable, Rows } from '../../mysql/checksum/query.ts';
 import { ignoringServerCharset } from '../../mysql/encoding.ts';
 import { serverError } from '../../mysql/failure.ts';
 import { Disconnected } from '../tasks/task.ts';
@@ -55,7 +56,7 @@ const connect = (options: ConnectionOptions, cast: Cast = (_, value) => value())
     ...options,
   });
 
-export class Session implements Sql {
+export class Session implements Sql, Queryable {
   readonly #driver: Driver;
   readonly #timeout: number;
   readonly #signal: AbortSignal | undefined;
@@ -122,6 +123,14 @@ export class Session implements Sql {
   async value(statements: string, timeout?: number): Promise<string | undefined> {
     const [row = {}] = await this.rows(statements, timeout);
     return Object.values(row)[0] ?? undefined;
+  }
+
+  query(sql: string, timeout: number): Promise<Rows> {
+    return this.#within(timeout, (done) =>
+      this.#driver.query({ sql, rowsAsArray: true }, (error, rows) =>
+        done(error, Array.isArray(rows) ? (rows as unknown as Rows) : []),
+      ),
+    );
   }
 
   close(): void {

@@ -1,0 +1,219 @@
+/** Compares the rows of a server with those of servers that replicate from it, while writes go on. It writes nothing. */
+import { serverError } from '../failure.ts';
+import {
+  addEach,
+  agree,
+  all,
+  catchUp,
+  compareRange,
+  type Servers,
+  sumsOf,
+  Undecided,
+  WAIT,
+} from './compare-range.ts';
+import { prepareSession } from './query.ts';
+import { ranges } from './ranges.ts';
+import { type Sum, sumOfTable } from './sum.ts';
+import {
+  describeTable,
+  layoutOf,
+  listTables,
+  quoteTable,
+  type Selection,
+  type Table,
+  type TableName,
+} from './tables.ts';
+
+export type { Server, Servers } from './compare-range.ts';
+
+export type Outcome =
+  | { readonly result: 'equal' }
+  | {
+      readonly result: 'different';
+      readonly in: 'existence' | 'columns' | 'rows';
+      /** For each server, the original first. Undefined: it lacks the table, or its rows were not all read. */
+      readonly sums: readonly (Sum | undefined)[];
+      /** The copies that are known to differ from the original. */
+      readonly servers: readonly string[];
+    }
+  | { readonly result: 'unknown'; readonly reason: string };
+
+export type TableOutcome = Outcome & { readonly table: TableName };
+
+export interface Progress {
+  /** Tables that are done, of so many. */
+  readonly done: number;
+  readonly tables: number;
+  /** Of the original, in all tables so far. */
+  readonly rows: number;
+}
+
+export interface CompareRequest extends Servers, Selection {
+  /** Instead of all that any server has. */
+  readonly only?: readonly TableName[] | undefined;
+  /** The share of the time in which it reads, with one session on each server. Default: a half. */
+  readonly load?: number;
+  /** Reads a table on after its first difference, for the sums of all its rows. */
+  readonly completesSums?: boolean;
+  /** In milliseconds. A `sleep` that rejects ends the comparison. */
+  readonly clock: { now(): number; sleep(milliseconds: number): Promise<unknown> };
+  readonly onProgress?: (progress: Progress) => void;
+}
+
+export interface Comparison {
+  readonly equal: number;
+  /** The tables that are different or unknown. */
+  readonly others: readonly TableOutcome[];
+}
+
+const ATTEMPTS = 3;
+const RETRY_PAUSE = 1_000;
+/** Lock wait timeout and deadlock. */
+const LOCKED: readonly (number | undefined)[] = [1205, 1213];
+
+/** Prepares the sessions, which must be its own. Rejects when one of them ends, and with Undecided when a copy stays behind from the start. */
+export async function compareServers(request: CompareRequest): Promise<Comparison> {
+  const sessions = [request.original, ...request.copies].map(({ db }) => db);
+  await all(sessions.map(prepareSession));
+  await catchUp(request, WAIT.unlocked);
+  const listed = request.only ?? (await all(sessions.map((db) => listTables(db, request)))).flat();
+  const tables = [...new Map(listed.map((table) => [quoteTable(table), table])).values()];
+
+  const others: TableOutcome[] = [];
+  let [done, rows] = [0, 0];
+  const pace = pacer(request);
+  const advance = async (more: number): Promise<void> => {
+    rows += more;
+    request.onProgress?.({ done, tables: tables.length, rows });
+    await pace();
+  };
+  for (const table of tables) {
+    await advance(0);
+    const outcome = await compareTable(request, table, advance);
+    if (outcome.result !== 'equal') others.push({ ...outcome, table });
+    done += 1;
+  }
+  request.onProgress?.({ done, tables: tables.length, rows });
+  return { equal: tables.length - others.length, others };
+}
+
+/** Milliseconds. Shorter pauses are put together, and waiting for a copy is no load that earns a longer one. */
+const PAUSE = { least: 50, most: 10_000 };
+
+function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
+  let busySince = clock.now();
+  return async () => {
+    const pause = (clock.now() - busySince) * (1 / load - 1);
+    if (pause < PAUSE.least) return;
+    await clock.sleep(Math.min(pause, PAUSE.most));
+    busySince = clock.now();
+  };
+}
+
+type Advance = (rows: number) => Promise<void>;
+
+async function compareTable(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome> {
+  try {
+    // DDL fails a statement, and then the table is begun again
+    return await retried(
+      request,
+      (error) => !isPassing(error),
+      () => compareOnce(request, name, advance),
+    );
+  } catch (error) {
+    if (!isOfTable(error)) throw error;
+    const isLocked = LOCKED.includes(serverError(error));
+    return {
+      result: 'unknown',
+      reason: isLocked ? 'a long transaction holds a lock on it' : reasonOf(error),
+    };
+  }
+}
+
+const isPassing = (error: unknown): boolean =>
+  error instanceof Undecided || LOCKED.includes(serverError(error));
+const isOfTable = (error: unknown): error is Error =>
+  error instanceof Undecided || serverError(error) !== undefined;
+
+/** The text of a server's error may quote a key. */
+const reasonOf = (error: Error): string =>
+  error instanceof Undecided ? error.message : `reading it fails with error ${serverError(error)}`;
+
+async function retried<Value>(
+  { clock }: CompareRequest,
+  isWorthIt: (error: unknown) => boolean,
+  work: () => Promise<Value>,
+): Promise<Value> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await work();
+    } catch (error) {
+      if (attempt === ATTEMPTS || !isOfTable(error) || !isWorthIt(error)) throw error;
+      await clock.sleep(RETRY_PAUSE);
+    }
+  }
+}
+
+async function compareOnce(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome> {
+  const tables = await retried(request, isPassing, () => definitionsOf(request, name));
+  const [table] = tables;
+  if (!areAlike(tables)) return differentDefinitions(request, tables);
+  if (!table) return { result: 'equal' };
+
+  let total: Sum[] = [];
+  for await (const range of ranges(request.original.db, table)) {
+    const compare = agree(total) ? compareRange : sumsOf;
+    const sums = await retried(request, isPassing, () => compare(request, table, range));
+    total = addEach(total, sums);
+    await advance(sums[0]?.rows ?? 0);
+    if (!agree(total) && !request.completesSums) break;
+  }
+  if (agree(total)) return { result: 'equal' };
+  // DDL changes rows without their locks, and at another time on each server
+  const afterwards = await retried(request, isPassing, () => definitionsOf(request, name));
+  if (!areAlike([table, ...afterwards])) throw new Undecided('it is being altered');
+  return {
+    result: 'different',
+    in: 'rows',
+    sums: request.completesSums ? total : total.map(() => undefined),
+    servers: unlike(
+      request,
+      total.map(({ rows, checksum }) => `${rows} ${checksum}`),
+    ),
+  };
+}
+
+type Definitions = readonly (Table | undefined)[];
+
+const layouts = (tables: Definitions): (string | undefined)[] =>
+  tables.map((table) => table && layoutOf(table));
+const areAlike = (tables: Definitions): boolean => new Set(layouts(tables)).size === 1;
+const unlike = ({ copies }: Servers, [own, ...others]: readonly (string | undefined)[]): string[] =>
+  copies.filter((_, at) => others[at] !== own).map(({ name }) => name);
+
+/** Definitions that differ did so twice, each time with the copies caught up, and with the original's the same before and after. */
+async function definitionsOf(servers: Servers, name: TableName): Promise<Definitions> {
+  const read = () => all([servers.original, ...servers.copies].map(({ db }) => describeTable(db, name)));
+  let tables = await read();
+  for (let round = 0; round < 2 && !areAlike(tables); round++) {
+    const before = tables;
+    await catchUp(servers, WAIT.unlocked);
+    tables = await read();
+    if (!areAlike(tables) && `${layouts(tables)}` !== `${layouts(before)}`)
+      throw new Undecided('it is being altered');
+  }
+  return tables;
+}
+
+async function differentDefinitions(request: CompareRequest, tables: Definitions): Promise<Outcome> {
+  const sums = [request.original, ...request.copies].map(async ({ db }, at) => {
+    const table = tables[at];
+    return table && request.completesSums ? sumOfTable(db, table) : undefined;
+  });
+  return {
+    result: 'different',
+    in: tables.includes(undefined) ? 'existence' : 'columns',
+    sums: await all(sums),
+    servers: unlike(request, layouts(tables)),
+  };
+}

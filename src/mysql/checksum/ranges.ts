@@ -1,0 +1,86 @@
+/** Cuts a table into ranges of its key. Together they cover every possible row, whatever is written meanwhile. */
+import { QUERY_TIMEOUT, type Queryable, quoteName } from './query.ts';
+import { type Column, quoteTable, type Table } from './tables.ts';
+
+/** A literal for each column of the key. */
+type Bound = readonly string[];
+
+export interface Range {
+  /** Exclusive and inclusive. Undefined: open. */
+  readonly after?: Bound | undefined;
+  readonly upTo?: Bound | undefined;
+  /** For a WHERE clause. */
+  readonly condition: string;
+}
+
+export const WHOLE: Range = { condition: 'TRUE' };
+
+const MOST_ROWS = 20_000;
+const MOST_BYTES = 8 * 2 ** 20;
+/** While the server has no estimate, as just after a load. */
+const CAUTIOUS_ROWS = 1_000;
+
+const rowsPerRange = ({ rows, bytes }: Table): number =>
+  rows > 0 && bytes > 0
+    ? Math.max(10, Math.min(MOST_ROWS, Math.floor((MOST_BYTES * rows) / bytes)))
+    : CAUTIOUS_ROWS;
+
+/** Ranges of about `rows` rows within another one. There is always at least one. */
+export async function* ranges(
+  db: Queryable,
+  table: Table,
+  rows = rowsPerRange(table),
+  within: Range = WHOLE,
+): AsyncGenerator<Range> {
+  if (!table.key) return yield within;
+  const { index, columns } = table.key;
+  const names = columns.map(({ name }) => quoteName(name));
+  for (let after = within.after; ; ) {
+    const rest = rangeOf(names, after, within.upTo);
+    const [bound, next] = await db.query(
+      `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
+        ORDER BY ${names} LIMIT ${rows - 1}, 2`,
+      QUERY_TIMEOUT,
+    );
+    if (!bound || !next) return yield rest;
+    const upTo = columns.map((column, at) => literalOf(column, bound[at] ?? ''));
+    // a bound that the server does not find again would be a loop without an end
+    if (`${upTo}` === `${after}`) return yield rest;
+    yield rangeOf(names, after, upTo);
+    after = upTo;
+  }
+}
+
+const isNumber = ({ type }: Column): boolean => /^(\w*int|decimal|year)$/.test(type);
+const isTime = ({ type }: Column): boolean => /^(date|time)/.test(type);
+
+const asBound = (column: Column): string =>
+  isNumber(column) || isTime(column) ? `CONCAT(${quoteName(column.name)})` : `HEX(${quoteName(column.name)})`;
+
+/** The value is another server's, and goes into a statement. */
+function literalOf(column: Column, value: string): string {
+  const form = isNumber(column) ? /^-?[\d.]+$/ : isTime(column) ? /^[\d :.-]+$/ : /^[\dA-F]*$/;
+  if (!form.test(value)) throw new Error(`the key ${column.name} has a value that does not fit its type`);
+  if (isNumber(column)) return value;
+  if (isTime(column)) return `'${value}'`;
+  const { charset, collation } = column;
+  return charset && collation && /^\w+$/.test(charset)
+    ? `_${charset} x'${value}' COLLATE ${quoteName(collation)}`
+    : `x'${value}'`;
+}
+
+function rangeOf(names: readonly string[], after: Bound | undefined, upTo: Bound | undefined): Range {
+  const terms = [after && beyond(names, after, '>', '>'), upTo && beyond(names, upTo, '<', '<=')];
+  return { after, upTo, condition: terms.filter(Boolean).join(' AND ') || WHOLE.condition };
+}
+
+/** Spelled out, as MySQL uses no index for an inequality of row constructors. */
+function beyond(names: readonly string[], bound: Bound, operator: string, last: string): string {
+  const cases = names.map((name, at) =>
+    [
+      ...names.slice(0, at).map((before, index) => `${before} = ${bound[index]}`),
+      `${name} ${at === names.length - 1 ? last : operator} ${bound[at]}`,
+    ].join(' AND '),
+  );
+  return `(${cases.join(' OR ')})`;
+}

@@ -1,0 +1,74 @@
+/**
+ * One snapshot in several sessions, with its GTID set. MySQL tells that set only under a lock, and managed services refuse the global one. So
+ * another session locks all tables for a moment.
+ */
+import { serverError } from '../failure.ts';
+import { executedOf, METADATA_LOCK_WAIT, QUERY_TIMEOUT, type Queryable } from './query.ts';
+import { listTables, quoteTable, type Selection, type TableName } from './tables.ts';
+
+export interface SnapshotRequest extends Selection {
+  /** Sessions of one server, after `prepareSession`. */
+  readonly locker: Queryable;
+  readonly readers: readonly Queryable[];
+  readonly sleep: (milliseconds: number) => Promise<unknown>;
+  readonly say?: (text: string) => void;
+}
+
+export interface Snapshot {
+  /** The snapshot has what these transactions wrote to the tables, and nothing else. */
+  readonly executed: string;
+  readonly tables: readonly TableName[];
+}
+
+export class NoSnapshot extends Error {
+  override readonly name = 'NoSnapshot';
+}
+
+/** Under steady writes a read lock may never get its turn. A write lock does, but it holds up readers too, and a read-only server refuses it. */
+const LOCKS = ['READ', 'WRITE', 'READ', 'WRITE', 'READ', 'WRITE'] as const;
+/** Seconds. wait_timeout frees the writers should this program vanish. */
+const [LOCK_WAIT, LOCK_IDLE] = [2, 20];
+
+/** The readers stay in their transactions. A snapshot does not cover later DDL, and only InnoDB has one. */
+export async function startSnapshot(request: SnapshotRequest): Promise<Snapshot> {
+  let why = '';
+  for (const [attempt, lock] of LOCKS.entries()) {
+    if (attempt > 0) await request.sleep(1_000);
+    try {
+      const snapshot = await snapshotUnder(lock, request);
+      if (snapshot) return snapshot;
+      why = 'tables are being created';
+    } catch (error) {
+      if (serverError(error) === undefined) throw error;
+      if (lock === 'READ' || !why) why = (error as Error).message;
+    }
+    request.say?.(`the tables are not locked yet: ${why}`);
+  }
+  throw new NoSnapshot(
+    `the tables cannot be locked for a moment (${why}): end long transactions, or try at a quieter time`,
+  );
+}
+
+async function snapshotUnder(lock: string, request: SnapshotRequest): Promise<Snapshot | undefined> {
+  const { locker, readers } = request;
+  const run = (sql: string) => locker.query(sql, QUERY_TIMEOUT);
+  const tables = await listTables(locker, request);
+  let executed: string;
+  await run(`SET lock_wait_timeout = ${LOCK_WAIT}, wait_timeout = ${LOCK_IDLE}`);
+  try {
+    if (tables.length > 0) await run(`LOCK TABLES ${tables.map((table) => `${quoteTable(table)} ${lock}`)}`);
+    executed = await executedOf(locker);
+    await Promise.all(
+      readers.map((reader) =>
+        reader.query('START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY', QUERY_TIMEOUT),
+      ),
+    );
+  } finally {
+    // fails if the locks were lost too early
+    await run('UNLOCK TABLES');
+    await run(`SET lock_wait_timeout = ${METADATA_LOCK_WAIT}, wait_timeout = 86400`);
+  }
+  // table locks do not hold up CREATE TABLE
+  const isComplete = JSON.stringify(await listTables(locker, request)) === JSON.stringify(tables);
+  return isComplete ? { executed, tables } : undefined;
+}

@@ -1,0 +1,74 @@
+/**
+ * The checksum of rows: the sum of 60 bits of each row's SHA-256, so it depends neither on their order nor on how a table is cut. The server
+ * computes it. CHECKSUM TABLE depends on the row format, and 9.7 has neither MD5 nor SHA-1.
+ */
+import { type Queryable, quoteName } from './query.ts';
+import { type Range, ranges, WHOLE } from './ranges.ts';
+import { type Column, quoteTable, type Table } from './tables.ts';
+
+export interface Sum {
+  readonly rows: number;
+  /** 16 hexadecimal digits. */
+  readonly checksum: string;
+}
+
+const toSum = (rows: number, sum: bigint): Sum => ({
+  rows,
+  checksum: BigInt.asUintN(64, sum).toString(16).padStart(16, '0'),
+});
+
+export const NO_ROWS: Sum = toSum(0, 0n);
+export const addSums = (a: Sum, b: Sum): Sum =>
+  toSum(a.rows + b.rows, BigInt(`0x${a.checksum}`) + BigInt(`0x${b.checksum}`));
+export const sameSum = (a: Sum, b: Sum): boolean => a.rows === b.rows && a.checksum === b.checksum;
+
+/** Milliseconds for a range, and for a table that cannot be cut. */
+const TIMEOUT = { range: 600_000, table: 86_400_000 };
+
+const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
+
+/** Bytes that tell a value from every other one of its column, and from those of the next column. NULL for NULL. */
+function bytesOf({ name, type }: Column): string {
+  const column = quoteName(name);
+  // as text, a FLOAT has only six digits. An addition would lose the sign of zero
+  if (type === 'float' || type === 'double') return `${column} * 1e0`;
+  // the empty text may be a member, or stand for an invalid value
+  if (type === 'enum' || type === 'set' || type === 'bit') return `CAST(${column} AS UNSIGNED)`;
+  // a date or a binary string in a document prints as a string does, so the paths of the strings that look like one count too
+  if (type === 'json')
+    return `CONCAT(SHA2(${column}, 256), ${['%:%:%', '____-__-__'].map((like) => `IFNULL(SHA2(JSON_SEARCH(${column}, 'all', '${like}'), 256), '-')`)})`;
+  // CONCAT and CAST give NULL beyond max_allowed_packet
+  if (LARGE.test(type)) return `SHA2(${column}, 256)`;
+  if (/char$|binary$/.test(type)) return `CONCAT(LENGTH(${column}), ':', CAST(${column} AS BINARY))`;
+  return column;
+}
+
+function rowHash({ columns }: Table): string {
+  const values = columns
+    .filter(({ generated }) => generated !== 'virtual')
+    .map((column) => `IFNULL(CAST(${bytesOf(column)} AS BINARY), 'N')`);
+  return `CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
+}
+
+/** With `lock`, nobody changes or adds a row of the range until the transaction ends. */
+export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, lock = false): Promise<Sum> {
+  const [[rows, sum] = []] = await db.query(
+    `SELECT COUNT(*), SUM(${rowHash(table)}) FROM ${quoteTable(table)} WHERE ${range.condition}${lock ? ' LOCK IN SHARE MODE' : ''}`,
+    table.key ? TIMEOUT.range : TIMEOUT.table,
+  );
+  return toSum(Number(rows), BigInt(sum ?? 0));
+}
+
+/** For a session with a snapshot, or a server at rest. `onProgress` gets the rows so far, and may pause or throw. */
+export async function sumOfTable(
+  db: Queryable,
+  table: Table,
+  onProgress: (rows: number) => unknown = () => undefined,
+): Promise<Sum> {
+  let sum = NO_ROWS;
+  for await (const range of ranges(db, table)) {
+    sum = addSums(sum, await sumOf(db, table, range));
+    await onProgress(sum.rows);
+  }
+  return sum;
+}

@@ -1,0 +1,137 @@
+/** The tables of a server, and what a checksum needs to know of each. */
+import { shownName } from '../identifier.ts';
+import { QUERY_TIMEOUT, type Queryable, quoteName, quoteText } from './query.ts';
+
+export interface TableName {
+  readonly schema: string;
+  readonly name: string;
+}
+
+export interface Column {
+  readonly name: string;
+  /** As in DATA_TYPE: `int`, `varchar`. */
+  readonly type: string;
+  /** The full type, without what differs between versions. */
+  readonly definition: string;
+  readonly charset: string | undefined;
+  readonly collation: string | undefined;
+  readonly generated: 'virtual' | 'stored' | undefined;
+}
+
+export interface Table extends TableName {
+  readonly engine: string;
+  readonly columns: readonly Column[];
+  /** The index by which it is cut into ranges, with those of its first columns that can be bounds. Undefined: it is read at once. */
+  readonly key: { readonly index: string; readonly columns: readonly Column[] } | undefined;
+  /** Estimates of the server, which may be a day old. */
+  readonly rows: number;
+  readonly bytes: number;
+}
+
+/** Servers with the same data may differ in these. */
+export const SYSTEM_SCHEMAS: readonly string[] = [
+  'mysql',
+  'sys',
+  'information_schema',
+  'performance_schema',
+  'mysql_operator',
+];
+
+export interface Selection {
+  /** Only this one. */
+  readonly schema?: string | undefined;
+  /** In addition to the system schemas. */
+  readonly excludedSchemas?: readonly string[] | undefined;
+}
+
+export const quoteTable = ({ schema, name }: TableName): string => `${quoteName(schema)}.${quoteName(name)}`;
+export const shownTable = ({ schema, name }: TableName): string => `${shownName(schema)}.${shownName(name)}`;
+
+export async function listTables(
+  db: Queryable,
+  { schema, excludedSchemas = [] }: Selection = {},
+): Promise<TableName[]> {
+  const excluded = [...SYSTEM_SCHEMAS, ...excludedSchemas];
+  const chosen = schema === undefined ? `NOT IN (${excluded.map(quoteText)})` : `= ${quoteText(schema)}`;
+  const rows = await db.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ORDER BY 1, 2`,
+    QUERY_TIMEOUT,
+  );
+  return rows.map(([schema, name]) => ({ schema: schema ?? '', name: name ?? '' }));
+}
+
+/** Undefined: there is no such table. */
+export async function describeTable(db: Queryable, { schema, name }: TableName): Promise<Table | undefined> {
+  const ask = (fields: string, view: string, rest: string) =>
+    db.query(
+      `SELECT ${fields} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
+      QUERY_TIMEOUT,
+    );
+  const [found] = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
+  if (!found) return undefined;
+  const columns = (
+    await ask(
+      'COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, EXTRA',
+      'COLUMNS',
+      'ORDER BY ORDINAL_POSITION',
+    )
+  ).map(columnOf);
+  if (columns.length === 0) return undefined;
+
+  const parts = await ask(
+    'INDEX_NAME, COLUMN_NAME, SUB_PART, COLLATION, NULLABLE',
+    'STATISTICS',
+    "AND NON_UNIQUE = 0 AND INDEX_TYPE = 'BTREE' /*!80000 AND IS_VISIBLE = 'YES' */ ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX",
+  );
+  const [engine, rows, bytes] = found;
+  return {
+    schema,
+    name,
+    engine: engine ?? '',
+    columns,
+    key: keyOf(parts, columns),
+    rows: Number(rows),
+    bytes: Number(bytes),
+  };
+}
+
+type Fields = readonly (string | null)[];
+
+/** Servers before 8.0.30 call it utf8. */
+const withMb3 = (name: string | null | undefined): string | undefined =>
+  name?.replace(/^utf8(?=_|$)/, 'utf8mb3');
+
+const columnOf = ([name, type, definition, charset, collation, extra]: Fields): Column => ({
+  name: name ?? '',
+  type: type ?? '',
+  // a table that was upgraded in place keeps the display width, and a copy of it does not
+  definition: (definition ?? '').replace(/^(\w*int|year)\(\d+\)/, '$1'),
+  charset: withMb3(charset),
+  collation: withMb3(collation),
+  generated: extra?.includes('VIRTUAL GENERATED')
+    ? 'virtual'
+    : extra?.includes('STORED GENERATED')
+      ? 'stored'
+      : undefined,
+});
+
+/** An index sorts these by their number, and a comparison by their text or with another precision. */
+const UNFIT_AS_BOUND = /^(enum|set|bit|float|double)$/;
+
+function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key'] {
+  for (const [index, own] of Map.groupBy(parts, ([name]) => name ?? '')) {
+    const fit: Column[] = [];
+    for (const [, name, prefix, order, nullable] of own) {
+      const column = columns.find((one) => one.name === name);
+      const isSameOrder = order === own[0]?.[3];
+      if (!column || prefix || nullable || !isSameOrder || UNFIT_AS_BOUND.test(column.type)) break;
+      fit.push(column);
+    }
+    if (fit.length > 0) return { index, columns: fit };
+  }
+  return undefined;
+}
+
+/** Equal for two tables whose rows can be compared. Indexes, defaults and options do not count. */
+export const layoutOf = ({ columns }: Table): string =>
+  JSON.stringify(columns.map(({ name, definition, collation }) => [name, definition, collation]));
