@@ -92,6 +92,12 @@ export class SqlSession {
     return rows;
   }
 
+  /** For a session with `--force`, which outlives errors. Undefined: the statement has succeeded. */
+  async errorOf(sql: string): Promise<{ readonly errno: number; readonly message: string } | undefined> {
+    const [[, errno, message = ''] = []] = await this.rows(`${sql}${this.#delimiter}\nSHOW ERRORS LIMIT 1`);
+    return errno ? { errno: Number(errno), message } : undefined;
+  }
+
   async value(sql: string): Promise<string> {
     return (await this.rows(sql))[0]?.[0] ?? '';
   }
