@@ -14,10 +14,18 @@ interface Inside {
   readonly stream: Duplex;
   packetParser: { execute(data: Buffer): void };
   handlePacket(packet: unknown): void;
+  addCommand(command: unknown): unknown;
 }
 
-/** Opens a connection that fails beyond `limit` bytes of replies, the handshake included. `create` must pass its options to the driver. */
-export function bounded(create: (options: ConnectionOptions) => Driver, limit: number = REPLY_LIMIT): Driver {
+/**
+ * Opens a connection that fails beyond `limit` bytes of replies, the handshake included, or with `isPerStatement` of the reply to one statement.
+ * `create` must pass its options to the driver.
+ */
+export function bounded(
+  create: (options: ConnectionOptions) => Driver,
+  limit: number = REPLY_LIMIT,
+  isPerStatement = false,
+): Driver {
   let bytes = 0;
   let items = 0;
   const countItem = (): void => {
@@ -35,7 +43,12 @@ export function bounded(create: (options: ConnectionOptions) => Driver, limit: n
     },
   });
   const inside = server as unknown as Inside;
-  const { packetParser, handlePacket } = inside;
+  const { packetParser, handlePacket, addCommand } = inside;
+  if (isPerStatement)
+    inside.addCommand = (command) => {
+      [bytes, items] = [0, 0];
+      return addCommand.call(inside, command);
+    };
   inside.handlePacket = (packet) => {
     if (packet) countItem();
     handlePacket.call(inside, packet);

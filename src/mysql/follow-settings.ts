@@ -8,6 +8,10 @@ export interface FollowSettings {
   readonly port: number;
   /** Whether the source's certificate must come from the mounted CA. The connection is always encrypted. */
   readonly verifies: boolean;
+  /** With `promote`, unless the user wants nothing compared. */
+  readonly proof?: ProofRequest;
+  /** spec.follow.writersStoppedSeconds */
+  readonly writersStoppedSeconds?: number;
 }
 
 export const formatFollowSettings = ({ mode, host, port, verifies }: FollowSettings): string =>
@@ -20,4 +24,29 @@ export function parseFollowSettings(line: string): FollowSettings | undefined {
   const mode = MODES.find((one) => one === word);
   if (!mode || !host) throw new SyntaxError(`the key follow of the ConfigMap does not parse: ${line}`);
   return { mode, host, port: Number(port), verifies: tls === 'verify' };
+}
+
+export interface ProofRequest {
+  /** The id of the differences that the user has accepted, or empty. */
+  readonly accepted: string;
+  /** The names in spec.users. */
+  readonly declaredUsers: readonly string[];
+}
+
+/**
+ * The key `promotion` of the ConfigMap, as JSON. A promotion that waits for proof is asked for only here, so that an agent of an earlier release,
+ * which cannot compare, goes on following.
+ */
+export type PromotionRequest = Pick<FollowSettings, 'proof' | 'writersStoppedSeconds'>;
+
+/** What the agent is to do, by the keys `follow` and `promotion`. */
+export function parseFollowKeys(follow: string, promotion: string): FollowSettings | undefined {
+  const settings = parseFollowSettings(follow);
+  if (!settings || !promotion) return settings;
+  const { proof, writersStoppedSeconds } = JSON.parse(promotion) as PromotionRequest;
+  return {
+    ...settings,
+    ...(proof && settings.mode === 'follow' && { mode: 'promote', proof }),
+    ...(writersStoppedSeconds && { writersStoppedSeconds }),
+  };
 }

@@ -4,13 +4,14 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { sourcePort } from '../../src/agent/adapters/follow/source.ts';
+import { sourceLogin } from '../../src/agent/adapters/follow/source-login.ts';
 import { noFollower } from './follower.ts';
 import { MOVER, Outside, PRIVILEGES } from './outside.ts';
 
 describe('the agent of a follower', { skip: noFollower }, () => {
   let source: Outside;
   let ca = '';
-  const port = sourcePort(() => ca);
+  const port = sourcePort(sourceLogin(() => ca));
   const connection = (changes = {}) => ({
     host: '127.0.0.1',
     port: source.port,

@@ -5,6 +5,7 @@ import { following } from '../../src/agent/tasks/follow/task.ts';
 import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
 import type { Pod } from '../../src/dev/fakes/agent/ports/pod.ts';
 import { GroupModel } from '../../src/dev/fakes/mysql/index.ts';
+import type { ProofRequest } from '../../src/mysql/follow-settings.ts';
 import { followerGroupName, hasPromotion } from '../../src/mysql/follower.ts';
 import { formatGtidSet } from '../../src/mysql/gtid.ts';
 import { writeValue } from '../../src/mysql/protocol/values.ts';
@@ -67,8 +68,19 @@ export class FollowerRun extends TaskRun {
     return this.ticks(count, PRIMARY);
   }
 
+  /** With `promote`, nothing is compared. */
   ask(mode: 'follow' | 'promote' | 'force'): void {
     this.config.follow = `${mode} old 3306 encrypt`;
+    this.config.promotion = '';
+  }
+
+  /** For a promotion that waits for proof. */
+  askForProof(request: Partial<ProofRequest> = {}): void {
+    this.config.promotion = JSON.stringify({ proof: { accepted: '', declaredUsers: [], ...request } });
+  }
+
+  get comparison() {
+    return this.publisher.published('comparison') ?? assert.fail('no comparison is published');
   }
 
   /** Changes what the source answers. */

@@ -1,5 +1,6 @@
 /** The member's own server, over its socket. It knows the local account by the uid that connects (auth_socket), so no password can leak. */
 import { existsSync } from 'node:fs';
+import type { Queryable } from '../../mysql/checksum/query.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
@@ -68,7 +69,7 @@ export class Server implements Sql, StatusPort, PublishPort {
   /** A session of its own, for work in the background. */
   inSession<Value>(
     signal: AbortSignal | undefined,
-    work: (sql: Sql) => Promise<Value>,
+    work: (sql: Sql & Queryable) => Promise<Value>,
     timeout: number = BACKGROUND_TIMEOUT,
   ): Promise<Value> {
     return inSession({ socketPath: this.#socket, user: 'mysql', timeout, signal }, work);

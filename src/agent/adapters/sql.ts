@@ -36,6 +36,8 @@ export interface SessionOptions extends ConnectionOptions {
   readonly signal?: AbortSignal | undefined;
   /** Bytes that the server may send in the whole session, for one that is not ours. */
   readonly replyLimit?: number;
+  /** That limit is for each statement, as the session is a long one. */
+  readonly isLimitPerStatement?: boolean;
 }
 
 /** A text as a literal. Sessions have no sql_mode, so a backslash escapes. */
@@ -64,12 +66,12 @@ export class Session implements Sql, Queryable {
   readonly #abort = (): void => this.close();
   #ended: Disconnected | undefined;
 
-  private constructor({ timeout, signal, replyLimit, ...options }: SessionOptions) {
+  private constructor({ timeout, signal, replyLimit, isLimitPerStatement, ...options }: SessionOptions) {
     signal?.throwIfAborted();
     this.#timeout = timeout;
     this.#signal = signal;
     this.#driver = replyLimit
-      ? bounded(({ typeCast }) => connect(options, typeCast as Cast), replyLimit)
+      ? bounded(({ typeCast }) => connect(options, typeCast as Cast), replyLimit, isLimitPerStatement)
       : connect(options);
     ignoringServerCharset(this.#driver).on('error', (error) => this.#end(error.message, error));
     signal?.addEventListener('abort', this.#abort);
@@ -180,7 +182,7 @@ export class Session implements Sql, Queryable {
 /** Opens a session, works, and always closes it. */
 export async function inSession<Value>(
   options: SessionOptions,
-  work: (sql: Sql) => Promise<Value>,
+  work: (sql: Sql & Queryable) => Promise<Value>,
 ): Promise<Value> {
   const session = await Session.open(options);
   try {

@@ -5,6 +5,7 @@
 
 import { BLOCKERS } from './blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
+import { comparison } from './comparison.ts';
 import { configReport } from './config.ts';
 import { follow } from './follow.ts';
 import { uses } from './idle.ts';
@@ -19,6 +20,7 @@ const CODECS = {
   /** Checksums of the settings that the operator judges. Only a change means something. */
   settings: plainText,
   follow,
+  comparison,
   /** `ok`, or why the member cannot move the role labels. */
   routing: plainText,
   /** The key `sleep` of the ConfigMap, by which `idle` is judged. */

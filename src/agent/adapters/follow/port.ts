@@ -1,5 +1,5 @@
 /** The mounts and the two servers of the follower's task. */
-import { parseFollowSettings } from '../../../mysql/follow-settings.ts';
+import { parseFollowKeys } from '../../../mysql/follow-settings.ts';
 import { followerGroupIn } from '../../../mysql/follower.ts';
 import { storageSettingsLine } from '../../../mysql/protocol/storage.ts';
 import type { FollowPort } from '../../tasks/follow/port.ts';
@@ -7,14 +7,17 @@ import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
 import { channelPort } from './channel.ts';
 import { memberPort } from './member.ts';
+import { rowsPort } from './rows.ts';
 import { sourcePort } from './source.ts';
+import { sourceLogin } from './source-login.ts';
 
 export function followPort(pod: Pod): FollowPort {
   const { config, follow } = pod.folders;
   const readCa = () => readLine(follow, 'ca.crt');
+  const toSource = sourceLogin(readCa);
   return {
     followerGroup: () => followerGroupIn(readLine(config, 'my.cnf')),
-    settings: () => parseFollowSettings(readLine(config, 'follow')),
+    settings: () => parseFollowKeys(readLine(config, 'follow'), readLine(config, 'promotion')),
     login({ verifies }) {
       const [user, password] = [readLine(follow, 'username'), readLine(follow, 'password')];
       return user && password && (!verifies || readCa()) ? { user, password } : undefined;
@@ -22,6 +25,7 @@ export function followPort(pod: Pod): FollowPort {
     volumeBytes: () => storageSettingsLine.read(readLine(config, 'storage'))?.claimBytes ?? 0,
     member: memberPort(pod),
     channel: channelPort(pod),
-    source: sourcePort(readCa),
+    source: sourcePort(toSource),
+    rows: rowsPort(pod, toSource),
   };
 }

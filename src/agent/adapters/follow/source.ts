@@ -1,5 +1,4 @@
 /** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
-import type { SslOptions } from 'mysql2';
 import { EVENT_FINGERPRINT, EVENT_RECORD } from '../../../mysql/events.ts';
 import { serverError } from '../../../mysql/failure.ts';
 import { IS_FENCED } from '../../../mysql/fence.ts';
@@ -13,9 +12,8 @@ import {
 } from '../../tasks/follow/port.ts';
 import { inSession, type Sql } from '../sql.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readAccounts } from './queries.ts';
+import type { SourceLogin } from './source-login.ts';
 
-/** Milliseconds for the login and for each statement. A server that hangs still accepts connections. */
-const TIMEOUT = 5_000;
 /** Bytes in one session: some 30,000 accounts. */
 const REPLY_LIMIT = 2 << 20;
 
@@ -84,28 +82,16 @@ function numberOf(error: unknown): number {
   return serverError(error) ?? CLIENT_ERROR.connection;
 }
 
-/** `readCa` gives the mounted CA. As with the mysql client's VERIFY_CA, the name in the certificate does not count. */
-export function sourcePort(readCa: () => string): SourcePort {
-  // The driver keeps its TLS context with these objects. An empty list of CAs spares it loading Node's own
-  const encrypted: SslOptions = { ca: [], rejectUnauthorized: false };
-  const verified: SslOptions = { rejectUnauthorized: true, verifyIdentity: false };
-
+export function sourcePort(login: SourceLogin): SourcePort {
   /** A new session each time: the address may lead to another server by now. */
   async function ask<Value>(connection: Connection, work: (sql: Sql) => Promise<Value>): Promise<Value> {
-    const { host, port, user, password, verifies } = connection;
-    // without one, Node would trust the public CAs
-    if (verifies) verified.ca = readCa() || [];
-    const ssl = verifies ? verified : encrypted;
     try {
-      return await inSession(
-        { host, port, user, password, ssl, timeout: TIMEOUT, replyLimit: REPLY_LIMIT },
-        async (sql) => {
-          await sql.results(
-            "SET sql_big_selects = ON, sql_select_limit = 18446744073709551615, time_zone = '+00:00'",
-          );
-          return work(sql);
-        },
-      );
+      return await inSession({ ...login(connection), replyLimit: REPLY_LIMIT }, async (sql) => {
+        await sql.results(
+          "SET sql_big_selects = ON, sql_select_limit = 18446744073709551615, time_zone = '+00:00'",
+        );
+        return work(sql);
+      });
     } catch (cause) {
       throw new SourceError(numberOf(cause), { cause });
     }

@@ -1,5 +1,5 @@
 /** The checks of a follower's primary, until it is promoted or demoted (docs/adr/0033). */
-import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { FollowSettings, ProofRequest } from '../../../mysql/follow-settings.ts';
 import { hasPromotion } from '../../../mysql/follower.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
@@ -7,6 +7,7 @@ import { ChannelKeeper } from './channel.ts';
 import { Lag } from './lag.ts';
 import { type Connection, type FollowPort, type Member, type Source, SourceError } from './port.ts';
 import { Promotion } from './promotion.ts';
+import type { Proof } from './proof.ts';
 import { isRelayLogFull } from './relay-log.ts';
 import { Reporter, STARTING, type Trouble } from './report.ts';
 import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
@@ -15,6 +16,8 @@ import { Workers } from './workers.ts';
 
 /** Milliseconds until the next check. */
 const PAUSE = { promoting: 250, starting: 1_000, resting: 5_000 };
+/** Seconds. From this lag on, a comparison would mostly wait, and does not begin. */
+const TOO_FAR_BEHIND = 10;
 
 /** Why this member has no channel and needs no more checks. */
 export type End = 'promoted' | 'secondary' | 'noSettings';
@@ -31,6 +34,7 @@ export class Follower {
   readonly #workers: Workers;
   readonly #channel: ChannelKeeper;
   readonly #promotion: Promotion;
+  readonly #proof: Proof;
   readonly #details: SourceDetails;
   readonly #lag: Lag;
   readonly #reporter: Reporter;
@@ -38,10 +42,11 @@ export class Follower {
   #wasFenced = false;
 
   /** `before` is what was last reported of this primary, by an earlier agent or before a check has failed. */
-  constructor(context: Context, port: FollowPort, group: string, before: Channel | undefined) {
+  constructor(context: Context, port: FollowPort, group: string, before: Channel | undefined, proof: Proof) {
     this.#context = context;
     this.#port = port;
     this.#group = group;
+    this.#proof = proof;
     this.#workers = new Workers(context, port.channel);
     this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
     this.#promotion = new Promotion(port, this.#workers);
@@ -62,11 +67,13 @@ export class Follower {
     if (member.role === 'other') return this.#end('secondary');
     if (!settings) return this.#end('noSettings');
     await this.#keepFenced(member);
+    if (!settings.proof) this.#proof.end();
 
     const found = await this.#checkSource(settings, member);
     const reached = 'source' in found ? found : undefined;
     let trouble = 'state' in found ? found : undefined;
     let awaited: Channel['awaited'];
+    let isProven = !settings.proof;
     if (member.role === 'elected') trouble ??= STARTING;
     else if (settings.mode === 'force') awaited = await this.#promotion.awaitedByForce(isReceiving(member));
     else {
@@ -74,7 +81,9 @@ export class Follower {
       if (settings.mode === 'promote') {
         if (reached && isAhead(member.executed, reached.source, this.#group)) trouble = { state: 'ahead' };
         awaited = await this.#promotion.awaited(trouble?.state === 'ahead' ? undefined : reached?.source);
-        if (reached && !awaited) await this.#details.read(reached.connection);
+        if (reached && settings.proof)
+          isProven = await this.#prove(settings.proof, reached, { isCutover: !awaited, trouble });
+        else if (reached && !awaited) await this.#details.read(reached.connection);
       }
     }
     this.#lag.measure(member);
@@ -82,15 +91,32 @@ export class Follower {
       awaited,
       differingAccounts: this.#details.differingAccounts,
     });
+    if (isOfOtherData(this.report)) this.#proof.end();
 
     const isAsked = settings.mode === 'promote' || settings.mode === 'force';
-    if (isAsked && member.role === 'primary' && !awaited && (await this.#promotion.promote(this.#group))) {
+    const isReady = member.role === 'primary' && !awaited && isProven;
+    if (isAsked && isReady && (await this.#promotion.promote(this.#group))) {
       this.#context.log('promoted: this member accepts writes');
       return 'promoted';
     }
     if (this.#reporter.isTroubleLasting) return PAUSE.resting;
-    if (isAsked) return PAUSE.promoting;
+    if (this.#proof.report.state === 'different') return PAUSE.resting;
+    if (isAsked) return isProven ? PAUSE.promoting : PAUSE.starting;
     return trouble ? PAUSE.starting : PAUSE.resting;
+  }
+
+  /** Rows are compared while the source takes writes. Accounts, settings and events are quick to read, and are read again at the cutover. */
+  async #prove(
+    request: ProofRequest,
+    { source, connection }: Reached,
+    { isCutover, trouble }: { readonly isCutover: boolean; readonly trouble: Trouble | undefined },
+  ): Promise<boolean> {
+    const original = { connection, uuid: source.uuid };
+    const hasRows = this.#proof.hasRowsOf(original);
+    if ((hasRows && isCutover) || this.#proof.awaitsDetails) await this.#details.read(connection);
+    const isProven = this.#proof.judge(request, this.#details.differences);
+    this.#proof.compare(original, !trouble && this.#lag.seconds < TOO_FAR_BEHIND);
+    return isProven;
   }
 
   async #end(end: End): Promise<End> {
@@ -144,5 +170,9 @@ export class Follower {
     return found;
   }
 }
+
+/** The source has been restored, or is not the server that was copied. */
+const isOfOtherData = (report: Channel | undefined): boolean =>
+  report?.state === 'ahead' || report?.state === 'timeline';
 
 const isReceiving = ({ channel }: Member): boolean => channel !== undefined && channel.receiver !== 'stopped';

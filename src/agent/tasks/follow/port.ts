@@ -1,6 +1,8 @@
 /** What the follower's task knows of its own server and of the source, and what it can do to them. */
+import type { TableName } from '../../../mysql/checksum/tables.ts';
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
+import type { Difference } from '../../../mysql/source/difference.ts';
 
 export type Address = Pick<FollowSettings, 'host' | 'port' | 'verifies'>;
 
@@ -115,6 +117,30 @@ export interface MemberPort {
   saveSourceEvents(events: readonly EventId[] | undefined): Promise<void>;
 }
 
+export interface Finding extends Difference {
+  /** It could not be compared. */
+  readonly isUnknown: boolean;
+  readonly table?: TableName;
+}
+
+export interface RowsRequest {
+  readonly connection: Connection;
+  /** server_uuid of the server that is meant. */
+  readonly uuid: string;
+  /** Undefined: all tables that either side has. */
+  readonly only: readonly TableName[] | undefined;
+  /** With an estimate of the share that is done, which may exceed 1. */
+  onProgress(share: number): void;
+  readonly signal: AbortSignal;
+}
+
+export interface RowsPort {
+  /** The tables that are not known to be equal. It may take hours, with a bounded load on the source, and rejects unless it has come to its end. */
+  compare(request: RowsRequest): Promise<readonly Finding[]>;
+  /** Changes with any DDL on this member. */
+  ddlCount(): Promise<number>;
+}
+
 export interface FollowPort {
   /** The group's name, if the Mysql was created with spec.follow. */
   followerGroup(): string | undefined;
@@ -127,4 +153,5 @@ export interface FollowPort {
   readonly member: MemberPort;
   readonly channel: ChannelPort;
   readonly source: SourcePort;
+  readonly rows: RowsPort;
 }

@@ -1,4 +1,4 @@
-/** On a member of a follower: checks after each change of its role, goes on checking while it is the primary, and publishes `follow`. */
+/** On a member of a follower: checks after each change of its role, goes on checking while it is the primary, and publishes `follow` and `comparison`. */
 import { isDeepStrictEqual } from 'node:util';
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
 import { follow } from '../../../mysql/protocol/follow.ts';
@@ -6,6 +6,7 @@ import { Background } from '../background.ts';
 import type { Context, Task, Tick } from '../task.ts';
 import { type End, Follower } from './follower.ts';
 import type { FollowPort } from './port.ts';
+import { Proof } from './proof.ts';
 
 /** Milliseconds. A shorter pause does not wait for a tick. */
 const TICK = 1_000;
@@ -15,6 +16,8 @@ export function following(context: Context, port: FollowPort): Task {
   /** The last report of this member as the primary, as it was published. */
   const remembered = context.remembered<string>('follow');
   const lastReport = () => follow.read(remembered.get() ?? '');
+  /** It outlives a check that fails, as it may have taken hours. */
+  const proof = new Proof(context, port.rows);
   let group: string | undefined;
   let connection = 0;
   let follower: Follower | undefined;
@@ -35,26 +38,35 @@ export function following(context: Context, port: FollowPort): Task {
 
   function publish({ role }: Tick): void {
     const report = follower?.report;
-    if (role !== 'PRIMARY') {
-      remembered.set(undefined);
-      context.publish('follow', undefined);
-    } else if (report) {
+    if (role !== 'PRIMARY') forget();
+    else if (report) {
       remembered.set(follow.write(report));
       context.publish('follow', report, true);
+      context.publish('comparison', proof.report, true);
     }
+  }
+
+  function forget(isNews = false): void {
+    proof.end();
+    remembered.set(undefined);
+    context.publish('follow', undefined, isNews);
+    context.publish('comparison', undefined);
   }
 
   function finish(end: End, { role }: Tick): void {
     [follower, ended] = [undefined, end];
     if (end === 'promoted') {
-      // the status keeps the accounts that differed at the cutover
-      if (role === 'PRIMARY') context.publish('follow', lastReport());
+      // the status keeps what differed at the cutover
+      if (role === 'PRIMARY') {
+        context.publish('follow', lastReport());
+        context.publish('comparison', proof.report);
+      }
+      proof.end();
       context.notify();
       return;
     }
     if (end === 'secondary') checkedAs = 'SECONDARY';
-    remembered.set(undefined);
-    context.publish('follow', undefined, end === 'noSettings');
+    forget(end === 'noSettings');
   }
 
   function isDue({ state, role, now }: Tick): boolean {
@@ -85,7 +97,7 @@ export function following(context: Context, port: FollowPort): Task {
     if (checks.isRunning || !isDue(tick)) return;
 
     if (!follower) [ended, checkedAs] = [undefined, tick.role];
-    const one = follower ?? new Follower(context, port, group, lastReport());
+    const one = follower ?? new Follower(context, port, group, lastReport(), proof);
     [follower, settings, startedAt] = [one, port.settings(), tick.now];
     checks.start((signal) => check(one, signal));
   };

@@ -4,11 +4,12 @@ import {
   type ChannelStatus,
   type FollowPort,
   type MemberPort,
+  type RowsPort,
   SourceError,
   type SourcePort,
   type Start,
 } from '../../../../agent/tasks/follow/port.ts';
-import { parseFollowSettings } from '../../../../mysql/follow-settings.ts';
+import { parseFollowKeys } from '../../../../mysql/follow-settings.ts';
 import { followerGroupIn, promotionSource } from '../../../../mysql/follower.ts';
 import { contains, count, subtract } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
@@ -111,10 +112,10 @@ function sourcePort(pod: Pod): SourcePort {
     async status({ host }) {
       // a promotion that waits for hours asks four times a second. As with the ticks, the answers get slower while nothing changes
       const delay = Math.min((model.now - last.since) / 3, SLOWEST_ANSWER);
-      if (delay >= 1_000 && !pod.config('follow').startsWith('follow'))
+      if (delay >= 1_000 && (pod.config('promotion') || !pod.config('follow').startsWith('follow')))
         await new Promise<void>((resolve) => model.after(Math.floor(delay), resolve));
       const source = model.channels.reach(server, host);
-      const state = `${source?.condition.isReadOnly} ${pod.config('follow')}`;
+      const state = `${source?.condition.isReadOnly} ${pod.config('follow')} ${pod.config('promotion')}`;
       if (state !== last.state) last = { state, since: model.now };
       if (!source) throw new SourceError(UNREACHABLE);
       const { uuid, serverId, executed, purged, condition } = source;
@@ -126,16 +127,36 @@ function sourcePort(pod: Pod): SourcePort {
   };
 }
 
+/** All rows are in one table. Only transactions that both sides have are compared, as the real port waits for the others. */
+function rowsPort(pod: Pod): RowsPort {
+  const table = { schema: 'app', name: 't' };
+  return {
+    async compare({ connection, onProgress }) {
+      const { rows = {} } = connected(pod).volume;
+      const source = pod.model.channels.reach(pod.server, connection.host);
+      if (!source) throw new SourceError(UNREACHABLE);
+      onProgress(1);
+      pod.acted();
+      const differs = Object.entries(source.rows).some(([gtid, row]) => gtid in rows && rows[gtid] !== row);
+      return differs
+        ? [{ kind: 'table', name: 'app.t', detail: 'its rows differ', isUnknown: false, table }]
+        : [];
+    },
+    ddlCount: async () => 0,
+  };
+}
+
 type InSteps = <Port extends object>(name: string, port: Port) => Port;
 
 /** `inSteps` is given each of its parts. */
 export const followPort = (pod: Pod, inSteps: InSteps = (_, port) => port): FollowPort =>
   inSteps('follow', {
     followerGroup: () => followerGroupIn(pod.config('my.cnf')),
-    settings: () => parseFollowSettings(pod.config('follow')),
+    settings: () => parseFollowKeys(pod.config('follow'), pod.config('promotion')),
     login: () => ({ user: 'mover', password: 'modelled' }),
     volumeBytes: () => storageSettingsLine.read(pod.config('storage'))?.claimBytes ?? 0,
     member: inSteps('follow.member', memberPort(pod)),
     channel: inSteps('follow.channel', channelPort(pod)),
     source: inSteps('follow.source', sourcePort(pod)),
+    rows: inSteps('follow.rows', rowsPort(pod)),
   });

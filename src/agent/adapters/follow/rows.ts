@@ -1,0 +1,78 @@
+/** Compares the rows of a follower with those of its source, in one session on each. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare.ts';
+import { QUERY_TIMEOUT, type Queryable, quoteText } from '../../../mysql/checksum/query.ts';
+import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/checksum/tables.ts';
+import { ddlCountIn, showDdlCounters } from '../../../mysql/ddl-counters.ts';
+import { serverError } from '../../../mysql/failure.ts';
+import { excludedSchemasOf, PROVIDER_ID, providerOf } from '../../../mysql/source/providers.ts';
+import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/port.ts';
+import type { Pod } from '../pod.ts';
+import { inSession } from '../sql.ts';
+import type { SourceLogin } from './source-login.ts';
+
+/** Bytes for each statement: the names of some 150,000 tables. */
+const REPLY_LIMIT = 16 << 20;
+
+const DETAILS = {
+  rows: 'its rows differ',
+  columns: 'its columns differ',
+  existence: 'only one side has it',
+} as const;
+
+const findingOf = (outcome: TableOutcome): Finding[] =>
+  outcome.result === 'equal'
+    ? []
+    : [
+        {
+          kind: 'table',
+          name: shownTable(outcome.table),
+          detail: outcome.result === 'unknown' ? outcome.reason : DETAILS[outcome.in],
+          isUnknown: outcome.result === 'unknown',
+          table: outcome.table,
+        },
+      ];
+
+async function estimateRows(db: Queryable): Promise<number> {
+  const [[rows] = []] = await db.query(
+    `SELECT IFNULL(SUM(TABLE_ROWS), 0) FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN (${SYSTEM_SCHEMAS.map(quoteText)})`,
+    QUERY_TIMEOUT,
+  );
+  return Number(rows);
+}
+
+async function compare(source: Queryable, own: Queryable, request: RowsRequest): Promise<Finding[]> {
+  const { uuid, only, signal, onProgress } = request;
+  const [[reached, provider] = []] = await source.query(
+    `SELECT @@server_uuid, ${PROVIDER_ID}`,
+    QUERY_TIMEOUT,
+  );
+  if (reached !== uuid) throw new Error('the address of the source leads to more than one server');
+  const estimate = only ? 0 : await estimateRows(own);
+  const { others } = await compareServers({
+    original: { name: 'the source', db: source },
+    copies: [{ name: 'the follower', db: own }],
+    excludedSchemas: excludedSchemasOf(providerOf(provider)),
+    only,
+    clock: { now: () => performance.now(), sleep: (duration) => sleep(duration, undefined, { signal }) },
+    onProgress: ({ done, tables, rows }) => onProgress(estimate > 0 ? rows / estimate : done / (tables || 1)),
+  });
+  return others.flatMap(findingOf);
+}
+
+export const rowsPort = ({ server }: Pod, login: SourceLogin): RowsPort => ({
+  async compare(request) {
+    const { connection, signal } = request;
+    const options = { ...login(connection), signal, replyLimit: REPLY_LIMIT, isLimitPerStatement: true };
+    try {
+      return await inSession(options, (source) =>
+        server.inSession(signal, (own) => compare(source, own, request)),
+      );
+    } catch (cause) {
+      // the text of a server's error may quote a key
+      const number = serverError(cause);
+      throw number === undefined ? cause : new Error(`a server answers with error ${number}`, { cause });
+    }
+  },
+  ddlCount: () => server.inSession(undefined, async (sql) => ddlCountIn(await sql.rows(showDdlCounters()))),
+});

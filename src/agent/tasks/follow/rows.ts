@@ -1,0 +1,142 @@
+/** Compares the rows of a follower's primary with its source in the background, and again those that differed. */
+import type { TableName } from '../../../mysql/checksum/tables.ts';
+import { Background, type Result } from '../background.ts';
+import { type Context, doubled, messageOf } from '../task.ts';
+import type { Connection, Finding, RowsPort } from './port.ts';
+
+/** Milliseconds from the end of a comparison of all rows. Only a write outside the log can outdate it, and nothing here would notice one. */
+const VALID_FOR = 24 * 3_600_000;
+/** The pause after comparing some tables again is at least so many times as long as that took. */
+const REST_FACTOR = 3;
+/** Of a comparison that finds nothing but unknowns, before they are reported: DDL or a lost connection may be the cause. */
+const ATTEMPTS = 3;
+
+/** The server that is compared. Another one behind the same address has the same transactions, but perhaps not the same rows. */
+export interface Original {
+  readonly connection: Connection;
+  readonly uuid: string;
+}
+
+const keyOf = ({ connection: { host, port }, uuid }: Original): string => `${host} ${port} ${uuid}`;
+
+/** Of a comparison that has come to its end. */
+export interface Outcome {
+  readonly original: string;
+  /** Since the epoch. */
+  readonly validUntil: number;
+  readonly findings: readonly Finding[];
+}
+
+interface Pass {
+  readonly findings: readonly Finding[];
+  /** Here: before a pass over all tables, and after one over some. */
+  readonly ddlCount: number;
+}
+
+export class RowComparison {
+  /** Rounded down to tens. */
+  percent = 0;
+  readonly #context: Context;
+  readonly #port: RowsPort;
+  readonly #passes = new Background<Pass>();
+  /** Never a part of a comparison: a new agent begins that anew. */
+  readonly #remembered;
+  #original: string | undefined;
+  #last: Outcome | undefined;
+  #ddlCount: number | undefined;
+  /** The tables of the running pass. Undefined: all. */
+  #only: readonly TableName[] | undefined;
+  #attempts = 0;
+  #backoff = 0;
+  #startedAt = 0;
+  #dueAt = 0;
+
+  constructor(context: Context, port: RowsPort) {
+    this.#context = context;
+    this.#port = port;
+    this.#remembered = context.remembered<Outcome>('follow-rows');
+  }
+
+  /** Undefined while the rows are being compared. */
+  get outcome(): Outcome | undefined {
+    const findings = this.#last?.findings ?? [];
+    const isInconclusive = findings.length > 0 && findings.every(({ isUnknown }) => isUnknown);
+    return isInconclusive && this.#attempts < ATTEMPTS ? undefined : this.#last;
+  }
+
+  /** Takes what has ended, and drops what does not hold for this server at this time. */
+  update(original: Original): void {
+    const key = keyOf(original);
+    if (this.#original === undefined) {
+      this.#last = this.#remembered.get();
+      [this.#original, this.#attempts] = [this.#last?.original, ATTEMPTS];
+    }
+    const isExpired = this.#last !== undefined && this.#context.clock.date() >= this.#last.validUntil;
+    if (key !== this.#original || isExpired) this.#begin(key);
+    const result = this.#passes.take();
+    if (result) this.#note(key, result);
+  }
+
+  startIfDue({ connection, uuid }: Original): void {
+    const now = this.#context.clock.now();
+    if (this.#passes.isRunning || now < this.#dueAt || this.#last?.findings.length === 0) return;
+    const tables = this.#last?.findings.flatMap(({ table }) => table ?? []);
+    const only = tables?.length ? tables : undefined;
+    [this.#only, this.#startedAt] = [only, now];
+    if (!only) this.#context.log(`comparing all rows with ${connection.host}`);
+    this.#passes.start(async (signal) => {
+      const onProgress = (share: number): void => {
+        if (!only && !signal.aborted) this.percent = 10 * Math.min(9, Math.floor(10 * share));
+      };
+      const before = await this.#port.ddlCount();
+      const findings = await this.#port.compare({ connection, uuid, only, onProgress, signal });
+      return { findings, ddlCount: only ? await this.#port.ddlCount() : before };
+    });
+  }
+
+  /** Keeps the outcome. */
+  stop(): void {
+    this.#passes.cancel();
+  }
+
+  forget(): void {
+    this.#begin(undefined);
+  }
+
+  #begin(original: string | undefined): void {
+    this.stop();
+    this.#remembered.set(undefined);
+    [this.#original, this.#last, this.#ddlCount] = [original, undefined, undefined];
+    [this.percent, this.#attempts, this.#backoff, this.#dueAt] = [0, 0, this.#context.repeat, 0];
+  }
+
+  #note(original: string, result: Result<Pass>): void {
+    const { clock, log, repeat } = this.#context;
+    if (!result.ok) log(`the comparison of rows has failed: ${messageOf(result.error)}`);
+    if (!this.#only || !this.#last) {
+      const findings = result.ok ? result.value.findings : [failureOf(result.error)];
+      this.#last = { original, validUntil: clock.date() + VALID_FOR, findings };
+      this.#ddlCount = result.ok ? result.value.ddlCount : undefined;
+    } else if (result.ok) {
+      const { findings, ddlCount } = result.value;
+      // the rows that differ may now have the name of a table that was equal
+      if (findings.length < this.#only.length && ddlCount !== this.#ddlCount) {
+        this.#begin(original);
+        return;
+      }
+      this.#last = { ...this.#last, findings };
+    }
+    this.#attempts += 1;
+    this.#remembered.set(this.outcome);
+    const backoff = Math.max(this.#backoff, repeat);
+    const rest = this.#only ? REST_FACTOR * (clock.now() - this.#startedAt) : 0;
+    [this.#dueAt, this.#backoff] = [clock.now() + Math.max(backoff, rest), doubled(backoff)];
+  }
+}
+
+const failureOf = (error: unknown): Finding => ({
+  kind: 'table',
+  name: '*.*',
+  detail: messageOf(error),
+  isUnknown: true,
+});
