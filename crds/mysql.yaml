@@ -440,6 +440,9 @@ spec:
                     Backups to object storage, taken by the CronJob NAME-backup and verified by NAME-verify. `kubectl create job
                     shop-backup-now --from=cronjob/shop-backup` takes one on demand. Backups outlive the Mysql.
                   required: [store]
+                  x-kubernetes-validations:
+                    - rule: "!has(self.compareRows) || !self.compareRows || !has(self.continuous) || self.continuous"
+                      message: "spec.backup.compareRows needs the binary log: remove it, or remove continuous: false"
                   properties:
                     store: &store
                       type: object
@@ -538,6 +541,11 @@ spec:
                       <<: *schedule
                       description: >-
                         Cron schedule of backup verification, which restores the newest backup on a scratch volume and starts a server on it.
+                    compareRows:
+                      type: boolean
+                      description: >-
+                        Verification also takes checksums of the live tables, replays the binary log to their GTID set, and compares. It reads
+                        all rows of one member, a secondary if there is one. Default: false.
                     storage:
                       type: object
                       description: 'The scratch volume of each run. Default: size and class of the members.'
@@ -1032,6 +1040,34 @@ spec:
                     lastFailedVerification:
                       <<: *failure
                       description: The last failed backup verification.
+                    lastCompared:
+                      type: object
+                      description: The last verification whose restore was equal to the live data.
+                      required: [name, time, tables, leftOut]
+                      properties:
+                        name: { type: string, description: The backup that was restored. }
+                        time: { type: string, format: date-time, description: Time of the checksums of the live data. }
+                        tables: { type: integer, description: How many tables were equal. }
+                        leftOut: { type: integer, description: 'How many were left out because they are not InnoDB, such as MEMORY tables.' }
+                    notCompared:
+                      type: object
+                      description: A later verification could restore, but not compare.
+                      required: [time, message]
+                      properties:
+                        time: { type: string, format: date-time, description: When it ended. }
+                        message: { type: string, description: Why. }
+                    difference:
+                      type: object
+                      description: A restore differed from the live data. It stays until a comparison holds.
+                      required: [since, time, backup, count, tables]
+                      properties:
+                        since: { type: string, format: date-time, description: Time of the first checksums that differed. }
+                        time: { type: string, format: date-time, description: Time of the last ones. }
+                        backup: { type: string, description: The backup that was restored. }
+                        count: { type: integer, description: How many tables differed. }
+                        tables: { type: array, items: { type: string }, description: The first of them. The log of the Job has all. }
+                        rechecked: { type: string, description: The last backup after which a verification ran by itself. }
+                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
                     seenUntil: { type: string, format: date-time, description: Runs that ended later are not in this status yet. }
                     due: { type: string, format: date-time, description: Deadline for the next successful backup. }
                     behindSince: { type: string, format: date-time, description: When binlog archiving was first seen to be behind. }

@@ -442,6 +442,10 @@ retentionPolicy?: string
  */
 verify?: string
 /**
+ * Verification also takes checksums of the live tables, replays the binary log to their GTID set, and compares. It reads all rows of one member, a secondary if there is one. Default: false.
+ */
+compareRows?: boolean
+/**
  * The scratch volume of each run. Default: size and class of the members.
  */
 storage?: {
@@ -1238,6 +1242,73 @@ reason: string
  * Human-readable message.
  */
 message: string
+/**
+ * A digest of the store and the key that spec.backup named for it.
+ */
+place?: string
+}
+/**
+ * The last verification whose restore was equal to the live data.
+ */
+lastCompared?: {
+/**
+ * The backup that was restored.
+ */
+name: string
+/**
+ * Time of the checksums of the live data.
+ */
+time: string
+/**
+ * How many tables were equal.
+ */
+tables: number
+/**
+ * How many were left out because they are not InnoDB, such as MEMORY tables.
+ */
+leftOut: number
+}
+/**
+ * A later verification could restore, but not compare.
+ */
+notCompared?: {
+/**
+ * When it ended.
+ */
+time: string
+/**
+ * Why.
+ */
+message: string
+}
+/**
+ * A restore differed from the live data. It stays until a comparison holds.
+ */
+difference?: {
+/**
+ * Time of the first checksums that differed.
+ */
+since: string
+/**
+ * Time of the last ones.
+ */
+time: string
+/**
+ * The backup that was restored.
+ */
+backup: string
+/**
+ * How many tables differed.
+ */
+count: number
+/**
+ * The first of them. The log of the Job has all.
+ */
+tables: string[]
+/**
+ * The last backup after which a verification ran by itself.
+ */
+rechecked?: string
 /**
  * A digest of the store and the key that spec.backup named for it.
  */

@@ -98,6 +98,7 @@ export const CONDITIONS = {
         'a setting keeps writes out of the binary log, or from being replayed as they were made',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
+      RestoreDiffers: 'a verification has restored other rows than the live data have',
       VerifyFailed: 'verification of the newest backup failed',
       Removing: '`spec.backup` was removed just now',
     },
@@ -127,6 +128,7 @@ export const EVENTS = {
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Restored: 'a restore is complete; the message names the recovery point',
   Promoted: 'a follower has stopped following, for good',
+  RestoreNotCompared: 'a verification could not compare the restore with the live data; the message says why',
   Protected: 'the backups are current again',
 } as const;
 export type EventReason = State | ProtectionReason | keyof typeof EVENTS;

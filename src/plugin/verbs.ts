@@ -142,6 +142,7 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
           ['Earliest recovery point', found.firstRecoverabilityPoint],
           ['Latest recovery point', isFollowing ? 'about a minute ago' : found.lastRecoverabilityPoint],
           ['Last verified', found.lastVerified?.time],
+          ['Last equal to the live data', found.lastCompared?.time],
         ].flatMap(([what = '', value]) => (value ? [[what, value]] : [])),
       ),
     ].join('\n'),

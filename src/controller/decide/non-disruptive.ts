@@ -20,6 +20,7 @@ import { withDigest } from '../desired/digest.ts';
 import { followSettings, isSourceDeclaredLost } from '../desired/follow.ts';
 import { type AllowedWork, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
+import { verificationDue } from '../desired/restore-differs.ts';
 import { isTooEarly } from '../desired/revisions.ts';
 import type { DesiredSettings, Membership } from '../desired/settings.ts';
 import { markedNames } from '../facts/claims.ts';
@@ -27,6 +28,7 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import { mustWait } from '../facts/refusals.ts';
+import { runningPods } from '../facts/runs.ts';
 import { isWakeUnrecorded } from '../facts/sleep.ts';
 import { noteConfig } from './configuring.ts';
 import { revokeRouting, unmarkRebuilt } from './declared-lost.ts';
@@ -121,13 +123,21 @@ const backUp: Step = ({ observed, protection, online }, { isUnderWay }) => {
   if (online.length === 0 || !dueBackup || dueBackup.job) return [];
   if (isPremature(dueBackup, at)) return [];
   if (isUnderWay && at.getTime() - dueBackup.since < MEMBERS_FIRST) return [];
-  const isRunning = jobs.pods.some(
-    (pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0,
-  );
+  const isRunning = runningPods(jobs.pods, 'backup').length > 0;
   // a run may have ended since the status was written
   const good = protection.status?.lastSuccessfulBackup;
   if (isRunning || backupDueNow(mysql, children.backupJob, good, at)?.name !== dueBackup.name) return [];
   const object = children.backupJob && backupNow(mysql, children.backupJob, dueBackup.name);
+  return object ? [{ do: 'create', kind: 'Job', object }] : [];
+};
+
+/** Only a comparison clears a difference, and the schedule may be a week away. */
+const verifyAgain: Step = ({ observed: { mysql, jobs, children }, protection, online }) => {
+  const name = verificationDue(mysql, protection.status);
+  const { verifyJob: cronJob } = children;
+  if (!name || online.length === 0 || !cronJob || !isOurs(mysql, cronJob)) return [];
+  if (jobs.names?.includes(name) || runningPods(jobs.pods, 'verify').length > 0) return [];
+  const object = backupNow(mysql, cronJob, name);
   return object ? [{ do: 'create', kind: 'Job', object }] : [];
 };
 
@@ -259,6 +269,7 @@ const steps: readonly Step[] = [
   bind,
   keepMetadata,
   backUp,
+  verifyAgain,
   tidy,
   unmarkRebuilt,
   join,
@@ -271,7 +282,7 @@ const steps: readonly Step[] = [
 ];
 
 /** Those that write objects. */
-const OBJECTS: ReadonlySet<Step> = new Set([applyOwned, remove, bind, keepMetadata, backUp]);
+const OBJECTS: ReadonlySet<Step> = new Set([applyOwned, remove, bind, keepMetadata, backUp, verifyAgain]);
 
 /** `allowed`: the non-disruptive steps that go on in this state. */
 export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>

@@ -17,6 +17,7 @@ import { outdatedBy } from './backup-outdated.ts';
 import { digest } from './digest.ts';
 import { placeOf } from './job.ts';
 import { isOurs, ownedMetadata } from './owner.ts';
+import { differsAfter } from './restore-differs.ts';
 
 /**
  * Milliseconds that the first backup waits for the archive to begin: one that is under way by then may lack something, and would have to be made again.
@@ -83,6 +84,7 @@ export function backupDueNow(
     (lost(mysql, good, archiverStatus) ??
       upgraded(mysql, good) ??
       outdated(mysql, good, archiverStatus) ??
+      differing(mysql, good) ??
       missed(mysql, good, cronJob, now) ??
       outgrown(mysql, good, archiverStatus, now));
   const next = cause && { name: nameFor(cause.what), since: cause.since };
@@ -135,6 +137,13 @@ function outdated(
 ): Cause | undefined {
   const cause = outdatedBy(mysql, good, archiverStatus);
   return cause && { what: `${cause.what} after ${good.name}`, since: unprotectedSince(mysql.status) };
+}
+
+function differing({ status }: Mysql, good: NonNullable<Good>): Cause | undefined {
+  const since = differsAfter(status?.backup, good);
+  return since
+    ? { what: `difference ${since} after ${good.name}`, since: unprotectedSince(status) }
+    : undefined;
 }
 
 const unprotectedSince = (status: Mysql['status']): number =>

@@ -47,6 +47,9 @@ export const backupJob = (
   });
 };
 
+/** The container of a verification that reads the members. */
+export const CHECKSUM_STEP = 'checksum';
+
 const forVerification = [{ name: 'ADOPT', value: 'verify' }];
 
 export const verifyJob = (

@@ -3,14 +3,16 @@
  * are gone. Silence counts as trouble: every schedule has a moment by which the next backup must have succeeded.
  */
 
-import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import type { Mysql } from '../../api/mysql.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { despiteSleep, dueBy } from '../desired/backup-due.ts';
 import { isOfThisPlace } from '../desired/backup-now.ts';
 import { NOT_CONFIGURED } from '../desired/owned.ts';
+import type { BackupStatus } from '../desired/restore-differs.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveStatus, troubleWith } from './archive.ts';
+import { differenceIn, notComparedNote, withComparison, withoutObsolete } from './comparison.ts';
 import { shortfallOf } from './missing-writes.ts';
 import { settingsStatus } from './replay-settings.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
@@ -18,8 +20,6 @@ import { type Run, runOf } from './runs.ts';
 import { sentence } from './sentence.ts';
 import { troubleWithSettings } from './settings.ts';
 import type { Written } from './written.ts';
-
-type BackupStatus = NonNullable<MysqlStatus['backup']>;
 
 export interface Protection {
   readonly status: BackupStatus | undefined;
@@ -35,8 +35,11 @@ export function protectionOf(observed: Observed, written: Written, archive: Arch
   const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
   const reported = runs
     .filter(({ job }) => job !== 'restore')
-    .reduce<BackupStatus>(withRun, mysql.status?.backup ?? {});
-  const ofRuns = withoutAssessment(reported);
+    .reduce<BackupStatus>(
+      (status, run) => (isSeen(status, run) ? status : withComparison(mysql, withRun(status, run), run)),
+      mysql.status?.backup ?? {},
+    );
+  const ofRuns = withoutObsolete(mysql, withoutAssessment(reported));
   if (!backup) {
     // until the CronJobs are gone, the next reconcile must ask for them
     const isOver = !children.backupJob && !children.verifyJob;
@@ -109,6 +112,8 @@ function judged(
   if (trouble) return { holds: false, ...trouble };
   const unlogged = troubleWithSettings(observed, good);
   if (unlogged) return { holds: false, ...unlogged };
+  const difference = differenceIn(observed.mysql, status, good);
+  if (difference) return fails('RestoreDiffers', difference);
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (shortfall) return shortfall;
@@ -119,7 +124,7 @@ function judged(
         ? ' Later writes reach the bucket with the next scheduled backup.'
         : '';
     const warning = good.warning ? ` ${sentence(good.warning)}` : '';
-    return { holds: true, reason: 'Fresh', message: `${last}${log}${warning}` };
+    return { holds: true, reason: 'Fresh', message: `${last}${log}${warning}${notComparedNote(status)}` };
   }
   return fails(
     'FirstBackup',
@@ -133,9 +138,11 @@ function judged(
 export const reasonOf = ({ reason }: NonNullable<BackupStatus['lastFailedBackup']>): ProtectionReason =>
   reason === 'StoreRefused' ? reason : 'BackupFailed';
 
+const isSeen = ({ seenUntil }: BackupStatus, { endedAt }: Run): boolean =>
+  seenUntil !== undefined && isLater(seenUntil, timestamp(new Date(endedAt)));
+
 function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
   const time = timestamp(new Date(endedAt));
-  if (status.seenUntil && isLater(status.seenUntil, time)) return status;
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {
     const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings } = outcome.backup;

@@ -1,6 +1,7 @@
 /** The runs of backup Jobs that have ended, as their pods tell. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, endOf } from '../../api/ended.ts';
+import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
@@ -13,6 +14,8 @@ export interface Run {
   readonly outcome: TerminationMessage;
   /** The store and the key that it worked with, as a digest. */
   readonly place: string | undefined;
+  /** The name of its Job. */
+  readonly owner: string | undefined;
 }
 
 const REASONS = { backup: 'BackupFailed', verify: 'VerifyFailed', restore: 'RestoreFailed' } as const;
@@ -23,11 +26,14 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   const job = metadata.labels?.[LABEL.job] ?? '';
   const endedAt = endOf(pod);
   if (!isJob(job) || !status || endedAt === 0) return undefined;
-  const place = metadata.annotations?.[ANNOTATION.place];
-  const failure = (message: string): Run => ({
+  const run = {
     job,
     endedAt,
-    place,
+    place: metadata.annotations?.[ANNOTATION.place],
+    owner: controllerOf(pod)?.name,
+  };
+  const failure = (message: string): Run => ({
+    ...run,
     outcome: { failed: { reason: REASONS[job], message } },
   });
   // a native sidecar is killed when the steps are over, so its exit code says nothing
@@ -38,12 +44,12 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   );
   if (status.phase === 'Succeeded') {
     const outcome = parseTerminationMessage(ends.at(-1)?.message ?? '');
-    if (outcome || job === 'restore') return outcome && { job, endedAt, place, outcome };
+    if (outcome || job === 'restore') return outcome && { ...run, outcome };
     return failure('it exited without a termination message');
   }
   const failed = ends.find(({ exitCode }) => exitCode !== 0);
   const reported = parseTerminationMessage(failed?.message ?? '');
-  if (reported && 'failed' in reported) return { job, endedAt, place, outcome: reported };
+  if (reported && 'failed' in reported) return { ...run, outcome: reported };
   const message =
     failed?.message?.trim() ||
     (failed && `${failed.name} ended with ${failed.exitCode}${failed.reason ? ` (${failed.reason})` : ''}`) ||
@@ -52,5 +58,8 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     'its pod was ended from outside';
   return failure(message);
 }
+
+export const runningPods = (pods: readonly Live<Pod>[], job: keyof typeof REASONS): readonly Live<Pod>[] =>
+  pods.filter((pod) => pod.metadata.labels?.[LABEL.job] === job && endOf(pod) === 0);
 
 const isJob = (job: string): job is keyof typeof REASONS => job in REASONS;

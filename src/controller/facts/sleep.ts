@@ -1,18 +1,21 @@
 /** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
 
-import { endOf } from '../../api/ended.ts';
+import { containersOf } from '../../api/ended.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
-import { ANNOTATION, doorbellName, LABEL } from '../../api/names.ts';
+import { ANNOTATION, doorbellName } from '../../api/names.ts';
 import { isReady } from '../../api/ready.ts';
 import type { State } from '../../api/reasons.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Use } from '../../mysql/protocol/idle.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
+import { CHECKSUM_STEP } from '../desired/backup.ts';
 import { idleSettings } from '../desired/idle.ts';
+import { verificationDue } from '../desired/restore-differs.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { Facts } from './facts.ts';
 import { podTrouble } from './pod-trouble.ts';
+import { runningPods } from './runs.ts';
 
 /** Milliseconds: as long as the doorbell holds a client. */
 const WAKE_TIMEOUT = 120_000;
@@ -45,8 +48,7 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
   if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
   if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
     return `the annotation ${ANNOTATION.wake} is set`;
-  if (jobs.pods.some((pod) => pod.metadata.labels?.[LABEL.job] === 'backup' && endOf(pod) === 0))
-    return 'a backup is running';
+  if (runningPods(jobs.pods, 'backup').length > 0) return 'a backup is running';
   const due = protection.status?.due;
   if (note?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
   return doorbellTrouble(observed);
@@ -79,14 +81,23 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
     wakeRequestedAt(facts) !== undefined && `a wake request within the last ${spec.sleep?.afterIdle}`,
     spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
     observed.dueBackup && 'a backup is due',
+    isComparisonAwaited(facts) && 'a verification needs the members',
     users && !users.areSet && 'spec.users is being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');
 }
 
-/** These two say that no backup will come, so waiting would not help. */
+/** These say that nothing may come by itself, so waiting would not help. */
 const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
-  !holds && reason !== 'WritesMissing' && reason !== 'NotCompared';
+  !holds && reason !== 'WritesMissing' && reason !== 'NotCompared' && reason !== 'RestoreDiffers';
+
+/** Until the checksums of the live data are taken. A verification never wakes a Mysql. */
+const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): boolean =>
+  mysql.spec.backup?.compareRows === true &&
+  (verificationDue(mysql, protection.status) !== undefined ||
+    runningPods(jobs.pods, 'verify').some(
+      (pod) => !containersOf(pod).some(({ name, state }) => name === CHECKSUM_STEP && state?.terminated),
+    ));
 
 /** Milliseconds. An older record is of an earlier request. */
 const JUST_RECORDED = 10_000;

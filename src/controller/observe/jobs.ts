@@ -13,6 +13,8 @@ export interface Jobs {
   readonly pods: readonly Live<Pod>[];
   readonly restore: Live<Job> | undefined;
   readonly idle: readonly IdleJob[];
+  /** Of the backup and verification Jobs. Absent without spec.backup. */
+  readonly names?: readonly string[];
   /** How much of a restore is downloaded; undefined when nobody can tell. */
   readonly percent: number | undefined;
   /** The operator's own image, which the Jobs, the doorbell and the member agent run; undefined when it cannot be known now. */
@@ -60,7 +62,7 @@ export async function readJobs(
   const percent = downloader && restores ? await progress?.(downloader, signal) : undefined;
   const backups = listed.filter(({ metadata }) => metadata.labels?.[LABEL.job] !== 'restore');
   const idle = await readIdleJobs(restore ? [restore, ...backups] : backups, pods, cluster, now, signal);
-  return { pods, restore, idle, percent, image };
+  return { pods, restore, idle, names: backups.map(({ metadata }) => metadata.name), percent, image };
 }
 
 /** Undefined: none is due. Then this costs no request. */

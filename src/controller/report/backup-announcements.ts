@@ -18,13 +18,16 @@ export function ofBackups({ observed: { mysql }, protection }: Facts): readonly 
   });
   const { holds, reason, message, status } = protection;
   const before = mysql.status?.backup;
-  const { lastFailedBackup: bad, lastFailedVerification: doubted } = status ?? {};
+  const { lastFailedBackup: bad, lastFailedVerification: doubted, notCompared } = status ?? {};
   const failures = [
     ...(bad && bad.time !== before?.lastFailedBackup?.time
       ? [about('Warning', reasonOf(bad), bad.message)]
       : []),
     ...(doubted && doubted.time !== before?.lastFailedVerification?.time
       ? [about('Warning', 'VerifyFailed', doubted.message)]
+      : []),
+    ...(notCompared && notCompared.time !== before?.notCompared?.time
+      ? [about('Warning', 'RestoreNotCompared', notCompared.message)]
       : []),
   ];
   const stood = conditionOf(mysql.status, 'Protected');
