@@ -1,0 +1,17 @@
+/** The number that the mysql client would give to a failed connection to a source. */
+import { serverError } from '../failure.ts';
+
+/** MySQL manual, Client Error Message Reference. */
+export const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };
+
+/** For an error of the driver, or one that has it as its cause. */
+export function errorNumberOf(error: unknown): number {
+  if (error instanceof SyntaxError) return CLIENT_ERROR.malformed;
+  const driver = (error instanceof Error && error.cause) || error;
+  const { code = '', message = '' } = (driver ?? {}) as Partial<NodeJS.ErrnoException>;
+  if (/SSL|TLS/.test(code)) return CLIENT_ERROR.tls;
+  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return CLIENT_ERROR.unknownHost;
+  if (/AUTH_SWITCH|CLEAR_PASSWORD/.test(code)) return CLIENT_ERROR.plugin;
+  if (message.startsWith('its repl')) return CLIENT_ERROR.malformed;
+  return serverError(error) ?? serverError(driver) ?? CLIENT_ERROR.connection;
+}

@@ -1,0 +1,28 @@
+/** Whether the source's binary log has every change, as rows and with GTIDs. */
+import { type Check, judge, note, obstacle } from '../finding.ts';
+
+export const checkLog: Check = ({ source: { variables } }) => {
+  const format = variables.get('binlog_format') ?? 'ROW';
+  return [
+    variables.get('log_bin') !== 'ON' && 'It has no binary log: turn on log_bin',
+    variables.get('gtid_mode') !== 'ON' &&
+      'It has no GTIDs: set enforce_gtid_consistency = ON, then gtid_mode to OFF_PERMISSIVE, ON_PERMISSIVE and ON, in this order',
+    format !== 'ROW' && `Its binlog_format is ${format}: set it to ROW, and reconnect its clients`,
+  ].flatMap((text) => (text ? obstacle(text) : []));
+};
+
+export const checkReplica: Check = ({ source: { variables, isReplica } }) =>
+  (variables.get('log_replica_updates') ?? variables.get('log_slave_updates')) === 'ON'
+    ? []
+    : judge('its replication channels', isReplica, note, (isOne) =>
+        isOne
+          ? [obstacle('It is a replica that does not log what it applies: turn on log_replica_updates')]
+          : [],
+      );
+
+export const checkLogFilters: Check = ({ source }) =>
+  judge('the filters of its binary log', source.filtersLog, note, (filters) =>
+    filters
+      ? [obstacle('Its binary log leaves out databases: remove binlog_do_db and binlog_ignore_db')]
+      : [],
+  );

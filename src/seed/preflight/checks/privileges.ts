@@ -1,0 +1,63 @@
+/** Whether the account of spec.follow can read everything, and replicate. */
+import { shownName } from '../../../mysql/identifier.ts';
+import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
+import { type SourceFacts, valueIn } from '../facts.ts';
+import { type Check, type Finding, naming, note, obstacle } from '../finding.ts';
+import { includes, isGrantedOn } from '../grants.ts';
+
+const ON_SCHEMAS = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES'];
+const PRIVILEGES = [...ON_SCHEMAS, 'REPLICATION SLAVE', 'REPLICATION CLIENT'];
+/** Without one of these, the server hides objects instead of failing. */
+const REVEALING = ['SELECT', 'TRIGGER', 'EVENT'];
+const LONGEST_PASSWORD_BYTES = 32;
+
+/** As DigitalOcean documents its administrator. Without SHOW DATABASES, there may be schemas that the account does not see. */
+function isGrantedOnEachSchema({ grants, schemas }: SourceFacts, privilege: string): boolean {
+  const own = valueIn(schemas);
+  if (!own || !ON_SCHEMAS.includes(privilege) || !includes(grants.global, 'SHOW DATABASES')) return false;
+  const needed = privilege === 'SELECT' ? [...own, 'mysql', 'performance_schema'] : own;
+  return needed.every((schema) => isGrantedOn(grants, schema, privilege));
+}
+
+const notGlobal = ({ grants }: SourceFacts): readonly string[] =>
+  PRIVILEGES.filter((privilege) => !includes(grants.global, privilege));
+
+const missingPrivileges = (source: SourceFacts): readonly string[] =>
+  notGlobal(source).filter((privilege) => !isGrantedOnEachSchema(source, privilege));
+
+/** For a check that the copy depends on. Where SELECT is missing, that obstacle says it all. */
+export const failedRead = (source: SourceFacts): ((text: string) => Finding) =>
+  missingPrivileges(source).includes('SELECT') ? note : obstacle;
+
+export const checkPrivileges: Check = ({ source }) => {
+  const missing = missingPrivileges(source);
+  if (missing.length === 0)
+    return notGlobal(source).length === 0
+      ? []
+      : [note(`${source.grantee} has its privileges by database: grant them on each new database too`)];
+  const grant = `GRANT ${missing.join(', ')} ON *.* TO ${source.grantee}`;
+  const otherwise = valueIn(source.provider)
+    ? '. If your administrator may not grant that, ask the provider, or use kubectl mysql import'
+    : '';
+  return [obstacle(`Privileges are missing, so some checks may be incomplete: ${grant}${otherwise}`)];
+};
+
+export const checkRevokes: Check = ({ source, user }) => {
+  const excluded = excludedSchemasOf(valueIn(source.provider));
+  const schemas = [...source.grants.revoked]
+    .filter(([schema]) => !excluded.includes(schema))
+    .filter(([, revoked]) => REVEALING.some((privilege) => includes(revoked, privilege)))
+    .map(([schema]) => shownName(schema));
+  return naming(schemas, (list) =>
+    obstacle(`${user} may not read all of ${list}: grant what was revoked there`),
+  );
+};
+
+export const checkPassword: Check = ({ passwordBytes }) =>
+  passwordBytes > LONGEST_PASSWORD_BYTES
+    ? [
+        obstacle(
+          `Replication takes passwords of at most ${LONGEST_PASSWORD_BYTES} bytes: give the account a shorter one`,
+        ),
+      ]
+    : [];

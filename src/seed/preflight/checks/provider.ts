@@ -1,0 +1,46 @@
+/** What is different about a managed service. Nothing is left out of the copy without being named. */
+import { shownTable } from '../../../mysql/checksum/tables.ts';
+import { valueIn } from '../facts.ts';
+import { type Check, judge, naming, note } from '../finding.ts';
+import { failedRead } from './privileges.ts';
+import { canClone } from './version.ts';
+
+export const checkProvider: Check = (facts) => {
+  const { source } = facts;
+  return judge('its provider', source.provider, failedRead(source), (provider) => {
+    if (!provider || canClone(facts)) return [];
+    return judge("its provider's accounts", source.providerAccounts, note, (users) => {
+      const own = [...provider.schemas.map((schema) => `the database ${schema}`), ...users];
+      return [note(`Left out, as they belong to ${provider.name}: ${own.join(', ')}`)];
+    });
+  });
+};
+
+export const checkProviderTables: Check = (facts) =>
+  canClone(facts)
+    ? []
+    : judge("its provider's tables", facts.source.providerTables, note, (tables) =>
+        naming(tables.map(shownTable), (list) =>
+          note(`A write to a table that is left out stops replication: ${list}`),
+        ),
+      );
+
+export const checkReadOnly: Check = ({ source }) =>
+  valueIn(source.provider)?.hasReadOnly === false
+    ? [
+        note(
+          'It cannot be made read-only: for the cutover, stop all its writers, then run kubectl mysql promote --writers-stopped',
+        ),
+      ]
+    : [];
+
+/** read_only does not stop an administrator, as which a heartbeat usually writes. */
+export const checkHeartbeats: Check = ({ source }) =>
+  judge('heartbeats', source.heartbeats, note, (tables) => [
+    ...naming(tables.filter(({ schema }) => schema !== 'mysql').map(shownTable), (list) =>
+      note(`A heartbeat holds up the promotion: at the cutover, stop whatever writes ${list}`),
+    ),
+    ...naming(tables.filter(({ schema }) => schema === 'mysql').map(shownTable), (list) =>
+      note(`The heartbeat in ${list} is not replicated, and may go on during the cutover`),
+    ),
+  ]);

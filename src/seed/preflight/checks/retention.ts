@@ -1,0 +1,57 @@
+/** Whether the source still has its binary log when the copy ends. Otherwise replication fails only then, and the copy is lost. */
+import { type SourceFacts, type Variables, valueIn } from '../facts.ts';
+import { type Check, type Finding, judge, note, obstacle } from '../finding.ts';
+
+const HOUR_SECONDS = 3_600;
+const DAY_SECONDS = 24 * HOUR_SECONDS;
+/** Bytes a second. Only a copy that fails even at this rate is refused. */
+const FASTEST_COPY = 1e9;
+/** Bytes a second, over a slow link. */
+const SLOWEST_COPY = 5e6;
+
+const SUBJECT = 'how long it keeps its binary log';
+const ON_RDS =
+  "CALL mysql.rds_set_configuration('binlog retention hours', 24), or longer than the copy takes";
+const ELSEWHERE = `set binlog_expire_logs_seconds to ${DAY_SECONDS}, or longer than the copy takes`;
+
+/** Undefined: the server never purges by itself. */
+function expirySeconds(variables: Variables): number | undefined {
+  if (variables.get('binlog_expire_logs_auto_purge') === 'OFF') return undefined;
+  const seconds = Number(variables.get('binlog_expire_logs_seconds') ?? 0);
+  return seconds || Number(variables.get('expire_logs_days') ?? 0) * DAY_SECONDS || undefined;
+}
+
+function judgeSeconds({ dataBytes }: SourceFacts, seconds: number, remedy: string): readonly Finding[] {
+  const bytes = valueIn(dataBytes) ?? 0;
+  const kept = `It keeps its binary log for ${seconds} s`;
+  if (seconds < bytes / FASTEST_COPY)
+    return [obstacle(`${kept}, too short to copy ${Math.round(bytes / 1e9)} GB: ${remedy}`)];
+  if (seconds < Math.max(HOUR_SECONDS, bytes / SLOWEST_COPY))
+    return [note(`${kept}, and a copy that takes longer may be lost: ${remedy}`)];
+  return judge('its size against the retention of its binary log', dataBytes, note, () => []);
+}
+
+/** RDS purges by its own setting, whatever the variables say. */
+const checkRds = (source: SourceFacts): readonly Finding[] =>
+  judge(SUBJECT, source.rdsRetentionHours, note, (hours) => {
+    if (hours) return judgeSeconds(source, hours * HOUR_SECONDS, ON_RDS);
+    return source.variables.has('aurora_version')
+      ? [note(`Aurora may purge its binary log at any time: ${ON_RDS}`)]
+      : [obstacle(`Amazon RDS purges its binary log at once: ${ON_RDS}`)];
+  });
+
+export const checkRetention: Check = ({ source }) => {
+  if (source.variables.get('log_bin') !== 'ON') return [];
+  const provider = valueIn(source.provider)?.id;
+  if (provider === 'rds') return checkRds(source);
+  if (provider === 'aiven')
+    return [
+      note(
+        `SQL does not tell ${SUBJECT}: set the service's binlog_retention_period to longer than the copy takes`,
+      ),
+    ];
+  if (provider === 'azure' && source.variables.get('binlog_expire_logs_seconds') === '0')
+    return [obstacle(`Azure purges its binary log at once: in its server parameters, ${ELSEWHERE}`)];
+  const seconds = expirySeconds(source.variables);
+  return seconds === undefined ? [] : judgeSeconds(source, seconds, ELSEWHERE);
+};

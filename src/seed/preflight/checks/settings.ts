@@ -1,0 +1,51 @@
+/** Whether the source's data and DDL mean the same here. */
+import { REPLAY_VARIABLES } from '../../../mysql/replay-settings.ts';
+import { type Check, judge, obstacle } from '../finding.ts';
+
+export const checkTableNames: Check = ({ source, own }) => {
+  const theirs = source.variables.get('lower_case_table_names');
+  return theirs === own.variables.get('lower_case_table_names')
+    ? []
+    : [
+        obstacle(
+          `Its table names compare differently: create this Mysql again with lower_case_table_names: "${theirs}" in spec.config`,
+        ),
+      ];
+};
+
+export const checkPartialRevokes: Check = ({ source, own }) =>
+  source.variables.get('partial_revokes') === 'ON' && own.variables.get('partial_revokes') !== 'ON'
+    ? [obstacle('It has partial revokes: set partial_revokes: true in spec.config')]
+    : [];
+
+/** Other checks cover the first two, and accounts are not replicated. */
+const HARMLESS = ['partial_revokes', 'default_storage_engine', 'automatic_sp_privileges'];
+
+export const checkReplayVariables: Check = ({ source, own }) => {
+  const wanted = [...REPLAY_VARIABLES.keys()]
+    .filter((name) => !HARMLESS.includes(name))
+    .flatMap((name) => {
+      const [theirs, ours] = [source.variables.get(name) ?? '', own.variables.get(name) ?? ''];
+      return theirs.toLowerCase() === ours.toLowerCase() ? [] : `${name}: "${theirs}"`;
+    });
+  return wanted.length === 0
+    ? []
+    : [obstacle(`Its DDL would give other values or tables here: set ${wanted.join(', ')} in spec.config`)];
+};
+
+/** DDL that is logged in the zone SYSTEM is applied in ours. An abbreviation does not tell a zone, so the clocks are compared. */
+export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
+  variables.get('time_zone') !== 'SYSTEM'
+    ? []
+    : judge('its time zone', clocks, obstacle, (theirs) => {
+        const differing = [...theirs.keys()].filter((time) => theirs.get(time) !== own.clocks.get(time));
+        const example = differing.find((time) => time >= now) ?? differing.at(-1);
+        if (example === undefined) return [];
+        return [
+          obstacle(
+            `Its system time zone (${variables.get('system_time_zone')}) is not ours, so DDL would shift times` +
+              ` (${theirs.get(example)} there is ${own.clocks.get(example)} here): set TZ in spec.podTemplate.env to the name of its zone,` +
+              ' or set its time_zone to a name or an offset and reconnect its clients',
+          ),
+        ];
+      });

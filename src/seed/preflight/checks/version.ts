@@ -1,0 +1,23 @@
+/** What the versions of both servers allow. */
+import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/versions.ts';
+import { type Facts, valueIn } from '../facts.ts';
+import { type Check, judge, note, obstacle } from '../finding.ts';
+import { includes } from '../grants.ts';
+
+export const checkVersion: Check = ({ source, own }) =>
+  canReplicateFrom(source.version, own.version)
+    ? []
+    : [
+        obstacle(
+          `It runs MySQL ${source.version}, and this is ${own.version}: set spec.image to its series or the next one`,
+        ),
+      ];
+
+const mayClone = ({ source, own }: Facts): boolean =>
+  includes(source.grants.global, 'BACKUP_ADMIN') && canCloneFrom(source.version, own.version);
+
+export const canClone = (facts: Facts): boolean =>
+  mayClone(facts) && valueIn(facts.source.hasClonePlugin) === true;
+
+export const checkClonePlugin: Check = (facts) =>
+  mayClone(facts) ? judge('its clone plugin', facts.source.hasClonePlugin, note, () => []) : [];

@@ -1,0 +1,32 @@
+/** What a check finds. An obstacle stops the copy, and a note does not. Each is a sentence without its full stop. */
+import type { Facts, Reading } from './facts.ts';
+
+export interface Finding {
+  readonly kind: 'obstacle' | 'note';
+  readonly text: string;
+}
+
+export type Check = (facts: Facts) => readonly Finding[];
+
+export const obstacle = (text: string): Finding => ({ kind: 'obstacle', text });
+export const note = (text: string): Finding => ({ kind: 'note', text });
+
+/** Judges what was read. Otherwise it says that `subject` is unchecked, as the kind of finding that `unchecked` makes. */
+export const judge = <Value>(
+  subject: string,
+  reading: Reading<Value>,
+  unchecked: (text: string) => Finding,
+  check: (value: Value) => readonly Finding[],
+): readonly Finding[] =>
+  'value' in reading
+    ? check(reading.value)
+    : [unchecked(`The check of ${subject} has failed: ${reading.failure}`)];
+
+const MOST_NAMES = 8;
+
+/** One finding about all these names, or none when there are none. */
+export function naming(names: readonly string[], finding: (list: string) => Finding): readonly Finding[] {
+  if (names.length === 0) return [];
+  const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
+  return [finding(names.slice(0, MOST_NAMES).join(', ') + more)];
+}

@@ -1,0 +1,88 @@
+/** The preflight of spec.follow: whether a source can be copied and followed, before anything is copied. */
+import { shorten } from '../../api/shorten.ts';
+import { prepareSession, type Queryable } from '../../mysql/checksum/query.ts';
+import { excludedSchemasOf } from '../../mysql/source/providers.ts';
+import { canBeSource } from '../../mysql/source/versions.ts';
+import { findingsOf } from './checks/checks.ts';
+import { canClone } from './checks/version.ts';
+import { type Facts, type OwnServer, type Variables, valueIn } from './facts.ts';
+import type { Finding } from './finding.ts';
+import { readGreeting } from './greeting.ts';
+import { noConnection, otherProduct, type SourceLogin } from './no-connection.ts';
+import { readVariables } from './read-server.ts';
+import { errorInWords, readSource } from './read-source.ts';
+import { refusalOf } from './refusal.ts';
+
+export interface PreflightOptions {
+  readonly source: SourceLogin;
+  /** Opens a session on the source, which the caller closes. It is called once. */
+  readonly connect: () => Promise<Queryable>;
+  readonly own: OwnServer;
+}
+
+export interface Preflight {
+  /** All obstacles in one message, which fits a termination message. Undefined: the copy may begin. */
+  readonly refusal: string | undefined;
+  /** At their full length, for the log. */
+  readonly obstacles: readonly string[];
+  /** Sentences about what does not stop the copy, the most important first. */
+  readonly notes: readonly string[];
+  readonly canClone: boolean;
+  /** MySQL's own and the provider's. */
+  readonly excludedSchemas: readonly string[];
+}
+
+/** Characters. The source chooses its errors and its version. */
+const LONGEST_REASON = 900;
+
+const unchecked = (reason: string): Preflight => ({
+  refusal: shorten(reason, LONGEST_REASON),
+  obstacles: [reason],
+  notes: [],
+  canClone: false,
+  excludedSchemas: excludedSchemasOf(undefined),
+});
+
+export function preflightOf(host: string, facts: Facts): Preflight {
+  const findings = findingsOf(facts);
+  const texts = (kind: Finding['kind']): string[] =>
+    findings.filter((one) => one.kind === kind).map(({ text }) => text);
+  const obstacles = texts('obstacle');
+  return {
+    refusal: obstacles.length === 0 ? undefined : refusalOf(host, obstacles),
+    obstacles,
+    notes: texts('note').map((text) => `${text}.`),
+    canClone: canClone(facts),
+    excludedSchemas: excludedSchemasOf(valueIn(facts.source.provider)),
+  };
+}
+
+/** Never rejects: whatever is amiss with the source is in the refusal. */
+export async function checkSource({ source, connect, own }: PreflightOptions): Promise<Preflight> {
+  let db: Queryable;
+  let variables: Variables;
+  try {
+    db = await connect();
+    await prepareSession(db);
+    variables = await readVariables(db);
+  } catch (error) {
+    // MariaDB has no TLS by default, and mending that would be in vain
+    const version = await readGreeting(source.host, source.port);
+    return unchecked(
+      version && !canBeSource(version) ? otherProduct(source, version) : noConnection(source, error),
+    );
+  }
+  const version = variables.get('version') ?? '';
+  if (!canBeSource(version)) return unchecked(otherProduct(source, version));
+  try {
+    return preflightOf(source.host, {
+      source: await readSource(db, variables),
+      own,
+      user: source.user,
+      passwordBytes: Buffer.byteLength(source.password),
+      now: Date.now() / 1_000,
+    });
+  } catch (error) {
+    return unchecked(`the checks of ${source.host} have failed: ${errorInWords(error)}`);
+  }
+}

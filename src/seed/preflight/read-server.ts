@@ -1,0 +1,40 @@
+/** What is read of the source and of our own server alike. */
+import { QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+import type { Clocks, Variables } from './facts.ts';
+
+/** NULL is empty. */
+export async function textRows(db: Queryable, sql: string): Promise<string[][]> {
+  const rows = await db.query(sql, QUERY_TIMEOUT);
+  return rows.map((row) => row.map((value) => value ?? ''));
+}
+
+export const hasRows = async (db: Queryable, sql: string): Promise<boolean> =>
+  (await textRows(db, sql)).length > 0;
+
+export async function readVariables(db: Queryable): Promise<Variables> {
+  const rows = await textRows(db, 'SHOW GLOBAL VARIABLES');
+  return new Map(rows.map(([name = '', value = '']) => [name, value]));
+}
+
+export const hasPlugin = (db: Queryable, name: 'clone' | 'mysql_native_password'): Promise<boolean> =>
+  hasRows(
+    db,
+    `SELECT 1 FROM information_schema.PLUGINS WHERE PLUGIN_NAME = '${name}' AND PLUGIN_STATUS = 'ACTIVE'`,
+  );
+
+const DAY_SECONDS = 86_400;
+const WEEK_SECONDS = 7 * DAY_SECONDS;
+/** One second of each week that a TIMESTAMP can hold. */
+const TIMES = Array.from(
+  { length: Math.ceil((2 ** 31 - 2 * DAY_SECONDS) / WEEK_SECONDS) },
+  (_, week) => DAY_SECONDS + week * WEEK_SECONDS,
+);
+
+export async function readClocks(db: Queryable): Promise<Clocks> {
+  const rows = await textRows(
+    db,
+    `SELECT t, CONVERT_TZ(TIMESTAMP '1970-01-01 00:00:00' + INTERVAL t SECOND, '+00:00', 'SYSTEM')
+      FROM JSON_TABLE('[${TIMES}]', '$[*]' COLUMNS (t INT PATH '$')) AS times ORDER BY t LIMIT ${TIMES.length}`,
+  );
+  return new Map(rows.map(([time, clock = '']) => [Number(time), clock]));
+}

@@ -1,0 +1,110 @@
+/** Reads what the checks need of the source. It writes nothing there, and needs no privilege beyond those that are checked. */
+import type { Queryable } from '../../mysql/checksum/query.ts';
+import { quoteText } from '../../mysql/checksum/query.ts';
+import { serverError } from '../../mysql/failure.ts';
+import {
+  excludedSchemasOf,
+  PROVIDER_ACCOUNTS,
+  PROVIDER_ID,
+  providerOf,
+  USER_ACCOUNTS,
+} from '../../mysql/source/providers.ts';
+import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
+import { type Account, type Reading, type SourceFacts, type Variables, valueIn } from './facts.ts';
+import { parseGrants } from './grants.ts';
+import { hasPlugin, hasRows, readClocks, textRows } from './read-server.ts';
+import {
+  readDataBytes,
+  readHeartbeats,
+  readKeyless,
+  readOtherEngines,
+  readStaleViews,
+  readTablesIn,
+} from './read-tables.ts';
+
+export function errorInWords(error: unknown): string {
+  const code = serverError(error);
+  const text = error instanceof Error ? error.message : String(error);
+  return code === undefined ? text : `error ${code}: ${text}`;
+}
+
+const attempt = <Value>(reading: Promise<Value>): Promise<Reading<Value>> =>
+  reading.then(
+    (value) => ({ value }),
+    (error: unknown) => ({ failure: errorInWords(error) }),
+  );
+
+const column = async (db: Queryable, sql: string): Promise<string[]> =>
+  (await textRows(db, sql)).map(([value = '']) => value);
+
+async function readGrantee(db: Queryable): Promise<string> {
+  const [account = ''] = await column(db, 'SELECT CURRENT_USER()');
+  const at = account.lastIndexOf('@');
+  return `${quoteText(account.slice(0, at))}@${quoteText(account.slice(at + 1))}`;
+}
+
+async function readAccounts(db: Queryable): Promise<Account[]> {
+  const rows = await textRows(
+    db,
+    `SELECT user, host, plugin = 'mysql_native_password' AND authentication_string <> ''
+      /*!80014 , User_attributes->'$.additional_password' IS NOT NULL */ FROM mysql.user WHERE ${USER_ACCOUNTS} ORDER BY 1, 2`,
+  );
+  return rows.map(([user = '', host = '', isNative, hasSecond]) => ({
+    user,
+    host,
+    hasNativePassword: isNative === '1',
+    hasSecondPassword: hasSecond === '1',
+  }));
+}
+
+/** From the table, as mysql.rds_show_configuration needs EXECUTE. */
+async function readRdsRetention(db: Queryable): Promise<number | undefined> {
+  const [hours] = await column(
+    db,
+    "SELECT value FROM mysql.rds_configuration WHERE name = 'binlog retention hours'",
+  );
+  return hours ? Number(hours) : undefined;
+}
+
+async function readLogFilters(db: Queryable, version: string): Promise<boolean> {
+  const [[, , only, ignored] = []] = await textRows(db, logStatusOf(version));
+  return Boolean(only || ignored);
+}
+
+/** Rejects when not even the account's own grants can be read. */
+export async function readSource(db: Queryable, variables: Variables): Promise<SourceFacts> {
+  const version = releaseOf(variables.get('version') ?? '');
+  await textRows(db, 'SET sql_quote_show_create = ON, max_error_count = 64');
+  const grants = parseGrants(await column(db, 'SHOW GRANTS'));
+  const provider = await attempt(column(db, `SELECT ${PROVIDER_ID}`).then(([id]) => providerOf(id)));
+  const known = valueIn(provider);
+  const excluded = excludedSchemasOf(known);
+  return {
+    version,
+    variables,
+    grants,
+    provider,
+    grantee: await readGrantee(db),
+    schemas: await attempt(
+      column(db, 'SHOW DATABASES').then((all) => all.filter((one) => !excluded.includes(one))),
+    ),
+    isReplica: await attempt(
+      hasRows(db, 'SELECT 1 FROM performance_schema.replication_connection_configuration'),
+    ),
+    filtersLog: await attempt(readLogFilters(db, version)),
+    rdsRetentionHours: known?.id === 'rds' ? await attempt(readRdsRetention(db)) : { value: undefined },
+    clocks: await attempt(readClocks(db)),
+    accounts: await attempt(readAccounts(db)),
+    providerAccounts: await attempt(
+      column(db, `SELECT DISTINCT user FROM mysql.user WHERE ${PROVIDER_ACCOUNTS} ORDER BY 1`),
+    ),
+    hasClonePlugin: await attempt(hasPlugin(db, 'clone')),
+    otherEngines: await attempt(readOtherEngines(db, excluded)),
+    keyless: await attempt(readKeyless(db, excluded)),
+    staleViews: await attempt(readStaleViews(db, excluded)),
+    heartbeats: await attempt(readHeartbeats(db)),
+    providerTables: await attempt(readTablesIn(db, known?.schemas ?? [])),
+    // last, as it may open every table, and a timeout ends the session
+    dataBytes: await attempt(readDataBytes(db, excluded)),
+  };
+}
