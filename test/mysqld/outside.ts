@@ -51,8 +51,9 @@ export class Outside implements AsyncDisposable {
     return ['--no-defaults', ...[...this.#image.options, ...own].map((option) => `--${option}`)];
   }
 
-  async start(): Promise<void> {
+  async start(...options: string[]): Promise<void> {
     const own = [
+      ...options,
       `port=${this.port}`,
       `socket=${join(this.folder, 'sock')}`,
       'bind_address=127.0.0.1',

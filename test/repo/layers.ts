@@ -21,6 +21,8 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',
   'backup/archiver': 'api kubernetes mysql runtime backup/store backup/status backup/repository',
 
+  'seed/preflight': 'api mysql',
+
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
   'controller/observe': 'api kubernetes mysql controller/desired',
   'controller/facts': 'api kubernetes mysql backup/status controller/desired controller/observe',
