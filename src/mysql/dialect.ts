@@ -28,6 +28,10 @@ export const canHandOver = (version: string): boolean => dialectFor(version).set
 export const mayBeMadePrimary = (target: string, group: readonly string[]): boolean =>
   group.every((version) => canHandOver(version) && compareVersions(target, version) <= 0);
 
+/** The statement that tells the end of the binary log, and its filters. */
+export const logStatusOf = (version: string): string =>
+  compareVersions(version, '8.2.0') >= 0 ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
+
 /** Below 0 when `a` is older. Only the three numbers count. */
 export function compareVersions(a: string, b: string): number {
   const [ours, theirs] = [numbersOf(a), numbersOf(b)];

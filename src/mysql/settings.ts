@@ -1,5 +1,5 @@
 /** Reads the settings of a running server on which promises rest (unsafe.ts), wherever they come from: an option file, SET GLOBAL or SET PERSIST. */
-import { compareVersions } from './dialect.ts';
+import { compareVersions, logStatusOf } from './dialect.ts';
 import { serverError } from './failure.ts';
 import type { BinlogSettings, ServerSettings, Values } from './server-settings.ts';
 import { type Row, rows, type Session } from './session.ts';
@@ -68,7 +68,7 @@ const LOG_STATUS_TIMEOUT = 250;
 export async function readSettings(session: Session): Promise<ServerSettings | undefined> {
   const { server, version } = session;
   const atLeast = (since: string): boolean => compareVersions(version, since) >= 0;
-  const logStatus = atLeast('8.2.0') ? 'SHOW BINARY LOG STATUS' : 'SHOW MASTER STATUS';
+  const logStatus = logStatusOf(version);
   const columns = variablesOf(version).map((name) => `${text(`@@global.${name}`)} AS ${name}`);
   try {
     const [[{ waiting, ...variables } = {}], persisted, filters] = await Promise.all([

@@ -64,8 +64,8 @@ describe('the agent of a follower', { skip: noFollower }, () => {
       "SET GLOBAL ssl_ca = '', GLOBAL ssl_cert = '', GLOBAL ssl_key = ''",
       'ALTER INSTANCE RELOAD TLS NO ROLLBACK ON ERROR',
     );
-    await assert.rejects(port.accounts(connection()), { number: 2026 });
+    await assert.rejects(port.setup(connection()), { number: 2026 });
     await source.kill();
-    await assert.rejects(port.accounts(connection()), { number: 2003 });
+    await assert.rejects(port.setup(connection()), { number: 2003 });
   });
 });

@@ -1,6 +1,6 @@
 /** The follower's task on a modelled group of one, with a source. Tests replace single methods of `port`. */
 import assert from 'node:assert/strict';
-import type { FollowPort } from '../../src/agent/tasks/follow/port.ts';
+import type { FollowPort, Setup, SourceSetup } from '../../src/agent/tasks/follow/port.ts';
 import { following } from '../../src/agent/tasks/follow/task.ts';
 import { followPort } from '../../src/dev/fakes/agent/ports/follow.ts';
 import type { Pod } from '../../src/dev/fakes/agent/ports/pod.ts';
@@ -87,6 +87,17 @@ export class FollowerRun extends TaskRun {
   sourceSays(changes: object): void {
     const { status } = this.port.source;
     this.port.source.status = async (connection) => ({ ...(await status(connection)), ...changes });
+  }
+
+  /** Changes the accounts, settings or events of the source. */
+  sourceHas(changes: Partial<SourceSetup>): void {
+    const { setup } = this.port.source;
+    this.port.source.setup = async (connection) => ({ ...(await setup(connection)), ...changes });
+  }
+
+  memberHas(changes: Partial<Setup>): void {
+    const { setup } = this.port.member;
+    this.port.member.setup = async () => ({ ...(await setup()), ...changes });
   }
 
   /** The next call has its effect, if any, and then the agent is killed. */

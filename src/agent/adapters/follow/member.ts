@@ -1,6 +1,7 @@
 /** A follower's own server, apart from its channel. */
 import { readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { logStatusOf } from '../../../mysql/dialect.ts';
 import {
   CREATE_EVENT_RECORD,
   EVENT_FINGERPRINT,
@@ -11,11 +12,13 @@ import {
 import { IS_FENCED, setFence } from '../../../mysql/fence.ts';
 import { promotionSource } from '../../../mysql/follower.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
-import type { EventId, Member, MemberPort } from '../../tasks/follow/port.ts';
+import type { EventId } from '../../../mysql/source/events.ts';
+import type { Member, MemberPort } from '../../tasks/follow/port.ts';
 import type { Pod } from '../pod.ts';
 import { literal, type Sql } from '../sql.ts';
 import { readChannel, SLOW_TIMEOUT, takeLock } from './channel.ts';
-import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readAccounts } from './queries.ts';
+import { readLogSince } from './log.ts';
+import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 
 const IS_ELECTING =
   "EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME LIKE '%/THD_primary_election%' OR NAME LIKE '%/THD_group_action%')";
@@ -75,7 +78,8 @@ export function memberPort({ server, folders }: Pod): MemberPort {
 
   return {
     status: () => inSession(readStatus),
-    accounts: () => inSession(readAccounts),
+    setup: () => inSession(readSetup),
+    logSince: (position) => inSession((sql) => readLogSince(sql, logStatusOf(server.version), position)),
     awaitExecuted: (transactions) =>
       inSession(
         async (sql) =>

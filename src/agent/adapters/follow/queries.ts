@@ -1,5 +1,7 @@
 /** SQL that the follower's agent sends both to its own server and to the source. */
-import type { Accounts } from '../../tasks/follow/port.ts';
+import { ACCOUNTS_QUERY, parseAccounts } from '../../../mysql/source/accounts-query.ts';
+import { parseSettings, SETTINGS } from '../../../mysql/source/settings.ts';
+import type { Setup } from '../../tasks/follow/port.ts';
 import type { Sql } from '../sql.ts';
 
 export const IS_PRIMARY =
@@ -13,16 +15,14 @@ export const HAS_BACKLOG =
 /** An expression on information_schema.EVENTS. */
 export const EVENT_ID = "CONCAT(HEX(EVENT_SCHEMA), '.', HEX(EVENT_NAME))";
 
-/** Not ours, and not those with which a provider runs its service. The seed copies these (scripts/job/source.sh). */
-export const USER_ACCOUNTS =
-  "user NOT IN ('', 'root', 'mysql', 'mysql_operator', 'mysql_replication', 'mysql_metrics')" +
-  " AND NOT REGEXP_LIKE(CONVERT(user USING utf8mb4), '^(mysql[.]|rds.*admin|cloudsql(?!superuser)|azure_superuser)')";
-export const PASSWORD_PLUGINS = "'caching_sha2_password', 'sha256_password', 'mysql_native_password'";
+/** The limit overrides sql_select_limit. */
+const SETUP = `${ACCOUNTS_QUERY} UNION ALL SELECT ${SETTINGS} LIMIT 18446744073709551615`;
 
-export async function readAccounts(sql: Sql): Promise<Accounts> {
-  const rows = await sql.rows(
-    "SELECT CONCAT(user, '@', host) AS name, CRC32(authentication_string) AS checksum FROM mysql.user" +
-      ` WHERE ${USER_ACCOUNTS} AND plugin IN (${PASSWORD_PLUGINS}) AND authentication_string <> '' ORDER BY 1`,
-  );
-  return new Map(rows.map(({ name, checksum }) => [name ?? '', checksum ?? '']));
+export async function readSetup(sql: Sql): Promise<Setup> {
+  const lines = (await sql.rows(SETUP)).map(({ line }) => line ?? '');
+  const isSettings = (line: string) => line.startsWith('{');
+  return {
+    accounts: parseAccounts(lines.filter((line) => !isSettings(line))),
+    settings: parseSettings(lines.find(isSettings) ?? ''),
+  };
 }

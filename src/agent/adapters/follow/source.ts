@@ -1,26 +1,25 @@
 /** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
-import { EVENT_FINGERPRINT, EVENT_RECORD } from '../../../mysql/events.ts';
+import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/events.ts';
 import { serverError } from '../../../mysql/failure.ts';
 import { IS_FENCED } from '../../../mysql/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
+import type { SourceEvents } from '../../../mysql/source/events.ts';
 import {
   type Connection,
-  type EventId,
   type Source,
   SourceError,
   type SourcePort,
+  type SourceSetup,
 } from '../../tasks/follow/port.ts';
 import { inSession, type Sql } from '../sql.ts';
-import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readAccounts } from './queries.ts';
+import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 import type { SourceLogin } from './source-login.ts';
 
-/** Bytes in one session: some 30,000 accounts. */
+/** Bytes in one session: some 25,000 accounts. */
 const REPLY_LIMIT = 2 << 20;
 
 /** MySQL manual, Client Error Message Reference. */
 const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };
-/** ER_BAD_DB_ERROR and ER_NO_SUCH_TABLE */
-const NO_RECORD: ReadonlySet<number | undefined> = new Set([1049, 1146]);
 
 /** For one that the server may not have. */
 const variable = (name: string): string =>
@@ -31,8 +30,12 @@ const IS_REPLICA =
   ' JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)' +
   " WHERE (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF') AND CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
 
+const HAS_CHANNEL =
+  "EXISTS (SELECT 1 FROM performance_schema.replication_connection_configuration WHERE CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
+
+/** Within its own promotion, a follower still has read_only and the fence, but not super_read_only. */
 const IS_GROUP_FENCED =
-  `(/*!80026 ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
+  `(/*!80026 @@global.super_read_only AND ${IS_FENCED} AND NOT ${HAS_BACKLOG}` +
   ` AND (${variable('group_replication_group_seeds')} = 'standalone' OR ${IS_PRIMARY}) OR */ FALSE)`;
 
 async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
@@ -55,21 +58,32 @@ async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
   };
 }
 
-async function readEvents(sql: Sql): Promise<EventId[]> {
-  const enabled = `SELECT ${EVENT_ID} AS id FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'`;
+async function readEvents(sql: Sql, hasRecord: boolean): Promise<SourceEvents> {
   // after a failover, a fenced Mysql has its events only in the record
-  const rows = await sql
-    .rows(
-      `${enabled} OR STATUS <> 'DISABLED' AND ${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`,
-    )
-    .catch((error: unknown) => {
-      if (!NO_RECORD.has(serverError(error))) throw error;
-      return sql.rows(enabled);
-    });
-  const events = rows.map(({ id }) => id ?? '');
-  if (!events.every((id) => /^[0-9A-F]+\.[0-9A-F]+$/.test(id)))
+  const isRecorded = hasRecord
+    ? `${EVENT_FINGERPRINT} IN (SELECT fingerprint FROM ${EVENT_RECORD})`
+    : 'FALSE';
+  const rows = await sql.rows(
+    `SELECT ${EVENT_ID} AS id, STATUS = 'ENABLED' OR ${isRecorded} AS enabled FROM information_schema.EVENTS WHERE STATUS <> 'DISABLED' ORDER BY 1`,
+  );
+  if (!rows.every(({ id }) => /^[0-9A-F]+\.[0-9A-F]+$/.test(id ?? '')))
     throw new SyntaxError('not the name of an event');
-  return events;
+  const idsOf = (enabled: string) => rows.flatMap((row) => (row.enabled === enabled && row.id) || []);
+  return { enabled: idsOf('1'), replicated: idsOf('0') };
+}
+
+async function readSourceSetup(sql: Sql): Promise<SourceSetup> {
+  const [row] = await sql.rows(
+    `SELECT @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${HAS_CHANNEL} AS hasChannel, EXISTS (${FIND_EVENT_RECORD}) AS hasRecord`,
+  );
+  if (!row) throw new SyntaxError('the reply is incomplete');
+  const idleChannel = row.hasChannel === '0' ? 'none' : 'stopped';
+  return {
+    isReadOnly: row.readOnly === '1',
+    channel: row.isReplica === '0' ? idleChannel : 'running',
+    events: await readEvents(sql, row.hasRecord === '1'),
+    ...(await readSetup(sql)),
+  };
 }
 
 function numberOf(error: unknown): number {
@@ -104,7 +118,6 @@ export function sourcePort(login: SourceLogin): SourcePort {
         // only the plugin brings the table of member actions
         return source.isReadOnly && source.groupName ? readStatus(sql, IS_GROUP_FENCED) : source;
       }),
-    enabledEvents: (connection) => ask(connection, readEvents),
-    accounts: (connection) => ask(connection, readAccounts),
+    setup: (connection) => ask(connection, readSourceSetup),
   };
 }

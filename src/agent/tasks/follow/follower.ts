@@ -49,7 +49,7 @@ export class Follower {
     this.#proof = proof;
     this.#workers = new Workers(context, port.channel);
     this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
-    this.#promotion = new Promotion(port, this.#workers);
+    this.#promotion = new Promotion(context, port, this.#workers);
     this.#details = new SourceDetails(context, port, before?.differingAccounts ?? []);
     this.#lag = new Lag(context.clock, before);
     this.#reporter = new Reporter(context, before);
@@ -80,7 +80,10 @@ export class Follower {
       trouble = await this.#keepChannel(member, found);
       if (settings.mode === 'promote') {
         if (reached && isAhead(member.executed, reached.source, this.#group)) trouble = { state: 'ahead' };
-        awaited = await this.#promotion.awaited(trouble?.state === 'ahead' ? undefined : reached?.source);
+        awaited = await this.#promotion.awaited(
+          trouble?.state === 'ahead' ? undefined : reached?.source,
+          settings.writersStoppedSeconds,
+        );
         if (reached && settings.proof)
           isProven = await this.#prove(settings.proof, reached, { isCutover: !awaited, trouble });
         else if (reached && !awaited) await this.#details.read(reached.connection);
@@ -95,7 +98,7 @@ export class Follower {
 
     const isAsked = settings.mode === 'promote' || settings.mode === 'force';
     const isReady = member.role === 'primary' && !awaited && isProven;
-    if (isAsked && isReady && (await this.#promotion.promote(this.#group))) {
+    if (isAsked && isReady && (await this.#promote(settings, reached))) {
       this.#context.log('promoted: this member accepts writes');
       return 'promoted';
     }
@@ -117,6 +120,16 @@ export class Follower {
     const isProven = this.#proof.judge(request, this.#details.differences);
     this.#proof.compare(original, !trouble && this.#lag.seconds < TOO_FAR_BEHIND);
     return isProven;
+  }
+
+  async #promote(
+    { mode, writersStoppedSeconds }: FollowSettings,
+    reached: Reached | undefined,
+  ): Promise<boolean> {
+    const isDue =
+      mode === 'force' ||
+      (reached && (await this.#promotion.isStillDue(reached.connection, writersStoppedSeconds)));
+    return isDue ? this.#promotion.promote(this.#group) : false;
   }
 
   async #end(end: End): Promise<End> {

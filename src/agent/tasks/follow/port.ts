@@ -2,7 +2,10 @@
 import type { TableName } from '../../../mysql/checksum/tables.ts';
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
+import type { Accounts } from '../../../mysql/source/accounts-query.ts';
 import type { Difference } from '../../../mysql/source/difference.ts';
+import type { EventId, SourceEvents } from '../../../mysql/source/events.ts';
+import type { Settings } from '../../../mysql/source/settings.ts';
 
 export type Address = Pick<FollowSettings, 'host' | 'port' | 'verifies'>;
 
@@ -55,11 +58,30 @@ export interface Source {
   readonly purged: GtidSet;
 }
 
-/** By `user@host`, a checksum of the password of each account that the seed would copy. */
-export type Accounts = ReadonlyMap<string, string>;
+/** What decides results besides the data. */
+export interface Setup {
+  readonly accounts: Accounts;
+  readonly settings: Settings;
+}
 
-/** The schema and the name in hexadecimal, with a dot between them. */
-export type EventId = string;
+export interface SourceSetup extends Setup {
+  readonly events: SourceEvents;
+  readonly isReadOnly: boolean;
+  /** From yet another server. */
+  readonly channel: 'running' | 'stopped' | 'none';
+}
+
+export interface LogPosition {
+  readonly file: string;
+  readonly offset: number;
+}
+
+export interface LogSince {
+  /** The end of this member's binary log. */
+  readonly position: LogPosition;
+  /** False only if it is known to have got nothing but empty transactions. */
+  readonly hasWrites: boolean;
+}
 
 /** With the number that the mysql client would print. */
 export class SourceError extends Error {
@@ -75,8 +97,7 @@ export class SourceError extends Error {
 /** Each method takes a bounded time, and rejects with SourceError. */
 export interface SourcePort {
   status(connection: Connection): Promise<Source>;
-  enabledEvents(connection: Connection): Promise<readonly EventId[]>;
-  accounts(connection: Connection): Promise<Accounts>;
+  setup(connection: Connection): Promise<SourceSetup>;
 }
 
 /** `held`: nothing was done, as the primary is being handed over or this member is not it. Otherwise the server's error number. */
@@ -100,7 +121,8 @@ export interface ChannelPort {
 
 export interface MemberPort {
   status(): Promise<Member>;
-  accounts(): Promise<Accounts>;
+  setup(): Promise<Setup>;
+  logSince(position: LogPosition | undefined): Promise<LogSince>;
   /** Waits for a second at most. */
   awaitExecuted(transactions: GtidSet): Promise<boolean>;
   fence(): Promise<void>;

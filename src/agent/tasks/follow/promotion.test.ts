@@ -86,10 +86,10 @@ test('a new primary neither follows nor promotes before it has applied its backl
 
 test('the promotion records the events that the source had enabled last, also when it is gone', async () => {
   const run = new FollowerRun();
-  const { member, source } = run.port;
+  const { member } = run.port;
   const { promote } = member;
   let [saved, recorded]: (readonly string[] | undefined)[] = [];
-  source.enabledEvents = async () => ['61.62'];
+  run.sourceHas({ events: { enabled: ['61.62'], replicated: ['61.63'] } });
   member.saveSourceEvents = async (events) => {
     saved = events;
   };

@@ -2,37 +2,49 @@
  * The promotion of a follower. One transaction decides it (src/mysql/follower.ts). Before that, whoever is the primary goes on following. After it
  * nobody does, and the reconciler completes what the agent could not.
  */
-import { formatGtidSet } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
-import type { FollowPort, Source } from './port.ts';
+import type { Context } from '../task.ts';
+import { type Connection, type FollowPort, type Source, SourceError } from './port.ts';
 import { hasUnapplied } from './relay-log.ts';
 import { writeStateOf } from './source.ts';
+import { Stillness } from './stillness.ts';
 import type { Workers } from './workers.ts';
-
-/** Checks in a row, a quarter of a second apart, in which the source must be the same: its last commits may still be under way. */
-const STILL_CHECKS = 3;
 
 export class Promotion {
   readonly #port: FollowPort;
   readonly #workers: Workers;
+  readonly #stillness: Stillness;
   #sourceState = '';
-  #stillChecks = 0;
 
-  constructor(port: FollowPort, workers: Workers) {
+  constructor({ clock }: Context, port: FollowPort, workers: Workers) {
     this.#port = port;
     this.#workers = workers;
+    this.#stillness = new Stillness(clock, port.member);
   }
 
-  /** Undefined when the source's writes have ended and are all applied here. Without `source`, it has not answered or cannot be followed. */
-  async awaited(source: Source | undefined): Promise<Channel['awaited']> {
-    const state = source ? `${writeStateOf(source)} ${source.uuid} ${formatGtidSet(source.executed)}` : '';
-    this.#stillChecks = state === this.#sourceState ? this.#stillChecks + 1 : 1;
+  /**
+   * Undefined when the source's writes have ended and are all applied here. Without `source`, it has not answered or cannot be followed. With
+   * `writersStoppedSeconds` it may be writable, and must have had no write for so long.
+   */
+  async awaited(source: Source | undefined, writersStoppedSeconds?: number): Promise<Channel['awaited']> {
+    const writes = source && writeStateOf(source, writersStoppedSeconds !== undefined);
+    const state = `${writes} ${source?.uuid} ${source?.isReadOnly}`;
+    if (state !== this.#sourceState) this.#stillness.reset();
     this.#sourceState = state;
     if (!source) return 'channel';
-    const writes = writeStateOf(source);
     if (writes !== 'fenced') return writes;
     if (!(await this.#port.member.awaitExecuted(source.executed))) return 'applying';
-    return this.#stillChecks < STILL_CHECKS ? 'moving' : undefined;
+    const seconds = source.isReadOnly ? 0 : (writersStoppedSeconds ?? 0);
+    return (await this.#stillness.check(seconds)) ? undefined : 'moving';
+  }
+
+  /** The last check. The comparisons since `awaited` have taken time, and nothing keeps an administrator from writing, or anybody without read_only. */
+  async isStillDue(connection: Connection, writersStoppedSeconds?: number): Promise<boolean> {
+    const source = await this.#port.source.status(connection).catch((error: unknown) => {
+      if (!(error instanceof SourceError)) throw error;
+      return undefined;
+    });
+    return (await this.awaited(source, writersStoppedSeconds)) === undefined;
   }
 
   /** Undefined when all that was received is applied, or cannot be: the user has accepted the loss. */

@@ -1,14 +1,18 @@
-/** What replication does not bring from the source: which of its events are enabled, and how its accounts differ. */
+/** What replication does not bring from the source: its accounts, its settings, and which of its events run. */
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
+import { differingAccounts } from '../../../mysql/source/accounts.ts';
 import type { Difference } from '../../../mysql/source/difference.ts';
+import { planEvents } from '../../../mysql/source/events.ts';
+import { differingSettings } from '../../../mysql/source/settings.ts';
 import { type Context, Disconnected, messageOf } from '../task.ts';
-import { type Connection, type FollowPort, SourceError } from './port.ts';
-import { differingAccounts } from './source.ts';
+import type { Connection, FollowPort, SourceSetup } from './port.ts';
 
 /** In units of `repeat`: a minute. */
 const READ_EVERY = 6;
 
 export class SourceDetails {
+  /** The first few, as of the last reading that has succeeded. */
   differingAccounts: readonly string[];
   /** As of the last reading. Undefined before the first one, and after one that has failed. */
   differences: readonly Difference[] | undefined;
@@ -16,6 +20,8 @@ export class SourceDetails {
   readonly #port: FollowPort;
   #dueAt = 0;
   #mode: FollowSettings['mode'] | undefined;
+  #isReplica: boolean | undefined;
+  #failure = '';
 
   constructor(context: Context, port: FollowPort, differing: readonly string[]) {
     this.#context = context;
@@ -30,24 +36,37 @@ export class SourceDetails {
     await this.read(connection);
   }
 
-  /** What fails leaves what was read last. A full volume must not keep the channel from being checked. */
+  /** It does not reject: a full volume must not keep the channel from being checked. */
   async read(connection: Connection): Promise<void> {
-    const { source, member } = this.#port;
-    await this.#attempt(async () => member.saveSourceEvents(await source.enabledEvents(connection)));
-    this.differences = undefined;
-    await this.#attempt(async () => {
-      this.differingAccounts = differingAccounts(await source.accounts(connection), await member.accounts());
-      const detail = 'it was created, dropped or given a password on the source';
-      this.differences = this.differingAccounts.map((name) => ({ kind: 'account', name, detail }));
-    });
-  }
-
-  async #attempt(work: () => Promise<void>): Promise<void> {
     try {
-      await work();
+      this.differences = await this.#compare(connection);
+      this.#failure = '';
     } catch (error) {
-      if (error instanceof SourceError || error instanceof Disconnected) return;
-      this.#context.log(`the events and accounts of the source were not noted: ${messageOf(error)}`);
+      this.differences = undefined;
+      const failure = messageOf(error);
+      if (error instanceof Disconnected || failure === this.#failure) return;
+      this.#failure = failure;
+      this.#context.log(`the accounts, settings and events of the source were not compared: ${failure}`);
     }
   }
+
+  async #compare(connection: Connection): Promise<Difference[]> {
+    const { source, member } = this.#port;
+    const [theirs, ours] = [await source.setup(connection), await member.setup()];
+    const resolvesNames = theirs.settings.get('skip_name_resolve') !== 'ON';
+    const accounts = differingAccounts(theirs.accounts, ours.accounts, resolvesNames);
+    this.differingAccounts = accounts.slice(0, MAX_DIFFERING_ACCOUNTS).map(({ name }) => name);
+    this.#isReplica = isReplica(theirs, this.#isReplica);
+    const events = planEvents(theirs.events, {
+      theirs: theirs.settings,
+      ours: ours.settings,
+      isReplica: this.#isReplica,
+    });
+    await member.saveSourceEvents(events.toEnable);
+    return [...differingSettings(theirs.settings, ours.settings), ...events.differences, ...accounts];
+  }
 }
+
+/** A cutover makes any source read-only, and stops or removes a replica's channel. So what it was before that counts. */
+const isReplica = ({ channel, isReadOnly }: SourceSetup, wasReplica: boolean | undefined): boolean =>
+  channel === 'running' || (isReadOnly && (wasReplica ?? channel === 'stopped'));

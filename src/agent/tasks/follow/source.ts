@@ -1,9 +1,8 @@
 /** Whether a source is still the one that was copied, and whether its writes have ended. */
 import { hasPromotion, isFollowerGroup } from '../../../mysql/follower.ts';
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
-import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { timelineOf, withoutMarkers } from '../../../mysql/timeline.ts';
-import type { Accounts, Member, Source } from './port.ts';
+import type { Member, Source } from './port.ts';
 
 /** MySQL would drop the transactions of such a source without an error. */
 export const sharesIdentity = (source: Source, member: Member, group: string): boolean =>
@@ -26,18 +25,15 @@ export function isAhead(ours: GtidSet, source: Source, group: string): boolean {
 
 /**
  * A replica is read-only, and so are a follower that has no channel just now and a group's member after a restart or a switchover. None of that
- * means that the writes have ended.
+ * means that the writes have ended. `areWritersStopped` is the user's word, which stands for read_only and for nothing else.
  */
-export function writeStateOf(source: Source): 'writable' | 'follower' | 'replica' | 'member' | 'fenced' {
-  const { groupName, executed } = source;
-  if (!source.isReadOnly) return 'writable';
+export function writeStateOf(
+  source: Source,
+  areWritersStopped: boolean,
+): 'writable' | 'follower' | 'replica' | 'member' | 'fenced' {
+  const { groupName, executed, isReadOnly } = source;
+  if (!isReadOnly && !areWritersStopped) return 'writable';
   if (isFollowerGroup(groupName) && !hasPromotion(executed, groupName)) return 'follower';
   if (source.isReplica) return 'replica';
-  return groupName === '' || source.isGroupFenced ? 'fenced' : 'member';
+  return groupName === '' || source.isGroupFenced || !isReadOnly ? 'fenced' : 'member';
 }
-
-/** The first few that are new, gone or have another password there. */
-export const differingAccounts = (theirs: Accounts, ours: Accounts): string[] =>
-  [...new Set([...theirs.keys(), ...ours.keys()])]
-    .filter((name) => theirs.get(name) !== ours.get(name))
-    .slice(0, MAX_DIFFERING_ACCOUNTS);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { accountsOf } from '../../../../test/support/accounts.ts';
 import { OFFLINE, PRIMARY, SECONDARY } from '../../../../test/support/agent.ts';
 import { FollowerRun } from '../../../../test/support/follower.ts';
 
@@ -102,14 +103,14 @@ test('the lag is the age of what is not applied, in steps', async () => {
 
 test('accounts that differ are named, also by an agent that starts after the promotion, and a full volume is no obstacle', async () => {
   const run = new FollowerRun();
-  const { source, member } = run.port;
-  source.accounts = async () => new Map(Object.entries({ new: '1', same: '2', changed: '3' }));
-  member.accounts = async () => new Map(Object.entries({ same: '2', changed: '4', gone: '5' }));
+  const { member } = run.port;
+  run.sourceHas({ accounts: accountsOf({ new: {}, same: {}, changed: { isLocked: true } }) });
+  run.memberHas({ accounts: accountsOf({ same: {}, changed: {}, gone: {} }) });
   member.saveSourceEvents = () => Promise.reject(new Error('ENOSPC'));
   await run.seconds(3);
   run.ask('force');
   await run.seconds(2);
   run.restart();
   await run.seconds(2);
-  assert.deepEqual(run.publisher.published('follow')?.differingAccounts, ['new', 'changed', 'gone']);
+  assert.deepEqual(run.publisher.published('follow')?.differingAccounts, ['changed@%', 'gone@%', 'new@%']);
 });

@@ -25,9 +25,14 @@ export class OutsideServer {
   /** The GTID of the write, if it was acknowledged. */
   write(row: string): string | undefined {
     if (this.condition.isReadOnly || this.condition.isAway) return undefined;
+    return this.commit(row);
+  }
+
+  /** As an administrator can, also under read_only. Without a row it is a provider's heartbeat, which a follower's filter empties. */
+  commit(row?: string): string {
     const gtid = `${this.uuid}:${count(this.executed) + 1}`;
     this.executed = union(this.executed, parseGtidSet(gtid));
-    this.rows = { ...this.rows, [gtid]: row };
+    if (row !== undefined) this.rows = { ...this.rows, [gtid]: row };
     this.#changed();
     return gtid;
   }

@@ -5,6 +5,7 @@ import {
   type FollowPort,
   type MemberPort,
   type RowsPort,
+  type Setup,
   SourceError,
   type SourcePort,
   type Start,
@@ -22,6 +23,11 @@ const TRANSACTION_BYTES = 1_000;
 const PORT = 3306;
 /** Milliseconds, as the real port allows the source. */
 const SLOWEST_ANSWER = 5_000;
+
+const SETUP: Setup = {
+  accounts: { all: new Map(), privileges: new Map() },
+  settings: new Map([['event_scheduler', 'ON']]),
+};
 
 function channelStatus({ server, model }: Pod): ChannelStatus | undefined {
   const channel = model.channels.of(server);
@@ -55,7 +61,12 @@ function memberPort(pod: Pod): MemberPort {
         channel: channelStatus(pod),
       };
     },
-    accounts: async () => new Map(),
+    setup: async () => SETUP,
+    async logSince(from) {
+      // a transaction without a row is an empty one
+      const position = { file: 'binlog', offset: connected(pod).rows.length };
+      return { position, hasWrites: from?.offset !== position.offset };
+    },
     awaitExecuted: async (transactions) => contains(connected(pod).volume.executed, transactions),
     async fence() {
       model.fence(connected(pod), true);
@@ -122,8 +133,12 @@ function sourcePort(pod: Pod): SourcePort {
       const alone = { groupName: '', isReplica: false, isGroupFenced: false };
       return { uuid, serverId, executed, purged, isReadOnly: condition.isReadOnly, ...alone };
     },
-    enabledEvents: async () => [],
-    accounts: async () => new Map(),
+    setup: async ({ host }) => ({
+      ...SETUP,
+      events: { enabled: [], replicated: [] },
+      isReadOnly: model.channels.sources.get(host)?.condition.isReadOnly ?? false,
+      channel: 'none',
+    }),
   };
 }
 

@@ -1,0 +1,32 @@
+/** Whether a follower's own binary log has got anything but empty transactions. */
+import type { LogPosition, LogSince } from '../../tasks/follow/port.ts';
+import { literal, type Row, type Sql } from '../sql.ts';
+
+/** Some 250 empty transactions. More is taken for writes unread, as one event may hold a statement of any length. */
+const MOST_BYTES = 64 * 1024;
+const MOST_EVENTS = 1_000;
+
+/** A replica logs a transaction that its filter has emptied as these three events. */
+const isFrame = ({ Event_type: type, Info: info }: Row): boolean =>
+  type === 'Gtid' || type === 'Gtid_tagged' || (type === 'Query' && (info === 'BEGIN' || info === 'COMMIT'));
+
+async function hasOnlyFrames(sql: Sql, from: LogPosition, to: LogPosition): Promise<boolean> {
+  if (from.file !== to.file || to.offset - from.offset > MOST_BYTES) return false;
+  if (from.offset === to.offset) return true;
+  const events = await sql.rows(
+    `SHOW BINLOG EVENTS IN ${literal(from.file)} FROM ${from.offset} LIMIT ${MOST_EVENTS}`,
+  );
+  return events.every(isFrame) && Number(events.at(-1)?.End_log_pos) >= to.offset;
+}
+
+/** `logStatus` is the version's statement. */
+export async function readLogSince(
+  sql: Sql,
+  logStatus: string,
+  from: LogPosition | undefined,
+): Promise<LogSince> {
+  const [row] = await sql.rows(logStatus);
+  if (!row?.File) throw new Error('this member has no binary log');
+  const position = { file: row.File, offset: Number(row.Position) };
+  return { position, hasWrites: !from || !(await hasOnlyFrames(sql, from, position)) };
+}

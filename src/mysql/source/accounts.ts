@@ -1,0 +1,99 @@
+/** How the accounts of a follower differ from those of its source, by who can log in and what they may do. */
+import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from './accounts-query.ts';
+import type { Difference } from './difference.ts';
+
+/** Members have skip_name_resolve, so only an address or a pattern of addresses matches a client. */
+export const isHostName = (host: string): boolean => !/^[\d.%_/]*$/.test(host) && !host.includes(':');
+
+const WORDS: Readonly<Record<Aspect, string>> = {
+  password: 'password',
+  secondPassword: 'second password',
+  expiry: 'password expiry',
+  tls: 'TLS requirement',
+  limits: 'limits',
+  grants: 'grants',
+  revokes: 'partial revokes',
+  roles: 'roles',
+  defaultRoles: 'default roles',
+};
+
+/** MySQL 8.2 has split it. The other half, ALLOW_NONEXISTENT_DEFINER, is one that the older server does not know. */
+const currentName = (privilege: string): string =>
+  privilege === 'SET_USER_ID' ? 'SET_ANY_DEFINER' : privilege;
+
+/** Debian's and Ubuntu's packages make it for their own scripts. */
+const PACKAGE_ACCOUNT = 'debian-sys-maint';
+
+const canLogIn = ({ isLocked, hasPlugin }: Account): boolean => !isLocked && hasPlugin;
+
+class Comparison {
+  readonly #theirs: Accounts;
+  readonly #ours: Accounts;
+  readonly #resolvesNames: boolean;
+  /** A privilege that only one of the two knows cannot be copied, or has come with an upgrade. */
+  readonly #shared: ReadonlySet<string>;
+
+  constructor(theirs: Accounts, ours: Accounts, resolvesNames: boolean) {
+    this.#theirs = theirs;
+    this.#ours = ours;
+    this.#resolvesNames = resolvesNames;
+    const known = ({ privileges }: Accounts) => new Set([...privileges.values()].map(currentName));
+    this.#shared = known(theirs).intersection(known(ours));
+  }
+
+  /** Undefined: it is the same. */
+  detailOf(name: string): string | undefined {
+    const [there, here] = [this.#theirs.all.get(name), this.#ours.all.get(name)];
+    if (!there)
+      return here && !isHostName(here.host)
+        ? 'it was dropped on the source: drop it here after the promotion'
+        : undefined;
+    if (!here) return 'it is missing here: declare it in spec.users, or create it after the promotion';
+    if (this.#isShutOut(there))
+      return 'clients cannot log in by a host name here: rename it to an address or % after the promotion, or lock it on the source';
+    // at a host name, nobody logs in to it here, and nobody has to
+    const isReachable = !isHostName(there.host);
+    if (isReachable && canLogIn(there) && !(here.hasPlugin && (there.isPortable || !here.isLocked)))
+      return 'its way to log in does not work here: declare it in spec.users, or give it a password after the promotion';
+    const words = this.#differingWords(there, here, isReachable && (canLogIn(there) || canLogIn(here)));
+    return words.length > 0
+      ? `it differs in ${words.join(', ')}: repeat the change here after the promotion`
+      : undefined;
+  }
+
+  #isShutOut(there: Account): boolean {
+    const { user, host } = there;
+    if (!isHostName(host) || !canLogIn(there)) return false;
+    if (host !== 'localhost') return this.#resolvesNames;
+    // its twin at % is the usual way to let one application in from everywhere
+    return this.#resolvesNames && user !== PACKAGE_ACCOUNT && !this.#theirs.all.has(`${user}@%`);
+  }
+
+  #differingWords(there: Account, here: Account, hasLogins: boolean): string[] {
+    const [theirSums, ourSums] = [there.checksums.split(','), here.checksums.split(',')];
+    const differs = (aspect: Aspect, index: number): boolean => {
+      if (!hasLogins && LOGIN_ASPECTS.some((one) => one === aspect)) return false;
+      if (theirSums[index] !== ourSums[index]) return true;
+      return aspect === 'grants' && this.#dynamic(there, this.#theirs) !== this.#dynamic(here, this.#ours);
+    };
+    const lock = hasLogins && there.isLocked !== here.isLocked ? ['lock'] : [];
+    return [...lock, ...ASPECTS.filter(differs).map((aspect) => WORDS[aspect])];
+  }
+
+  #dynamic(account: Account, { privileges }: Accounts): string {
+    const held = account.privileges.flatMap((number) => {
+      const name = currentName(privileges.get(Math.abs(number)) ?? '');
+      return this.#shared.has(name) ? `${name} ${number < 0}` : [];
+    });
+    return [...new Set(held)].sort().join();
+  }
+}
+
+/** By name. `resolvesNames`: the source has no skip_name_resolve, so its accounts at host names are in use. */
+export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesNames: boolean): Difference[] {
+  const comparison = new Comparison(theirs, ours, resolvesNames);
+  return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
+    const detail = comparison.detailOf(name);
+    return detail ? [{ kind: 'account', name, detail }] : [];
+  });
+}
