@@ -33,7 +33,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'controller/resync': 'api kubernetes runtime',
   controller: 'api kubernetes mysql runtime controller/*',
 
-  plugin: 'api backup/status',
+  plugin: 'api mysql backup/status',
   '../functions': 'api kubernetes mysql runtime doorbell agent/* backup/* controller/*',
 
   // never in the image

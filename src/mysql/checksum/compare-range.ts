@@ -2,6 +2,7 @@
  * Compares one range on servers that take writes. It is first read without a lock. Where the results differ a write may be on its way, so that
  * part is narrowed down, and at last read while the original holds back writes to it and the copies have all its transactions.
  */
+import { parseGtidSet, subtract, union } from '../gtid.ts';
 import { executedOf, QUERY_TIMEOUT, type Queryable, quoteText } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
 import { addSums, NO_ROWS, type Sum, sameSum, sumOf } from './sum.ts';
@@ -27,6 +28,8 @@ export class Undecided extends Error {
 export const WAIT = { unlocked: 60, locked: 2 };
 /** Rows that are locked at once, and the parts into which a larger range is cut. */
 const [MOST_LOCKED, PARTS] = [100, 16];
+/** Rows that are locked at once where the key allows no smaller range. */
+const MOST_UNCUT = 100_000;
 
 export const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
 export const addEach = (a: readonly Sum[], b: readonly Sum[]): Sum[] =>
@@ -59,7 +62,8 @@ export async function compareRange(servers: Servers, table: Table, range: Range)
   if (agree(sums)) return sums;
   await catchUp(servers, WAIT.unlocked);
   const rows = sums[0]?.rows ?? 0;
-  if (rows <= MOST_LOCKED || !table.key) return compareLocked(servers, table, range);
+  const exactly = table.engine === 'InnoDB' && rows <= MOST_UNCUT ? compareLocked : compareStill;
+  if (rows <= MOST_LOCKED || !table.key) return exactly(servers, table, range);
 
   let total: Sum[] = [];
   const size = Math.max(MOST_LOCKED, Math.ceil(rows / PARTS));
@@ -67,7 +71,7 @@ export async function compareRange(servers: Servers, table: Table, range: Range)
     // rows with one value in the usable columns of the key cannot be cut
     const isSmaller = part.condition !== range.condition;
     // one proven difference is enough, and a table that differs throughout is not locked throughout
-    const compare = !agree(total) ? sumsOf : isSmaller ? compareRange : compareLocked;
+    const compare = !agree(total) ? sumsOf : isSmaller ? compareRange : exactly;
     total = addEach(total, await compare(servers, table, part));
   }
   return total;
@@ -76,17 +80,38 @@ export async function compareRange(servers: Servers, table: Table, range: Range)
 export const sumsOf = ({ original, copies }: Servers, table: Table, range: Range): Promise<Sum[]> =>
   all([original, ...copies].map(({ db }) => sumOf(db, table, range)));
 
-async function compareLocked(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
-  // a range without writes needs no lock
-  const before = await catchUp(servers, WAIT.unlocked);
-  const unlocked = await sumsOf(servers, table, range);
-  if (agree(unlocked) || (await executedOf(servers.original.db)) === before) return unlocked;
-  if (table.engine !== 'InnoDB' || (unlocked[0]?.rows ?? 0) > MOST_UNCUT)
-    throw new Undecided('it is being written to, and has no key by which a small part can be locked');
+/**
+ * After a failover a copy may be ahead of the original, and then its rows prove nothing. A secondary also commits a little before its primary at
+ * times. Transactions from sources that the original does not know, such as the marks of a follower, do not count.
+ */
+async function demandLead({ original, copies }: Servers): Promise<void> {
+  const theirs = union(...(await all(copies.map(({ db }) => executedOf(db)))).map(parseGtidSet));
+  const own = parseGtidSet(await executedOf(original.db));
+  if ([...subtract(theirs, own).keys()].some((source) => own.has(source)))
+    throw new Undecided(`another server is ahead of ${original.name}`);
+}
 
+/** Rows are visible, and their locks gone, a moment before their GTID counts as executed. */
+async function awaitCommits({ db }: Server): Promise<void> {
+  const [[owned] = []] = await db.query('SELECT @@GLOBAL.gtid_owned', QUERY_TIMEOUT);
+  const gtids = owned?.replace(/#\d+/g, '');
+  // an applier also owns a GTID while it waits for our lock, so a timeout is no fault
+  if (gtids) await db.query(`SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(gtids)}, 1)`, QUERY_TIMEOUT);
+}
+
+async function compareStill(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
+  const before = await catchUp(servers, WAIT.unlocked);
+  const sums = await sumsOf(servers, table, range);
+  if (agree(sums)) return sums;
+  await demandLead(servers);
+  await awaitCommits(servers.original);
+  if ((await executedOf(servers.original.db)) === before) return sums;
+  throw new Undecided('it may be taking writes, and no small part of it can be locked');
+}
+
+async function compareLocked(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
   const { db } = servers.original;
   const run = (sql: string) => db.query(sql, QUERY_TIMEOUT);
-  await catchUp(servers, WAIT.unlocked);
   // wait_timeout frees the writers if this program is suspended or cut off
   await run('SET wait_timeout = 10');
   await run('START TRANSACTION');
@@ -97,14 +122,14 @@ async function compareLocked(servers: Servers, table: Table, range: Range): Prom
       return [own, ...(await all(servers.copies.map((copy) => sumOf(copy.db, table, range))))];
     };
     const sums = await read();
-    // a transaction gives up its row locks just before its GTID counts as executed
-    return agree(sums) ? sums : await read();
+    if (agree(sums)) return sums;
+    await awaitCommits(servers.original);
+    const again = await read();
+    if (!agree(again)) await demandLead(servers);
+    return again;
   } finally {
     // fails if the locks were lost too early
     await run('ROLLBACK');
     await run('SET wait_timeout = 86400');
   }
 }
-
-/** Rows that are locked at once where the key allows no smaller range. */
-const MOST_UNCUT = 100_000;

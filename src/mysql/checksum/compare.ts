@@ -13,7 +13,7 @@ import {
 } from './compare-range.ts';
 import { prepareSession } from './query.ts';
 import { ranges } from './ranges.ts';
-import { type Sum, sumOfTable } from './sum.ts';
+import { type Sum, sumOfTable, Unreadable } from './sum.ts';
 import {
   describeTable,
   layoutOf,
@@ -133,11 +133,11 @@ async function compareTable(request: CompareRequest, name: TableName, advance: A
 const isPassing = (error: unknown): boolean =>
   error instanceof Undecided || LOCKED.includes(serverError(error));
 const isOfTable = (error: unknown): error is Error =>
-  error instanceof Undecided || serverError(error) !== undefined;
+  error instanceof Undecided || error instanceof Unreadable || serverError(error) !== undefined;
 
 /** The text of a server's error may quote a key. */
 const reasonOf = (error: Error): string =>
-  error instanceof Undecided ? error.message : `reading it fails with error ${serverError(error)}`;
+  serverError(error) === undefined ? error.message : `reading it fails with error ${serverError(error)}`;
 
 async function retried<Value>(
   { clock }: CompareRequest,

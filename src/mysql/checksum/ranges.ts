@@ -51,17 +51,23 @@ export async function* ranges(
   }
 }
 
-const isNumber = ({ type }: Column): boolean => /^(\w*int|decimal|year)$/.test(type);
+const isFloat = ({ type }: Column): boolean => type === 'float' || type === 'double';
+const isNumber = (column: Column): boolean =>
+  isFloat(column) || /^(\w*int|decimal|year|bit)$/.test(column.type);
 const isTime = ({ type }: Column): boolean => /^(date|time)/.test(type);
 
-const asBound = (column: Column): string =>
-  isNumber(column) || isTime(column) ? `CONCAT(${quoteName(column.name)})` : `HEX(${quoteName(column.name)})`;
+function asBound(column: Column): string {
+  const name = quoteName(column.name);
+  if (isFloat(column)) return `${name} * 1e0`;
+  if (column.type === 'bit') return `CAST(${name} AS UNSIGNED)`;
+  return isNumber(column) || isTime(column) ? `CONCAT(${name})` : `HEX(${name})`;
+}
 
 /** The value is another server's, and goes into a statement. */
 function literalOf(column: Column, value: string): string {
-  const form = isNumber(column) ? /^-?[\d.]+$/ : isTime(column) ? /^[\d :.-]+$/ : /^[\dA-F]*$/;
+  const form = isNumber(column) ? /^-?[\d.]+(e-?\d+)?$/ : isTime(column) ? /^[\d :.-]+$/ : /^[\dA-F]*$/;
   if (!form.test(value)) throw new Error(`the key ${column.name} has a value that does not fit its type`);
-  if (isNumber(column)) return value;
+  if (isNumber(column)) return isFloat(column) && !value.includes('e') ? `${value}e0` : value;
   if (isTime(column)) return `'${value}'`;
   const { charset, collation } = column;
   return charset && collation && /^\w+$/.test(charset)

@@ -50,12 +50,32 @@ function rowHash({ columns }: Table): string {
   return `CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
 }
 
+/** Counts the JSON values whose text exceeds max_allowed_packet, which the server takes for empty. Text is at most six times as long. */
+const tooLong = ({ columns }: Table): string =>
+  columns
+    .filter(({ type }) => type === 'json')
+    .map(({ name }) => quoteName(name))
+    .map(
+      (json) =>
+        `IFNULL(SUM(6 * JSON_STORAGE_SIZE(${json}) > @@max_allowed_packet AND LENGTH(${json}) = 0), 0)`,
+    )
+    .join(' + ') || '0';
+
+/** The table has values of which the server makes no checksum. */
+export class Unreadable extends Error {
+  override readonly name = 'Unreadable';
+}
+
 /** With `lock`, nobody changes or adds a row of the range until the transaction ends. */
 export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, lock = false): Promise<Sum> {
-  const [[rows, sum] = []] = await db.query(
-    `SELECT COUNT(*), SUM(${rowHash(table)}) FROM ${quoteTable(table)} WHERE ${range.condition}${lock ? ' LOCK IN SHARE MODE' : ''}`,
+  // a scan of another index would lock all rows
+  const index = lock && table.key ? `FORCE INDEX (${quoteName(table.key.index)})` : '';
+  const [[rows, sum, unread] = []] = await db.query(
+    `SELECT COUNT(*), IFNULL(SUM(${rowHash(table)}), 0), ${tooLong(table)} FROM ${quoteTable(table)} ${index}
+      WHERE ${range.condition}${lock ? ' LOCK IN SHARE MODE' : ''}`,
     table.key ? TIMEOUT.range : TIMEOUT.table,
   );
+  if (Number(unread) > 0) throw new Unreadable('a JSON value in it is longer than max_allowed_packet');
   return toSum(Number(rows), BigInt(sum ?? 0));
 }
 

@@ -64,7 +64,7 @@ export async function listTables(
 export async function describeTable(db: Queryable, { schema, name }: TableName): Promise<Table | undefined> {
   const ask = (fields: string, view: string, rest: string) =>
     db.query(
-      `SELECT ${fields} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
+      `SELECT ${fields.split(', ').map((field) => `IFNULL(${field}, '')`)} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
       QUERY_TIMEOUT,
     );
   const [found] = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
@@ -99,7 +99,7 @@ type Fields = readonly (string | null)[];
 
 /** Servers before 8.0.30 call it utf8. */
 const withMb3 = (name: string | null | undefined): string | undefined =>
-  name?.replace(/^utf8(?=_|$)/, 'utf8mb3');
+  name?.replace(/^utf8(?=_|$)/, 'utf8mb3') || undefined;
 
 const columnOf = ([name, type, definition, charset, collation, extra]: Fields): Column => ({
   name: name ?? '',
@@ -115,8 +115,8 @@ const columnOf = ([name, type, definition, charset, collation, extra]: Fields): 
       : undefined,
 });
 
-/** An index sorts these by their number, and a comparison by their text or with another precision. */
-const UNFIT_AS_BOUND = /^(enum|set|bit|float|double)$/;
+/** An index sorts these by their number, and a comparison by their text. */
+const UNFIT_AS_BOUND = /^(enum|set)$/;
 
 function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key'] {
   for (const [index, own] of Map.groupBy(parts, ([name]) => name ?? '')) {
