@@ -74,7 +74,7 @@ async function readLogFilters(db: Queryable, version: string): Promise<boolean> 
 /** Rejects when not even the account's own grants can be read. */
 export async function readSource(db: Queryable, variables: Variables): Promise<SourceFacts> {
   const version = releaseOf(variables.get('version') ?? '');
-  await textRows(db, 'SET sql_quote_show_create = ON, max_error_count = 64');
+  await textRows(db, 'SET sql_quote_show_create = ON');
   const grants = parseGrants(await column(db, 'SHOW GRANTS'));
   const provider = await attempt(column(db, `SELECT ${PROVIDER_ID}`).then(([id]) => providerOf(id)));
   const known = valueIn(provider);
