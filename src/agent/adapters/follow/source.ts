@@ -1,8 +1,8 @@
 /** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
 import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/events.ts';
-import { serverError } from '../../../mysql/failure.ts';
 import { IS_FENCED } from '../../../mysql/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
+import { errorNumberOf } from '../../../mysql/source/client-error.ts';
 import type { SourceEvents } from '../../../mysql/source/events.ts';
 import {
   type Connection,
@@ -17,9 +17,6 @@ import type { SourceLogin } from './source-login.ts';
 
 /** Bytes in one session: some 25,000 accounts. */
 const REPLY_LIMIT = 2 << 20;
-
-/** MySQL manual, Client Error Message Reference. */
-const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };
 
 /** For one that the server may not have. */
 const variable = (name: string): string =>
@@ -86,16 +83,6 @@ async function readSourceSetup(sql: Sql): Promise<SourceSetup> {
   };
 }
 
-function numberOf(error: unknown): number {
-  if (error instanceof SyntaxError) return CLIENT_ERROR.malformed;
-  const { code = '', message = '' } = (error as { cause?: NodeJS.ErrnoException }).cause ?? {};
-  if (/SSL|TLS/.test(code)) return CLIENT_ERROR.tls;
-  if (code === 'ENOTFOUND' || code === 'EAI_AGAIN') return CLIENT_ERROR.unknownHost;
-  if (/AUTH_SWITCH|CLEAR_PASSWORD/.test(code)) return CLIENT_ERROR.plugin;
-  if (message.startsWith('its repl')) return CLIENT_ERROR.malformed;
-  return serverError(error) ?? CLIENT_ERROR.connection;
-}
-
 export function sourcePort(login: SourceLogin): SourcePort {
   /** A new session each time: the address may lead to another server by now. */
   async function ask<Value>(connection: Connection, work: (sql: Sql) => Promise<Value>): Promise<Value> {
@@ -107,7 +94,7 @@ export function sourcePort(login: SourceLogin): SourcePort {
         return work(sql);
       });
     } catch (cause) {
-      throw new SourceError(numberOf(cause), { cause });
+      throw new SourceError(errorNumberOf(cause), { cause });
     }
   }
 
