@@ -636,7 +636,17 @@ spec:
                       description: Secret with the key ca.crt, by which the source's certificate is verified. Without it, TLS only encrypts.
                     promote:
                       type: boolean
-                      description: Waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
+                      description: >-
+                        Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes
+                        this Mysql writable for good.
+                    writersStoppedSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 1
+                      maximum: 3600
+                      description: >-
+                        For a source that cannot be made read-only, and whose writers you have stopped. The promotion goes on once it has
+                        logged no write for so long. A later write there is lost.
                 readOnly:
                   type: boolean
                   description: Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
@@ -913,6 +923,38 @@ spec:
                       type: array
                       description: Up to five accounts that were created, dropped or given another password on the source since the copy.
                       items: { type: string }
+                    recovery:
+                      type: string
+                      description: 'While the channel is Broken. Automatic: it resumes when the source is back. Manual: remove the cause. NewCopy: it cannot resume.'
+                    comparison:
+                      type: object
+                      description: The comparison with the source that a promotion waits for. Afterwards, what was accepted.
+                      required: [state]
+                      properties:
+                        state:
+                          type: string
+                          description: >-
+                            Pending, Comparing, Equal, Different (holds the promotion), Accepted, Skipped (by an annotation), or Unsupported
+                            (the primary's pod is of an earlier release).
+                        percent: { type: integer, format: int32, description: 'An estimate of the rows that are compared, rounded down to tens.' }
+                        validUntil: { type: string, format: date-time, description: When all rows are compared anew. }
+                        id: { type: string, description: 'Names all that differs or was not compared, for the annotation accept-differences.' }
+                        differenceCount: { type: integer, format: int32, description: How many differences there are. }
+                        differences:
+                          type: array
+                          description: The first ten differences.
+                          items: &finding
+                            type: object
+                            required: [kind, name, detail]
+                            properties:
+                              kind: { type: string, description: 'table, account, setting or event.' }
+                              name: { type: string, description: Its name on the source. }
+                              detail: { type: string, description: 'What differs, or why that is unknown.' }
+                        notComparedCount: { type: integer, format: int32, description: How many things could not be compared. }
+                        notCompared:
+                          type: array
+                          description: The first ten of those. They hold the promotion as differences do.
+                          items: *finding
                     promotedAt: { type: string, format: date-time, description: When the promotion was first seen. }
                 groupName:
                   type: string

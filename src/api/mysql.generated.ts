@@ -571,9 +571,13 @@ credentialsSecret: string
  */
 caSecret?: string
 /**
- * Waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
+ * Compares this Mysql with the source, waits until the source is read-only, applies its last transactions, and makes this Mysql writable for good.
  */
 promote?: boolean
+/**
+ * For a source that cannot be made read-only, and whose writers you have stopped. The promotion goes on once it has logged no write for so long. A later write there is lost.
+ */
+writersStoppedSeconds?: number
 }
 /**
  * Refuses all writes, also root's and across failovers, as before a follower is promoted. Needs MySQL 8.0.26 or later.
@@ -965,6 +969,73 @@ caughtUpAt?: string
  * Up to five accounts that were created, dropped or given another password on the source since the copy.
  */
 differingAccounts?: string[]
+/**
+ * While the channel is Broken. Automatic: it resumes when the source is back. Manual: remove the cause. NewCopy: it cannot resume.
+ */
+recovery?: string
+/**
+ * The comparison with the source that a promotion waits for. Afterwards, what was accepted.
+ */
+comparison?: {
+/**
+ * Pending, Comparing, Equal, Different (holds the promotion), Accepted, Skipped (by an annotation), or Unsupported (the primary's pod is of an earlier release).
+ */
+state: string
+/**
+ * An estimate of the rows that are compared, rounded down to tens.
+ */
+percent?: number
+/**
+ * When all rows are compared anew.
+ */
+validUntil?: string
+/**
+ * Names all that differs or was not compared, for the annotation accept-differences.
+ */
+id?: string
+/**
+ * How many differences there are.
+ */
+differenceCount?: number
+/**
+ * The first ten differences.
+ */
+differences?: {
+/**
+ * table, account, setting or event.
+ */
+kind: string
+/**
+ * Its name on the source.
+ */
+name: string
+/**
+ * What differs, or why that is unknown.
+ */
+detail: string
+}[]
+/**
+ * How many things could not be compared.
+ */
+notComparedCount?: number
+/**
+ * The first ten of those. They hold the promotion as differences do.
+ */
+notCompared?: {
+/**
+ * table, account, setting or event.
+ */
+kind: string
+/**
+ * Its name on the source.
+ */
+name: string
+/**
+ * What differs, or why that is unknown.
+ */
+detail: string
+}[]
+}
 /**
  * When the promotion was first seen.
  */

@@ -96,12 +96,16 @@ export const ANNOTATION = {
   wake: 'mysql.example.com/wake',
   /** On the Mysql, by the user: members (pod names, comma separated) whose transactions may be lost. */
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
+  /** On a follower, by the user: the id of the differences from its source with which it may be promoted. */
+  acceptDifferences: 'mysql.example.com/accept-differences',
   /** On the Mysql, by the user: the primary may move, although a setting has kept writes from the other members. */
   acceptUnloggedWrites: 'mysql.example.com/accept-unlogged-writes',
 } as const;
 
 /** In the annotation that accepts a loss: the server that a follower replicates from. */
 export const LOST_SOURCE = 'source';
+/** In the annotation that accepts differences: promote without a comparison. */
+export const NOT_COMPARED = 'not-compared';
 
 /** Identifies one Mysql. All work is keyed by it. */
 export interface MysqlRef {

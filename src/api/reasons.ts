@@ -127,6 +127,7 @@ export const EVENTS = {
   WritesRejected: 'writes failed with error 3098 or 3100; the message names the tables or the limit',
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Restored: 'a restore is complete; the message names the recovery point',
+  PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
   Promoted: 'a follower has stopped following, for good',
   RestoreNotCompared: 'a verification could not compare the restore with the live data; the message says why',
   Protected: 'the backups are current again',

@@ -13,6 +13,7 @@ Options:
   -n, --namespace NAME   as in kubectl, and so are --context and --kubeconfig
   -A, --all-namespaces   with status: the Mysqls of all namespaces
   --table NAME           with export --database: only this table; can be repeated
+  --writers-stopped N    with promote, of a source without read_only: go on after N seconds without a write
   -o json                for a program instead of a person
   --version              that of this program
   --help                 this text
@@ -41,6 +42,8 @@ async function main(args: readonly string[]): Promise<number> {
     throw new Trouble('--database takes one name');
   if (values.database && !verb.usage.includes('--database')) throw new Trouble(`${name} takes no --database`);
   if (values.table && name !== 'export') throw new Trouble(`${name} takes no --table`);
+  for (const flag of ['accept', 'writers-stopped'] as const)
+    if (values[flag] !== undefined && name !== 'promote') throw new Trouble(`${name} takes no --${flag}`);
   const { namespace, context, kubeconfig } = values;
   return verb.run({
     kubectl: new Kubectl({ namespace, context, kubeconfig }),
@@ -52,6 +55,7 @@ async function main(args: readonly string[]): Promise<number> {
     at: values.at,
     database: values.database?.[0],
     tables: values.table ?? [],
+    promotion: { accept: values.accept, writersStopped: values['writers-stopped'] },
   });
 }
 
@@ -70,6 +74,8 @@ function parse(args: readonly string[]) {
         at: { type: 'string' },
         database: { type: 'string', multiple: true },
         table: { type: 'string', multiple: true },
+        accept: { type: 'string' },
+        'writers-stopped': { type: 'string' },
         version: { type: 'boolean' },
         help: { type: 'boolean', short: 'h' },
       },

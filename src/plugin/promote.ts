@@ -1,41 +1,92 @@
 /** `kubectl mysql promote`: asks for the promotion of a follower, shows what that waits for, and ends when the Mysql is writable. */
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
+import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
+import { isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
 import { type Kubectl, Trouble } from './kubectl.ts';
+import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 
-/** Seconds. It waits for a person to fence the source. */
+/** Seconds. It waits for the comparison, and for a person to fence the source. */
 const LONGEST = 24 * 3_600;
+/** Seconds, as in crds/mysql.yaml. */
+const LONGEST_QUIET = 3_600;
+
+export interface PromoteOptions {
+  /** The id of the differences that the status names, or `not-compared`. */
+  readonly accept?: string | undefined;
+  /** Seconds, as typed. */
+  readonly writersStopped?: string | undefined;
+}
+
+type Cluster = Pick<Kubectl, 'json' | 'text' | 'typed'>;
 
 /** Resolves with the report for the user. */
-export async function promote(kubectl: Kubectl, name: string): Promise<string> {
+export async function promote(kubectl: Cluster, name: string, options: PromoteOptions = {}): Promise<string> {
   const read = (): Promise<Mysql> => kubectl.json<Mysql>('get', 'mysql', name);
+  const typed = (command: string): string => kubectl.typed(command);
   const mysql = await read();
-  const { follow, readOnly, paused } = mysql.spec;
-  if (!follow)
+  if (!mysql.spec.follow)
     throw new Trouble(
-      `${name} has no spec.follow, so there is nothing to promote. To choose its primary: ${kubectl.typed(`kubectl mysql primary ${name} POD`)}`,
+      `${name} has no spec.follow, so there is nothing to promote. To choose its primary: ${typed(`kubectl mysql primary ${name} POD`)}`,
     );
-  if (readOnly || paused)
-    throw new Trouble(
-      `${name} has spec.${readOnly ? 'readOnly' : 'paused'}, and would not become writable: remove that first`,
-    );
+  refuse(obstacleInSpec(mysql) ?? obstacleInState(mysql, typed));
   if (!isPromoted(mysql)) {
-    await kubectl.patchSpec(name, { follow: { promote: true } });
+    await kubectl.text([
+      'patch',
+      'mysql',
+      name,
+      '--type=merge',
+      '-p',
+      JSON.stringify(requestOf(mysql, options)),
+    ]);
     console.error(
-      'The promotion goes on when you press Ctrl-C. To call it off, set spec.follow.promote to false',
+      'The promotion stays asked for when this command ends. To call it off, set spec.follow.promote to false',
     );
   }
   const { status } = await waitFor({
     read,
     seconds: LONGEST,
-    isDone: (live) =>
-      isPromoted(live) && conditionOf(live.status, 'Available')?.reason === 'PrimaryWritable'
-        ? live
-        : undefined,
+    isDone(live) {
+      if (isPromoted(live) && conditionOf(live.status, 'Available')?.reason === 'PrimaryWritable')
+        return live;
+      if (!isPromoted(live) && !isToBePromoted(live)) refuse(`The promotion of ${name} was called off`);
+      refuse(obstacleInSpec(live) ?? obstacleInState(live, typed) ?? obstacleInComparison(live, typed));
+      return undefined;
+    },
     // the message of an older spec would mislead
-    says: (live) =>
-      live.status?.observedGeneration === live.metadata.generation ? stateMessageOf(live) : '',
+    says: (live) => (isCurrent(live) ? progressOf(live) : ''),
   });
-  const accounts = status?.follow?.differingAccounts;
-  return `${name} is promoted: ${status?.primary} accepts writes.${accounts ? ` These accounts differed on the source: ${accounts.join(', ')}.` : ''}`;
+  return `${name} is promoted: ${status?.primary} accepts writes.${remarksAfterPromotion(status?.follow)}`;
+}
+
+function refuse(obstacle: string | undefined): void {
+  if (obstacle) throw new Trouble(obstacle);
+}
+
+function requestOf(
+  { status, metadata: { name } }: Mysql,
+  { accept, writersStopped }: PromoteOptions,
+): object {
+  const id = status?.follow?.comparison?.id;
+  if (accept !== undefined && accept !== NOT_COMPARED && accept !== id)
+    refuse(
+      `--accept ${accept} does not name what holds the promotion of ${name} now. Run the command without it to see that`,
+    );
+  const seconds = Number(writersStopped);
+  if (
+    writersStopped !== undefined &&
+    !(/^\d+$/.test(writersStopped) && seconds >= 1 && seconds <= LONGEST_QUIET)
+  )
+    refuse(`--writers-stopped takes seconds from 1 to ${LONGEST_QUIET}, not ${writersStopped}`);
+  return {
+    ...(accept && { metadata: { annotations: { [ANNOTATION.acceptDifferences]: accept } } }),
+    spec: { follow: { promote: true, ...(writersStopped && { writersStoppedSeconds: seconds }) } },
+  };
+}
+
+/** The comparison also goes on in a state that tells of something else. */
+function progressOf(mysql: Mysql): string {
+  const { state, percent } = mysql.status?.follow?.comparison ?? {};
+  const isHidden = state === 'Comparing' && conditionOf(mysql.status, 'Ready')?.reason !== 'Promoting';
+  return `${stateMessageOf(mysql)}${isHidden ? ` Comparing the rows: ${percent} %.` : ''}`;
 }

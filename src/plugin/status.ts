@@ -4,6 +4,7 @@ import type { Mysql, MysqlStatus } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
 import { Forbidden, type Kubectl, Trouble } from './kubectl.ts';
+import { findingLines } from './promote-obstacles.ts';
 import { age, type Paint, table } from './text.ts';
 
 const EVENTS = 8;
@@ -132,7 +133,7 @@ function sleepLines({ spec, status }: Mysql, now: Date): string[] {
 }
 
 function followLines({ spec, status }: Mysql): string[] {
-  const { channel, lagSeconds, caughtUpAt, promotedAt, differingAccounts } = status?.follow ?? {};
+  const { channel, lagSeconds, caughtUpAt, promotedAt, differingAccounts, comparison } = status?.follow ?? {};
   if (!spec.follow) return [];
   const progress = [
     channel,
@@ -142,7 +143,8 @@ function followLines({ spec, status }: Mysql): string[] {
   return [
     ...(promotedAt ? [`Promoted at ${promotedAt}: spec.follow can be removed.`] : []),
     ...(channel ? [`Replication from ${spec.follow.host}: ${progress.join(', ')}.`] : []),
-    ...(differingAccounts
+    ...(comparison ? findingLines(comparison) : []),
+    ...(differingAccounts && !comparison?.id
       ? [`Accounts that differ from the source's: ${differingAccounts.join(', ')}.`]
       : []),
   ];

@@ -10,7 +10,7 @@ import { compareMembers, describeComparison } from './checksum.ts';
 import { exportDump } from './dump-export.ts';
 import { importDump } from './dump-import.ts';
 import { type Kubectl, Missing, Trouble } from './kubectl.ts';
-import { promote } from './promote.ts';
+import { type PromoteOptions, promote } from './promote.ts';
 import { archive, collect } from './report.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { paintFor, table } from './text.ts';
@@ -30,6 +30,7 @@ export interface Order {
   readonly at: string | undefined;
   readonly database: string | undefined;
   readonly tables: readonly string[];
+  readonly promotion: PromoteOptions;
 }
 
 export interface Verb {
@@ -244,9 +245,9 @@ async function checksum({ kubectl, args: [name, ...more], rest, database, json }
   return found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
-async function promoteFollower({ kubectl, args: [name, ...more], rest }: Order): Promise<number> {
+async function promoteFollower({ kubectl, args: [name, ...more], rest, promotion }: Order): Promise<number> {
   refuseMore([...more, ...rest]);
-  return say(await promote(kubectl, required(name, 'the name of the Mysql')));
+  return say(await promote(kubectl, required(name, 'the name of the Mysql'), promotion));
 }
 
 async function report({ kubectl, args: [name] }: Order): Promise<number> {
@@ -282,8 +283,8 @@ export const VERBS: Readonly<Record<string, Verb>> = {
     run: primary,
   },
   promote: {
-    usage: 'promote NAME',
-    does: 'ends spec.follow once the source is read-only, and waits until the Mysql is writable',
+    usage: 'promote NAME [--accept ID]',
+    does: 'compares a follower with its source, and makes it writable once the source is read-only',
     needs: 'get and patch mysqls',
     run: promoteFollower,
   },

@@ -64,13 +64,14 @@ export async function cutOver(
   name: string,
   source: number,
   fence: () => Promise<unknown>,
+  ...flags: string[]
 ): Promise<number> {
-  const plugin = site.plugin('promote', name);
+  const plugin = site.plugin('promote', name, ...flags);
   let said = '';
   plugin.child.stderr.on('data', (text) => {
     said += text;
   });
-  await site.until(name, 'Promoting', /to become read-only/);
+  await site.until(name, 'Promoting', /to become read-only/, 180);
   await eventually('the plugin tells what it waits for', 30, async () => /to become read-only/.test(said));
   const port = await site.port(name);
   const write = (at: number, where: string) =>

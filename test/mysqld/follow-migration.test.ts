@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../support/eventually.ts';
+import { exits } from '../support/plugin.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { assertEqualData, cutOver, fill, load } from './cutover.ts';
 import { noFollower } from './follower.ts';
@@ -93,7 +94,22 @@ describe('a migration by dump', {
     assert.deepEqual(await ownTicks(), []);
   });
 
-  test('is promoted once the source is read-only, with equal data, and restarts no pod', async () => {
+  test('is held by a row that was changed outside the log and by a new account, and by no table that takes writes', async () => {
+    await source.sql(
+      'CREATE USER latecomer IDENTIFIED BY "x"',
+      'SET sql_log_bin = OFF',
+      "UPDATE `odd one`.`a``b\\` SET bytes = x'00275c0afe'",
+    );
+    await exits(
+      1,
+      site.plugin('promote', 'db'),
+      /is held.*table .*a``b.*its rows differ.*account latecomer@%.*--accept \w+/s,
+    );
+    const { differenceCount, notComparedCount } = (await site.mysql('db')).status?.follow?.comparison ?? {};
+    assert.deepEqual([differenceCount, notComparedCount], [2, undefined]);
+  });
+
+  test('is promoted once that is accepted and the source is read-only, with equal data, and restarts no pod', async () => {
     const pods = () =>
       site.kubectl([
         'get',
@@ -104,8 +120,15 @@ describe('a migration by dump', {
         'jsonpath={.items[*].metadata.uid}',
       ]);
     const podsBefore = await pods();
-    await source.sql('CREATE USER latecomer IDENTIFIED BY "x"');
-    await cutOver(site, 'db', source.port, () => source.sql('SET GLOBAL super_read_only = ON'));
+    const id = (await site.mysql('db')).status?.follow?.comparison?.id ?? assert.fail('nothing to accept');
+    await cutOver(
+      site,
+      'db',
+      source.port,
+      () => source.sql('SET GLOBAL super_read_only = ON'),
+      '--accept',
+      id,
+    );
     await writes[Symbol.asyncDispose]();
     await assertEqualData(site, 'db', source.port);
     const { status } = await site.until('db', 'Healthy');

@@ -4,7 +4,7 @@ import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { API_VERSION, KIND, secretName } from '../../src/api/names.ts';
+import { ANNOTATION, API_VERSION, KIND, NOT_COMPARED, secretName } from '../../src/api/names.ts';
 import { type JsonObject, nameOf, textAt, uidOf } from '../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
@@ -81,11 +81,14 @@ describe('after an upgrade of the operator', { skip: noMysqld || without('follow
     assert.deepEqual(await untouched(), earlier);
   });
 
-  test('the follower follows, and its agent promotes it', async () => {
+  test('the follower follows, and its agent promotes it once the user wants no comparison', async () => {
     await sql('east', 'INSERT INTO app.t VALUES (2)');
     await eventually('the row arrives', 60, async () => (await ids('west')).includes(2));
     edit('east', { spec: { readOnly: true } });
     edit('west', { spec: { follow: { promote: true } } });
+    await until('west', 'Promoting');
+    await assert.rejects(sql('west', 'INSERT INTO app.t VALUES (3)'), { errno: 1290 });
+    edit('west', { metadata: { annotations: { [ANNOTATION.acceptDifferences]: NOT_COMPARED } } });
     await until('west', 'Healthy');
     await sql('west', 'INSERT INTO app.t VALUES (3)');
     assert.deepEqual(await ids('west'), [1, 2, 3]);

@@ -10,6 +10,7 @@ import { identityOf } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { cannotCompare } from '../facts/promotion-proof.ts';
 import type { Conclusion } from './conclusion.ts';
 import { names } from './sentences.ts';
 import { needsUnreadyReaders, publishesUnready, publishUnready } from './unready-readers.ts';
@@ -72,13 +73,14 @@ function nextStep(facts: Facts, conclusion: Conclusion): AgentRollout | undefine
 
 /** Every member serves, and none needs its agent for a handover, a promotion, a file of spec.initSql or to report what blocks its writes. */
 const isQuiet = (
-  { staying, primary, initSql, observed }: Facts,
+  { staying, primary, initSql, follow, observed }: Facts,
   { state, transitional }: Conclusion,
 ): boolean =>
   primary !== undefined &&
   staying.every(({ steady, blocker }) => steady && !blocker) &&
   !transitional &&
-  state !== 'Promoting' &&
+  // a promotion that waits for proof needs the new agent
+  (state !== 'Promoting' || (cannotCompare(primary) && follow?.comparison?.state === 'Pending')) &&
   initSql?.step !== 'running' &&
   observed.sleepNote === undefined;
 

@@ -5,8 +5,10 @@ import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../api/mysql.t
 import { ANNOTATION } from '../../api/names.ts';
 import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
+import { type Comparison, comparison, IDLE, listed } from '../../mysql/protocol/comparison.ts';
 import { factsOf } from '../facts/facts.ts';
 import { followOf } from '../facts/follow.ts';
+import { announcements } from '../report/announcements.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 
@@ -30,7 +32,7 @@ function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partia
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   const holds = (type: string) => conditionOf(status, type)?.status === 'True';
-  return { ...decision, status, holds };
+  return { ...decision, status, holds, events: announcements(facts, decision, status) };
 }
 
 describe('a follower', () => {
@@ -66,6 +68,14 @@ describe('a follower', () => {
       assert.ok(holds('Degraded') && holds('Available') && !holds('Ready'));
     });
   }
+
+  test('tells what a broken channel needs', () => {
+    const lines = ['source:2003:', 'source:1045:', 'applier:3100:', 'applier:3161:', 'purged'];
+    assert.deepEqual(
+      lines.map((line) => judged(aFollower(), `${line} 0 - - -`).status.follow?.recovery),
+      ['Automatic', 'Manual', 'Manual', 'NewCopy', 'NewCopy'],
+    );
+  });
 
   test('names a new table without a primary key before its first row breaks the channel', () => {
     const agent = { follow: 'running 0 - - -', incompatible_tables: '1 key:61.62' };
@@ -137,6 +147,71 @@ describe('a follower', () => {
       ).actions.some((action) => action.do === 'annotate' && ANNOTATION.acceptDataLoss in action.annotations);
     assert.equal(removes({}), false);
     assert.equal(removes({ promotedAt: '2026-01-02T03:04:00Z' }), true);
+  });
+});
+
+describe('a promotion', () => {
+  const asked = (executed?: string) => aFollower({ follow: { ...follow, promote: true } }, executed);
+  const published = (changes: Partial<Comparison>, awaited = 'writable') => ({
+    agent: { follow: `running 0 - ${awaited} -`, comparison: comparison.write({ ...IDLE, ...changes }) },
+  });
+  const table = { kind: 'table', name: 'app.t', detail: 'its rows differ' } as const;
+  const held = published({
+    state: 'different',
+    percent: 100,
+    id: 'ab12',
+    differences: listed([table], 3),
+    unknown: listed([{ ...table, name: 'app.u' }]),
+  });
+  const accepting = { [ANNOTATION.acceptDifferences]: 'ab12' };
+
+  test('asks for a read-only source only once it has its proof', () => {
+    const says = (changes: Partial<Comparison>, awaited?: string) =>
+      judged(asked(), '', published(changes, awaited)).message;
+    assert.equal(says({}), 'Starting the comparison with old.');
+    assert.match(says({ state: 'comparing', percent: 30 }), /30 %\. Leave it writable/);
+    assert.match(says({ state: 'comparing' }, '-'), /accept-differences: not-compared/);
+    assert.match(says({ state: 'equal', validUntil: new Date(0) }), /to become read-only.*valid until 1970/);
+  });
+
+  test('names what holds it and the way out, and warns once', () => {
+    const { state, message, transitional, status, events } = judged(asked(), '', held);
+    assert.deepEqual([state, transitional], ['Promoting', false]);
+    assert.match(message, /accept-differences: ab12.*table app\.t and 2 more.*Not compared: table app\.u\.$/);
+    assert.deepEqual(status.follow?.comparison?.differences, [table]);
+    assert.equal(events.find(({ reason }) => reason === 'PromotionHeld')?.type, 'Warning');
+    assert.deepEqual(judged(asked().status(status), '', held).events, []);
+    assert.equal(judged(asked().annotated(accepting), '', held).transitional, true);
+  });
+
+  test('does not repeat the proof of an earlier primary, or of a request that was called off', () => {
+    const { status } = judged(asked(), '', published({ state: 'equal' }));
+    assert.deepEqual(judged(asked().status(status), '').status.follow?.comparison, { state: 'Pending' });
+    assert.equal(judged(aFollower().status(status), '', held).status.follow?.comparison, undefined);
+  });
+
+  test('says that an agent of an earlier release compares nothing', () => {
+    const { message, status } = judged(asked(), 'running 0 - - -');
+    assert.match(message, /Nothing is compared.*rollout restart.*not-compared/);
+    assert.equal(status.follow?.comparison?.state, 'Unsupported');
+    const skipping = asked().annotated({ [ANNOTATION.acceptDifferences]: 'not-compared' });
+    assert.match(
+      judged(skipping, 'running 0 - writable -').message,
+      /to become read-only.*Nothing is compared/,
+    );
+  });
+
+  test('leaves in the status what was accepted, and then removes the annotation', () => {
+    const before = judged(asked().annotated(accepting), '', held).status;
+    const { status, events } = judged(asked(PROMOTED).annotated(accepting).status(before), '');
+    assert.equal(status.follow?.comparison?.state, 'Accepted');
+    assert.match(events.find(({ reason }) => reason === 'Promoted')?.note ?? '', /table app\.t/);
+    const { actions } = judged(asked(PROMOTED).annotated(accepting).status(status), '');
+    assert.ok(
+      actions.some(
+        (action) => action.do === 'annotate' && ANNOTATION.acceptDifferences in action.annotations,
+      ),
+    );
   });
 });
 

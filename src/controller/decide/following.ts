@@ -1,21 +1,23 @@
 /** The states of a follower. The agent of its primary runs the channel and the promotion, and wakes the function when either changes. */
-import { conditionOf, isPromoted } from '../../api/mysql.ts';
+import { conditionOf, isPromoted, type MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { isSourceDeclaredLost, isToBePromoted } from '../../api/promotion.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import type { Channel } from '../../mysql/protocol/follow.ts';
 import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
-import { followSettings, isSourceDeclaredLost, isToBePromoted } from '../desired/follow.ts';
+import { followKeys } from '../desired/follow.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { whyBroken } from './follow-broken.ts';
+import { awaitedProof, remarkOnProof } from './promotion-proof.ts';
 
 export const following: Rule = (facts) => {
   const { follow, spec, primary, observed } = facts;
   if (!follow || !spec.follow || !primary || isPromoted(observed.mysql)) return undefined;
   if (follow.isPromoted) return promoting(`${primary.name} has stopped following.`, true);
-  const { channel } = follow;
+  const { channel, comparison } = follow;
   const { host } = spec.follow;
   if (isSourceDeclaredLost(observed.mysql) && !spec.readOnly)
     return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
@@ -36,7 +38,9 @@ export const following: Rule = (facts) => {
       transitional: false,
     };
   }
-  const remarks = remarksOn(channel, incompatibleTables(primary.answer)?.text);
+  // the comparison names the accounts that count
+  const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
+  const remarks = remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
   if (!isAsked && !channel.awaited)
     return {
       state: 'Following',
@@ -44,8 +48,11 @@ export const following: Rule = (facts) => {
       transitional: false,
     };
   if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
-  const [awaited, isUnderWay] = isAsked ? awaitedOf(channel, host) : ['Calling off the promotion', true];
-  return promoting(`${awaited}.${remarks}`, isUnderWay);
+  if (!comparison) return promoting(`Calling off the promotion.${remarks}`, true);
+  const unproven = awaitedProof(facts, comparison, channel, host);
+  if (unproven) return promoting(`${unproven[0]}${remarks}`, unproven[1]);
+  const [awaited, isUnderWay] = awaitedOf(channel, spec.follow);
+  return promoting(`${awaited}.${remarkOnProof(comparison)}${remarks}`, isUnderWay);
 };
 
 /** The channel runs on without the agent, which only reports it. So what the status says of it stands, for the same primary and spec. */
@@ -64,7 +71,10 @@ const promoting = (message: string, transitional: boolean): Conclusion => ({
   transitional,
 });
 
-function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, isUnderWay: boolean] {
+function awaitedOf(
+  { awaited }: Channel,
+  { host, writersStoppedSeconds: seconds }: NonNullable<MysqlSpec['follow']>,
+): readonly [text: string, isUnderWay: boolean] {
   switch (awaited) {
     case 'writable':
       return [
@@ -84,9 +94,16 @@ function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, 
         false,
       ];
     case 'moving':
-      return [`${host} is read-only. Waiting for its last commits`, true];
+      return seconds
+        ? [`Waiting until ${host} has logged no write for ${seconds} s: stop all its writers`, false]
+        : [`${host} is read-only. Waiting for its last commits`, true];
     case 'applying':
-      return [`${host} is read-only. Applying its last transactions`, true];
+      return [
+        seconds
+          ? `Applying the last transactions of ${host}`
+          : `${host} is read-only. Applying its last transactions`,
+        true,
+      ];
     case 'channel':
       return [`Waiting for the connection to ${host}`, true];
     case undefined:
@@ -94,7 +111,7 @@ function awaitedOf({ awaited }: Channel, host: string): readonly [text: string, 
   }
 }
 
-const remarksOn = ({ lagSeconds, differingAccounts: accounts }: Channel, tables = ''): string =>
+const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables = ''): string =>
   [
     lagSeconds > 0 && ` It is at least ${lagSeconds} s behind.`,
     tables &&
@@ -106,9 +123,10 @@ const remarksOn = ({ lagSeconds, differingAccounts: accounts }: Channel, tables 
 
 /** A changed annotation makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
 export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
-  const settings = followSettings(mysql);
-  if (!settings || children.configMap?.data?.follow !== settings) return [];
-  const wanted = digest(settings);
+  const keys = followKeys(mysql);
+  const live = children.configMap?.data;
+  if (!keys || live?.follow !== keys.follow || live.promotion !== keys.promotion) return [];
+  const wanted = digest(`${keys.follow}${keys.promotion ?? ''}`);
   return staying.flatMap(({ pod, answer, deleting }): Action[] =>
     pod && answer && !deleting && pod.metadata.annotations?.[ANNOTATION.followOffered] !== wanted
       ? [

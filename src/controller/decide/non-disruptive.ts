@@ -6,7 +6,9 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
+import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { acceptedDifferences, isSourceDeclaredLost } from '../../api/promotion.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { fieldOf, presentUsers } from '../../api/users.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
@@ -17,7 +19,7 @@ import { changeTo } from '../desired/change.ts';
 import { changes } from '../desired/changes.ts';
 import { withTrackedMetadata } from '../desired/common-metadata.ts';
 import { withDigest } from '../desired/digest.ts';
-import { followSettings, isSourceDeclaredLost } from '../desired/follow.ts';
+import { followKeys } from '../desired/follow.ts';
 import { type AllowedWork, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
 import { verificationDue } from '../desired/restore-differs.ts';
@@ -220,7 +222,7 @@ const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
     return change ? [change] : [];
   });
 
-/** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
+/** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, accepted differences then too, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
 function completedAnnotations({
   group,
   online,
@@ -232,10 +234,12 @@ function completedAnnotations({
 }: Facts): readonly string[] {
   const rebuilt = online.some((one) => one.name === rebuildRequest && !tables.differing.includes(one));
   const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
-  const awaitsPromotion =
-    isSourceDeclaredLost(observed.mysql) && followSettings(observed.mysql) !== undefined;
+  const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
   return [
     ...(group && acceptance && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
+    ...(isPromoted(observed.mysql) && acceptedDifferences(observed.mysql)
+      ? [ANNOTATION.acceptDifferences]
+      : []),
     ...(rebuilt ? [ANNOTATION.rebuild] : []),
     ...(isWoken && ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) ? [ANNOTATION.wake] : []),
   ];

@@ -8,7 +8,7 @@ import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { configStamp } from './config-digest.ts';
-import { followSettings } from './follow.ts';
+import { followKeys } from './follow.ts';
 import { idleSettings } from './idle.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
@@ -25,7 +25,6 @@ export function configMap(
   readers?: ReleasedReaders,
 ): Named<ConfigMap> {
   const { name } = mysql.metadata;
-  const follow = followSettings(mysql);
   const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',
@@ -40,7 +39,7 @@ export function configMap(
       // also without spec.backup: a kubelet may give the first Job the ConfigMap as it was a moment ago
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
-      ...(follow && { follow }),
+      ...followKeys(mysql),
       'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

@@ -5,9 +5,10 @@ import { aCluster, settings } from '../../../test/support/cluster.ts';
 import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
+import { parseFollowKeys } from '../../mysql/follow-settings.ts';
 import { isFollowerGroup } from '../../mysql/follower.ts';
 import { changes } from './changes.ts';
-import { followSettings } from './follow.ts';
+import { followKeys } from './follow.ts';
 import { restoreId } from './restore.ts';
 import { groupName, groupNameOf } from './secret.ts';
 
@@ -46,20 +47,33 @@ test('a retained Secret gets that name and keeps its passwords, but only while n
 test('the members are told to promote only when asked, and nothing afterwards', () => {
   const promote = { ...follow, promote: true };
   const lost = { [ANNOTATION.acceptDataLoss]: 'db-1, source' };
-  assert.equal(followSettings(mysqlOf({ follow })), 'follow old 3306 encrypt');
-  assert.equal(
-    followSettings(mysqlOf({ follow: { ...promote, port: 7, caSecret: 'ca' } })),
-    'promote old 7 verify',
-  );
-  assert.equal(followSettings(mysqlOf({ follow: promote, readOnly: true })), 'follow old 3306 encrypt');
-  assert.equal(
-    followSettings(aCluster({ follow }).annotated(lost).observed().mysql),
-    'force old 3306 encrypt',
-  );
-  assert.equal(
-    followSettings({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }),
-    undefined,
-  );
+  const following = { follow: 'follow old 3306 encrypt' };
+  assert.deepEqual(followKeys(mysqlOf({ follow })), following);
+  assert.deepEqual(followKeys(mysqlOf({ follow: promote, readOnly: true })), following);
+  assert.deepEqual(followKeys(aCluster({ follow }).annotated(lost).observed().mysql), {
+    follow: 'force old 3306 encrypt',
+  });
+  assert.equal(followKeys({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }), undefined);
+});
+
+test('an agent that cannot compare is told to promote only when the user wants no comparison', () => {
+  const spec = {
+    follow: { ...follow, promote: true, port: 7, caSecret: 'ca', writersStoppedSeconds: 9 },
+    users: [{ name: 'shop' }],
+  };
+  const told = (accepted: string) => {
+    const { mysql } = aCluster(spec)
+      .annotated({ [ANNOTATION.acceptDifferences]: accepted })
+      .observed();
+    const { follow: line = '', promotion = '' } = followKeys(mysql) ?? {};
+    return [line, parseFollowKeys(line, promotion)];
+  };
+  const asked = { mode: 'promote', host: 'old', port: 7, verifies: true, writersStoppedSeconds: 9 };
+  assert.deepEqual(told('ab12'), [
+    'follow old 7 verify',
+    { ...asked, proof: { accepted: 'ab12', declaredUsers: ['shop'] } },
+  ]);
+  assert.deepEqual(told('not-compared'), ['promote old 7 verify', asked]);
 });
 
 test('asking for the promotion does not restart the seed', () => {

@@ -1,8 +1,13 @@
 /** What the seed Job and the members need for spec.follow. Only these pods read the source's Secrets and connect to it, never the operator. */
 import type { Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
 import { isPromoted, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
-import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
-import { type FollowSettings, formatFollowSettings } from '../../mysql/follow-settings.ts';
+import { NOT_COMPARED } from '../../api/names.ts';
+import { acceptedDifferences, isSourceDeclaredLost, isToBePromoted } from '../../api/promotion.ts';
+import {
+  type FollowSettings,
+  formatFollowSettings,
+  type PromotionRequest,
+} from '../../mysql/follow-settings.ts';
 
 type Follow = NonNullable<MysqlSpec['follow']>;
 
@@ -30,18 +35,24 @@ export function followParts({ follow }: MysqlSpec): Mounted {
 export const sourceLine = (mode: FollowSettings['mode'], { host, port = 3306, caSecret }: Follow): string =>
   formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
 
-export const isSourceDeclaredLost = ({ metadata }: Mysql): boolean =>
-  (metadata.annotations?.[ANNOTATION.acceptDataLoss] ?? '')
-    .split(',')
-    .some((one) => one.trim() === LOST_SOURCE);
-
-export const isToBePromoted = (mysql: Mysql): boolean =>
-  mysql.spec.follow?.promote === true || isSourceDeclaredLost(mysql);
-
-/** For the ConfigMap. Undefined: there is nothing to follow. */
-export function followSettings(mysql: Mysql): string | undefined {
-  const { follow, readOnly } = mysql.spec;
+/** The keys of the ConfigMap. Undefined: there is nothing to follow. */
+export function followKeys(
+  mysql: Mysql,
+): { readonly follow: string; readonly promotion?: string } | undefined {
+  const { follow, readOnly, users = [] } = mysql.spec;
   if (!follow || isPromoted(mysql)) return undefined;
-  if (readOnly || !isToBePromoted(mysql)) return sourceLine('follow', follow);
-  return sourceLine(isSourceDeclaredLost(mysql) ? 'force' : 'promote', follow);
+  if (readOnly || !isToBePromoted(mysql)) return { follow: sourceLine('follow', follow) };
+  if (isSourceDeclaredLost(mysql)) return { follow: sourceLine('force', follow) };
+  const accepted = acceptedDifferences(mysql);
+  const { writersStoppedSeconds } = follow;
+  const needsProof = accepted !== NOT_COMPARED;
+  const request: PromotionRequest = {
+    ...(needsProof && { proof: { accepted, declaredUsers: users.map(({ name }) => name) } }),
+    ...(writersStoppedSeconds && { writersStoppedSeconds }),
+  };
+  // any agent promotes on the word `promote`, and compares nothing
+  return {
+    follow: sourceLine(needsProof ? 'follow' : 'promote', follow),
+    promotion: JSON.stringify(request),
+  };
 }

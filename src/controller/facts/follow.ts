@@ -1,15 +1,19 @@
 /** Whether a Mysql follows another server, and how that goes. The data decide: a follower is promoted once it has the transaction that says so. */
-import { isPromoted, type MysqlStatus } from '../../api/mysql.ts';
+import { isPromoted, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
+import type { Recovery } from '../../api/promotion.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { hasPromotion, isFollowerGroup } from '../../mysql/follower.ts';
 import type { Channel } from '../../mysql/protocol/follow.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
+import { type ComparisonStatus, comparisonAtPromotion, comparisonOf } from './promotion-proof.ts';
 
 export interface Follow {
   readonly isPromoted: boolean;
   readonly channel: Channel | undefined;
+  /** Undefined: no promotion is asked for. */
+  readonly comparison: ComparisonStatus | undefined;
   /** The agent of the primary fails, so nobody knows how the channel is. */
   readonly isUnreported: boolean;
 }
@@ -27,31 +31,39 @@ export function followOf(
     isPromoted:
       isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName)),
     channel: readValue(primary?.answer?.agent, 'follow'),
+    comparison: comparisonOf(mysql, primary),
     isUnreported: primary?.agent?.failure !== undefined,
   };
 }
 
 export function followStatus(
   follow: Follow | undefined,
-  { mysql: { status }, access, at }: Observed,
+  { mysql, access, at }: Observed,
 ): Pick<MysqlStatus, 'follow' | 'groupName'> {
+  const { status } = mysql;
   const groupName = access?.groupName ?? status?.groupName ?? '';
   return {
     ...(isFollowerGroup(groupName) && { groupName }),
     // retained volumes may hold the promotion of an earlier Mysql
-    ...(follow && { follow: status?.bootstrap ? progressOf(follow, status.follow ?? {}, at) : {} }),
+    ...(follow && { follow: status?.bootstrap ? progressOf(follow, mysql, at) : {} }),
   };
 }
 
 type Progress = NonNullable<MysqlStatus['follow']>;
 
+function progressOf(follow: Follow, mysql: Mysql, now: Date): Progress {
+  const { comparison: _, ...before } = mysql.status?.follow ?? {};
+  if (before.promotedAt) return mysql.status?.follow ?? {};
+  const comparison = follow.isPromoted ? comparisonAtPromotion(follow.comparison, mysql) : follow.comparison;
+  return { ...channelOf(follow, before, now), ...(comparison && { comparison }) };
+}
+
 /** What was seen last stands while there is no primary to tell. */
-function progressOf(
+function channelOf(
   { isPromoted: isOver, channel, isUnreported }: Follow,
   before: Progress,
   now: Date,
 ): Progress {
-  if (before.promotedAt) return before;
   const differing = channel?.differingAccounts ?? before.differingAccounts ?? [];
   const accounts = differing.length > 0 && { differingAccounts: [...differing] };
   if (isOver) return { promotedAt: timestamp(now), ...accounts };
@@ -61,8 +73,21 @@ function progressOf(
   const caughtUpAt = channel.caughtUpAt ? timestamp(channel.caughtUpAt) : before.caughtUpAt;
   return {
     channel: state === 'starting' ? 'Starting' : 'Broken',
+    ...(state !== 'starting' && { recovery: recoveryOf(channel) }),
     lagSeconds,
     ...(caughtUpAt && { caughtUpAt }),
     ...accounts,
   };
+}
+
+/** The source has answered, and refuses the login, a privilege, TLS or replication. */
+const REFUSALS: readonly string[] = ['1045', '1142', '1227', '2026', '13117'];
+/** The log holds a change of a table that a group cannot have. */
+const UNFIT_TABLES: readonly string[] = ['3098', '3161', '3635'];
+
+function recoveryOf({ state, error }: Channel): Recovery {
+  if (state === 'source' || state === 'receiver') return REFUSALS.includes(error) ? 'Manual' : 'Automatic';
+  const isForGood =
+    state === 'purged' || state === 'timeline' || (state === 'applier' && UNFIT_TABLES.includes(error));
+  return isForGood ? 'NewCopy' : 'Manual';
 }

@@ -2,9 +2,11 @@
 
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { conditionOf, isPromoted } from '../../api/mysql.ts';
+import { remarksAfterPromotion } from '../../api/promotion.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
+import { isBeingAccepted, whyHeld } from '../decide/promotion-proof.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from './backup-announcements.ts';
@@ -46,9 +48,14 @@ export function announcements(
     });
   }
   if (status.follow?.promotedAt && !isPromoted(mysql)) {
-    const accounts = status.follow.differingAccounts;
-    const note = `It no longer follows.${accounts ? ` These accounts differed on the source: ${accounts.join(', ')}.` : ''}`;
+    const note = `It no longer follows.${remarksAfterPromotion(status.follow)}`;
     all.push({ regarding: mysql, type: 'Normal', reason: 'Promoted', action: 'Promote', note });
+  }
+  const comparison = status.follow?.comparison;
+  const isHeld = comparison?.state === 'Different' && !isBeingAccepted(comparison, mysql);
+  if (isHeld && comparison.id !== mysql.status?.follow?.comparison?.id) {
+    const note = whyHeld(comparison);
+    all.push({ regarding: mysql, type: 'Warning', reason: 'PromotionHeld', action: 'Promote', note });
   }
   if (refused && refused !== refusedIn(mysql.status)) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });

@@ -1,0 +1,80 @@
+/** Why waiting cannot bring a promotion about. It is judged by fields of the spec and the status; messages are only passed on. */
+import { conditionOf, type Mysql } from '../api/mysql.ts';
+import { NOT_COMPARED, restoreName } from '../api/names.ts';
+import { acceptedDifferences, isSourceDeclaredLost, type ReportedComparison } from '../api/promotion.ts';
+import type { State } from '../api/reasons.ts';
+import { stateMessageOf } from './wait.ts';
+
+/** Completes a command with the user's namespace and context. */
+type Typed = (command: string) => string;
+
+/** In these, no agent learns of the request. */
+const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
+
+export const isCurrent = ({ status, metadata }: Mysql): boolean =>
+  status?.observedGeneration === metadata.generation;
+
+export function obstacleInSpec({ spec, metadata: { name } }: Mysql): string | undefined {
+  const field = (spec.readOnly && 'readOnly') || (spec.paused && 'paused');
+  if (field) return `${name} has spec.${field}, and would not become writable: remove that first`;
+  return spec.size === 0
+    ? `${name} has spec.size 0, and would not become writable: raise that first`
+    : undefined;
+}
+
+/** What is wrong with the follower itself, whether or not its promotion is asked for. */
+export function obstacleInState(mysql: Mysql, typed: Typed): string | undefined {
+  if (!isCurrent(mysql)) return undefined;
+  const { status, metadata } = mysql;
+  const { name } = metadata;
+  const state = conditionOf(status, 'Ready')?.reason ?? '';
+  const message = stateMessageOf(mysql);
+  if (STUCK.includes(state)) return `${name} cannot be promoted. ${message}`;
+  if (state === 'Restoring' && conditionOf(status, 'Degraded')?.status === 'True')
+    return `${name} has no copy of the source. ${message}\nMore: ${typed(`kubectl logs job/${restoreName(name)} --all-containers`)}`;
+  if (status?.follow?.promotedAt) return undefined;
+  if (status?.members?.some((member) => member.name === status.primary && member.agentFailure))
+    return `${name} cannot be promoted while the agent of its primary fails. ${message}`;
+  const { recovery = 'Automatic' } = status?.follow ?? {};
+  if (recovery === 'Automatic' || isSourceDeclaredLost(mysql)) return undefined;
+  return `${name} ${recovery === 'NewCopy' ? 'needs a new copy of the source' : 'does not replicate'}. ${message}`;
+}
+
+function lines(title: string, listed: ReportedComparison['differences'] = [], count = 0): string[] {
+  if (count === 0) return [];
+  const more = count - listed.length;
+  return [
+    title,
+    ...listed.map(({ kind, name, detail }) => `  ${kind} ${name}: ${detail}`),
+    ...(more > 0 ? [`  and ${more} more, in the log of the primary's agent`] : []),
+  ];
+}
+
+export const findingLines = (comparison: ReportedComparison): string[] => [
+  ...lines('Different from the source:', comparison.differences, comparison.differenceCount),
+  ...lines('Not compared:', comparison.notCompared, comparison.notComparedCount),
+];
+
+export function obstacleInComparison(mysql: Mysql, typed: Typed): string | undefined {
+  const { name } = mysql.metadata;
+  const comparison = mysql.status?.follow?.comparison;
+  const accepted = acceptedDifferences(mysql);
+  // an annotation changes no generation, so the status may not have seen it yet
+  if (!comparison || !isCurrent(mysql) || accepted === NOT_COMPARED || isSourceDeclaredLost(mysql))
+    return undefined;
+  const accepting = (id: string | undefined) => `  ${typed(`kubectl mysql promote ${name} --accept ${id}`)}`;
+  if (comparison.state === 'Unsupported')
+    return [
+      `${name} is not compared with its source: ${mysql.status?.primary} has the agent of an earlier release. Replace the pods, and the promotion goes on:`,
+      `  ${typed(`kubectl rollout restart statefulset ${name}`)}`,
+      'Or promote without a comparison:',
+      accepting(NOT_COMPARED),
+    ].join('\n');
+  if (comparison.state !== 'Different' || comparison.id === accepted) return undefined;
+  return [
+    `The promotion of ${name} is held.`,
+    ...findingLines(comparison),
+    'What you cure is compared again, and the promotion then goes on by itself. To accept all of this:',
+    accepting(comparison.id),
+  ].join('\n');
+}

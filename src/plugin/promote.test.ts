@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { beforeEach, mock, test } from 'node:test';
+import type { Mysql } from '../api/mysql.ts';
+import { ANNOTATION } from '../api/names.ts';
+import { promote } from './promote.ts';
+import { obstacleInComparison, obstacleInState } from './promote-obstacles.ts';
+
+const ID = '0123456789ab';
+const HELD = {
+  state: 'Different',
+  id: ID,
+  differenceCount: 12,
+  differences: [{ kind: 'table', name: 'app.t', detail: 'its rows differ' }],
+};
+
+function aMysql(
+  reason: string,
+  follow: object,
+  more: { degraded?: boolean; annotations?: object } = {},
+): Mysql {
+  const conditions = [
+    { type: 'Ready', reason, message: 'The message.' },
+    { type: 'Degraded', status: more.degraded ? 'True' : 'False' },
+    { type: 'Available', reason: reason === 'Healthy' ? 'PrimaryWritable' : 'ReadOnly' },
+  ];
+  return {
+    metadata: { name: 'db', generation: 2, annotations: more.annotations },
+    spec: { size: 1, follow: { host: 'old', promote: true } },
+    status: { observedGeneration: 2, primary: 'db-0', conditions, follow },
+  } as unknown as Mysql;
+}
+
+/** It shows `after` once it is patched. */
+function aCluster(before: Mysql, after = before) {
+  const patches: unknown[] = [];
+  return {
+    patches,
+    typed: (command: string) => `${command} -n shop`,
+    json: async <Value>() => (patches.length > 0 ? after : before) as Value,
+    text: async (args: readonly string[]) => `${patches.push(JSON.parse(args.at(-1) ?? ''))}`,
+  };
+}
+
+beforeEach(() => void mock.method(console, 'error', () => undefined));
+
+test('differences end the command, with their names and the command that accepts them', async () => {
+  await assert.rejects(
+    promote(aCluster(aMysql('Following', {}), aMysql('Promoting', { comparison: HELD })), 'db'),
+    /table app\.t: its rows differ\n {2}and 11 more.*kubectl mysql promote db --accept 0123456789ab -n shop$/s,
+  );
+});
+
+test('--accept annotates with the id that the status has, and refuses any other', async () => {
+  const promoted = aMysql('Healthy', { promotedAt: 'now', comparison: { ...HELD, state: 'Accepted' } });
+  const cluster = aCluster(aMysql('Promoting', { comparison: HELD }), promoted);
+  for (const accept of ['ba9876543210', ''])
+    await assert.rejects(promote(cluster, 'db', { accept }), /does not name/);
+  assert.match(await promote(cluster, 'db', { accept: ID }), /is promoted.*table app\.t and 11 more/);
+  assert.deepEqual(cluster.patches, [
+    {
+      metadata: { annotations: { [ANNOTATION.acceptDifferences]: ID } },
+      spec: { follow: { promote: true } },
+    },
+  ]);
+});
+
+test('--writers-stopped takes seconds', async () => {
+  const cluster = aCluster(aMysql('Following', {}), aMysql('Healthy', { promotedAt: 'now' }));
+  for (const writersStopped of ['', '0', '1e1', '10s', '3601'])
+    await assert.rejects(promote(cluster, 'db', { writersStopped }), /takes seconds/);
+  await promote(cluster, 'db', { writersStopped: '10' });
+  assert.deepEqual(cluster.patches, [{ spec: { follow: { promote: true, writersStoppedSeconds: 10 } } }]);
+});
+
+test('a follower that waiting cannot help is not even asked', async () => {
+  for (const [mysql, words] of [
+    [aMysql('FollowBroken', { recovery: 'NewCopy' }), /needs a new copy.*The message/],
+    [aMysql('FollowBroken', { recovery: 'Manual' }), /does not replicate/],
+    [aMysql('Restoring', {}, { degraded: true }), /has no copy.*logs job\/db-restore/s],
+    [aMysql('Invalid', {}), /cannot be promoted/],
+  ] as const) {
+    const cluster = aCluster(mysql);
+    await assert.rejects(promote(cluster, 'db'), words);
+    assert.deepEqual(cluster.patches, []);
+  }
+});
+
+test('an agent that cannot compare, and a promotion that is called off, end the command', async () => {
+  const following = aMysql('Following', {});
+  const old = aMysql('Promoting', { comparison: { state: 'Unsupported' } });
+  await assert.rejects(promote(aCluster(following, old), 'db'), /rollout restart.*--accept not-compared/s);
+  const calledOff = {
+    ...following,
+    spec: { ...following.spec, follow: { host: 'old', credentialsSecret: 'old' } },
+  };
+  await assert.rejects(promote(aCluster(following, calledOff), 'db'), /was called off/);
+});
+
+test('it waits for what passes, and for a status that has yet to see an annotation or the spec', () => {
+  const outdated = aMysql('Invalid', { comparison: HELD });
+  for (const mysql of [
+    aMysql('Restoring', {}),
+    aMysql('FollowBroken', { recovery: 'Automatic' }),
+    aMysql(
+      'FollowBroken',
+      { recovery: 'NewCopy' },
+      { annotations: { [ANNOTATION.acceptDataLoss]: 'source' } },
+    ),
+    aMysql('Promoting', { comparison: { ...HELD, state: 'Comparing' } }),
+    aMysql('Promoting', { comparison: HELD }, { annotations: { [ANNOTATION.acceptDifferences]: ID } }),
+    { ...outdated, metadata: { ...outdated.metadata, generation: 3 } },
+  ])
+    assert.equal(obstacleInState(mysql, String) ?? obstacleInComparison(mysql, String), undefined);
+});
