@@ -1,14 +1,15 @@
 /** Runs the Jobs of the operator on this machine: their containers one after the other, with the commands and the environment of the manifest. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
-import { readFile, writeFile } from 'node:fs/promises';
+import { type ChildProcess, execFile } from 'node:child_process';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import type { Container } from 'kubernetes-types/core/v1.d.ts';
+import { JOB_SERVER_CONTAINER } from '../../src/controller/desired/job-step.ts';
 import type { Pod } from './pod.ts';
 
-const PROGRAM = join(import.meta.dirname, '../../functions/backup/main.ts');
+const FUNCTIONS = join(import.meta.dirname, '../../functions');
 
 export type Environment = Readonly<Record<string, string>>;
 
@@ -24,10 +25,22 @@ export async function runJob(
 ): Promise<string> {
   const { initContainers = [], containers } = spec?.template.spec ?? assert.fail('no pod');
   let said = '';
-  for (const container of [...initContainers, ...containers]) {
+  const run = (container: Container): Promise<string> => {
     const env = { ...environmentOf(container, secrets), ...places };
-    const [program, script = '', ...args] = container.command ?? assert.fail('no command');
-    said = program === 'bash' ? await pod.finish(basename(script), env) : await ofOperator(pod, args, env);
+    const [program, path = '', ...args] = container.command ?? assert.fail('no command');
+    return program === 'bash' ? pod.finish(basename(path), env) : ofOperator(pod, path, args, env);
+  };
+  const all = [...initContainers, ...containers];
+  const server = all.find(({ name }) => name === JOB_SERVER_CONTAINER);
+  const steps = all.filter((container) => container !== server);
+  // a new pod has an empty run folder
+  await rm(join(pod.folder, 'run', 'serve'), { recursive: true, force: true });
+  for (const step of steps) {
+    const beside = server && step === steps.at(-1) ? run(server) : undefined;
+    const [own, other] = await Promise.allSettled([run(step), beside]);
+    if (own.status === 'rejected') throw own.reason;
+    if (other.status === 'rejected') throw other.reason;
+    said = own.value;
   }
   return said;
 }
@@ -41,14 +54,21 @@ const environmentOf = ({ env = [] }: Container, secrets: Environment): Environme
     }),
   );
 
-/** The program `backup` as a process of its own. */
-async function ofOperator(pod: Pod, args: readonly string[], env: Environment): Promise<string> {
+/** A program of the operator's image as a process of its own. BACKUP_PROGRAM or SEED_PROGRAM names a built one. */
+async function ofOperator(
+  pod: Pod,
+  path: string,
+  args: readonly string[],
+  env: Environment,
+): Promise<string> {
   const at = (name: string) => join(pod.folder, name);
-  const reported = at('termination-log');
+  const program = basename(path, '.cjs');
+  const reported = at('program-termination-log');
   await writeFile(reported, '');
   const all = {
     PATH: process.env.PATH,
     VOLUME: at('volume'),
+    RUN: at('run'),
     CREDENTIALS: at('credentials'),
     TRUST: at('tls'),
     BACKUP_KEYS: at('keys'),
@@ -57,15 +77,22 @@ async function ofOperator(pod: Pod, args: readonly string[], env: Environment): 
     PROGRESS_HOST: '127.0.0.1',
     ...env,
   };
+  const file = env[`${program.toUpperCase()}_PROGRAM`] ?? join(FUNCTIONS, program, 'main.ts');
+  const running = promisify(execFile)(process.execPath, [file, ...args], { env: all });
+  programs.set(pod, running.child);
+  for (const stream of [running.child.stdout, running.child.stderr])
+    stream?.on('data', (text) => {
+      pod.log += text;
+    });
   try {
-    const { stdout, stderr } = await promisify(execFile)(
-      process.execPath,
-      [env.BACKUP_PROGRAM ?? PROGRAM, ...args],
-      { env: all },
-    );
-    pod.log += stdout + stderr;
+    await running;
   } catch (cause) {
     throw new Error((await readFile(reported, 'utf8')) || String(cause), { cause });
   }
   return readFile(reported, 'utf8');
 }
+
+const programs = new WeakMap<Pod, ChildProcess>();
+
+/** The program that the last Job of this pod has started. */
+export const programOf = (pod: Pod): ChildProcess => programs.get(pod) ?? assert.fail('no program has run');

@@ -8,6 +8,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   mysql: 'api',
   runtime: 'api kubernetes',
   doorbell: 'api runtime',
+  'private-server': 'mysql',
 
   'agent/tasks': 'api mysql',
   'agent/adapters': 'api kubernetes mysql runtime agent/tasks',
@@ -34,7 +35,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api mysql backup/status',
-  '../functions': 'api kubernetes mysql runtime doorbell agent/* backup/* controller/*',
+  '../functions': 'api kubernetes mysql runtime doorbell private-server agent/* backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',

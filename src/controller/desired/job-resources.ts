@@ -3,6 +3,7 @@ import type { ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { JobKind, Step } from './job-step.ts';
+import { memberResources } from './member-resources.ts';
 
 /** Where CPU is short, it is shared by the requests, and the databases go first. */
 const LITTLE_CPU = '100m';
@@ -11,14 +12,14 @@ const DISK = 'ephemeral-storage';
 export function jobResources(
   spec: MysqlSpec,
   kind: JobKind,
-  of: Step['of'],
+  { of, withServer }: Pick<Step, 'of' | 'withServer'>,
 ): ResourceRequirements | undefined {
   const given = spec.jobPodTemplate?.resources;
   if (given) return given as ResourceRequirements;
   // Kubernetes gives pods that ask for something far more CPU than pods that do not, and a backup would starve the database that it copies
   if (!spec.resources) return undefined;
   // no member runs yet, and the node that gets the volume must have room for one
-  if (kind === 'restore') return spec.resources as ResourceRequirements;
+  if (kind === 'restore') return withServer ? shareOf(spec, of) : (spec.resources as ResourceRequirements);
   const { requests = {}, limits = {} } = spec.resources;
   const cpu = requests.cpu ?? limits.cpu;
   const isLittle = (quantity(cpu ?? 0) ?? 0) < (quantity(LITTLE_CPU) ?? 0);
@@ -29,6 +30,21 @@ export function jobResources(
   return {
     requests: present({ cpu: isLittle ? cpu : LITTLE_CPU, memory, [DISK]: requests[DISK] }),
     ...(Object.keys(most).length > 0 ? { limits: most } : {}),
+  };
+}
+
+/** Together they request what a member does. Each has the member's limits: a row passes through both, and may be as large as the server takes. */
+function shareOf({ agent: _, ...spec }: MysqlSpec, of: Step['of']): ResourceRequirements {
+  const { server, agent } = memberResources(spec);
+  const { requests = {}, limits = {} } = (spec.resources ?? {}) as ResourceRequirements;
+  // a limit without a request is the request too
+  const whole = { ...limits, ...requests };
+  const part = of === 'operator' ? agent : server;
+  const shares = { ...part?.limits, ...part?.requests };
+  const names = Object.keys(whole);
+  return {
+    requests: present(Object.fromEntries(names.map((name) => [name, shares[name] ?? '0']))),
+    ...(Object.keys(limits).length > 0 && { limits }),
   };
 }
 

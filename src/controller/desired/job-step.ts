@@ -3,10 +3,15 @@ import type { EnvVar } from 'kubernetes-types/core/v1.d.ts';
 
 export type JobKind = 'backup' | 'verify' | 'restore';
 
+/** The container beside a step that is `withServer`. */
+export const JOB_SERVER_CONTAINER = 'server';
+
 /** One container. `operator`: the program `backup` of the operator's own image. `member`: a script in the image of the members. */
 export interface Step {
   readonly name: string;
   readonly of: 'operator' | 'member';
   readonly run: string;
   readonly env?: readonly EnvVar[];
+  /** For a last step of the operator: a container of the members' image runs beside it, with the same `env` (src/private-server). */
+  readonly withServer?: true;
 }

@@ -1,6 +1,6 @@
 /**
  * The Jobs that back up, restore and verify. Each runs containers one after the other on one volume: those of the operator's image speak to the bucket,
- * those of the member's image run a private server. They have no permissions in Kubernetes. Their pods do not carry the label of the cluster, because
+ * those of the member's image run a private server. The last one may have such a server beside it. They have no permissions in Kubernetes. Their pods do not carry the label of the cluster, because
  * its Services select by it.
  */
 import type { JobSpec, JobTemplateSpec } from 'kubernetes-types/batch/v1.d.ts';
@@ -20,7 +20,7 @@ import { digest } from './digest.ts';
 import type { Mounted } from './follow.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';
-import type { JobKind, Step } from './job-step.ts';
+import { JOB_SERVER_CONTAINER, type JobKind, type Step } from './job-step.ts';
 import { zoneOf } from './job-zone.ts';
 import { withCommonMetadata } from './owner.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
@@ -47,6 +47,8 @@ export interface JobInput {
 /** Seconds. A run that hangs must not hold up the next one for ever; a run over terabytes must have its time. */
 const MOST_SECONDS = 24 * 3_600;
 
+const SERVER = { name: JOB_SERVER_CONTAINER, of: 'member', run: 'serve.sh' } as const;
+
 /** Where backups go, and with which key. What an earlier place has is no backup for those who have changed it. */
 export const placeOf = ({
   store,
@@ -63,7 +65,10 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     [LABEL.instance]: name,
     [LABEL.managedBy]: FIELD_MANAGER,
   };
-  const own = steps.map((step) => container(step, input));
+  const last = steps.at(-1);
+  // not a native sidecar, which Kubernetes would restart in the middle of the program's work
+  const beside = last?.withServer ? [{ ...last, ...SERVER }] : [];
+  const own = [...steps, ...beside].map((step) => container(step, input));
   const containers = needsPasswd(mysql.spec, defaults)
     ? [container({ ...PASSWD, of: 'member' }, input), ...own.map(withPasswd)]
     : own;
@@ -86,8 +91,8 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
           securityContext: podSecurity(mysql.spec, defaults),
           affinity: jobAffinity(mysql, kind),
           ...placement(mysql, defaults),
-          initContainers: containers.slice(0, -1),
-          containers: containers.slice(-1),
+          initContainers: containers.slice(0, -1 - beside.length),
+          containers: containers.slice(-1 - beside.length),
           volumes: [
             data,
             ...memberVolumes(mysql),
@@ -111,7 +116,7 @@ function container(
   { mysql, kind, image, store, encryptionSecret, mounted }: JobInput,
 ): Container {
   const isOperator = step.of === 'operator';
-  const resources = jobResources(mysql.spec, kind, step.of);
+  const resources = jobResources(mysql.spec, kind, step);
   return {
     name: step.name,
     image: isOperator ? image : mysql.spec.image,

@@ -26,7 +26,7 @@ const forEach = (names: readonly string[], text: (name: string) => string): Scri
 const starter = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
 
 /** The Jobs of all releases call these, and get the scripts of the operator that reads their results. */
-const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'seed.sh'], starter);
+const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'seed.sh', 'serve.sh'], starter);
 
 /** A released one comes first: a released pod must not begin with a copy of our scripts. */
 const PASSWD_STARTER = forEach(['passwd.sh'], starter);

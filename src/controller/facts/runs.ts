@@ -5,6 +5,7 @@ import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
+import { JOB_SERVER_CONTAINER } from '../desired/job-step.ts';
 
 export interface Run {
   /** `backup`, `verify` or `restore`. */
@@ -43,11 +44,18 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
-    const outcome = parseTerminationMessage(ends.at(-1)?.message ?? '');
+    // the private server beside a last step says nothing
+    const last = ends.findLast(({ name }) => name !== JOB_SERVER_CONTAINER);
+    const outcome = parseTerminationMessage(last?.message ?? '');
     if (outcome || job === 'restore') return outcome && { ...run, outcome };
     return failure('it exited without a termination message');
   }
-  const failed = ends.find(({ exitCode }) => exitCode !== 0);
+  const failures = ends.filter(({ exitCode }) => exitCode !== 0);
+  // of two containers that ran together, the program reports for both, but cannot know why the kernel killed the other
+  const failed =
+    failures.find(({ reason }) => reason === 'OOMKilled') ??
+    failures.find(({ message }) => message) ??
+    failures[0];
   const reported = parseTerminationMessage(failed?.message ?? '');
   if (reported && 'failed' in reported) return { ...run, outcome: reported };
   const message =

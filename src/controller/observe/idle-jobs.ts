@@ -51,7 +51,10 @@ function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined
   if (hasEnded || metadata.deletionTimestamp) return undefined;
   const pod = own.find((one) => endOf(one) === 0 && !one.metadata.deletionTimestamp);
   const steps = pod ? stepsOf(job, pod) : [];
-  if (steps.some(({ state }) => state?.running)) return undefined;
+  // a step and the server beside it wait for each other
+  const isWaitedFor = ({ state }: ContainerStatus): boolean =>
+    state?.waiting !== undefined && state.waiting.reason !== 'PodInitializing';
+  if (steps.some(({ state }) => state?.running) && !steps.some(isWaitedFor)) return undefined;
   const times = [
     metadata.creationTimestamp,
     pod?.metadata.creationTimestamp,

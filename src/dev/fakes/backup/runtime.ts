@@ -171,7 +171,7 @@ class Run implements Running {
     const container = all[this.ended.length];
     if (!container || this.#isOver) return undefined;
     // `node /app/backup.cjs check`, `bash /etc/mysql-operator/clone.sh`
-    const [, name = ''] = /([\w-]+)(?:\.sh)?$/.exec(textsAt(container, 'command').at(-1) ?? '') ?? [];
+    const [, name = ''] = /([\w-]+)(?:\.sh|\.cjs)?$/.exec(textsAt(container, 'command').at(-1) ?? '') ?? [];
     return { container, name };
   }
 
@@ -233,6 +233,9 @@ class Run implements Running {
   #end(exitCode: number, message: string): void {
     if (this.#isOver) return;
     this.ended.push({ exitCode, message, at: this.#options.model.now });
+    // the server beside a step ends well with it, and its work is part of that step
+    if (this.#current?.name === 'serve')
+      this.ended.push({ exitCode: 0, message: '', at: this.#options.model.now });
     if (exitCode === 0) this.#begin();
     else this.#isOver = true;
     this.#options.changed();

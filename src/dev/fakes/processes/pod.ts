@@ -248,22 +248,28 @@ export class PodProcesses implements Running {
     }
   }
 
-  /** Runs the containers of a Job one after the other, until one fails. */
+  /** Runs the init containers of a Job one after the other, until one fails, and then its containers together. */
   async #work(ended: Ended[]): Promise<void> {
     const { pod, changed } = this.#options;
     this.ready = true;
-    for (const container of [
-      ...objectsAt(pod, 'spec', 'initContainers'),
-      ...objectsAt(pod, 'spec', 'containers'),
-    ]) {
+    const inits = objectsAt(pod, 'spec', 'initContainers').map((container) => [container]);
+    for (const containers of [...inits, objectsAt(pod, 'spec', 'containers')]) {
       await this.#prepare();
       if (this.#leaving.signal.aborted) return;
-      this.#container = this.#run(container, textsAt(container, 'command'));
-      const exitCode = (await this.#container.ended) ?? 137;
+      const running = containers.map((container) => this.#run(container, textsAt(container, 'command')));
+      this.#container = running[0];
+      // the first reports for all. The others end with it, unless it was killed before it reached them
+      void running[0]?.ended.then(() => {
+        if (this.#leaving.signal.aborted) for (const one of running.slice(1)) void one.kill();
+      });
+      const codes = await Promise.all(running.map(async (one) => (await one.ended) ?? 137));
       if (this.#leaving.signal.aborted) return;
-      ended.push({ exitCode, message: await this.#reported(), at: Date.now() });
+      const message = await this.#reported();
+      ended.push(
+        ...codes.map((exitCode, index) => ({ exitCode, message: index ? '' : message, at: Date.now() })),
+      );
       changed();
-      if (exitCode !== 0) return;
+      if (codes.some((code) => code !== 0)) return;
     }
   }
 
