@@ -39,16 +39,23 @@ export class Outside implements AsyncDisposable {
   }
 
   /** By default of the series before the tested one, where there is one. */
-  static async create(image = BEFORE ?? INSTALLED ?? assert.fail('there is no mysqld')): Promise<Outside> {
+  static async create(
+    image = BEFORE ?? INSTALLED ?? assert.fail('there is no mysqld'),
+    ...options: string[]
+  ): Promise<Outside> {
     const outside = new Outside(image, await podFolder(), (await freePorts(1))[0] ?? assert.fail());
     await promisify(execFile)(image.mysqld, [...outside.#options, '--initialize-insecure']);
-    await outside.start();
+    await outside.start(...options);
     await outside.sql(...CREATE_MOVER);
     return outside;
   }
 
   get version(): string {
     return this.#image.version;
+  }
+
+  get pid(): number | undefined {
+    return this.#server?.pid;
   }
 
   get #options(): string[] {

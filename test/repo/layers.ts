@@ -22,6 +22,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   'backup/restore': 'api mysql backup/store backup/status backup/repository backup/job',
   'backup/archiver': 'api kubernetes mysql runtime backup/store backup/status backup/repository',
 
+  'seed/copy': 'mysql',
   'seed/preflight': 'api mysql',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',

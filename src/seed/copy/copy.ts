@@ -1,0 +1,113 @@
+/** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Connection } from 'mysql2/promise';
+import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
+import { SYSTEM_SCHEMAS, shownTable } from '../../mysql/checksum/tables.ts';
+import { shownName } from '../../mysql/identifier.ts';
+import { createObjects } from './create-objects.ts';
+import { hasFullText } from './create-table.ts';
+import { Ddl } from './ddl.ts';
+import { CopyFailed, changedDuringCopy, during } from './failure.ts';
+import { buildIndexes, postponeIndexes } from './indexes.ts';
+import { type Prove, prove } from './proof.ts';
+import { copyRows, type InexactColumn } from './rows.ts';
+import { Sessions } from './sessions.ts';
+import { readStoredObjects } from './stored-objects.ts';
+import {
+  assertSameColumns,
+  assertUnchanged,
+  createTables,
+  describeAll,
+  raiseCounters,
+  readDefinitions,
+} from './tables.ts';
+
+export interface CopyRequest {
+  /** Each call opens a new connection in utf8mb4, which the copy closes. */
+  readonly connectSource: () => Promise<Connection>;
+  /** To an empty server without a binary log or other clients, as an account with all privileges. */
+  readonly connectTarget: () => Promise<Connection>;
+  /** In addition to the system schemas. */
+  readonly excludedSchemas: readonly string[];
+  readonly say: (line: string) => void;
+  readonly signal?: AbortSignal | undefined;
+  /** Milliseconds after which a source that does not answer has vanished. */
+  readonly silence?: number | undefined;
+  /** The benchmark replaces it to tell the cost of the proof. */
+  readonly prove?: Prove;
+}
+
+export interface Copied {
+  /** The GTID set of the snapshot. */
+  readonly executed: string;
+  /** Where a value differs, as SQL cannot carry it. */
+  readonly inexact: readonly InexactColumn[];
+  /** Sentences for the user. */
+  readonly notes: readonly string[];
+}
+
+/** Ranges at once. */
+const WORKERS = 3;
+const MOST_NAMED = 8;
+
+/** Rejects with CopyFailed, with the reason of `signal`, or with the error of a connect function. The target is of no use then. */
+export async function copyDatabases(request: CopyRequest): Promise<Copied> {
+  const sessions = new Sessions(request);
+  try {
+    const copied = await sessions.guard(during('copying the databases', copyWith(sessions, request)));
+    sessions.end();
+    return copied;
+  } catch (error) {
+    sessions.destroy();
+    throw error instanceof NoSnapshot ? new CopyFailed(`on the source, ${error.message}`) : error;
+  }
+}
+
+async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copied> {
+  const { excludedSchemas, say } = request;
+  const excluded = [...SYSTEM_SCHEMAS, ...excludedSchemas];
+  const { source, target: session, pairs } = await sessions.open(WORKERS);
+  const target = new Ddl(session, say);
+
+  // all that takes no snapshot comes first: the source keeps old versions of its rows for as long as there is one
+  const definitions = await readDefinitions(source, excluded);
+  const tables = await describeAll(source, definitions);
+  say(`creating ${tables.length} tables`);
+  await createTables(target, definitions);
+  await assertSameColumns(session, tables);
+  const postponed = await postponeIndexes(target, definitions.tables, tables);
+
+  const objects = await readStoredObjects(source, excluded);
+  const readers = pairs.map((pair) => pair.source);
+  const { executed } = await startSnapshot({ locker: source, readers, excludedSchemas, sleep, say });
+  if (JSON.stringify(await readStoredObjects(source, excluded)) !== JSON.stringify(objects))
+    throw changedDuringCopy('views, routines, triggers or events were');
+  const withFullText = new Set(
+    tables.filter((_, at) => hasFullText(definitions.tables[at]?.statement ?? '')),
+  );
+  const inexact = await copyRows({
+    tables,
+    withFullText,
+    planner: source,
+    pairs,
+    prove: request.prove ?? prove,
+    say,
+  });
+  const latest = await readDefinitions(source, excluded);
+  assertUnchanged(definitions, latest);
+  sessions.leaveSource();
+
+  await buildIndexes(target, postponed);
+  await raiseCounters(target, definitions, latest);
+  await createObjects(target, objects, definitions.databases);
+  const names = inexact.map(
+    ({ schema, table, column }) => `${shownTable({ schema, name: table })}.${shownName(column)}`,
+  );
+  for (const name of names) say(`values of ${name} differ from the source`);
+  return { executed, inexact, notes: names.length > 0 ? [inexactNote(names)] : [] };
+}
+
+function inexactNote(names: readonly string[]): string {
+  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
+  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${names.slice(0, MOST_NAMED).join(', ')}${more}.`;
+}

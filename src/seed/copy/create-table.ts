@@ -1,0 +1,49 @@
+/** The parts of what SHOW CREATE TABLE prints: a line for each column, key and constraint, and then one with the options. */
+import type { Bytes } from './session.ts';
+
+const NAME = '`(?:[^`]|``)*`';
+/** A name or a text may hold a line break. */
+const LINE = new RegExp(String.raw`(?:${NAME}|'(?:[^'\\]|\\.)*'|[^\n])+`, 'gs');
+const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
+const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
+const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
+const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
+
+const linesOf = (statement: Bytes): Bytes[] => statement.match(LINE) ?? [];
+const isOptions = (line: Bytes): boolean => line.startsWith(')');
+const optionsOf = (statement: Bytes): Bytes => linesOf(statement).find(isOptions) ?? '';
+const itemsOf = (statement: Bytes): Bytes[] =>
+  linesOf(statement).flatMap((line) => (line.startsWith('  ') ? [line.slice(2).replace(/,$/, '')] : []));
+
+export const counterOf = (statement: Bytes): string | undefined => COUNTER.exec(optionsOf(statement))?.[2];
+
+export const withoutCounter = (statement: Bytes): Bytes =>
+  linesOf(statement)
+    .map((line) => line.replace(COUNTER, '$1'))
+    .join('\n');
+
+/** The quoted name of its general tablespace. */
+export const tablespaceOf = (statement: Bytes): Bytes | undefined =>
+  TABLESPACE.exec(optionsOf(statement))?.[1];
+
+export const hasFullText = (statement: Bytes): boolean =>
+  itemsOf(statement).some((item) => item.startsWith('FULLTEXT '));
+
+export interface Item {
+  /** Quoted. */
+  readonly name: Bytes;
+  readonly definition: Bytes;
+}
+
+/** Neither the primary key nor full-text ones, the first of which rebuilds its table. */
+export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean })[] =>
+  itemsOf(statement).flatMap((definition) => {
+    const [, kind, name] = KEY.exec(definition) ?? [];
+    return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
+  });
+
+export const foreignKeysOf = (statement: Bytes): Item[] =>
+  itemsOf(statement).flatMap((definition) => {
+    const [, name] = FOREIGN_KEY.exec(definition) ?? [];
+    return name ? [{ name, definition }] : [];
+  });

@@ -1,0 +1,49 @@
+/** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
+import { serverError } from '../../mysql/failure.ts';
+
+export type Side = 'source' | 'target';
+
+export class CopyFailed extends Error {
+  override readonly name = 'CopyFailed';
+  /** The target has ended, and its own log says why. */
+  readonly targetLost: boolean;
+  constructor(message: string, targetLost = false) {
+    super(message);
+    this.targetLost = targetLost;
+  }
+}
+
+/** An error of the driver, with the server that it came from. */
+export type SessionError = Error & { readonly side: Side; readonly code?: string };
+
+export const isSessionError = (error: unknown): error is SessionError =>
+  error instanceof Error && 'side' in error;
+
+/** Whether the server has refused a statement, and is still there. */
+export const isRefusal = (error: unknown): error is SessionError =>
+  isSessionError(error) && serverError(error) !== undefined;
+
+export const changedDuringCopy = (what: string): CopyFailed =>
+  new CopyFailed(
+    `${what} created, altered or dropped on the source during the copy: run no DDL until the state is Following`,
+  );
+
+/** No such database, column, table, index, routine, trigger or event; a definition that is newer than the snapshot. */
+const SIGNS_OF_DDL = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
+
+/** `what` is the step that has failed, as in "copying shop.orders". */
+export function explained(error: unknown, what: string): unknown {
+  if (!isSessionError(error)) return error;
+  const { side, code } = error;
+  const number = serverError(error);
+  if (number === undefined)
+    return new CopyFailed(
+      `the ${side} has vanished while ${what} (${code ?? 'no answer'})`,
+      side === 'target',
+    );
+  if (side === 'source' && SIGNS_OF_DDL.includes(number)) return changedDuringCopy('definitions were');
+  return new CopyFailed(`${what} has failed with error ${number}${code ? ` (${code})` : ''} of the ${side}`);
+}
+
+export const during = <T>(what: string, work: Promise<T>): Promise<T> =>
+  work.catch((error: unknown) => Promise.reject(explained(error, what)));

@@ -1,0 +1,109 @@
+/**
+ * A secondary index is built much faster by sorting than row by row, so large tables are loaded without theirs. Whether a table is the same
+ * afterwards is not reasoned out: it is tried while the table is empty.
+ */
+import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
+import { foreignKeysOf, type Item, keysOf, withoutCounter } from './create-table.ts';
+import type { Ddl } from './ddl.ts';
+import { CopyFailed, during, isRefusal } from './failure.ts';
+import { type Bytes, bytesOf, type Session } from './session.ts';
+import { createTable, showCreate, type TableDefinition } from './tables.ts';
+
+/** For fewer rows, the statements cost more than they save. */
+const FEWEST_ROWS = 20_000;
+
+export interface Postponed {
+  readonly table: TableDefinition;
+  /** As the target showed it with all its keys. */
+  readonly whole: Bytes;
+  readonly keys: readonly Item[];
+  /** They need their indexes. */
+  readonly foreignKeys: readonly Item[];
+}
+
+export async function postponeIndexes(
+  target: Ddl,
+  definitions: readonly TableDefinition[],
+  tables: readonly Table[],
+): Promise<Postponed[]> {
+  const postponed: Postponed[] = [];
+  for (const [at, table] of definitions.entries()) {
+    const { rows = 0, key } = tables[at] ?? {};
+    if (rows < FEWEST_ROWS) continue;
+    const plan = await postpone(target, table, key?.index === 'PRIMARY');
+    if (plan) postponed.push(plan);
+  }
+  return postponed;
+}
+
+/** A unique key may be the one by which the table is cut, or one that a foreign key refers to. */
+async function postpone(target: Ddl, table: TableDefinition, isCutByPrimaryKey: boolean) {
+  const { session } = target;
+  const whole = await showCreate(session, table);
+  const all = keysOf(whole);
+  const plain = all.filter(({ isUnique }) => !isUnique);
+  for (const keys of isCutByPrimaryKey && plain.length < all.length ? [all, plain] : [plain]) {
+    if (keys.length === 0) continue;
+    const plan: Postponed = { table, whole, keys, foreignKeys: foreignKeysOf(whole) };
+    await target.use(table.schema);
+    if (await comesBackTheSame(session, plan)) {
+      await drop(session, plan);
+      return plan;
+    }
+    await session.query(`DROP TABLE ${quoteTable(table)}`);
+    await createTable(target, table);
+  }
+  return undefined;
+}
+
+async function comesBackTheSame(session: Session, plan: Postponed): Promise<boolean> {
+  try {
+    await drop(session, plan);
+    await add(session, plan, plan.keys);
+    await add(session, plan, plan.foreignKeys);
+    return await isWhole(session, plan);
+  } catch (error) {
+    if (isRefusal(error)) return false;
+    throw error;
+  }
+}
+
+export async function buildIndexes(target: Ddl, postponed: readonly Postponed[]): Promise<void> {
+  const { session } = target;
+  for (const plan of postponed) {
+    const what = `building the indexes of ${shownTable(plan.table)}`;
+    target.say(what);
+    await during(what, add(session, plan, plan.keys));
+  }
+  for (const plan of postponed) {
+    const name = shownTable(plan.table);
+    await target.use(plan.table.schema);
+    await during(`adding the foreign keys of ${name}`, add(session, plan, plan.foreignKeys));
+    if (!(await isWhole(session, plan)))
+      throw new CopyFailed(`the keys of ${name} come out differently here`);
+  }
+}
+
+const isWhole = async (session: Session, { table, whole }: Postponed): Promise<boolean> =>
+  withoutCounter(await showCreate(session, table)) === withoutCounter(whole);
+
+async function drop(session: Session, plan: Postponed): Promise<void> {
+  const clauses = (kind: string, items: readonly Item[]) => items.map(({ name }) => `DROP ${kind} ${name}`);
+  await alter(session, plan, clauses('FOREIGN KEY', plan.foreignKeys));
+  await alter(session, plan, clauses('KEY', plan.keys));
+}
+
+const add = (session: Session, plan: Postponed, items: readonly Item[]): Promise<void> =>
+  alter(
+    session,
+    plan,
+    items.map(({ definition }) => `ADD ${definition}`),
+  );
+
+/** In place: another algorithm would write the rows again, after their proof. */
+async function alter(session: Session, { table }: Postponed, clauses: readonly Bytes[]): Promise<void> {
+  if (clauses.length === 0) return;
+  await session.execute(
+    `ALTER TABLE ${bytesOf(quoteTable(table))} ${clauses.join(', ')}, ALGORITHM = INPLACE, LOCK = EXCLUSIVE`,
+  );
+}

@@ -1,0 +1,89 @@
+/**
+ * MySQL prints a double in JSON exactly, but its parser (RapidJSON without full precision) reads about one in six of those with 16 or 17 digits as
+ * a neighbour: 0.9999999999999999 becomes 1.0. So such a number is spelled in a way that this parser reads as the same double. Should a
+ * later one read it differently, the proof tells.
+ */
+import type { MakeRecoder } from './load-file.ts';
+
+const LARGEST_POWER = 308;
+const POWERS = Array.from({ length: LARGEST_POWER + 1 }, (_, power) => Number(`1e${power}`));
+/** The parser collects digits in an integer as long as they fit, and in a double from then on. */
+const INTEGER_LIMIT = { positive: '18446744073709551615', negative: '9223372036854775808' };
+/** Up to here a double holds the digits exactly, and so it does their power of ten. */
+const EXACT_DIGITS = 15;
+const MOST_ZEROS = 280;
+/** In the 19th digit. Neighbouring doubles are 100 to 2,200 apart there. */
+const OFFSETS = [0n, ...[100n, 300n, 800n, 2000n].flatMap((offset) => [offset, -offset])];
+
+function scaled(value: number, power: number): number {
+  if (power < -LARGEST_POWER) return scaled(scaled(value, -LARGEST_POWER), power + LARGEST_POWER);
+  return power < 0 ? value / (POWERS[-power] ?? Number.NaN) : value * (POWERS[power] ?? Number.NaN);
+}
+
+/** What the parser makes of DIGITSePOWER. */
+function parsed(digits: string, power: number, limit: string): number {
+  const fitting = digits.slice(0, limit.length) > limit ? limit.length - 1 : limit.length;
+  let value = Number(digits.slice(0, fitting));
+  for (const digit of digits.slice(fitting)) value = value * 10 + Number(digit);
+  return scaled(value, power);
+}
+
+/** Digits and powers of ten near the value: its own first, with more and more of them, and then those that are slightly off. */
+function* spellings(value: number): Generator<readonly [string, number]> {
+  const spelled = (decimals?: number): [string, number] => {
+    const [mantissa = '', exponent] = value.toExponential(decimals).split('e');
+    const digits = mantissa.replace('.', '');
+    return [digits, Number(exponent) - digits.length + 1];
+  };
+  yield spelled();
+  for (let decimals = 16; decimals < 20; decimals += 1) yield spelled(decimals);
+  const [digits, power] = spelled(18);
+  for (let zeros = 0; zeros < MOST_ZEROS; zeros += 1)
+    for (const offset of OFFSETS) yield [`${BigInt(digits) + offset}${'0'.repeat(zeros)}`, power - zeros];
+}
+
+/** `number` is without its sign. One that has no such spelling stays as it is, and the proof names its column. */
+export function respelled(number: string, isNegative: boolean): string {
+  if (!number.includes('e') && (number.length <= EXACT_DIGITS + 1 || !number.includes('.'))) return number;
+  const value = Number(number);
+  if (value === 0) return number;
+  const limit = isNegative ? INTEGER_LIMIT.negative : INTEGER_LIMIT.positive;
+  for (const [digits, power] of spellings(value))
+    if (parsed(digits, power, limit) === value) return `${digits}e${power}`;
+  return number;
+}
+
+const [QUOTE, BACKSLASH, MINUS] = [0x22, 0x5c, 0x2d];
+const isDigit = (byte: number): boolean => byte >= 0x30 && byte <= 0x39;
+const IN_NUMBER = Buffer.from('.e+-');
+
+export const exactDoubles: MakeRecoder = (put) => {
+  let place: 'outside' | 'string' | 'escape' = 'outside';
+  let number = '';
+  let isNegative = false;
+  const endNumber = (): void => {
+    if (number === '') return;
+    const text = respelled(number, isNegative);
+    for (let at = 0; at < text.length; at += 1) put(text.charCodeAt(at));
+    number = '';
+  };
+  return {
+    push(byte) {
+      if (place === 'escape') place = 'string';
+      else if (place === 'string') place = byte === BACKSLASH ? 'escape' : byte === QUOTE ? 'outside' : place;
+      else if (isDigit(byte) || (number !== '' && IN_NUMBER.includes(byte))) {
+        number += String.fromCharCode(byte);
+        return;
+      } else {
+        endNumber();
+        isNegative = byte === MINUS;
+        if (byte === QUOTE) place = 'string';
+      }
+      put(byte);
+    },
+    endValue() {
+      endNumber();
+      isNegative = false;
+    },
+  };
+};

@@ -1,0 +1,123 @@
+/** Copies the rows of all tables, several ranges at once. Each range is proven before it is committed, while both servers still cache its pages. */
+import { type Range, ranges } from '../../mysql/checksum/ranges.ts';
+import { shownTable, type Table } from '../../mysql/checksum/tables.ts';
+import { shownName } from '../../mysql/identifier.ts';
+import { CopyFailed, during, explained } from './failure.ts';
+import type { Prove } from './proof.ts';
+import type { Session, Warning } from './session.ts';
+import { type Pair, type TextForm, transfer } from './transfer.ts';
+
+export interface InexactColumn {
+  readonly schema: string;
+  readonly table: string;
+  readonly column: string;
+}
+
+export interface RowsRequest {
+  readonly tables: readonly Table[];
+  /** After parallel writes to a full-text index, phrase and ngram searches miss rows. */
+  readonly withFullText: ReadonlySet<Table>;
+  /** Cuts the tables. It needs no snapshot, as the ranges cover every possible row. */
+  readonly planner: Session;
+  readonly pairs: readonly Pair[];
+  readonly prove: Prove;
+  readonly say: (line: string) => void;
+}
+
+interface Chunk {
+  readonly table: Table;
+  readonly range: Range;
+}
+
+/** What one worker copies in order. */
+type Batch = Iterable<Chunk> | AsyncIterable<Chunk>;
+
+/** Milliseconds. */
+const PROGRESS_EVERY = 10_000;
+
+export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
+  const { tables, pairs, say } = request;
+  const inexact = new Map<Table, Set<string>>();
+  const warned = new Set<Table>();
+  const done = { rows: 0, bytes: 0 };
+  const expected = tables.reduce((sum, { rows }) => sum + rows, 0);
+  const copied = (): string => `${done.rows} rows (${Math.round(done.bytes / 2 ** 20)} MiB)`;
+  const batches = batchesOf(request);
+
+  async function copy(pair: Pair, chunk: Chunk): Promise<void> {
+    const { table } = chunk;
+    const result = await during(`copying ${shownTable(table)}`, copyChunk(pair, chunk, request.prove));
+    done.rows += result.rows;
+    done.bytes += result.bytes;
+    for (const column of result.inexact) inexact.set(table, (inexact.get(table) ?? new Set()).add(column));
+    if (result.warnings.length === 0 || warned.has(table)) return;
+    warned.add(table);
+    say(`${shownTable(table)} gave ${shownWarnings(result.warnings)}, and its checksum was compared`);
+  }
+
+  async function work(pair: Pair): Promise<void> {
+    await pair.source.query('SAVEPOINT unlocked');
+    for await (const batch of batches) for await (const chunk of batch) await copy(pair, chunk);
+  }
+
+  const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_EVERY);
+  await Promise.all(pairs.map(work)).finally(() => clearInterval(timer));
+  say(`copied and proved ${copied()} of ${tables.length} tables`);
+  return tables.flatMap((table) =>
+    table.columns
+      .filter(({ name }) => inexact.get(table)?.has(name))
+      .map(({ name }) => ({ schema: table.schema, table: table.name, column: name })),
+  );
+}
+
+/** The tables that get one worker come first, so that none of them runs alone at the end. */
+async function* batchesOf({ tables, withFullText, planner, say }: RowsRequest): AsyncGenerator<Batch> {
+  const isShared = (table: Table): boolean => table.key !== undefined && !withFullText.has(table);
+  for (const table of tables.toSorted(
+    (a, b) => Number(isShared(a)) - Number(isShared(b)) || b.bytes - a.bytes,
+  )) {
+    say(`copying ${shownTable(table)}`);
+    const chunks = chunksOf(planner, table);
+    if (isShared(table)) for await (const chunk of chunks) yield [chunk];
+    else yield chunks;
+  }
+}
+
+async function* chunksOf(planner: Session, table: Table): AsyncGenerator<Chunk> {
+  try {
+    for await (const range of ranges(planner, table)) yield { table, range };
+  } catch (error) {
+    throw explained(error, `cutting ${shownTable(table)} into ranges`);
+  }
+}
+
+/** Exact values may warn too, as the error value of an ENUM does, so the proof decides what a warning means. */
+async function copyChunk(pair: Pair, { table, range }: Chunk, prove: Prove) {
+  const { source, target } = pair;
+  const attempt = async (text: TextForm) => {
+    await target.query('START TRANSACTION');
+    const transferred = await transfer(pair, table, range, text);
+    const verdict = await prove(pair, table, range);
+    await target.execute(verdict.kind === 'proven' ? 'COMMIT' : 'ROLLBACK');
+    return { ...transferred, verdict };
+  };
+  const first = await attempt('bytes');
+  const mayHaveSurrogates = first.verdict.kind === 'different' && first.warnings.length > 0;
+  const { verdict, ...transferred } = mayHaveSurrogates ? await attempt('utf32') : first;
+  if (verdict.kind === 'different') throw different(table, verdict.columns, transferred.warnings);
+  // frees the metadata lock: DDL that waits for it would hold up the source's clients until the copy ends
+  await source.query('ROLLBACK TO SAVEPOINT unlocked');
+  return { ...transferred, inexact: verdict.inexact };
+}
+
+const shownWarnings = (warnings: readonly Warning[]): string =>
+  `warning ${[...new Set(warnings.map(({ code }) => code))].join(', ')}`;
+
+function different(table: Table, columns: readonly string[], warnings: readonly Warning[]): CopyFailed {
+  const where = columns.length > 0 ? columns.map(shownName).join(', ') : 'the number of its rows';
+  const why =
+    warnings.length > 0
+      ? `, after ${shownWarnings(warnings)}: correct the values that MySQL no longer accepts on the source`
+      : '';
+  return new CopyFailed(`the copy of ${shownTable(table)} differs from the source in ${where}${why}`);
+}

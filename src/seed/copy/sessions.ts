@@ -1,0 +1,89 @@
+/** All connections of a copy. A statement may rightly take hours, so one more connection checks that the source is still there. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { CopyRequest } from './copy.ts';
+import { explained, type Side } from './failure.ts';
+import { Session } from './session.ts';
+import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts';
+import type { Pair } from './transfer.ts';
+
+/** Milliseconds. */
+const SILENCE = 60_000;
+const CHECKS_IN_SILENCE = 10;
+
+export class Sessions {
+  readonly #request: CopyRequest;
+  readonly #open: Record<Side, Session[]> = { source: [], target: [] };
+  readonly #failed = Promise.withResolvers<never>();
+  readonly #needsSource = new AbortController();
+  #isDestroyed = false;
+
+  constructor(request: CopyRequest) {
+    this.#request = request;
+  }
+
+  /** One pair for definitions, and `workers` for rows. */
+  async open(workers: number): Promise<Pair & { readonly pairs: readonly Pair[] }> {
+    void this.#watch(await this.#connect('source'));
+    await prepareTargetServer(await this.#connect('target'));
+    for (const first of this.#open.target.splice(0)) first.end();
+    const own = await this.#pair();
+    return { ...own, pairs: await Promise.all(Array.from({ length: workers }, () => this.#pair())) };
+  }
+
+  /** Rejects as soon as the source has vanished or the copy is aborted. */
+  async guard<T>(work: Promise<T>): Promise<T> {
+    const { signal } = this.#request;
+    const abort = (): void => this.#failed.reject(signal?.reason);
+    if (signal?.aborted) abort();
+    signal?.addEventListener('abort', abort);
+    return Promise.race([work, this.#failed.promise]).finally(() =>
+      signal?.removeEventListener('abort', abort),
+    );
+  }
+
+  /** Ends the snapshot. */
+  leaveSource(): void {
+    this.#needsSource.abort();
+    for (const session of this.#open.source.splice(0)) session.end();
+  }
+
+  end(): void {
+    this.leaveSource();
+    for (const session of this.#open.target.splice(0)) session.end();
+  }
+
+  destroy(): void {
+    this.#isDestroyed = true;
+    this.#needsSource.abort();
+    for (const session of [...this.#open.source, ...this.#open.target]) session.destroy();
+  }
+
+  async #pair(): Promise<Pair> {
+    const source = await this.#connect('source');
+    await prepareSource(source);
+    const target = await this.#connect('target');
+    await prepareTarget(target);
+    return { source, target };
+  }
+
+  async #connect(side: Side): Promise<Session> {
+    const { connectSource, connectTarget } = this.#request;
+    const session = new Session(await (side === 'source' ? connectSource() : connectTarget()), side);
+    this.#open[side].push(session);
+    if (this.#isDestroyed) session.destroy();
+    return session;
+  }
+
+  async #watch(source: Session): Promise<void> {
+    const { silence = SILENCE } = this.#request;
+    const { signal } = this.#needsSource;
+    try {
+      while (!signal.aborted) {
+        await source.query('DO 0', silence);
+        await sleep(silence / CHECKS_IN_SILENCE, undefined, { signal });
+      }
+    } catch (error) {
+      if (!signal.aborted) this.#failed.reject(explained(error, 'it was copied'));
+    }
+  }
+}

@@ -1,0 +1,83 @@
+/** Reads routines, views, triggers and events, each with the settings of the session that created it. */
+import { quoteText } from '../../mysql/checksum/query.ts';
+import { quoteTable, shownTable, type TableName } from '../../mysql/checksum/tables.ts';
+import { CopyFailed } from './failure.ts';
+import type { Bytes, Session } from './session.ts';
+
+type Kind = 'FUNCTION' | 'PROCEDURE' | 'VIEW' | 'TRIGGER' | 'EVENT';
+
+export interface StoredObject extends TableName {
+  readonly kind: Kind;
+  readonly statement: Bytes;
+  /** user@host */
+  readonly definer: string;
+  /** What the statement has in UTF-8, in this order, while the rest is in `charset`. */
+  readonly utf8Parts: string;
+  readonly charset: string;
+  readonly collation: string;
+  readonly sqlMode: string | undefined;
+  readonly timeZone: string | undefined;
+  readonly databaseCollation: string | undefined;
+  /** Seconds since 1970. */
+  readonly created: number | undefined;
+}
+
+export const shownObject = (object: TableName & { readonly kind: Kind }): string =>
+  `the ${object.kind.toLowerCase()} ${shownTable(object)}`;
+
+/** Kind, database, name, definer, UTF-8 parts and time. A trigger that is created later fires later. */
+const listings = (chosen: string): string[] => [
+  `SELECT ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME, DEFINER, NULL, DEFINER, ROUTINE_NAME, DTD_IDENTIFIER, ROUTINE_COMMENT
+    FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA ${chosen} ORDER BY 2, 3, 1`,
+  `SELECT 'VIEW', TABLE_SCHEMA, TABLE_NAME, DEFINER, NULL FROM information_schema.VIEWS WHERE TABLE_SCHEMA ${chosen} ORDER BY 2, 3`,
+  `SELECT 'TRIGGER', TRIGGER_SCHEMA, TRIGGER_NAME, DEFINER, NULL, DEFINER, TRIGGER_NAME, EVENT_OBJECT_TABLE
+    FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA ${chosen} ORDER BY ACTION_ORDER, 2, 3`,
+  `SELECT 'EVENT', EVENT_SCHEMA, EVENT_NAME, DEFINER, UNIX_TIMESTAMP(CREATED), DEFINER, EVENT_NAME, EVENT_COMMENT
+    FROM information_schema.EVENTS WHERE EVENT_SCHEMA ${chosen} ORDER BY 2, 3`,
+];
+
+const OF_PROGRAM = ['name', 'sqlMode', 'statement', 'charset', 'collation', 'databaseCollation'] as const;
+/** The columns of SHOW CREATE. */
+const SHOWN: Readonly<Record<Kind, readonly ((typeof OF_PROGRAM)[number] | 'timeZone')[]>> = {
+  FUNCTION: OF_PROGRAM,
+  PROCEDURE: OF_PROGRAM,
+  TRIGGER: OF_PROGRAM,
+  VIEW: ['name', 'statement', 'charset', 'collation'],
+  EVENT: ['name', 'sqlMode', 'timeZone', 'statement', 'charset', 'collation', 'databaseCollation'],
+};
+
+const isKind = (kind: unknown): kind is Kind => typeof kind === 'string' && Object.hasOwn(SHOWN, kind);
+
+export async function readStoredObjects(
+  source: Session,
+  excluded: readonly string[],
+): Promise<StoredObject[]> {
+  const objects: StoredObject[] = [];
+  for (const listing of listings(`NOT IN (${excluded.map(quoteText)})`))
+    for (const [kind, schema, name, definer, created, ...utf8Parts] of await source.query(listing)) {
+      const place = { schema: schema ?? '', name: name ?? '' };
+      if (!isKind(kind))
+        throw new CopyFailed(`${shownTable(place)} is a kind of routine that cannot be copied`);
+      const [row = []] = await source.queryBytes(`SHOW CREATE ${kind} ${quoteTable(place)}`);
+      const shown = (column: (typeof SHOWN)[Kind][number]) => row[SHOWN[kind].indexOf(column)] ?? undefined;
+      const statement = shown('statement');
+      if (!statement)
+        throw new CopyFailed(
+          `the source does not show ${shownObject({ kind, ...place })}: grant SELECT ON *.*`,
+        );
+      objects.push({
+        kind,
+        ...place,
+        statement,
+        definer: definer ?? '',
+        utf8Parts: utf8Parts.join(' '),
+        charset: shown('charset') ?? '',
+        collation: shown('collation') ?? '',
+        sqlMode: shown('sqlMode'),
+        timeZone: shown('timeZone'),
+        databaseCollation: shown('databaseCollation'),
+        created: created ? Number(created) : undefined,
+      });
+    }
+  return objects;
+}

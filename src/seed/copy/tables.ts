@@ -1,0 +1,110 @@
+/** The definitions of databases and tables: reading them, creating them, and noticing that they have changed. */
+import { quoteName, quoteText } from '../../mysql/checksum/query.ts';
+import {
+  describeTable,
+  layoutOf,
+  quoteTable,
+  shownTable,
+  type Table,
+  type TableName,
+} from '../../mysql/checksum/tables.ts';
+import { shownName } from '../../mysql/identifier.ts';
+import { counterOf, tablespaceOf, withoutCounter } from './create-table.ts';
+import type { Ddl } from './ddl.ts';
+import { CopyFailed, changedDuringCopy } from './failure.ts';
+import { type Bytes, bytesOf, type Session } from './session.ts';
+
+export interface Database {
+  readonly name: string;
+  readonly collation: string;
+  readonly statement: Bytes;
+}
+
+export interface TableDefinition extends TableName {
+  readonly statement: Bytes;
+  readonly created: string;
+}
+
+export interface Definitions {
+  readonly databases: readonly Database[];
+  readonly tables: readonly TableDefinition[];
+  /** Two tables that swap their names may leave no other trace. */
+  readonly renames: string;
+}
+
+export async function showCreate(db: Session, table: TableName): Promise<Bytes> {
+  const [[, statement] = []] = await db.queryBytes(`SHOW CREATE TABLE ${quoteTable(table)}`);
+  return statement ?? '';
+}
+
+export async function readDefinitions(source: Session, excluded: readonly string[]): Promise<Definitions> {
+  const chosen = `NOT IN (${excluded.map(quoteText)})`;
+  const [[, renames] = []] = await source.query("SHOW GLOBAL STATUS LIKE 'Com_rename_table'");
+  const databases: Database[] = [];
+  for (const [name, collation] of await source.query(
+    `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME ${chosen} ORDER BY 1`,
+  )) {
+    const [[, statement] = []] = await source.queryBytes(`SHOW CREATE DATABASE ${quoteName(name ?? '')}`);
+    databases.push({ name: name ?? '', collation: collation ?? '', statement: statement ?? '' });
+  }
+  const tables: TableDefinition[] = [];
+  for (const [schema, name, created] of await source.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME, CREATE_TIME FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen}
+      ORDER BY 1, 2`,
+  )) {
+    const table = { schema: schema ?? '', name: name ?? '' };
+    tables.push({ ...table, created: created ?? '', statement: await showCreate(source, table) });
+  }
+  return { databases, tables, renames: renames ?? '' };
+}
+
+/** Table locks do not hold up CREATE TABLE, and a snapshot does not cover DDL. */
+export function assertUnchanged(before: Definitions, after: Definitions): void {
+  const comparable = ({ tables, ...rest }: Definitions): string =>
+    JSON.stringify([rest, tables.map((table) => ({ ...table, statement: withoutCounter(table.statement) }))]);
+  if (comparable(before) !== comparable(after)) throw changedDuringCopy('tables were');
+}
+
+export async function describeAll(source: Session, { tables }: Definitions): Promise<Table[]> {
+  const described: Table[] = [];
+  for (const name of tables) {
+    const table = await describeTable(source, name);
+    if (!table) throw changedDuringCopy('tables were');
+    described.push(table);
+  }
+  return described;
+}
+
+export async function createTables(target: Ddl, { databases, tables }: Definitions): Promise<void> {
+  for (const { name, statement } of databases)
+    await target.create(`the database ${shownName(name)}`, statement);
+  for (const name of new Set(tables.flatMap(({ statement }) => tablespaceOf(statement) ?? [])))
+    await target.create('a tablespace', `CREATE TABLESPACE ${name}`);
+  for (const table of tables) await createTable(target, table);
+}
+
+export async function createTable(target: Ddl, table: TableDefinition): Promise<void> {
+  await target.use(table.schema);
+  await target.create(`the table ${shownTable(table)}`, table.statement);
+}
+
+/** Row replication goes by the position and the type of a column, and outside strict mode a server may change a type silently. */
+export async function assertSameColumns(target: Session, tables: readonly Table[]): Promise<void> {
+  for (const table of tables) {
+    const copy = await describeTable(target, table);
+    if (!copy || layoutOf(copy) !== layoutOf(table))
+      throw new CopyFailed(`the columns of ${shownTable(table)} come out differently here`);
+  }
+}
+
+/** Counters are not part of a snapshot. Those of a later moment are at least as high, so no value that the source has given out is used again. */
+export async function raiseCounters(target: Ddl, before: Definitions, after: Definitions): Promise<void> {
+  for (const [at, table] of after.tables.entries()) {
+    const counter = counterOf(table.statement);
+    if (counter === undefined || counter === counterOf(before.tables[at]?.statement ?? '')) continue;
+    await target.create(
+      `the table ${shownTable(table)}`,
+      bytesOf(`ALTER TABLE ${quoteTable(table)} AUTO_INCREMENT = ${counter}`),
+    );
+  }
+}

@@ -1,0 +1,84 @@
+/** Streams the rows of a range from a SELECT into a LOAD DATA, with no conversion of character sets. */
+import { Readable } from 'node:stream';
+import { quoteName } from '../../mysql/checksum/query.ts';
+import type { Range } from '../../mysql/checksum/ranges.ts';
+import { type Column, quoteTable, type Table } from '../../mysql/checksum/tables.ts';
+import { exactDoubles } from './json-doubles.ts';
+import { FILE_FORMAT, LoadFile, type MakeRecoder } from './load-file.ts';
+import type { Session, Warning } from './session.ts';
+import { asUtf32 } from './surrogates.ts';
+
+/** A session in the snapshot, and the one that writes what it reads. */
+export interface Pair {
+  readonly source: Session;
+  readonly target: Session;
+}
+
+export interface Transferred {
+  readonly rows: number;
+  readonly bytes: number;
+  readonly warnings: readonly Warning[];
+}
+
+export type TextForm = 'bytes' | 'utf32';
+
+/** How the values of a column travel. Most need nothing: the server reads exactly what it prints. */
+interface Form {
+  readonly read?: (column: string) => string;
+  readonly recoder?: MakeRecoder;
+  readonly write?: (variable: string) => string;
+}
+
+const unsigned = (value: string): string => `CAST(${value} AS UNSIGNED)`;
+
+function formOf({ type, charset }: Column, text: TextForm): Form {
+  // as text, a FLOAT has only six digits. An addition would lose the sign of zero
+  if (type === 'float' || type === 'double') return { read: (column) => `${column} * 1e0` };
+  // a member may look like a number, or be empty as the error value is
+  if (type === 'enum' || type === 'set') return { read: unsigned, write: unsigned };
+  if (type === 'json') return { recoder: exactDoubles, write: (value) => `CONVERT(${value} USING utf8mb4)` };
+  if (text === 'utf32' && charset?.startsWith('utf8'))
+    return { recoder: asUtf32, write: (value) => `CONVERT(${value} USING utf32)` };
+  return {};
+}
+
+function statementsFor(table: Table, range: Range, text: TextForm) {
+  const columns = table.columns
+    .filter(({ generated }) => !generated)
+    .map((column, at) => ({ name: quoteName(column.name), variable: `@v${at}`, ...formOf(column, text) }));
+  const values = columns.map(({ name, read }) => read?.(name) ?? name);
+  const fields = columns.map(({ name, variable, write }) => (write ? variable : name));
+  const assignments = columns.flatMap(({ name, variable, write }) =>
+    write ? [`${name} = ${write(variable)}`] : [],
+  );
+  // a table may have generated columns only
+  return {
+    select: `SELECT ${values.join() || '0'} FROM ${quoteTable(table)} WHERE ${range.condition}`,
+    load: `LOAD DATA LOCAL INFILE 'rows' INTO TABLE ${quoteTable(table)} ${FILE_FORMAT} (${fields.join() || '@nothing'})
+      ${assignments.length > 0 ? `SET ${assignments}` : ''}`,
+    recoders: columns.length > 0 ? columns.map(({ recoder }) => recoder) : [undefined],
+  };
+}
+
+const BUFFERED_BYTES = 256 * 1024;
+
+export async function transfer(
+  { source, target }: Pair,
+  table: Table,
+  range: Range,
+  text: TextForm,
+): Promise<Transferred> {
+  const { select, load, recoders } = statementsFor(table, range, text);
+  const data = new Readable({ highWaterMark: BUFFERED_BYTES, read: () => source.resume() });
+  const file = new LoadFile(recoders, (piece) => {
+    if (!data.push(piece)) source.pause();
+  });
+  const read = async (): Promise<void> => {
+    await source.stream(select, file);
+    file.flush();
+    data.push(null);
+    source.resume();
+  };
+  const [warnings] = await Promise.all([target.load(load, data), read()]);
+  return { rows: file.rows, bytes: file.bytes, warnings };
+}
