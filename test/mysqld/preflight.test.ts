@@ -43,7 +43,10 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
 
   before(async () => {
     await using member = await Outside.create(INSTALLED);
-    own = await readOwnServer(await connect(member.port, 'root', ''));
+    await member.kill();
+    // as the private server of a Job
+    await member.start('performance_schema=OFF', 'event_scheduler=OFF');
+    own = await readOwnServer(await connect(member.port, 'root', ''), '');
     source = stack.use(await Outside.create());
   });
   afterEach(async () => {
@@ -55,9 +58,14 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     await source.sql(
       ...drops.map(({ statement }) => String(statement)),
       'DROP TABLE IF EXISTS mysql.rds_configuration, mysql.rds_heartbeat2, mysql.heartbeat',
-      ...['binlog_expire_logs_seconds', 'binlog_format', 'partial_revokes', 'sql_mode', 'time_zone'].map(
-        (name) => `SET GLOBAL ${name} = DEFAULT`,
-      ),
+      ...[
+        'binlog_expire_logs_seconds',
+        'binlog_format',
+        'event_scheduler',
+        'partial_revokes',
+        'sql_mode',
+        'time_zone',
+      ].map((name) => `SET GLOBAL ${name} = DEFAULT`),
       'SET GLOBAL gtid_mode = ON',
       ...CREATE_MOVER,
     );
@@ -143,8 +151,22 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     const { refusal, said } = await check();
     assert.equal(refusal, undefined);
     assert.match(said, /second password: two@%:/);
+    assert.match(said, /^For byname@%.example.com, clients cannot log in by a host name/m);
     assert.match(said, /keeps its binary log for 600 s/);
     assert.match(said, /stop whatever writes percona.heartbeat/);
+  });
+
+  test('notes settings that change results, but not another name for the same time zone', async () => {
+    await source.sql("SET GLOBAL time_zone = '+02:17', GLOBAL sql_mode = '', GLOBAL event_scheduler = OFF");
+    const { refusal, said } = await check();
+    assert.equal(refusal, undefined);
+    for (const cure of ['default_time_zone: "+02:17"', 'sql_mode: ""', 'event_scheduler: "OFF"'])
+      assert.ok(said.includes(`set ${cure} in spec.config`), said);
+
+    const [least, most] = own.settings.get('clock')?.split(' ') ?? [];
+    if (least !== '0' || most !== '0') return;
+    await source.sql("SET GLOBAL time_zone = '+00:00'");
+    assert.doesNotMatch((await check()).said, /time_zone/);
   });
 
   test("leaves nothing out of a plain server for having a provider's name", async () => {
@@ -256,8 +278,9 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     });
   });
 
-  test('names a log that lacks changes, and settings that are fixed at the start', async () => {
+  test('names a log that lacks changes, another time zone, and settings that are fixed at the start', async (t) => {
     await source.kill();
+    t.mock.property(process, 'env', { ...process.env, TZ: 'XYZ-2:17' });
     await source.start('binlog_ignore_db=scratch', 'log_replica_updates=OFF', 'ngram_token_size=3');
     await source.sql("CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = 1");
     const { refusal = '' } = await check();
@@ -265,6 +288,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
       /leaves out databases/,
       /turn on log_replica_updates/,
       /set ngram_token_size: "3"/,
+      /zone \(XYZ\) is not ours.* 02:17:00 there is /,
     ])
       assert.match(refusal, obstacle);
   });

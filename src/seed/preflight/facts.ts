@@ -1,6 +1,8 @@
 /** What the preflight has read of both servers. The checks are pure functions of it. */
 import type { TableName } from '../../mysql/checksum/tables.ts';
+import type { Difference } from '../../mysql/source/difference.ts';
 import type { Provider } from '../../mysql/source/providers.ts';
+import type { Settings } from '../../mysql/source/settings.ts';
 import type { Grants } from './grants.ts';
 
 export type Reading<Value> = { readonly value: Value } | { readonly failure: string };
@@ -45,6 +47,9 @@ export interface SourceFacts {
   readonly providerTables: Reading<readonly TableName[]>;
   /** Those that are copied. */
   readonly accounts: Reading<readonly Account[]>;
+  /** How its accounts would differ from even an exact copy. */
+  readonly shutOut: Reading<readonly Difference[]>;
+  readonly settings: Reading<Settings>;
   readonly providerAccounts: Reading<readonly string[]>;
   readonly hasClonePlugin: Reading<boolean>;
 }
@@ -55,6 +60,8 @@ export interface OwnServer {
   readonly version: string;
   readonly variables: Variables;
   readonly clocks: Clocks;
+  /** Without those that spec.config sets: only a member knows what they come to. */
+  readonly settings: Settings;
   readonly hasNativePassword: boolean;
 }
 

@@ -21,7 +21,13 @@ async function refusal(sent: Buffer, fields: object, verifies = false) {
   const { refusal } = await checkSource({
     source: { host: '127.0.0.1', port, user: 'mover', password: 'x', verifies },
     connect: () => Promise.reject(Object.assign(new Error('no'), fields)),
-    own: { version: '8.4.2', variables: new Map(), clocks: new Map(), hasNativePassword: false },
+    own: {
+      version: '8.4.2',
+      variables: new Map(),
+      clocks: new Map(),
+      settings: new Map(),
+      hasNativePassword: false,
+    },
   });
   return refusal ?? '';
 }

@@ -65,11 +65,20 @@ function check(source: Partial<SourceFacts> = {}, own: Partial<OwnServer> = {}, 
       heartbeats: tables(),
       providerTables: tables(),
       accounts: accounts(),
+      shutOut: { value: [] },
+      settings: { value: new Map() },
       providerAccounts: { value: [] },
       hasClonePlugin: { value: false },
       ...source,
     },
-    own: { version: '8.4.2', variables: variables(), clocks: CLOCKS, hasNativePassword: false, ...own },
+    own: {
+      version: '8.4.2',
+      variables: variables(),
+      clocks: CLOCKS,
+      settings: new Map(),
+      hasNativePassword: false,
+      ...own,
+    },
     user: 'mover',
     passwordBytes: 32,
     now: 150,
@@ -220,6 +229,19 @@ describe('settings', () => {
   });
 });
 
+test('settings that change only the results of clients are a note', () => {
+  const settings = (mode: string, revokes: string) =>
+    new Map([
+      ['sql_mode', mode],
+      ['partial_revokes', revokes],
+    ]);
+  const result = check(
+    { settings: { value: settings('', 'OFF') } },
+    { settings: settings('ANSI_QUOTES', 'ON') },
+  );
+  notes(result, /^Its clients would get other results here: set sql_mode: "" in spec.config\.$/);
+});
+
 test('tables are named up to eight', () => {
   refuses(check({ otherEngines: tables('app.old') }), /ENGINE = InnoDB on app.old\.$/);
   refuses(
@@ -261,7 +283,15 @@ describe('a check that could not run', () => {
   });
 
   test('is a note otherwise', () => {
-    for (const fact of ['filtersLog', 'staleViews', 'heartbeats', 'providerTables', 'dataBytes'])
+    for (const fact of [
+      'filtersLog',
+      'staleViews',
+      'heartbeats',
+      'providerTables',
+      'dataBytes',
+      'shutOut',
+      'settings',
+    ])
       notes(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);
   });
 

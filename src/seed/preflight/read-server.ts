@@ -1,5 +1,6 @@
 /** What is read of the source and of our own server alike. */
 import { QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+import { parseSettings, SETTINGS, type Settings } from '../../mysql/source/settings.ts';
 import type { Clocks, Variables } from './facts.ts';
 
 /** NULL is empty. */
@@ -14,6 +15,11 @@ export const hasRows = async (db: Queryable, sql: string): Promise<boolean> =>
 export async function readVariables(db: Queryable): Promise<Variables> {
   const rows = await textRows(db, 'SHOW GLOBAL VARIABLES');
   return new Map(rows.map(([name = '', value = '']) => [name, value]));
+}
+
+export async function readSettings(db: Queryable): Promise<Settings> {
+  const [[json = ''] = []] = await textRows(db, `SELECT ${SETTINGS}`);
+  return parseSettings(json);
 }
 
 export const hasPlugin = (db: Queryable, name: 'clone' | 'mysql_native_password'): Promise<boolean> =>

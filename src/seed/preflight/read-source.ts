@@ -1,7 +1,9 @@
 /** Reads what the checks need of the source. It writes nothing there, and needs no privilege beyond those that are checked. */
-import type { Queryable } from '../../mysql/checksum/query.ts';
-import { quoteText } from '../../mysql/checksum/query.ts';
+import { type Queryable, quoteText } from '../../mysql/checksum/query.ts';
 import { serverError } from '../../mysql/failure.ts';
+import { differingAccounts } from '../../mysql/source/accounts.ts';
+import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
+import type { Difference } from '../../mysql/source/difference.ts';
 import {
   excludedSchemasOf,
   PROVIDER_ACCOUNTS,
@@ -12,7 +14,7 @@ import {
 import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
 import { type Account, type Reading, type SourceFacts, type Variables, valueIn } from './facts.ts';
 import { parseGrants } from './grants.ts';
-import { hasPlugin, hasRows, readClocks, textRows } from './read-server.ts';
+import { hasPlugin, hasRows, readClocks, readSettings, textRows } from './read-server.ts';
 import {
   readDataBytes,
   readHeartbeats,
@@ -57,6 +59,11 @@ async function readAccounts(db: Queryable): Promise<Account[]> {
   }));
 }
 
+async function readShutOut(db: Queryable, variables: Variables): Promise<Difference[]> {
+  const accounts = parseAccounts(await column(db, ACCOUNTS_QUERY));
+  return differingAccounts(accounts, accounts, variables.get('skip_name_resolve') !== 'ON');
+}
+
 /** From the table, as mysql.rds_show_configuration needs EXECUTE. */
 async function readRdsRetention(db: Queryable): Promise<number | undefined> {
   const [hours] = await column(
@@ -95,6 +102,8 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     rdsRetentionHours: known?.id === 'rds' ? await attempt(readRdsRetention(db)) : { value: undefined },
     clocks: await attempt(readClocks(db)),
     accounts: await attempt(readAccounts(db)),
+    shutOut: await attempt(readShutOut(db, variables)),
+    settings: await attempt(readSettings(db)),
     providerAccounts: await attempt(
       column(db, `SELECT DISTINCT user FROM mysql.user WHERE ${PROVIDER_ACCOUNTS} ORDER BY 1`),
     ),

@@ -35,3 +35,13 @@ export const checkAccounts: Check = ({ source, own }) =>
     ...nativePasswords(accounts, own),
     ...secondPasswords(accounts),
   ]);
+
+export const checkLogins: Check = ({ source }) =>
+  judge('its logins', source.shutOut, note, (differences) =>
+    [...Map.groupBy(differences, ({ detail }) => detail)].flatMap(([detail, accounts]) =>
+      naming(
+        accounts.map(({ name }) => name),
+        (list) => note(`For ${list}, ${detail}`),
+      ),
+    ),
+  );

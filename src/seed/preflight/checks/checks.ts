@@ -1,18 +1,25 @@
 /** All checks, in the order of the message. The notes that matter most come first, as an Event has room for few. */
 import type { Facts } from '../facts.ts';
 import type { Check, Finding } from '../finding.ts';
-import { checkAccounts } from './accounts.ts';
+import { checkAccounts, checkLogins } from './accounts.ts';
 import { checkLog, checkLogFilters, checkReplica } from './log.ts';
 import { checkPassword, checkPrivileges, checkRevokes } from './privileges.ts';
 import { checkHeartbeats, checkProvider, checkProviderTables, checkReadOnly } from './provider.ts';
 import { checkRetention } from './retention.ts';
-import { checkPartialRevokes, checkReplayVariables, checkTableNames, checkZone } from './settings.ts';
+import {
+  checkPartialRevokes,
+  checkReplayVariables,
+  checkResults,
+  checkTableNames,
+  checkZone,
+} from './settings.ts';
 import { checkEngines, checkKeys, checkViews } from './tables.ts';
 import { checkClonePlugin, checkVersion } from './version.ts';
 
 const CHECKS: readonly Check[] = [
   checkVersion,
   checkReadOnly,
+  checkProvider,
   checkLog,
   checkReplica,
   checkLogFilters,
@@ -24,11 +31,12 @@ const CHECKS: readonly Check[] = [
   checkPartialRevokes,
   checkReplayVariables,
   checkZone,
+  checkResults,
   checkEngines,
   checkKeys,
   checkViews,
   checkAccounts,
-  checkProvider,
+  checkLogins,
   checkProviderTables,
   checkHeartbeats,
   checkClonePlugin,

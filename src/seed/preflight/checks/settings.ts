@@ -1,6 +1,7 @@
 /** Whether the source's data and DDL mean the same here. */
 import { REPLAY_VARIABLES } from '../../../mysql/replay-settings.ts';
-import { type Check, judge, obstacle } from '../finding.ts';
+import { differingSettings } from '../../../mysql/source/settings.ts';
+import { type Check, judge, note, obstacle } from '../finding.ts';
 
 export const checkTableNames: Check = ({ source, own }) => {
   const theirs = source.variables.get('lower_case_table_names');
@@ -49,3 +50,12 @@ export const checkZone: Check = ({ source: { variables, clocks }, own, now }) =>
           ),
         ];
       });
+
+/** They matter only after the promotion. Those of the replay are obstacles instead. */
+export const checkResults: Check = ({ source, own }) =>
+  judge('its settings', source.settings, note, (theirs) => {
+    const cures = differingSettings(theirs, own.settings)
+      .filter(({ name }) => !REPLAY_VARIABLES.has(name))
+      .map(({ name, detail }) => (detail.includes(name) ? detail : `${name}: ${detail}`));
+    return cures.length === 0 ? [] : [note(`Its clients would get other results here: ${cures.join('; ')}`)];
+  });
