@@ -1,6 +1,5 @@
 /** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Connection } from 'mysql2/promise';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import { SYSTEM_SCHEMAS, shownTable } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
@@ -11,7 +10,7 @@ import { CopyFailed, changedDuringCopy, during } from './failure.ts';
 import { buildIndexes, postponeIndexes } from './indexes.ts';
 import { type Prove, prove } from './proof.ts';
 import { copyRows, type InexactColumn } from './rows.ts';
-import { Sessions } from './sessions.ts';
+import { type Servers, Sessions } from './sessions.ts';
 import { readStoredObjects } from './stored-objects.ts';
 import {
   assertSameColumns,
@@ -22,17 +21,10 @@ import {
   readDefinitions,
 } from './tables.ts';
 
-export interface CopyRequest {
-  /** Each call opens a new connection in utf8mb4, which the copy closes. */
-  readonly connectSource: () => Promise<Connection>;
-  /** To an empty server without a binary log or other clients, as an account with all privileges. */
-  readonly connectTarget: () => Promise<Connection>;
+export interface CopyRequest extends Servers {
   /** In addition to the system schemas. */
   readonly excludedSchemas: readonly string[];
   readonly say: (line: string) => void;
-  readonly signal?: AbortSignal | undefined;
-  /** Milliseconds after which a source that does not answer has vanished. */
-  readonly silence?: number | undefined;
   /** The benchmark replaces it to tell the cost of the proof. */
   readonly prove?: Prove;
 }

@@ -1,24 +1,34 @@
 /** All connections of a copy. A statement may rightly take hours, so one more connection checks that the source is still there. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { CopyRequest } from './copy.ts';
+import type { Connection } from 'mysql2/promise';
 import { explained, type Side } from './failure.ts';
 import { Session } from './session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts';
 import type { Pair } from './transfer.ts';
+
+export interface Servers {
+  /** Each call opens a new connection in utf8mb4, which the copy closes. */
+  readonly connectSource: () => Promise<Connection>;
+  /** To an empty server without a binary log or other clients, as an account with all privileges. */
+  readonly connectTarget: () => Promise<Connection>;
+  readonly signal?: AbortSignal | undefined;
+  /** Milliseconds after which a source that does not answer has vanished. */
+  readonly silence?: number | undefined;
+}
 
 /** Milliseconds. */
 const SILENCE = 60_000;
 const CHECKS_IN_SILENCE = 10;
 
 export class Sessions {
-  readonly #request: CopyRequest;
+  readonly #servers: Servers;
   readonly #open: Record<Side, Session[]> = { source: [], target: [] };
   readonly #failed = Promise.withResolvers<never>();
   readonly #needsSource = new AbortController();
   #isDestroyed = false;
 
-  constructor(request: CopyRequest) {
-    this.#request = request;
+  constructor(servers: Servers) {
+    this.#servers = servers;
   }
 
   /** One pair for definitions, and `workers` for rows. */
@@ -32,7 +42,7 @@ export class Sessions {
 
   /** Rejects as soon as the source has vanished or the copy is aborted. */
   async guard<T>(work: Promise<T>): Promise<T> {
-    const { signal } = this.#request;
+    const { signal } = this.#servers;
     const abort = (): void => this.#failed.reject(signal?.reason);
     if (signal?.aborted) abort();
     signal?.addEventListener('abort', abort);
@@ -67,7 +77,7 @@ export class Sessions {
   }
 
   async #connect(side: Side): Promise<Session> {
-    const { connectSource, connectTarget } = this.#request;
+    const { connectSource, connectTarget } = this.#servers;
     const session = new Session(await (side === 'source' ? connectSource() : connectTarget()), side);
     this.#open[side].push(session);
     if (this.#isDestroyed) session.destroy();
@@ -75,7 +85,7 @@ export class Sessions {
   }
 
   async #watch(source: Session): Promise<void> {
-    const { silence = SILENCE } = this.#request;
+    const { silence = SILENCE } = this.#servers;
     const { signal } = this.#needsSource;
     try {
       while (!signal.aborted) {
