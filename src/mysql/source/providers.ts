@@ -15,8 +15,6 @@ export interface Provider {
   readonly schemas: readonly string[];
   /** Whether the customer can turn on read_only. */
   readonly hasReadOnly: boolean;
-  /** The table of the schema mysql that it keeps writing, also under read_only. */
-  readonly heartbeat?: string;
 }
 
 const hasAccount = (user: string, host = '%'): string =>
@@ -30,7 +28,6 @@ export const PROVIDERS: readonly Provider[] = [
     users: '^rds.*admin',
     schemas: [],
     hasReadOnly: true,
-    heartbeat: 'rds_heartbeat2',
   },
   {
     id: 'cloudsql',
@@ -39,7 +36,6 @@ export const PROVIDERS: readonly Provider[] = [
     users: '^cloudsql(?!superuser)',
     schemas: [],
     hasReadOnly: true,
-    heartbeat: 'heartbeat',
   },
   {
     id: 'azure',

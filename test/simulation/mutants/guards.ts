@@ -16,6 +16,7 @@ import { initialization } from './areas/initialization.ts';
 import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
+import { preflight } from './areas/preflight.ts';
 import { purge } from './areas/purge.ts';
 import { routing } from './areas/routing.ts';
 import { settings } from './areas/settings.ts';
@@ -30,6 +31,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,
+  ...preflight,
   ...sleep,
   ...settings,
   ...shutdown,

@@ -1,0 +1,39 @@
+/** Guards: what a follower's copy may leave out, and when it is bound to be lost. */
+import type { Guard } from './guard.ts';
+
+const killers = ['src/seed/preflight/preflight.test.ts'];
+
+export const preflight: readonly Guard[] = [
+  {
+    name: 'preflight-provider-sign',
+    against: "a user's own account is left out of the copy for having a provider's name",
+    file: 'src/mysql/source/providers.ts',
+    find: '({ users, sign }) =>',
+    replace: "({ users }, _, __, sign = 'TRUE') =>",
+    killers: ['test/mysqld/preflight.test.ts'],
+  },
+  {
+    name: 'preflight-revoked-schema',
+    against: 'a copy lacks the triggers and events that a partial revoke hides',
+    file: 'src/seed/preflight/checks/privileges.ts',
+    find: '!excluded.includes(schema)',
+    replace: 'false',
+    killers,
+  },
+  {
+    name: 'preflight-hidden-schema',
+    against: 'a copy lacks the databases that an account with grants by database does not see',
+    file: 'src/seed/preflight/checks/privileges.ts',
+    find: "!includes(grants.global, 'SHOW DATABASES')",
+    replace: 'false',
+    killers,
+  },
+  {
+    name: 'preflight-rds-retention',
+    against: 'a migration from RDS fails only after the whole copy',
+    file: 'src/seed/preflight/checks/retention.ts',
+    find: "provider === 'rds'",
+    replace: 'false',
+    killers,
+  },
+];
