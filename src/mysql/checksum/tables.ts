@@ -42,6 +42,8 @@ export interface Selection {
   readonly schema?: string | undefined;
   /** In addition to the system schemas. */
   readonly excludedSchemas?: readonly string[] | undefined;
+  /** Instead of SYSTEM_SCHEMAS. */
+  readonly systemSchemas?: readonly string[] | undefined;
 }
 
 export const quoteTable = ({ schema, name }: TableName): string => `${quoteName(schema)}.${quoteName(name)}`;
@@ -49,9 +51,9 @@ export const shownTable = ({ schema, name }: TableName): string => `${shownName(
 
 export async function listTables(
   db: Queryable,
-  { schema, excludedSchemas = [] }: Selection = {},
+  { schema, excludedSchemas = [], systemSchemas = SYSTEM_SCHEMAS }: Selection = {},
 ): Promise<TableName[]> {
-  const excluded = [...SYSTEM_SCHEMAS, ...excludedSchemas];
+  const excluded = [...systemSchemas, ...excludedSchemas];
   const chosen = schema === undefined ? `NOT IN (${excluded.map(quoteText)})` : `= ${quoteText(schema)}`;
   const rows = await db.query(
     `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ORDER BY 1, 2`,

@@ -1,8 +1,9 @@
 /** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
-import { SYSTEM_SCHEMAS, shownTable } from '../../mysql/checksum/tables.ts';
+import { shownTable } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
+import { SYSTEM_SCHEMAS } from '../../mysql/source/providers.ts';
 import { createObjects } from './create-objects.ts';
 import { hasFullText } from './create-table.ts';
 import { Ddl } from './ddl.ts';
@@ -17,6 +18,7 @@ import {
   assertUnchanged,
   createTables,
   describeAll,
+  exactFloatDefaults,
   raiseCounters,
   readDefinitions,
 } from './tables.ts';
@@ -56,8 +58,9 @@ export async function copyDatabases(request: CopyRequest): Promise<Copied> {
 }
 
 async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copied> {
-  const { excludedSchemas, say } = request;
-  const excluded = [...SYSTEM_SCHEMAS, ...excludedSchemas];
+  const { say } = request;
+  // the operator's own database is copied too, as the source's writes to it replicate
+  const excluded = [...SYSTEM_SCHEMAS, ...request.excludedSchemas];
   const { source, target: session, pairs } = await sessions.open(WORKERS);
   const target = new Ddl(session, say);
 
@@ -71,7 +74,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
 
   const objects = await readStoredObjects(source, excluded);
   const readers = pairs.map((pair) => pair.source);
-  const { executed } = await startSnapshot({ locker: source, readers, excludedSchemas, sleep, say });
+  const { executed } = await startSnapshot({ locker: source, readers, systemSchemas: excluded, sleep, say });
   if (JSON.stringify(await readStoredObjects(source, excluded)) !== JSON.stringify(objects))
     throw changedDuringCopy('views, routines, triggers or events were');
   const withFullText = new Set(
@@ -87,10 +90,12 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
   });
   const latest = await readDefinitions(source, excluded);
   assertUnchanged(definitions, latest);
+  const defaults = await exactFloatDefaults(source, definitions);
   sessions.leaveSource();
 
   await buildIndexes(target, postponed);
   await raiseCounters(target, definitions, latest);
+  for (const statement of defaults) await target.create('the default of a FLOAT', statement);
   await createObjects(target, objects, definitions.databases);
   const names = inexact.map(
     ({ schema, table, column }) => `${shownTable({ schema, name: table })}.${shownName(column)}`,

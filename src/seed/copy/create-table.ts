@@ -6,6 +6,7 @@ const NAME = '`(?:[^`]|``)*`';
 const LINE = new RegExp(String.raw`(?:${NAME}|'(?:[^'\\]|\\.)*'|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
+const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
 const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
 
@@ -28,6 +29,10 @@ export const tablespaceOf = (statement: Bytes): Bytes | undefined =>
 
 export const hasFullText = (statement: Bytes): boolean =>
   itemsOf(statement).some((item) => item.startsWith('FULLTEXT '));
+
+/** Their quoted names. */
+export const floatsWithDefault = (statement: Bytes): Bytes[] =>
+  itemsOf(statement).flatMap((item) => FLOAT_WITH_DEFAULT.exec(item)?.[1] ?? []);
 
 export interface Item {
   /** Quoted. */

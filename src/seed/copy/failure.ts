@@ -1,4 +1,5 @@
 /** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
+import { Unreadable } from '../../mysql/checksum/sum.ts';
 import { serverError } from '../../mysql/failure.ts';
 
 export type Side = 'source' | 'target';
@@ -30,9 +31,15 @@ export const changedDuringCopy = (what: string): CopyFailed =>
 
 /** No such database, column, table, index, routine, trigger or event; a definition that is newer than the snapshot. */
 const SIGNS_OF_DDL = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
+const ER_INVALID_JSON_TEXT = 3140;
 
 /** `what` is the step that has failed, as in "copying shop.orders". */
 export function explained(error: unknown, what: string): unknown {
+  // the source sends such a value as an empty text
+  if (error instanceof Unreadable || serverError(error) === ER_INVALID_JSON_TEXT)
+    return new CopyFailed(
+      `${what} has failed at a JSON value: raise max_allowed_packet on the source above the length of its text`,
+    );
   if (!isSessionError(error)) return error;
   const { side, code } = error;
   const number = serverError(error);

@@ -9,10 +9,10 @@ import {
   type TableName,
 } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
-import { counterOf, tablespaceOf, withoutCounter } from './create-table.ts';
+import { counterOf, floatsWithDefault, tablespaceOf, withoutCounter } from './create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy } from './failure.ts';
-import { type Bytes, bytesOf, type Session } from './session.ts';
+import { type Bytes, bytesOf, type Session, textOf } from './session.ts';
 
 export interface Database {
   readonly name: string;
@@ -107,4 +107,20 @@ export async function raiseCounters(target: Ddl, before: Definitions, after: Def
       bytesOf(`ALTER TABLE ${quoteTable(table)} AUTO_INCREMENT = ${counter}`),
     );
   }
+}
+
+/** SHOW CREATE TABLE prints six digits of such a default. The server tells the others, but for a NOT NULL column only beside a row. */
+export async function exactFloatDefaults(source: Session, { tables }: Definitions): Promise<Bytes[]> {
+  const statements: Bytes[] = [];
+  for (const table of tables)
+    for (const column of floatsWithDefault(table.statement).map(textOf)) {
+      const [[exact] = []] = await source.query(
+        `SELECT DEFAULT(t.${column}) * 1e0 FROM (SELECT 1) AS one LEFT JOIN (SELECT ${column} FROM ${quoteTable(table)} LIMIT 1) AS t ON TRUE`,
+      );
+      if (exact)
+        statements.push(
+          bytesOf(`ALTER TABLE ${quoteTable(table)} ALTER ${column} SET DEFAULT ${quoteText(exact)}`),
+        );
+    }
+  return statements;
 }
