@@ -1,6 +1,7 @@
 /** How the comparison before a promotion goes, as JSON. An agent that publishes `follow` without it is of an earlier release, and compares nothing. */
-import type { Difference } from '../source/difference.ts';
+
 import type { Codec } from './codec.ts';
+import type { Difference } from './difference.ts';
 
 const STATES = ['idle', 'comparing', 'equal', 'different', 'accepted'] as const;
 const KINDS: readonly Difference['kind'][] = ['table', 'account', 'setting', 'event'];

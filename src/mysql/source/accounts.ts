@@ -1,6 +1,7 @@
 /** How the accounts of a follower differ from those of its source, by who can log in and what they may do. */
+
+import type { Difference } from '../protocol/difference.ts';
 import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from './accounts-query.ts';
-import type { Difference } from './difference.ts';
 
 /** Members have skip_name_resolve, so only an address or a pattern of addresses matches a client. */
 export const isHostName = (host: string): boolean => !/^[\d.%_/]*$/.test(host) && !host.includes(':');

@@ -1,6 +1,7 @@
 /** Which scheduled events of a source start at the promotion of its follower: those that are known to run there. The others are named. */
+
+import type { Difference } from '../protocol/difference.ts';
 import { fromHex } from '../protocol/hex.ts';
-import type { Difference } from './difference.ts';
 import type { Settings } from './settings.ts';
 
 /** The schema and the name in hexadecimal, with a dot between them. */

@@ -2,8 +2,8 @@
 import type { TableName } from '../../../mysql/checksum/tables.ts';
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
+import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Accounts } from '../../../mysql/source/accounts-query.ts';
-import type { Difference } from '../../../mysql/source/difference.ts';
 import type { EventId, SourceEvents } from '../../../mysql/source/events.ts';
 import type { Settings } from '../../../mysql/source/settings.ts';
 

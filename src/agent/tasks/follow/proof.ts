@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import type { ProofRequest } from '../../../mysql/follow-settings.ts';
 import { type Comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
-import type { Difference } from '../../../mysql/source/difference.ts';
+import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Context } from '../task.ts';
 import type { Finding, RowsPort } from './port.ts';
 import { type Original, RowComparison } from './rows.ts';
@@ -10,6 +10,7 @@ import { type Original, RowComparison } from './rows.ts';
 /** In units of `repeat`: for so long, accounts and settings that cannot be read are tried again before that is reported. */
 const DETAILS_GRACE = 2;
 const ID_LENGTH = 12;
+const MOST_LOGGED = 1_000;
 
 const UNREAD_DETAILS: Finding = {
   kind: 'account',
@@ -100,7 +101,7 @@ export class Proof {
 
   /** The status has room only for the first few. */
   #log(findings: readonly Finding[]): void {
-    for (const { kind, name, detail, isUnknown } of findings)
+    for (const { kind, name, detail, isUnknown } of findings.slice(0, MOST_LOGGED))
       this.#context.log(
         `${isUnknown ? 'not compared' : 'differs'}: ${kind} ${JSON.stringify(name)}: ${detail}`,
       );

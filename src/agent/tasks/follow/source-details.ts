@@ -1,8 +1,8 @@
 /** What replication does not bring from the source: its accounts, its settings, and which of its events run. */
 import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { Difference } from '../../../mysql/protocol/difference.ts';
 import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { differingAccounts } from '../../../mysql/source/accounts.ts';
-import type { Difference } from '../../../mysql/source/difference.ts';
 import { planEvents } from '../../../mysql/source/events.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
 import { type Context, Disconnected, messageOf } from '../task.ts';
