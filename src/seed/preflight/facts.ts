@@ -1,6 +1,6 @@
 /** What the preflight has read of both servers. The checks are pure functions of it. */
 import type { TableName } from '../../mysql/checksum/tables.ts';
-import type { Difference } from '../../mysql/source/difference.ts';
+import type { Difference } from '../../mysql/protocol/difference.ts';
 import type { Provider } from '../../mysql/source/providers.ts';
 import type { Settings } from '../../mysql/source/settings.ts';
 import type { Grants } from './grants.ts';

@@ -1,9 +1,9 @@
 /** Reads what the checks need of the source. It writes nothing there, and needs no privilege beyond those that are checked. */
 import { type Queryable, quoteText } from '../../mysql/checksum/query.ts';
 import { serverError } from '../../mysql/failure.ts';
+import type { Difference } from '../../mysql/protocol/difference.ts';
 import { differingAccounts } from '../../mysql/source/accounts.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
-import type { Difference } from '../../mysql/source/difference.ts';
 import {
   excludedSchemasOf,
   PROVIDER_ACCOUNTS,

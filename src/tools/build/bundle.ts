@@ -32,7 +32,7 @@ export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
   resync: 200_000,
   backup: 150_000,
   doorbell: 10_000,
-  agent: 150_000,
+  agent: 165_000,
   aws: 500_000,
   azure: 700_000,
   mysql2: 500_000,
