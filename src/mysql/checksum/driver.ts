@@ -8,8 +8,13 @@ const typeCast = (field: TypeCastField): string | null => field.buffer()?.toStri
 export const queryable = (connection: Connection): Queryable => ({
   query: (sql, timeout) =>
     new Promise((resolve, reject) => {
-      connection.query({ sql, timeout, rowsAsArray: true, typeCast }, (error, rows) => {
-        if (error?.code === 'PROTOCOL_SEQUENCE_TIMEOUT') connection.destroy();
+      // the driver's own timer outlives a lost connection, and keeps the process from ending
+      const timer = setTimeout(() => {
+        connection.destroy();
+        reject(Object.assign(new Error('Query inactivity timeout'), { code: 'PROTOCOL_SEQUENCE_TIMEOUT' }));
+      }, timeout).unref();
+      connection.query({ sql, rowsAsArray: true, typeCast }, (error, rows) => {
+        clearTimeout(timer);
         if (error) reject(error);
         else resolve(Array.isArray(rows) ? (rows as unknown as Rows) : []);
       });

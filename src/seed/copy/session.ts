@@ -52,7 +52,7 @@ export class Session implements Queryable {
   }
 
   queryBytes(sql: string): Promise<readonly (readonly (Bytes | null)[])[]> {
-    return this.#send({ sql, timeout: QUERY_TIMEOUT, rowsAsArray: true, typeCast: asBytes });
+    return this.#send({ sql, rowsAsArray: true, typeCast: asBytes });
   }
 
   /** Without a timeout. */
