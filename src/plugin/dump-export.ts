@@ -1,13 +1,17 @@
 /** `kubectl mysql export`: mysqldump on the primary, because a secondary has all scheduled events disabled. */
 import { createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
 import type { Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../api/mysql.ts';
+import { inexactColumns, needsOwnRows, tablesOf } from './dump-export-columns.ts';
+import { rowOptionsOf } from './dump-export-options.ts';
+import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './dump-export-rows.ts';
 import { asTrouble } from './dump-source.ts';
-import { type Kubectl, Trouble } from './kubectl.ts';
+import { type Kubectl, type Running, Trouble } from './kubectl.ts';
 import { size, withProgress } from './progress.ts';
-import { LOGIN, primaryOf, SqlSession, SYSTEM_SCHEMAS, toText } from './sql-session.ts';
+import { LOGIN, primaryOf, SqlSession, SYSTEM_SCHEMAS, toBinary, toText } from './sql-session.ts';
 
 export interface Selection {
   readonly database: string | undefined;
@@ -16,12 +20,85 @@ export interface Selection {
   readonly options: readonly string[];
 }
 
-async function databasesOn(kubectl: Kubectl, pod: string): Promise<readonly string[]> {
-  const session = new SqlSession(kubectl, pod);
-  const all = await session.rows('SHOW DATABASES').finally(() => session.close());
-  const own = all.flat().filter((name) => !SYSTEM_SCHEMAS.includes(name));
-  if (own.length === 0) throw new Trouble(`${pod} has no database to export`);
-  return own.map(toText);
+class Export {
+  bytes = 0;
+  /** A line for each column whose values will not all come back as they are. */
+  inexact: readonly string[] = [];
+  readonly #kubectl: Kubectl;
+  readonly #session: SqlSession;
+  readonly #selection: Selection;
+  readonly #programs: Running[] = [];
+
+  constructor(kubectl: Kubectl, pod: string, selection: Selection) {
+    this.#kubectl = kubectl;
+    this.#session = new SqlSession(kubectl, pod);
+    this.#selection = selection;
+  }
+
+  async *chunks(): AsyncIterable<Buffer> {
+    for await (const chunk of this.#dump()) {
+      this.bytes += chunk.length;
+      yield chunk;
+    }
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#session.close(), ...this.#programs.map((program) => program.stop())]);
+  }
+
+  async *#dump(): AsyncIterable<Buffer> {
+    const { database, tables: names, options: words } = this.#selection;
+    const options = rowOptionsOf(words);
+    const all = options.hasRows ? await tablesOf(this.#session, database, names) : [];
+    const tables = all.filter(
+      (table) => !options.ignored.includes(toText(`${table.database}.${table.name}`)),
+    );
+    this.inexact = await inexactColumns(this.#session, tables, options);
+    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) return yield* this.#mysqldump(words);
+    const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
+    if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
+      throw new Trouble('tables were created, altered or dropped during the export: export again');
+    const parts = await cutAtRows(frame, database && toBinary(database), all);
+    yield* withRows(this.#start(ROW_CLIENT), parts, options);
+  }
+
+  async *#mysqldump(options: readonly string[]): AsyncIterable<Buffer> {
+    const { database, tables } = this.#selection;
+    const dump = this.#start([
+      'mysqldump',
+      ...LOGIN,
+      ...['--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--hex-blob'],
+      ...(tables.length > 0 ? [] : ['--routines', '--events']),
+      ...options,
+      // for the last line, which shows that nothing is missing
+      '--comments',
+      ...(database ? ['--', database, ...tables] : ['--databases', '--', ...(await this.#databases())]),
+    ]);
+    let tail = '';
+    for await (const chunk of dump.stdout as AsyncIterable<Buffer>) {
+      tail = (tail + chunk.subarray(-100).toString('latin1')).slice(-100);
+      yield chunk;
+    }
+    const trouble = await dump.ended;
+    if (trouble) throw trouble;
+    // kubectl can end with 0 when its connection is closed
+    if (!/\n-- Dump completed.*\n$/.test(tail))
+      throw new Trouble(`the output of mysqldump on ${this.#session.pod} ended early`);
+  }
+
+  async #databases(): Promise<readonly string[]> {
+    const own = (await this.#session.rows('SHOW DATABASES'))
+      .flat()
+      .filter((name) => !SYSTEM_SCHEMAS.includes(name));
+    if (own.length === 0) throw new Trouble(`${this.#session.pod} has no database to export`);
+    return own.map(toText);
+  }
+
+  #start(command: readonly string[]): Running {
+    const program = this.#kubectl.exec(this.#session.pod, command);
+    this.#programs.push(program);
+    return program;
+  }
 }
 
 /** The file gets its name only when it is complete. */
@@ -46,39 +123,17 @@ export async function exportDump(
   kubectl: Kubectl,
   mysql: Mysql,
   path: string,
-  { database, tables, options }: Selection,
+  selection: Selection,
 ): Promise<string> {
-  if (tables.length > 0 && !database) throw new Trouble('--table needs --database');
+  if (selection.tables.length > 0 && !selection.database) throw new Trouble('--table needs --database');
   if (path !== '-' && existsSync(path))
     throw new Trouble(`${path} exists: remove it, or choose another name`);
   const pod = primaryOf(kubectl, mysql);
-  const dump = kubectl.exec(pod, [
-    'mysqldump',
-    ...LOGIN,
-    ...['--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--hex-blob'],
-    ...(tables.length > 0 ? [] : ['--routines', '--events']),
-    ...options,
-    // for the last line, which shows that nothing is missing
-    '--comments',
-    ...(database ? ['--', database, ...tables] : ['--databases', '--', ...(await databasesOn(kubectl, pod))]),
-  ]);
-  let bytes = 0;
-  async function* whole(): AsyncIterable<Buffer> {
-    let tail = '';
-    for await (const chunk of dump.stdout as AsyncIterable<Buffer>) {
-      bytes += chunk.length;
-      tail = (tail + chunk.subarray(-100).toString('latin1')).slice(-100);
-      yield chunk;
-    }
-    const trouble = await dump.ended;
-    if (trouble) throw trouble;
-    // kubectl can end with 0 when its connection is closed
-    if (!/\n-- Dump completed.*\n$/.test(tail))
-      throw new Trouble(`the output of mysqldump on ${pod} ended early`);
-  }
+  const run = new Export(kubectl, pod, selection);
+  const whole = run.chunks();
   try {
     await withProgress(
-      () => `Exporting: ${size(bytes)}`,
+      () => `Exporting: ${size(run.bytes)}`,
       () =>
         path === '-'
           ? pipeline(whole, process.stdout, { end: false })
@@ -94,7 +149,7 @@ export async function exportDump(
       { cause },
     );
   } finally {
-    await dump.stop();
+    await run.stop();
   }
-  return `Exported ${size(bytes)} of SQL from ${pod}.`;
+  return [...run.inexact, `Exported ${size(run.bytes)} of SQL from ${pod}.`].join('\n');
 }

@@ -1,0 +1,53 @@
+/** What the user's options for mysqldump mean for the rows of an export. */
+
+export interface RowOptions {
+  hasRows: boolean;
+  verb: 'INSERT' | 'INSERT IGNORE' | 'REPLACE';
+  namesColumns: boolean;
+  /** Several rows in a statement. */
+  isExtended: boolean;
+  where: string | undefined;
+  /** As database.table. */
+  readonly ignored: string[];
+  isBinary: boolean;
+  /** Those that only mysqldump can carry out. */
+  readonly foreign: string[];
+}
+
+/** They leave the rows, and the statements around them, as they are. */
+const OF_DEFINITIONS =
+  /^(-[tnREq]|--no-(create-(info|db)|tablespaces)|--(single-transaction|hex-blob|set-gtid-purged=OFF|default-character-set=utf8mb4|max-allowed-packet=.*)|--(skip-)?(triggers|routines|events|add-drop-(table|database|trigger)|add-locks|lock-tables|dump-date|comments|quick|column-statistics)(=\w+)?)$/;
+const SHORT: Readonly<Record<string, string>> = {
+  '-d': '--no-data',
+  '-c': '--complete-insert',
+  '-e': '--extended-insert',
+};
+
+export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
+  const options: RowOptions = {
+    hasRows: true,
+    verb: 'INSERT',
+    namesColumns: false,
+    isExtended: true,
+    where: undefined,
+    ignored: [],
+    isBinary: false,
+    foreign: [],
+  };
+  const rest = [...words];
+  for (let word = rest.shift(); word !== undefined; word = rest.shift()) {
+    const option = SHORT[word] ?? word.replace(/^--[\w-]+/, (name) => name.replaceAll('_', '-'));
+    const [, name, attached] =
+      /^(--where|--ignore-table)(?:=(.*))?$/s.exec(option) ?? /^(-w)(.+)?$/s.exec(option) ?? [];
+    if (name === '--ignore-table') options.ignored.push(attached ?? rest.shift() ?? '');
+    else if (name) options.where = attached ?? rest.shift();
+    else if (option === '--no-data') options.hasRows = false;
+    else if (option === '--replace') options.verb = 'REPLACE';
+    else if (option === '--insert-ignore') options.verb = 'INSERT IGNORE';
+    else if (option === '--complete-insert') options.namesColumns = true;
+    else if (/^--(skip-)?extended-insert$/.test(option)) options.isExtended = !option.includes('skip');
+    else if (!OF_DEFINITIONS.test(option)) options.foreign.push(word);
+    if (option === '--default-character-set=binary') options.isBinary = true;
+  }
+  return options;
+}
