@@ -2,13 +2,17 @@
 
 import { ACCOUNT, columnsAt } from './dump-read.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
+import { COLUMN, columnOf } from './dump-table.ts';
 import { backquoted } from './sql-session.ts';
 
 /** Tells the user of a change. */
 export type Note = (change: string) => void;
 
 const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|MEMORY|HEAP|ARCHIVE|CSV|TokuDB|RocksDB)\b`;
-const OPTION = pattern`\b(?:(?:PAGE_CHECKSUM|TRANSACTIONAL)\s*=\s*[01]|ROW_FORMAT\s*=\s*(?:FIXED|PAGE))\b`;
+const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIRECTORY\s*=?\s*'_*'`;
+/** How MariaDB and other engines store a table. An encrypted one is refused before. */
+const STORAGE =
+  /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
 
 export function withInnoDb(sql: Sql, note: Note): Sql {
   // among the columns and in a SELECT, these words are names
@@ -16,49 +20,62 @@ export function withInnoDb(sql: Sql, note: Note): Sql {
   const [from, end] = columns
     ? [sql.list(columns).end, sql.text.length]
     : [0, sql.mask.search(/\b(SELECT|CHECK)\b|$/i)];
-  const options = sql
-    .with(sql.text.slice(from, end))
+  const own = sql.with(sql.text.slice(from, end));
+  // MyISAM has it in bytes, and InnoDB would take it for a wish for compression
+  const isForeign = (name: string): boolean => /^KEY_BLOCK_SIZE$/i.test(name) && own.is(ENGINE);
+  const options = own
     .replace(ENGINE, ([, keyword, engine]) => {
       note(`changed ENGINE=${engine} to InnoDB`);
       return `${keyword}InnoDB`;
     })
-    .replace(OPTION, ([option]) => {
+    .replace(OPTION, ([option = '', name = '', value = '']) => {
+      if (name && !isForeign(name) && !STORAGE.test(`${unquoted(name)}=${unquoted(value)}`)) return option;
       note(`removed the table option ${option}`);
       return '';
     });
   return sql.with(sql.text.slice(0, from) + options.text + sql.text.slice(end));
 }
 
-const COLUMN_TYPE = pattern`^(\s*(?!(?:KEY|INDEX|UNIQUE|CONSTRAINT|FULLTEXT|SPATIAL)\b)${NAME} )(\w+)`;
 /** MariaDB dumps their values as text. */
 const TYPES: ReadonlyMap<string, string> = new Map([
   ['uuid', 'char(36)'],
   ['inet4', 'varchar(15)'],
   ['inet6', 'varchar(45)'],
 ]);
-const DEFAULT = pattern`(\bDEFAULT )('_*'|\w+\((?:[^()]|\([^()]*\))*\))`;
+
+export function mysqlType(type: string, note: Note): string {
+  const mysql = TYPES.get(type.toLowerCase());
+  if (mysql) note(`changed the type ${type.toLowerCase()} to ${mysql}, which takes any text`);
+  return mysql ?? type;
+}
 
 export function withMysqlColumns(create: Sql, note: Note): Sql {
   const from = columnsAt(create);
   if (!from) return create;
-  return create.mapList(from, (column) => {
-    const type = column.match(COLUMN_TYPE)[2]?.toLowerCase() ?? '';
-    return column
-      .replace(COLUMN_TYPE, ([all = '', name]) => {
-        if (!TYPES.has(type)) return all;
-        note(`changed the column type ${type} to ${TYPES.get(type)}`);
-        return `${name}${TYPES.get(type)}`;
-      })
-      .replace(DEFAULT, ([all = '', keyword, value = '']) => {
-        const isValid = value.startsWith("'")
-          ? !/(text|blob|json)$/.test(type)
-          : /^(timestamp|datetime)$/.test(type) &&
-            /^(current_timestamp|now|localtime(stamp)?)\(/i.test(value);
-        if (isValid) return all;
-        note('put a DEFAULT expression in parentheses');
-        return `${keyword}(${value})`;
-      });
+  return create.mapList(from, (item) => {
+    const type = columnOf(item)?.type;
+    if (!type) return item;
+    const column = item.replace(COLUMN, ([, before, , own = '']) => `${before}${mysqlType(own, note)}`);
+    return withMysqlDefault(column, type, note);
   });
+}
+
+/** The groups are all before the value, and then a function's name, a column's, or a literal. */
+const DEFAULT = pattern`^([^]*?(?<![\w$])(?<!\bSET )DEFAULT\b\s*)(?:(\w+)\(|(\x60_*\x60)|((?:\w+\s*)?'_*'|[-+]?[\d.][\w.]*(?:(?<=e)[-+]\d+)?))`;
+const WITHOUT_LITERAL = /(text|blob|json|geometry|point|linestring|polygon|collection)$/;
+const NOW = /^(current_timestamp|now|localtime(stamp)?)$/i;
+
+/** MySQL wants an expression in parentheses, and any default of a TEXT too. */
+function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
+  const [all, before = '', called, , literal] = column.match(DEFAULT);
+  if (!all || (literal && !WITHOUT_LITERAL.test(type))) return column;
+  const end = called ? column.list(all.length).end + 1 : all.length;
+  const value = column.text.slice(before.length, end);
+  const digits = (text = ''): number => Number(/^\w*\s*\((\d+)\)/.exec(text)?.[1] ?? 0);
+  const own = digits(column.text.slice(column.match(COLUMN)[1]?.length));
+  if (NOW.test(called ?? '') && /^(timestamp|datetime)$/.test(type) && digits(value) === own) return column;
+  note('put a DEFAULT expression in parentheses');
+  return column.with(`${before}(${value})${column.text.slice(end)}`);
 }
 
 const COLLATION = pattern`(\b(?:COLLATE|collation_\w+)\b\s*=?\s*)(${NAME})`;
@@ -75,7 +92,9 @@ export const withMysqlCollations = (sql: Sql, note: Note): Sql =>
     const name = unquoted(quoted).toLowerCase();
     const rule = COLLATIONS.find(([from]) => from.test(name));
     if (!rule) return all;
-    note(`changed the collation ${name} to ${name.replace(...rule)}`);
+    const padding =
+      name.startsWith('utf8mb4') && !name.includes('nopad') ? ', in which trailing spaces count' : '';
+    note(`changed the collation ${name} to ${name.replace(...rule)}${padding}`);
     return `${keyword} ${name.replace(...rule)}`;
   });
 

@@ -1,14 +1,22 @@
 /** `kubectl mysql import`: checks a dump, then loads it into the primary. */
 import type { Mysql } from '../api/mysql.ts';
+import { KEY_ADVICE } from './dump-advice.ts';
+import { Check } from './dump-check.ts';
 import { LateKeys } from './dump-keys.ts';
-import { KEY_ADVICE, Loader } from './dump-load.ts';
+import { Loader } from './dump-load.ts';
 import { Notes } from './dump-notes.ts';
+import { Probe } from './dump-probe.ts';
 import { DumpReader } from './dump-read.ts';
-import { isSystemSchema, Rewriter, refuseUnsafe } from './dump-rewrite.ts';
+import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './dump-rewrite.ts';
+import { describeTarget, type Target } from './dump-server.ts';
 import { asTrouble, openSource, type Source } from './dump-source.ts';
 import { type Kubectl, Trouble } from './kubectl.ts';
 import { counted, size, withProgress } from './progress.ts';
-import { backquoted, primaryOf, SqlSession, toBinary, toText } from './sql-session.ts';
+import { backquoted, primaryOf, SqlSession, toBinary } from './sql-session.ts';
+
+/** MySQL 8.4 refuses new foreign keys to a part of a key, which it still enforces as older servers do. */
+const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535
+  /*!80400 , restrict_fk_on_non_standard_key = OFF */`;
 
 class Import {
   readonly notes = new Notes();
@@ -32,23 +40,45 @@ class Import {
     return `Importing: ${size(this.bytes)}${share}, line ${this.loader.line}`;
   }
 
-  /** A dump drops tables before it fills them, so what can be known is found out first. */
-  async check(source: Source): Promise<void> {
+  /** Finds out whether it is complete, and where its keys are. */
+  async survey(source: Source): Promise<void> {
     for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
-      refuseUnsafe(statement, this.#database);
+      refuseUnreadable(statement);
       this.#keys.see(statement);
     }
     this.#total = this.bytes;
   }
 
-  async load(source: Source, session: SqlSession, { spec: { users = [] } }: Mysql): Promise<void> {
+  /** A dump drops tables before it fills them, so what can be known is found out first. `session` must outlive errors. */
+  async check(
+    source: Source,
+    session: SqlSession,
+    target: Target,
+    users: Destination['users'],
+  ): Promise<void> {
     const database = this.#database;
-    await this.#requireKeys(session);
-    const accounts = (await session.rows('SELECT User, Host FROM mysql.user')).map((row) => row.join('@'));
-    await session.run(
-      "SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535",
+    const obstacles = new Notes();
+    for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
+      obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
+    await session.run(SETTINGS);
+    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, new Notes());
+    await new Check(target, rewriter, new Probe(session), obstacles).run(
+      new DumpReader(database).statements(this.#counting(source)),
     );
-    const rewriter = new Rewriter({ database, accounts, users }, this.#keys, this.notes);
+    const lines = obstacles.lines();
+    if (lines.length > 0)
+      throw new Trouble((lines.length > 1 ? [`${lines.length} obstacles:`, ...lines] : lines).join('\n'));
+  }
+
+  async load(
+    source: Source,
+    session: SqlSession,
+    target: Target,
+    users: Destination['users'],
+  ): Promise<void> {
+    const database = this.#database;
+    await session.run(SETTINGS);
+    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, this.notes);
     const loader = new Loader(session, this.notes);
     this.loader = loader;
     const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
@@ -71,16 +101,6 @@ class Import {
       await loader.drain();
     }
     await loader.requireCommitted();
-  }
-
-  async #requireKeys(session: SqlSession): Promise<void> {
-    const tables = [...this.#keys.keyless.values()];
-    if (tables.length === 0) return;
-    const needsKeys = await session.value(`SELECT
-      EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE') AND NOT
-      EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`);
-    if (needsKeys === '1')
-      throw new Trouble(`there are rows but no primary key in ${toText(tables.join(', '))}.\n${KEY_ADVICE}`);
   }
 
   async *#counting(source: Source): AsyncIterable<Buffer> {
@@ -110,9 +130,12 @@ export async function importDump(
       () => run.progress(),
       async () => {
         source = await openSource(path);
-        if (source.isRepeatable) await run.check(source);
+        await run.survey(source);
         session = new SqlSession(kubectl, pod, ['--show-warnings']);
-        await run.load(source, session, mysql);
+        const [target, users] = [await describeTarget(session), mysql.spec.users ?? []];
+        const probing = new SqlSession(kubectl, pod, ['--force', '--database=performance_schema']);
+        await run.check(source, probing, target, users).finally(() => probing.close());
+        await run.load(source, session, target, users);
       },
     );
   } catch (cause) {

@@ -1,5 +1,6 @@
 /** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
 
+import { ADVICE } from './dump-advice.ts';
 import type { Notes } from './dump-notes.ts';
 import type { Statement } from './dump-read.ts';
 import { atLine } from './dump-split.ts';
@@ -14,33 +15,13 @@ const WINDOW = 60_000;
 /** What the session adds to a statement. */
 const OVERHEAD = 140;
 
-export const KEY_ADVICE =
-  'A group needs a primary key in every table. Add one in the dump, set sql_generate_invisible_primary_key in spec.config, or import into a new Mysql of size 1.';
-const ENCODING_ADVICE =
-  'If the file was saved by an editor, its encoding may differ from that in its SET NAMES (utf8mb4 without one).';
-const PRIMARY_ADVICE = 'The primary may have changed. Import again when the Mysql is Healthy.';
-/** By MySQL's error number. */
-const ADVICE: Readonly<Record<string, string>> = {
-  1046: 'The dump names no database: choose one with --database.',
-  1050: 'The dump does not drop existing tables: drop them, or import into an empty database.',
-  1153: 'Raise max_allowed_packet in spec.config.',
-  1265: ENCODING_ADVICE,
-  1273: 'Replace it in the dump with one that SHOW COLLATION lists.',
-  1290: PRIMARY_ADVICE,
-  1300: ENCODING_ADVICE,
-  1366: ENCODING_ADVICE,
-  2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
-  2013: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
-  3098: KEY_ADVICE,
-  3100: 'The transaction may be too large for the group: split it, or raise group_replication_transaction_size_limit in spec.config.',
-  3105: 'MariaDB dumps the values of generated columns. Make it a plain column in the dump, and alter it after the import.',
-};
 /** Warnings of a value that was stored differently. */
 const ALTERED = /^Warning \(Code (1048|1263|1264|1366|1406)\)/;
 /** Also how the error value of an ENUM is reported, which is stored as it is. */
 const TRUNCATED = /^Warning \(Code 1265\).*?'(.*)'/;
 /** Warnings of a duplicate that was ignored, and of a substituted engine. */
 const NOTABLE = /^Warning \(Code (1062|1266)\)/;
+const NON_STANDARD_KEY = /^Warning \(Code 6124\).*?'(.*?)'/;
 
 export class Loader {
   /** Of the last confirmed statement, or of the one that failed. */
@@ -67,7 +48,9 @@ export class Loader {
     const settled = this.#session
       .run(
         sql,
-        (output) => [ALTERED, TRUNCATED, NOTABLE].some((kind) => kind.test(output)) && warnings.push(output),
+        (output) =>
+          [ALTERED, TRUNCATED, NOTABLE, NON_STANDARD_KEY].some((kind) => kind.test(output)) &&
+          warnings.push(output),
       )
       .then(async () => {
         for (const warning of warnings) await this.#judge(warning, statement);
@@ -99,7 +82,13 @@ export class Loader {
 
   async #judge(warning: string, statement: Statement): Promise<void> {
     const column = TRUNCATED.exec(warning)?.[1];
-    if (NOTABLE.test(warning)) this.#notes.add(warning.replace(/ '.*'(?= for key)/, ''), statement.line);
+    const key = NON_STANDARD_KEY.exec(warning)?.[1];
+    if (key)
+      this.#notes.add(
+        `kept the foreign key ${key}, which refers to no whole unique key: MySQL deprecates that`,
+        statement.line,
+      );
+    else if (NOTABLE.test(warning)) this.#notes.add(warning.replace(/ '.*'(?= for key)/, ''), statement.line);
     else if (column && statement.table && (await this.#isEnum(statement, column)))
       this.#notes.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
     else throw new Trouble(`the server did not store a value as it is in the dump. ${toText(warning)}`);

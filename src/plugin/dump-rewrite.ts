@@ -1,5 +1,6 @@
-/** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte. */
+/** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
 
+import { type Constraint, ConstraintNames, withMysqlConstraints } from './dump-constraints.ts';
 import {
   accountName,
   type Note,
@@ -8,12 +9,16 @@ import {
   withMysqlCollations,
   withMysqlColumns,
 } from './dump-definitions.ts';
+import { GeneratedColumns } from './dump-generated.ts';
 import type { LateKeys } from './dump-keys.ts';
 import type { Notes } from './dump-notes.ts';
-import { ACCOUNT, ALTER_DATABASE, columnsAt, type Statement, tableOf } from './dump-read.ts';
+import { withMysqlProgram } from './dump-programs.ts';
+import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from './dump-read.ts';
+import { refusalsOf } from './dump-refusals.ts';
 import { withSafeSettings } from './dump-settings.ts';
 import { atLine, type Piece, TOOL_WARNING } from './dump-split.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
+import { withItems } from './dump-table.ts';
 import { HIDDEN, targetsOf } from './dump-targets.ts';
 import { backquoted, SYSTEM_SCHEMAS, toText } from './sql-session.ts';
 
@@ -22,6 +27,8 @@ export interface Destination {
   readonly database: string | undefined;
   /** As user@host. */
   readonly accounts: readonly string[];
+  /** Those that the server has. */
+  readonly constraints?: readonly Constraint[];
   /** Of the spec. */
   readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
 }
@@ -31,21 +38,18 @@ const ABOUT_ACCOUNTS = pattern`^\s*(?:(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE
 const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXISTS )?(?!(?:TO|FROM|FOR)\b)${ACCOUNT}`;
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
 const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
-const ENGINE_WITHOUT_ROWS = pattern`\bENGINE\s*=\s*(MRG_MyISAM|MERGE|FEDERATED|BLACKHOLE|CONNECT|SPIDER|SPHINX)\b`;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
 /** Bytes of SQL. Rows can take several times as much in the binary log, and a group refuses transactions above 150 MB. */
 const COMMIT_AFTER = 8e6;
 
-/** Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
-const STRICT =
-  "SET @import_mode = @@sql_mode, sql_mode = CONCAT(@@sql_mode, ',STRICT_ALL_TABLES,ALLOW_INVALID_DATES')";
-const AS_BEFORE = 'SET sql_mode = @import_mode';
+/** What is added to the dump's SQL mode. Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
+const STRICT = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES';
+const LAX = 'ALLOW_INVALID_DATES';
 
 export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
 
-/** Throws Trouble for a statement that would run without an error, and do harm. */
-export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
-  const { kind, sql, line, database } = statement;
+/** Throws Trouble for a statement after which the dump cannot be split. */
+export function refuseUnreadable({ kind, sql, line }: Statement): void {
   // the second byte of a character can be that of a backslash
   const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
   if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
@@ -53,14 +57,14 @@ export function refuseUnsafe(statement: Statement, chosen: string | undefined): 
       line,
       `a dump in ${characterSet} cannot be read safely: dump again with --default-character-set=utf8mb4`,
     );
+}
+
+/** Throws Trouble for a statement that would do harm, or that cannot be adapted. */
+export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
+  refuseUnreadable(statement);
   if (chosen) refuseOthers(statement, chosen);
-  if (isSystemSchema(database)) return;
-  const engine = kind === 'create table' && sql.match(ENGINE_WITHOUT_ROWS)[1];
-  if (engine)
-    throw atLine(
-      line,
-      `a table with ENGINE=${engine} has no rows of its own and cannot become InnoDB: remove it from the dump`,
-    );
+  const [why] = isSystemSchema(statement.database) ? [] : refusalsOf(statement);
+  if (why) throw atLine(statement.line, why);
 }
 
 function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
@@ -88,7 +92,9 @@ export class Rewriter {
   readonly #notes: Notes;
   readonly #accounts: Set<string>;
   readonly #withoutEnum = new Set<string>();
-  #isStrict = false;
+  readonly #constraints: ConstraintNames;
+  readonly #generated = new GeneratedColumns();
+  #addedModes = '';
   #usesTransactions = false;
   #uncommitted = 0;
 
@@ -97,6 +103,7 @@ export class Rewriter {
     this.#keys = keys;
     this.#notes = notes;
     this.#accounts = new Set(destination.accounts);
+    this.#constraints = new ConstraintNames(destination.constraints ?? []);
   }
 
   comment({ text, line }: Piece): void {
@@ -118,6 +125,8 @@ export class Rewriter {
       return kind === 'use' ? ['USE information_schema'] : [];
     }
     if (kind === 'rows') return this.#rows(statement, note);
+    this.#constraints.see(statement);
+    this.#generated.see(statement);
     if (this.#keys.moved.has(statement.number)) {
       note('moved keys from ALTER TABLE into CREATE TABLE');
       return [];
@@ -128,7 +137,7 @@ export class Rewriter {
     }
     if (sql.is(/^\s*(START\s+TRANSACTION|BEGIN)\b|\bautocommit\s*=\s*(0|OFF)/i))
       this.#usesTransactions = true;
-    return [...this.#strict(false), withMysqlCollations(this.#definition(statement, note), note).text];
+    return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, note), note).text];
   }
 
   #definition(statement: Statement, note: Note): Sql {
@@ -139,24 +148,25 @@ export class Rewriter {
       note(`changed ALTER DATABASE ${database} to ${chosen}`);
       return redirected(sql, chosen);
     }
-    if (kind === 'alter table') return withInnoDb(sql, note);
+    if (kind === 'alter table')
+      return this.#constraints.withUniqueNames(withInnoDb(sql, note), statement, note);
     if (kind !== 'create table') {
       const owner = this.#destination.users.find((user) => user.owner?.includes(database));
-      return withExistingDefiner(sql, this.#accounts, owner?.name, note);
+      return withExistingDefiner(withMysqlProgram(sql, note), this.#accounts, owner?.name, note);
     }
     if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
     else this.#withoutEnum.add(tableOf(statement));
     const create = withMysqlColumns(withInnoDb(sql, note), note);
     const keys = this.#keys.definitions.get(number);
-    if (!keys) return create;
-    const { end } = create.list(columnsAt(create) ?? 0);
-    return create.with(`${create.text.slice(0, end)},${keys}${create.text.slice(end)}`);
+    const whole = withMysqlConstraints(keys ? withItems(create, keys) : create, note);
+    return this.#constraints.withUniqueNames(whole, statement, note);
   }
 
   #rows(statement: Statement, note: Note): readonly string[] {
-    const { text } = statement.sql;
+    const { text } = this.#generated.withoutValues(statement, note);
     // an ENUM can hold the error value '', which strict mode refuses
-    const sent = [...this.#strict(this.#withoutEnum.has(tableOf(statement)) || !text.includes("''")), text];
+    const isStrict = this.#withoutEnum.has(tableOf(statement)) || !text.includes("''");
+    const sent = [...this.#addModes(isStrict ? STRICT : LAX), text];
     // the transactions of a handwritten script may be meant to be atomic
     if (statement.isInDump && this.#usesTransactions) this.#uncommitted += text.length;
     if (this.#uncommitted < COMMIT_AFTER) return sent;
@@ -165,10 +175,16 @@ export class Rewriter {
     return [...sent, 'COMMIT'];
   }
 
-  #strict(wanted: boolean): readonly string[] {
-    if (wanted === this.#isStrict) return [];
-    this.#isStrict = wanted;
-    return [wanted ? STRICT : AS_BEFORE];
+  #addModes(modes: string): readonly string[] {
+    const before = this.#addedModes;
+    if (modes === before) return [];
+    this.#addedModes = modes;
+    if (!modes) return ['SET sql_mode = @import_mode'];
+    return [
+      before
+        ? `SET sql_mode = CONCAT(@import_mode, ',${modes}')`
+        : `SET @import_mode = @@sql_mode, sql_mode = CONCAT(@@sql_mode, ',${modes}')`,
+    ];
   }
 
   #account(sql: Sql, note: Note): readonly string[] {

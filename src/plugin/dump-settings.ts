@@ -3,9 +3,9 @@ import type { Note } from './dump-definitions.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;
-/** Modes of MySQL 5.7 and MariaDB that MySQL 8 does not know. */
+/** Modes of MySQL 5.7 and MariaDB that MySQL 8 does not know. It rounds fractions anyway, and the combined modes are dumped with their parts. */
 const UNKNOWN_MODE =
-  /^(NO_AUTO_CREATE_USER|NO_(FIELD|KEY|TABLE)_OPTIONS|DB2|MAXDB|MSSQL|MYSQL323|MYSQL40|POSTGRESQL|IGNORE_BAD_TABLE_OPTIONS)$/i;
+  /^(NO_AUTO_CREATE_USER|NO_(FIELD|KEY|TABLE)_OPTIONS|DB2|MAXDB|MSSQL|MYSQL323|MYSQL40|ORACLE|POSTGRESQL|IGNORE_BAD_TABLE_OPTIONS|TIME_ROUND_FRACTIONAL)$/i;
 
 function removal(name: string, isGlobal: boolean, assignment: Sql): string | undefined {
   if (name === 'sql_log_bin') return 'removed SET SQL_LOG_BIN, so that all members get the data';

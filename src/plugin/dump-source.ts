@@ -4,15 +4,13 @@ import { type FileHandle, open, unlink, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline, type Readable } from 'node:stream';
-import { createGunzip } from 'node:zlib';
-import { MYSQLDUMP_HEADER } from './dump-read.ts';
+import { createGunzip, createGzip } from 'node:zlib';
 import { Trouble } from './kubectl.ts';
 
 type Chunks = AsyncIterable<Buffer>;
 
 export interface Source {
-  /** Whether `read` may be called twice. */
-  readonly isRepeatable: boolean;
+  /** From the start, each time. */
   read(): Chunks;
   close(): Promise<void>;
 }
@@ -74,26 +72,31 @@ function fromFile(file: FileHandle): Source {
       yield buffer.subarray(0, bytesRead);
     }
   }
-  return { isRepeatable: true, read: () => unpacked(chunks()), close: () => file.close() };
+  return { read: () => unpacked(chunks()), close: () => file.close() };
 }
 
-/** mysqldump puts keys before rows. Anything else has to be read twice, so it goes to a temporary file. */
+/** A dump is checked to its end before anything is written, so it goes to a temporary file. Compressed, because that may be in memory. */
 async function fromPipe(pipe: Readable): Promise<Source> {
   let file: FileHandle | undefined;
   try {
-    const [head, all] = await peek(unpacked(pipe));
-    if (MYSQLDUMP_HEADER.test(head.toString()))
-      return { isRepeatable: false, read: () => all, close: async () => void pipe.destroy() };
     const path = join(tmpdir(), `kubectl-mysql-${randomUUID()}`);
     file = await open(path, 'wx+', 0o600);
     // without a name, it is gone however this program ends
     await unlink(path);
-    await writeFile(file, all);
+    await writeFile(
+      file,
+      pipeline(unpacked(pipe), createGzip({ level: 1 }), () => undefined),
+    );
     return fromFile(file);
-  } catch (error) {
+  } catch (cause) {
     pipe.destroy();
     await file?.close();
-    throw error;
+    if (!(cause instanceof Error && 'syscall' in cause && /^(open|write)$/.test(String(cause.syscall))))
+      throw cause;
+    throw new Trouble(
+      `it cannot be kept in ${tmpdir()} for checking (${cause.message}): set TMPDIR to a folder with room for it, or import a file`,
+      { cause },
+    );
   }
 }
 

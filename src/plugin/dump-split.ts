@@ -10,7 +10,16 @@ export interface Piece {
   readonly line: number;
 }
 
-export const atLine = (line: number, why: string): Trouble => new Trouble(`line ${line}: ${why}`);
+export class AtLine extends Trouble {
+  readonly why: string;
+
+  constructor(line: number, why: string) {
+    super(`line ${line}: ${why}`);
+    this.why = why;
+  }
+}
+
+export const atLine = (line: number, why: string): Trouble => new AtLine(line, why);
 
 const LONGEST = 256 * 2 ** 20;
 /** The server runs what is in `/*!` and `/*+`, unless the version is one of MariaDB's. */

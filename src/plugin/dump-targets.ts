@@ -29,7 +29,7 @@ export function targetsOf(sql: Sql): readonly string[] {
 
 const endOf = ({ mask }: Sql, from: number): number => (mask.indexOf(';', from) + 1 || mask.length + 1) - 1;
 
-const PROGRAM = pattern`^\s*(?:CREATE|ALTER)\b(?: OR REPLACE\b)?(?:\s*(?:ALGORITHM|DEFINER|SQL SECURITY|AGGREGATE)\b[^]*?)?\s*(?<![@.$])\b(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT)\b`;
+export const PROGRAM: RegExp = pattern`^\s*(?:CREATE|ALTER)\b(?: OR REPLACE\b)?(?:\s*(?:ALGORITHM|DEFINER|SQL SECURITY|AGGREGATE)\b[^]*?)?\s*(?<![@.$])\b(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT)\b`;
 /** A body with several statements ends with END. */
 const LAST_END = /\bEND\b(?!.*?\bEND\b)/is;
 

@@ -65,6 +65,14 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
       assert.deepEqual(await replicated('SELECT COUNT(*), shop.two() FROM shop.named'), [[3, 2]]);
     });
 
+  test("MariaDB's foreign key to a part of a key reaches the secondary", async () => {
+    await exits(0, load('adapted', await readFile(dumpFixture('mariadb-adapted'))));
+    const keys =
+      "SELECT TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = 'adapted'";
+    assert.deepEqual(await replicated(keys), [['child']]);
+    await group.primary.sql('DROP DATABASE adapted');
+  });
+
   test('a dump of all databases with GTIDs leaves the accounts alone', withDump, async () => {
     const login = ['--no-defaults', '-u', 'mysql', '-S', join(group.primary.folder, 'run/mysqld.sock')];
     const { stdout } = await promisify(execFile)(
@@ -143,7 +151,7 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
   test('a quote that only the client sees as open is an error, not a wait', async () => {
     await exits(
       1,
-      load('stops', "SET sql_mode = CONCAT('NO_BACKSLASH', '_ESCAPES');\nDO '\\'';"),
+      load('stops', "SET sql_mode = UPPER(CONCAT('NO_BACKSLASH', '_ESCAPES'));\nDO '\\'';"),
       /line 2: ERROR 1064/,
     );
   });
@@ -154,7 +162,7 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     for (const [content, why] of [
       [whole.subarray(0, whole.indexOf('INSERT')), /truncated/],
       [gzipSync(whole).subarray(0, -4), /truncated/],
-      ['CREATE TABLE heap (v INT); INSERT INTO heap VALUES (1);', /no primary key in shop.heap \(line 1\)/],
+      ['CREATE TABLE heap (v INT); INSERT INTO heap VALUES (1);', /line 1: .*no primary key in shop.heap/],
     ] as const) {
       await writeFile(file, content);
       await exits(1, group.plugin(['import', 'db', file, '--database=shop']), why);

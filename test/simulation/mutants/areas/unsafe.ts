@@ -1,4 +1,4 @@
-/** Guards: transactions that are unsafe to replay, and imports that leave their database. */
+/** Guards: transactions that are unsafe to replay, and imports that leave their database or stop half-way. */
 import type { Guard } from './guard.ts';
 
 export const unsafe: readonly Guard[] = [
@@ -41,5 +41,29 @@ export const unsafe: readonly Guard[] = [
     find: 'if (chosen) refuseOthers(statement, chosen);',
     replace: '',
     killers: ['src/plugin/dump-targets.test.ts'],
+  },
+  {
+    name: 'import-checked',
+    against: 'an import drops tables, and then stops at a definition that the server refuses',
+    file: 'src/plugin/dump-import.ts',
+    find: 'if (lines.length > 0)',
+    replace: 'if (false)',
+    killers: ['test/mysqld/dumps-exact.test.ts'],
+  },
+  {
+    name: 'import-check-harmless',
+    against: 'the check of a dump calls a stored function that writes',
+    file: 'src/plugin/dump-probe.ts',
+    find: '!item.is(MAY_WRITE) &&',
+    replace: '',
+    killers: ['src/plugin/dump-check.test.ts'],
+  },
+  {
+    name: 'import-values-kept',
+    against: 'an import leaves out the values of a column that is no longer generated',
+    file: 'src/plugin/dump-generated.ts',
+    find: 'this.#tables.clear();',
+    replace: 'return;',
+    killers: ['src/plugin/dump-check.test.ts'],
   },
 ];
