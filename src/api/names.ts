@@ -71,6 +71,8 @@ export const ANNOTATION = {
   followOffered: 'mysql.example.com/follow-offered',
   /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
   revisions: 'mysql.example.com/revisions',
+  /** On the StatefulSet: the least resources that a LimitRange allows a container, once it has refused a pod. */
+  containerMinimum: 'mysql.example.com/container-minimum',
   /** On the StatefulSet: how many members the group has while replicas are 0 (hibernated). */
   members: 'mysql.example.com/members',
   /** On the StatefulSet: the phase of its sleep (sleep.ts). */

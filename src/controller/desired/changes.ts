@@ -28,12 +28,13 @@ interface Found {
   readonly reports?: readonly MemberReport[];
   readonly jobs: { readonly image: string | undefined; readonly pods?: readonly Live<Pod>[] };
   readonly pair: Pair | undefined;
+  readonly warnings?: Readonly<Record<string, string>>;
   readonly sleepNote?: SleepNote | undefined;
 }
 
 /** In the order in which they should be done; none when all is as desired. */
 export function changes(
-  { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepNote }: Found,
+  { mysql, children, claims, pods = [], reports = [], jobs, pair, sleepNote, warnings }: Found,
   membership: Membership,
   settings: DesiredSettings,
 ): readonly Change[] {
@@ -51,6 +52,7 @@ export function changes(
     pair,
     canVerify,
     liveDoorbell,
+    podRefusal: warnings?.[children.statefulSet?.metadata.uid ?? ''],
     releasedReaders: releasedReaders(children.statefulSet, pods, jobs.pods ?? []),
     declaredLost: claims.flatMap((claim) => lostMember(mysql, claim) ?? []),
     isStopped: isStopped(sleepNote),

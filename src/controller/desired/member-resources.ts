@@ -5,6 +5,7 @@
 import type { Container, EnvVar, ResourceRequirements } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
+import type { ContainerMinimum } from './container-minimum.ts';
 
 const MIB = 2 ** 20;
 /** More than twice the agent's working set. The limit of a running pod must do for every later agent. */
@@ -66,6 +67,19 @@ export function memberResources(spec: MysqlSpec): MemberResources {
     }
   }
   return { server, agent, env: memory.limits ? [{ name: AGENT_MEMORY, value: `${memory.limits}` }] : [] };
+}
+
+/** Under a LimitRange that allows no container as small as the agent's share, it gets that minimum beside spec.resources. */
+export function withMinimum(spec: MysqlSpec, minimum: ContainerMinimum): MysqlSpec {
+  const resources = structuredClone(memberResources(spec).agent);
+  if (!resources) return spec;
+  for (const amounts of [resources.requests, resources.limits]) {
+    for (const name of ['cpu', 'memory'] as const) {
+      const [own, least] = [unitsOf(name, amounts), unitsOf(name, minimum)];
+      if (amounts && own !== undefined && least && own < least) amounts[name] = RESOURCES[name].text(least);
+    }
+  }
+  return { ...spec, agent: { ...spec.agent, resources } };
 }
 
 /** The agent's part of what is named. */

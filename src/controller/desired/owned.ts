@@ -59,6 +59,8 @@ export interface BuildInput {
   /** The members sleep, or are not all back yet. */
   readonly isStopped?: boolean;
   readonly releasedReaders?: ReleasedReaders;
+  /** Why the StatefulSet cannot create a pod. */
+  readonly podRefusal?: string | undefined;
   readonly liveDoorbell?: Live<Deployment> | undefined;
 }
 
@@ -179,8 +181,11 @@ const OWNED = {
   statefulSet: {
     kind: 'StatefulSet',
     name: statefulSetName,
-    change: ({ mysql, membership, image, settings }: BuildInput, live: Live<StatefulSet> | undefined) => {
-      const wanted = statefulSet(mysql, membership, live, image, settings.podDefaults);
+    change: (
+      { mysql, membership, image, settings, podRefusal }: BuildInput,
+      live: Live<StatefulSet> | undefined,
+    ) => {
+      const wanted = statefulSet(mysql, membership, live, image, settings.podDefaults, podRefusal);
       return wanted && changeTo(mysql, 'StatefulSet', wanted, live);
     },
     whenForeign: 'none',

@@ -11,6 +11,8 @@ import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
 import { withTrackedMetadata } from './common-metadata.ts';
+import { containerMinimum, minimumNote } from './container-minimum.ts';
+import { withMinimum } from './member-resources.ts';
 import { ownedMetadata } from './owner.ts';
 import { podTemplate } from './pod-template.ts';
 import { revisionNote } from './revisions.ts';
@@ -29,10 +31,14 @@ export function statefulSet(
   live: Live<StatefulSet> | undefined,
   ownImage: string | undefined,
   defaults?: PodDefaults,
+  /** Why the live one cannot create a pod. */
+  refusal?: string,
 ): Named<StatefulSet> | undefined {
   const { name } = mysql.metadata;
   const agentImage = agentImageFor(ownImage, live);
-  const template = agentImage ? podTemplate(mysql, agentImage, defaults) : live?.spec?.template;
+  const minimum = containerMinimum(mysql.spec, live, refusal);
+  const fitted = minimum ? { ...mysql, spec: withMinimum(mysql.spec, minimum) } : mysql;
+  const template = agentImage ? podTemplate(fitted, agentImage, defaults) : live?.spec?.template;
   if (!template) return undefined;
   const revisions = agentImage
     ? JSON.stringify(revisionNote(mysql, template, live))
@@ -43,6 +49,7 @@ export function statefulSet(
     metadata: ownedMetadata(mysql, statefulSetName(name), {
       annotations: {
         ...(revisions && { [ANNOTATION.revisions]: revisions }),
+        ...(minimum && { [ANNOTATION.containerMinimum]: minimumNote(minimum) }),
         ...(membership.noted === undefined ? {} : { [ANNOTATION.members]: `${membership.noted}` }),
       },
     }),

@@ -44,6 +44,15 @@ describe('small members', { concurrency: 1 }, () => {
     },
     { minutes: 15 },
   );
+
+  e2eTest("limit-range: a member starts under a minimum that is above its agent's share", async (at) => {
+    const limits = [{ type: 'Container', min: { cpu: '100m', memory: '100Mi' } }];
+    await at.apply({ apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'least' }, spec: { limits } });
+    await at.apply(
+      realMysql('m', { size: 1, resources: { requests: { cpu: '200m' }, limits: { memory: '1Gi' } } }),
+    );
+    await at.until('m', 'Healthy', 240);
+  });
 });
 
 /** How many of the pod's processes the kernel has killed for their memory. */
