@@ -62,6 +62,8 @@ export class Outside implements AsyncDisposable {
     const own = [
       `datadir=${join(this.folder, 'data')}`,
       'innodb_buffer_pool_size=64M',
+      // Debian's build names a folder that only its package makes
+      'secure_file_priv=NULL',
       'loose_innodb_redo_log_capacity=32M',
     ];
     return ['--no-defaults', ...[...this.#image.options, ...own].map((option) => `--${option}`)];
