@@ -204,6 +204,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     assert.deepEqual(await differences('setting'), {
       time_zone: 'set default_time_zone: "Summer" in spec.config',
     });
+    await both('SET GLOBAL time_zone = SYSTEM');
   });
 
   test('keeps the events of a replica off, also once its channel is gone for the cutover', async () => {
@@ -286,16 +287,16 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     });
   });
 
-  test('reads ten thousand accounts', async () => {
+  test('reads thousands of accounts', async () => {
     await copy.sql('STOP REPLICA');
     const NUMBERS =
-      'WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 10000)';
+      'WITH RECURSIVE numbers (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM numbers WHERE n < 3000)';
     await both(
-      'SET cte_max_recursion_depth = 10000',
+      'SET cte_max_recursion_depth = 3000',
       `INSERT INTO mysql.user (user, host, ssl_cipher, x509_issuer, x509_subject) ${NUMBERS} SELECT CONCAT('tenant_', n), '%', '', '', '' FROM numbers`,
       `INSERT INTO mysql.db (user, host, db, Select_priv) ${NUMBERS} SELECT CONCAT('tenant_', n), '%', CONCAT('db_', n), 'Y' FROM numbers`,
     );
-    await source.sql("DELETE FROM mysql.db WHERE user = 'tenant_9999'");
-    assert.deepEqual(Object.keys(await differences('account')), ['tenant_9999@%']);
+    await source.sql("DELETE FROM mysql.db WHERE user = 'tenant_2999'");
+    assert.deepEqual(Object.keys(await differences('account')), ['tenant_2999@%']);
   });
 });

@@ -9,7 +9,12 @@ const SCHEMA_PRIVILEGES =
   'Select Insert Update Delete Create Drop Grant References Index Alter Create_tmp_table Lock_tables Create_view Show_view Create_routine Alter_routine Execute Event Trigger';
 const SERVER_PRIVILEGES =
   'Reload Shutdown Process File Show_db Super Repl_slave Repl_client Create_user Create_tablespace Create_role Drop_role';
-const columnsOf = (privileges: string): string[] => privileges.split(' ').map((name) => `${name}_priv`);
+/** A letter for each. */
+const lettersOf = (privileges: string): string =>
+  privileges
+    .split(' ')
+    .map((name) => `${name}_priv`)
+    .join(', ');
 
 const attribute = (path: string): string => `User_attributes->>'$.${path}'`;
 
@@ -36,22 +41,22 @@ const LOGIN = {
   ],
 };
 
-/** With CRC32 alone, changes in two rows could cancel out in their sum. */
-const checksum = (values: readonly string[]): string =>
-  `CRC32(SHA2(CONCAT_WS(' ', ${values.map((value) => `IFNULL(HEX(CONCAT(${value})), '-')`).join(', ')}), 256))`;
+const joined = (values: readonly string[]): string =>
+  `CONCAT_WS(' ', ${values.map((value) => `IFNULL(HEX(CONCAT(${value})), '-')`).join(', ')})`;
 
 const RIGHTS = ['grants', 'revokes', 'roles', 'defaultRoles'] as const;
 type Rights = (typeof RIGHTS)[number];
 
+/** With CRC32 alone, changes in two rows could cancel out in their sum. */
 const rowsOf = (rights: Rights, values: readonly string[], from: string, account = 'user, host'): string =>
-  `SELECT ${account}, '${rights}' AS rights, ${checksum(values)} AS checksum FROM ${from}`;
+  `SELECT ${account}, '${rights}' AS rights, CRC32(SHA2(${joined(values)}, 256)) AS checksum FROM ${from}`;
 
 /** A role that is not copied cannot be granted here. */
 const isCopied = (role: string): string => `(${role}) IN (SELECT user, host FROM accounts)`;
 
 const RIGHTS_ROWS = [
-  rowsOf('grants', columnsOf(`${SCHEMA_PRIVILEGES} ${SERVER_PRIVILEGES}`), 'mysql.user'),
-  rowsOf('grants', ['Db', ...columnsOf(SCHEMA_PRIVILEGES)], 'mysql.db'),
+  rowsOf('grants', [lettersOf(`${SCHEMA_PRIVILEGES} ${SERVER_PRIVILEGES}`)], 'mysql.user'),
+  rowsOf('grants', ['Db', lettersOf(SCHEMA_PRIVILEGES)], 'mysql.db'),
   rowsOf('grants', ['Db', 'Table_name', 'Table_priv'], "mysql.tables_priv WHERE Table_priv <> ''"),
   rowsOf(
     'grants',
@@ -105,7 +110,7 @@ const FLAGS = [
  */
 export const ACCOUNTS_QUERY =
   `WITH accounts AS (SELECT user, host, CONCAT(${FLAGS.map((flag) => `IF(${flag}, 1, 0)`).join(', ')}) AS flags,` +
-  ` CONCAT_WS(',', ${Object.values(LOGIN).map((values) => short(checksum(values)))}) AS login FROM mysql.user WHERE ${USER_ACCOUNTS}),` +
+  ` CONCAT_WS(',', ${Object.values(LOGIN).map((values) => short(`CRC32(${joined(values)})`))}) AS login FROM mysql.user WHERE ${USER_ACCOUNTS}),` +
   ` sums AS (SELECT user, host, CONCAT_WS(',', ${RIGHTS.map((rights) => short(`SUM(IF(rights = '${rights}', checksum, NULL))`))}) AS rights` +
   ` FROM (${RIGHTS_ROWS.join(' UNION ALL ')}) AS one GROUP BY user, host),` +
   ' known AS (SELECT PRIV, ROW_NUMBER() OVER (ORDER BY PRIV) AS number FROM mysql.global_grants GROUP BY PRIV),' +

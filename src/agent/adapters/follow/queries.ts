@@ -17,9 +17,11 @@ export const EVENT_ID = "CONCAT(HEX(EVENT_SCHEMA), '.', HEX(EVENT_NAME))";
 
 /** The limit overrides sql_select_limit. */
 const SETUP = `${ACCOUNTS_QUERY} UNION ALL SELECT ${SETTINGS} LIMIT 18446744073709551615`;
+/** Milliseconds. Ten thousand accounts take a server most of a second of CPU. */
+const SETUP_TIMEOUT = 30_000;
 
 export async function readSetup(sql: Sql): Promise<Setup> {
-  const lines = (await sql.rows(SETUP)).map(({ line }) => line ?? '');
+  const lines = (await sql.rows(SETUP, SETUP_TIMEOUT)).map(({ line }) => line ?? '');
   const isSettings = (line: string) => line.startsWith('{');
   return {
     accounts: parseAccounts(lines.filter((line) => !isSettings(line))),

@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { accountsOf } from '../../../../test/support/accounts.ts';
+import { FollowerRun } from '../../../../test/support/follower.ts';
+import type { SourceSetup } from './port.ts';
+
+const SCHEDULER_OFF = { settings: new Map([['event_scheduler', 'OFF']]) };
+
+/** The events that a forced promotion enables, after the source has been in each of these states for a minute and is gone. */
+async function enabledAfter(
+  states: readonly Partial<SourceSetup>[],
+  run = new FollowerRun(),
+): Promise<unknown> {
+  const { member } = run.port;
+  const { promote } = member;
+  let [saved, enabled]: (readonly string[] | undefined)[] = [];
+  member.saveSourceEvents = async (events) => {
+    saved = events;
+  };
+  member.sourceEvents = async () => saved ?? [];
+  member.promote = (group, events) => {
+    enabled = events;
+    return promote(group, events);
+  };
+  run.sourceHas({ events: { enabled: ['61.62'], replicated: ['61.63'] } });
+  for (const state of states) {
+    run.sourceHas(state);
+    await run.seconds(66);
+  }
+  run.source.set({ isAway: true });
+  run.ask('force');
+  await run.seconds(2);
+  return enabled;
+}
+
+test('events stay off whose scheduler was off or has been stopped, unless it is off here too', async () => {
+  assert.deepEqual(await enabledAfter([{}, SCHEDULER_OFF]), []);
+  const run = new FollowerRun();
+  run.memberHas(SCHEDULER_OFF);
+  assert.deepEqual(await enabledAfter([SCHEDULER_OFF], run), ['61.62']);
+});
+
+test('the events of a replica stay off, also when the cutover has stopped or removed its channel', async () => {
+  assert.deepEqual(await enabledAfter([{ channel: 'running' }]), []);
+  assert.deepEqual(await enabledAfter([{ channel: 'stopped', isReadOnly: true }]), []);
+  assert.deepEqual(await enabledAfter([{ channel: 'running', isReadOnly: true }, { channel: 'none' }]), []);
+});
+
+test('the events of a fenced source start here, also if it was a replica once', async () => {
+  assert.deepEqual(await enabledAfter([{ isReadOnly: true }]), ['61.62']);
+  const states = [{ channel: 'running' }, { channel: 'stopped' }, { isReadOnly: true }] as const;
+  assert.deepEqual(await enabledAfter(states), ['61.62']);
+});
+
+async function askedForProof(): Promise<FollowerRun> {
+  const run = await FollowerRun.following();
+  run.askForProof();
+  await run.seconds(5);
+  assert.equal(run.comparison.state, 'equal');
+  return run;
+}
+
+test('what changes just before the cutover is named, and holds the promotion', async () => {
+  const run = await askedForProof();
+  run.sourceHas({
+    ...SCHEDULER_OFF,
+    accounts: accountsOf({ late: {} }),
+    events: { enabled: ['61.62'], replicated: [] },
+  });
+  run.source.set({ isReadOnly: true });
+  await run.seconds(5);
+  assert.equal(run.isPromoted, false);
+  assert.match(JSON.stringify(run.comparison.differences), /"event_scheduler".*"a\.b".*stays off.*"late@%"/);
+});
+
+test('a promotion does not go by an earlier reading when the last one fails', async () => {
+  const run = await askedForProof();
+  run.port.member.saveSourceEvents = () => Promise.reject(new Error('ENOSPC'));
+  run.source.set({ isReadOnly: true });
+  await run.seconds(30);
+  assert.deepEqual([run.isPromoted, run.comparison.state], [false, 'different']);
+});

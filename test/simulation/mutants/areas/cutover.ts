@@ -1,0 +1,81 @@
+/** Guards: when a follower's source counts as still, and what besides rows is compared. */
+import type { Guard } from './guard.ts';
+
+const STILLNESS = ['src/agent/tasks/follow/stillness.test.ts'];
+const DETAILS = ['src/agent/tasks/follow/source-details.test.ts'];
+const ACCOUNTS = ['src/mysql/source/accounts.test.ts'];
+
+export const cutover: readonly Guard[] = [
+  {
+    name: 'cutover-rows-are-no-heartbeat',
+    against: 'rows pass for a heartbeat, and a follower is promoted while its source takes writes',
+    file: 'src/agent/adapters/follow/log.ts',
+    find: 'events.every(isFrame) && ',
+    replace: '',
+    killers: ['src/agent/adapters/follow/log.test.ts'],
+  },
+  {
+    name: 'cutover-stated-time',
+    against: 'a pause of the writers of a writable source passes for their end',
+    file: 'src/agent/tasks/follow/stillness.ts',
+    find: ' && provenMs >= 1_000 * seconds',
+    replace: '',
+    killers: STILLNESS,
+  },
+  {
+    name: 'cutover-unseen-time',
+    against: 'the time in which a source was away counts as a time without writes',
+    file: 'src/agent/tasks/follow/promotion.ts',
+    find: 'if (state !== this.#sourceState) this.#stillness.reset();',
+    replace: '',
+    killers: STILLNESS,
+  },
+  {
+    name: 'cutover-last-check',
+    against: 'a row that is written during the last comparison is left behind',
+    file: 'src/agent/tasks/follow/promotion.ts',
+    find: '(await this.awaited(source, writersStoppedSeconds)) === undefined',
+    replace: 'true',
+    killers: STILLNESS,
+  },
+  {
+    name: 'cutover-scheduler-off',
+    against: 'a promotion starts an event that never ran on the source, and it empties a table',
+    file: 'src/mysql/source/events.ts',
+    find: '!schedules(theirs) && schedules(ours)',
+    replace: 'false',
+    killers: DETAILS,
+  },
+  {
+    name: 'cutover-replica-events',
+    against: 'the events of a replica start here once the cutover has removed its channel',
+    file: 'src/agent/tasks/follow/source-details.ts',
+    find: "(wasReplica ?? channel === 'stopped')",
+    replace: "channel === 'stopped'",
+    killers: DETAILS,
+  },
+  {
+    name: 'cutover-failed-reading',
+    against: 'a promotion goes by an earlier comparison when the last one has failed',
+    file: 'src/agent/tasks/follow/source-details.ts',
+    find: 'this.differences = undefined;',
+    replace: '',
+    killers: DETAILS,
+  },
+  {
+    name: 'cutover-locked-account',
+    against: 'an account that was locked on the source logs in again',
+    file: 'src/mysql/source/accounts.ts',
+    find: 'there.isLocked !== here.isLocked',
+    replace: 'false',
+    killers: ACCOUNTS,
+  },
+  {
+    name: 'cutover-host-names',
+    against: 'clients that log in by a host name are shut out without a word',
+    file: 'src/mysql/source/accounts.ts',
+    find: 'if (this.#isShutOut(there))',
+    replace: 'if (false)',
+    killers: ACCOUNTS,
+  },
+];
