@@ -921,7 +921,7 @@ spec:
                     caughtUpAt: { type: string, format: date-time, description: 'While the channel does not run: it has all that the source had at this time.' }
                     differingAccounts:
                       type: array
-                      description: Up to five accounts that were created, dropped or given another password on the source since the copy.
+                      description: Up to five accounts that are not as on the source, in existence, password, lock, grants or otherwise.
                       items: { type: string }
                     recovery:
                       type: string

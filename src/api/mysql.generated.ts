@@ -966,7 +966,7 @@ lagSeconds?: number
  */
 caughtUpAt?: string
 /**
- * Up to five accounts that were created, dropped or given another password on the source since the copy.
+ * Up to five accounts that are not as on the source, in existence, password, lock, grants or otherwise.
  */
 differingAccounts?: string[]
 /**

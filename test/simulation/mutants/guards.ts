@@ -9,6 +9,7 @@ import { binlog } from './areas/binlog.ts';
 import { bootstrap } from './areas/bootstrap.ts';
 import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
+import { cutover } from './areas/cutover.ts';
 import { events } from './areas/events.ts';
 import { followers } from './areas/followers.ts';
 import type { Guard } from './areas/guard.ts';
@@ -31,6 +32,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,
+  ...cutover,
   ...preflight,
   ...sleep,
   ...settings,
