@@ -18,6 +18,7 @@ import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
 import { preflight } from './areas/preflight.ts';
+import { promotionProof } from './areas/promotion-proof.ts';
 import { purge } from './areas/purge.ts';
 import { routing } from './areas/routing.ts';
 import { settings } from './areas/settings.ts';
@@ -32,6 +33,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,
+  ...promotionProof,
   ...cutover,
   ...preflight,
   ...sleep,
