@@ -1,5 +1,7 @@
 /** Entry point of the containers that bring a backup to the store, or back. Each command is one container of a Job's pod. */
 import { existsSync, writeFileSync } from 'node:fs';
+import { checksum } from '../../src/backup/compare/checksum.ts';
+import { compare } from '../../src/backup/compare/compare.ts';
 import { check } from '../../src/backup/full/check.ts';
 import { upload } from '../../src/backup/full/upload.ts';
 import { failureOf, formatTerminationMessage, isExpected } from '../../src/backup/job/failure.ts';
@@ -19,6 +21,8 @@ Commands:
   check                  finds out whether the store takes a backup, and which members it may be copied from
   upload                 brings the copy on the volume to the store, and deletes old backups
   fetch                  brings a backup and the log after it from the store to the volume
+  checksum               takes checksums of a member's tables; fetch then ends the log at their GTID set
+  compare                has adopt.sh replay what was fetched, and compares it with those checksums
   --help                 this text
 
 Environment:
@@ -30,10 +34,12 @@ const COMMANDS: Readonly<Record<string, (job: Job) => Promise<TerminationMessage
   check,
   upload: (job) => upload(job),
   fetch: fetchBackup,
+  checksum,
+  compare,
 };
 
 const reasonFor = (command: string, adopt: string | undefined): FailureReason => {
-  if (command !== 'fetch') return 'BackupFailed';
+  if (command === 'check' || command === 'upload') return 'BackupFailed';
   return adopt === 'verify' ? 'VerifyFailed' : 'RestoreFailed';
 };
 
@@ -74,7 +80,8 @@ async function main(): Promise<void> {
   try {
     const settings = readSettings(env);
     const store = storeFrom({ ...passedProxy(), ...env });
-    end(await command({ settings, store, clock, say, signal: ending.signal }), 0);
+    const outcome = await command({ settings, store, clock, say, signal: ending.signal });
+    end(outcome, outcome && 'failed' in outcome ? 1 : 0);
   } catch (error) {
     fail(error);
   }

@@ -65,11 +65,11 @@ describe('a Mysql with backups', () => {
   });
 });
 
-/** Reconciles, half a second apart. */
-async function until(stage: Stage, isSo: () => boolean): Promise<void> {
+/** Reconciles, `step` milliseconds apart. */
+async function until(stage: Stage, isSo: () => boolean, step = 500): Promise<void> {
   for (let reconciles = 0; !isSo(); reconciles += 1) {
     assert.ok(reconciles < 100, JSON.stringify(stage.live('Mysql').status));
-    stage.advance(500);
+    stage.advance(step);
     await stage.reconcile();
   }
 }
@@ -133,6 +133,25 @@ describe('a backup that cannot wait for the schedule', () => {
     return stage;
   }
   const last = (stage: Stage) => stage.live('Mysql').status.backup.lastSuccessfulBackup;
+
+  test('follows a restore that differs, and the verification after it clears the difference', async () => {
+    await using stage = await aProtected({ size: 1, backup: { ...backup, compareRows: true } });
+    assert.ok(stage.cluster.model.write(stage.server(0), GROUP, 'logged'));
+    await archive(stage);
+    const { volume } = stage.server(0);
+    volume.rows = Object.fromEntries(Object.keys(volume.rows ?? {}).map((gtid) => [gtid, 'not logged']));
+    runNow(stage.cluster, { ...REF, name: 'db-verify' }, 'db-verify-now');
+    await until(stage, () => protection(stage).reason === 'RestoreDiffers', 6_000);
+    assert.match(protection(stage).message, /in model\.rows\./);
+    deleteObject(stage.cluster, 'batch/v1', 'Job', { ...REF, name: 'db-verify-now' });
+    await until(stage, () => protection(stage).message.includes('is compared next'), 6_000);
+    await until(stage, () => protection(stage).status === 'True', 6_000);
+    assert.equal(stage.live('Mysql').status.backup.lastCompared.name, last(stage).name);
+    assert.deepEqual(
+      jobs(stage).map((name) => name.slice(0, 'db-backup'.length)),
+      ['db-backup', 'db-backup', 'db-verify'],
+    );
+  });
 
   for (const size of [1, 3])
     test(`follows an upgrade of ${size} to another series, and the Mysql is not protected until then`, async () => {

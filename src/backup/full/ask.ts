@@ -21,18 +21,26 @@ const DEADLINE = 10_000;
 const SERVING =
   "SELECT COUNT(*) AS clones FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'clone'";
 
-/** The Secrets are read anew each time, because the password and the certificate may change. */
+type Secrets = Pick<Settings, 'credentials' | 'trust'>;
+
 export async function askMembers(
   names: readonly Address[],
-  { credentials, trust }: Pick<Settings, 'credentials' | 'trust'>,
+  secrets: Secrets,
   signal: AbortSignal,
 ): Promise<readonly Reply[]> {
-  const password = (await readFile(join(credentials, 'operator-password'), 'utf8')).replace(/\n+$/, '');
-  const login = { password, certificates: certificatesIn(trust) };
   const found = await Promise.all(names.map(addressesOf));
   return Promise.all(
-    found.flat().map((address) => ('is' in address ? address : ask(address, login, signal))),
+    found
+      .flat()
+      .map(async (address) => ('is' in address ? address : ask(await targetOf(address, secrets), signal))),
   );
+}
+
+/** The Secrets are read anew each time, because the password and the certificate may change. */
+export async function targetOf({ host, port }: Address, { credentials, trust }: Secrets): Promise<Target> {
+  const password = (await readFile(join(credentials, 'operator-password'), 'utf8')).replace(/\n+$/, '');
+  const login = { user: OPERATOR_USER, password, certificates: certificatesIn(trust) };
+  return { name: host, host, port, ...login, connectTimeout: DEADLINE };
 }
 
 /** Undefined: nothing is mounted, as some member cannot be verified (docs/adr/0024). */
@@ -50,20 +58,8 @@ async function addressesOf({ host, port }: Address): Promise<readonly (Address |
   }
 }
 
-async function ask(
-  { host, port }: Address,
-  login: Pick<Target, 'password' | 'certificates'>,
-  signal: AbortSignal,
-): Promise<Reply> {
-  const user = OPERATOR_USER;
-  const target = {
-    name: host,
-    host,
-    port,
-    user,
-    ...login,
-    connectTimeout: DEADLINE,
-  };
+async function ask(target: Target, signal: AbortSignal): Promise<Reply> {
+  const { host, port } = target;
   try {
     return await inSession(target, DEADLINE, signal, async (session) => {
       const answer = await readAnswer(host, session);

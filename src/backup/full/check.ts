@@ -39,7 +39,7 @@ async function tryStore({ settings: { cluster, place }, store, say, signal }: Jo
   }
 }
 
-async function findDonors({ settings, say, signal }: Job): Promise<Choice> {
+export async function findDonors({ settings, say, signal }: Job): Promise<Choice> {
   const { donors: names, timeout } = settings;
   if (names.length === 0) throw new Permanent('DONORS is not set (backup --help lists the variables)');
   const end = performance.now() + timeout * 1_000;

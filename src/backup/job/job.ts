@@ -22,6 +22,8 @@ export const SHARED = {
   recorded: 'job/settings.json',
   /** Those of the backup that is restored, for its replay. */
   settings: 'job/settings',
+  /** Of the live data, for a verification that compares. */
+  checksums: 'job/checksums.json',
   promised: 'job/promised',
   outcome: 'job/outcome',
   /** When spec.restore.targetTime was first asked for. */

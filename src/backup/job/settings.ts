@@ -79,7 +79,7 @@ export function readSettings(env: Environment): Settings {
   };
 }
 
-function addressOf(text: string): Address {
+export function addressOf(text: string): Address {
   const [, six, host = six, port = SQL_PORT] = /^(?:\[(.+)\]|([^:]+))(?::(\d+))?$/.exec(text.trim()) ?? [];
   if (host) return { host, port: Number(port) };
   throw new Permanent(`DONORS must be a list like db-nodes.shop.svc:3306, not "${text}"`);
@@ -120,8 +120,8 @@ export const settingsHelp = (): string =>
       'with AWS_SECRET_ACCESS_KEY and perhaps AWS_SESSION_TOKEN: credentials of the store',
     ],
     ['AWS_ROLE_ARN', 'with AWS_WEB_IDENTITY_TOKEN_FILE: an IAM role to assume instead'],
-    ['DONORS', 'check: where the members are, as host:port, separated by commas'],
-    ['PATIENCE_SECONDS', 'check: timeout for finding a donor (600)'],
+    ['DONORS', 'check, checksum: where the members are, as host:port, separated by commas'],
+    ['PATIENCE_SECONDS', 'timeout for finding a donor, and for the archive to reach the checksums (600)'],
     ['KEEP', 'upload: how long backups are kept, as in 30d, 4w or 6m (for ever)'],
     ['BACKUP', 'fetch: backup to restore without binlog replay (the latest recoverable state)'],
     ['TARGET_TIME', 'fetch: everything that was committed by then, as in 2026-12-17T04:00:00.123456Z'],
@@ -130,8 +130,12 @@ export const settingsHelp = (): string =>
     ['ADOPT', 'fetch: "verify" for backup verification'],
     ['PROGRESS_PORT', `fetch: port on which GET / reports progress (${PROGRESS_PORT})`],
     ['VOLUME', 'the volume that the containers share (/var/lib/mysql)'],
+    ['RUN', 'compare: the folder shared with the container of the private server (/var/run/mysqld)'],
     ['CREDENTIALS', "folder with the passwords of the members' accounts (/etc/mysql-credentials)"],
-    ['TRUST', "check: folder with the members' certificate; if absent, any is accepted (/etc/mysql-trust)"],
+    [
+      'TRUST',
+      "check, checksum: folder with the members' certificate; if absent, any is accepted (/etc/mysql-trust)",
+    ],
     ['BACKUP_KEYS', 'folder with the keys of encrypted backups (/etc/backup-keys)'],
     ['TERMINATION_LOG', 'path of the termination message (/dev/termination-log)'],
   ]

@@ -48,14 +48,16 @@ const DISORDER = 1_000_000;
 export class Selection {
   readonly #base: GtidSet;
   readonly #cutoff: Cutoff;
+  readonly #only: GtidSet | undefined;
   readonly #taken = new GrowingSet();
   #last: number | undefined;
   #isOver = false;
   #isBaseLate = false;
   #isDoubtful = false;
 
-  /** `base`: the transactions of the backup. */
-  constructor(base: GtidSet, cutoff: Cutoff) {
+  /** `base`: the transactions of the backup. `only`: all that a member had at some moment; it may have committed them in another order than the log. */
+  constructor(base: GtidSet, cutoff: Cutoff, only?: GtidSet) {
+    this.#only = only;
     this.#base = base;
     this.#cutoff = cutoff;
   }
@@ -73,6 +75,7 @@ export class Selection {
       this.#isDoubtful ||= 'until' in this.#cutoff && committedAt < this.#cutoff.until - DISORDER;
       return false;
     }
+    if (this.#only && !has(this.#only, source, number)) return false;
     this.#taken.add(source, number);
     this.#last = Math.max(this.#last ?? 0, committedAt);
     return true;

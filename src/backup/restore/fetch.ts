@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { readFile, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
-import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { formatGtidSet, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
 import { readFacts } from '../job/facts.ts';
 import { formatTerminationMessage } from '../job/failure.ts';
 import { type Job, SHARED } from '../job/job.ts';
@@ -15,6 +15,7 @@ import { decryptingKey } from '../repository/encryption.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import { unpack } from '../repository/tar.ts';
 import type { TerminationMessage } from '../status/termination-message.ts';
+import { giveUpComparison, planForChecksums } from './exact.ts';
 import { laySettings } from './lay-settings.ts';
 import { Log } from './log.ts';
 import { obstacleToReplay } from './obstacle.ts';
@@ -39,7 +40,7 @@ export async function fetchBackup(job: Job): Promise<undefined> {
   const unusable = new Map<string, Unusable>();
   for (let isDone = false; !isDone; ) {
     try {
-      await bring(await planRestore(job, asked, unusable), job);
+      await bring((await planForChecksums(job, unusable)) ?? (await planRestore(job, asked, unusable)), job);
       isDone = true;
     } catch (error) {
       // the second time, there is no other way
@@ -97,8 +98,15 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
   const outcome: TerminationMessage = settings.verify
     ? { verified: { name, time } }
     : { restored: { message } };
-  const promised = formatGtidSet(union(parseGtidSet(gtidExecuted), selection.taken));
-  await writeFile(at(SHARED.promised), `${promised}\n`);
+  const promised = union(parseGtidSet(gtidExecuted), selection.taken);
+  if (found.only && !sameGtids(promised, found.only))
+    await giveUpComparison(
+      job,
+      segments.length < found.segments.length
+        ? 'the volume has no room for the binary log: set a larger spec.backup.storage.size'
+        : 'the binary log lacks the rows of a change since the backup: verify again after the next backup',
+    );
+  await writeFile(at(SHARED.promised), `${formatGtidSet(promised)}\n`);
   await writeFile(at(SHARED.outcome), formatTerminationMessage(outcome));
   say(message);
 }

@@ -12,10 +12,12 @@ import { sieve } from '../../mysql/binlog/sieve.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { newTimeline, UNMARKED } from '../../mysql/timeline.ts';
 import { upload } from '../full/upload.ts';
+import { readChecksums, writeChecksums } from '../job/checksums.ts';
 import { keyFrom } from '../repository/encryption.ts';
 import type { Segment } from '../repository/index-file.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';
 import { newSegmentName } from '../repository/log-names.ts';
+import { planForChecksums } from './exact.ts';
 import { fetchBackup } from './fetch.ts';
 
 type Env = Readonly<Record<string, string>>;
@@ -480,4 +482,50 @@ test('a restore to a time between two backups says when they record different se
     const { message } = await fetched(bench, to('14:01:00'));
     assert.equal(/another setting changed before backup/.test(message), isReported, message);
   }
+});
+
+describe('a verification with checksums of the live data', () => {
+  const VERIFY = { ADOPT: 'verify' };
+  const taken = (bench: BackupBench, executed: string) =>
+    writeChecksums(bench.path(''), { time: moment('14:05:00'), executed, tables: [], hadDdl: false });
+  const whyNot = async (bench: BackupBench) => {
+    const checksums = await readChecksums(bench.path(''));
+    return checksums && 'why' in checksums ? checksums.why : '';
+  };
+
+  test('restores the newest backup within their GTID set, and exactly the rest of it', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await backUp(bench, '14:06:30', 16);
+    await taken(bench, `${SOURCE}:1-11:13-14`);
+    const { table, log, promised } = await fetched(bench, VERIFY);
+    assert.deepEqual([table, log, promised], ['data of 03:00:41', [10, 11, 13, 14], `${SOURCE}:1-11:13-14`]);
+    assert.equal(await whyNot(bench), '');
+  });
+
+  test('waits for the archive', async () => {
+    await using bench = await BackupBench.create();
+    await backUp(bench, '03:00:41', 9);
+    await taken(bench, `${SOURCE}:1-10`);
+    const archive = async () => void (await archiveAfter(bench, 9, '03:00:41')([written(10, '14:00:00')]));
+    const plan = await planForChecksums(bench.job({ ...VERIFY, PATIENCE_SECONDS: '9' }), new Map(), archive);
+    assert.equal(plan?.segments.length, 1);
+  });
+
+  test('goes on without them when the archive stays behind', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    await taken(bench, `${SOURCE}:1-18`);
+    assert.equal((await fetched(bench, VERIFY)).promised, `${SOURCE}:1-17`);
+    assert.match(await whyNot(bench), /the binlog archive lacks transactions/);
+  });
+
+  test('does not take a backup from before a restore', async () => {
+    await using bench = await BackupBench.create();
+    await aDay(bench);
+    const earlier = parseGtidSet(`${SOURCE}:1-17`);
+    await taken(bench, `${SOURCE}:1-17,${newTimeline(new Date(moment('15:00:00')), earlier, 'restore')}:1`);
+    await fetched(bench, VERIFY);
+    assert.match(await whyNot(bench), /no backup of this timeline/);
+  });
 });

@@ -2,7 +2,7 @@
 
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
-import { contains, parseGtidSet } from '../../mysql/gtid.ts';
+import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
 import { timelineOf } from '../../mysql/timeline.ts';
 import type { Job } from '../job/job.ts';
 import { Catalogue, type Run } from '../repository/catalogue.ts';
@@ -27,6 +27,8 @@ export interface RestorePlan {
   /** Of the log, in the order in which they are replayed. */
   readonly segments: readonly Segment[];
   readonly cutoff: Cutoff;
+  /** No other transactions are replayed. */
+  readonly only?: GtidSet;
   /** The log ends before spec.restore.targetTime. */
   readonly isShort: boolean;
   /** The next backup, if it records other settings for a replay. When they changed, the bucket does not tell. */
@@ -57,9 +59,60 @@ export async function planRestore(
   asked: Date,
   unusable: Unusables = new Map(),
 ): Promise<RestorePlan> {
-  const { settings, store, signal } = job;
-  const { place, targetTime: until = EVERYTHING.until, beforeGtid } = settings;
+  const { settings } = job;
+  const { targetTime: until = EVERYTHING.until, beforeGtid } = settings;
   if (until < EVERYTHING.until && until > asked.getTime() * 1_000 + SLACK) throw inFuture(until, asked);
+  const bucket = await bucketOf(job, unusable);
+  if (settings.backup !== undefined) return namedBackup(settings.backup, bucket);
+  return settings.verify
+    ? forVerification(bucket)
+    : upTo(beforeGtid ? { before: beforeGtid } : { until }, bucket);
+}
+
+export interface Unreached {
+  readonly why: string;
+  /** The archive may only be behind. */
+  readonly mayCome: boolean;
+}
+
+/** The newest backup that has no other transactions than these, and the log that brings the rest. */
+export async function planExactly(
+  job: Pick<Job, 'settings' | 'store' | 'signal'>,
+  only: GtidSet,
+  unusable: Unusables = new Map(),
+): Promise<RestorePlan | Unreached> {
+  const bucket = await bucketOf(job, unusable);
+  const backup = await newestWithin(only, bucket);
+  if (!backup) return { why: 'no backup of this timeline is older than the checksums', mayCome: false };
+  const chain = await bucket.log.follow(backup, EVERYTHING);
+  const segments: Segment[] = [];
+  let have = parseGtidSet(backup.gtidExecuted);
+  for (const segment of chain.segments) {
+    if (contains(have, only)) break;
+    segments.push(segment);
+    have = union(have, parseGtidSet(segment.added));
+  }
+  if (contains(have, only)) return { backup, segments, cutoff: EVERYTHING, only, isShort: false };
+  return chain.end.is === 'gap'
+    ? { why: chain.end.why, mayCome: false }
+    : { why: 'the binlog archive lacks transactions that the checksums include', mayCome: true };
+}
+
+async function newestWithin(wanted: GtidSet, { runs, read }: Bucket): Promise<Manifest | undefined> {
+  for (const run of runs.toReversed()) {
+    const backup = await read(run);
+    const held = parseGtidSet(backup.gtidExecuted);
+    // a restored Mysql has all GTIDs of the backup that it came from, but no log leads from there to its own writes
+    if (timelineOf(held) === timelineOf(wanted) && contains(wanted, held)) return backup;
+  }
+  return undefined;
+}
+
+async function bucketOf(
+  job: Pick<Job, 'settings' | 'store' | 'signal'>,
+  unusable: Unusables,
+): Promise<Bucket> {
+  const { settings, store, signal } = job;
   const catalogue = new Catalogue(store, settings.cluster);
   const [first, ...others] = (await catalogue.runs(signal)).filter(({ complete }) => complete);
   if (!first) throw noBackups(settings, await catalogue.neighbours(signal));
@@ -72,11 +125,7 @@ export async function planRestore(
       throw error instanceof Permanent ? new Unusable(run.name, error.message, error) : error;
     }
   };
-  const bucket: Bucket = { place, runs: [first, ...others], read, log: new Log(job, unusable), unusable };
-  if (settings.backup !== undefined) return namedBackup(settings.backup, bucket);
-  return settings.verify
-    ? forVerification(bucket)
-    : upTo(beforeGtid ? { before: beforeGtid } : { until }, bucket);
+  return { place: settings.place, runs: [first, ...others], read, log: new Log(job, unusable), unusable };
 }
 
 async function namedBackup(name: string, { place, runs, read }: Bucket): Promise<RestorePlan> {

@@ -23,13 +23,13 @@ import { Unusable } from './unusable.ts';
  * not wanted.
  */
 export async function layLog(
-  { backup, segments, cutoff }: RestorePlan,
+  { backup, segments, cutoff, only }: RestorePlan,
   log: Log,
   folder: string,
   progress: Progress,
   onUnsafe: (unsafe: Unsafe) => void,
 ): Promise<Selection> {
-  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
+  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff, only);
   const statements = new GrowingSet();
   await mkdir(folder, { mode: 0o750 });
   for (const [place, segment] of segments.entries()) {

@@ -50,13 +50,16 @@ export const backupJob = (
 /** The container of a verification that reads the members. */
 export const CHECKSUM_STEP = 'checksum';
 
-const forVerification = [{ name: 'ADOPT', value: 'verify' }];
+const env = [{ name: 'ADOPT', value: 'verify' }];
+const FACTS: Step = { name: 'facts', of: 'member', run: 'facts.sh', env };
+const FETCH: Step = { name: 'fetch', of: 'operator', run: 'fetch', env };
 
 export const verifyJob = (
   mysql: Mysql,
   backup: Backup,
   image: string,
   defaults?: PodDefaults,
+  canVerify = true,
 ): Named<CronJob> =>
   cronJob(mysql, backup, {
     kind: 'verify',
@@ -64,11 +67,15 @@ export const verifyJob = (
     image,
     defaults,
     schedule: backup.verify,
-    steps: [
-      { name: 'facts', of: 'member', run: 'facts.sh', env: forVerification },
-      { name: 'fetch', of: 'operator', run: 'fetch', env: forVerification },
-      { name: 'adopt', of: 'member', run: 'adopt.sh', env: forVerification },
-    ],
+    verifiesMembers: canVerify && backup.compareRows === true,
+    steps: backup.compareRows
+      ? [
+          FACTS,
+          { name: CHECKSUM_STEP, of: 'operator', run: 'checksum', env },
+          FETCH,
+          { name: 'compare', of: 'operator', run: 'compare', env, withServer: true },
+        ]
+      : [FACTS, FETCH, { name: 'adopt', of: 'member', run: 'adopt.sh', env }],
   });
 
 export const suspended = ({ spec, ...rest }: Named<CronJob>): Named<CronJob> => ({

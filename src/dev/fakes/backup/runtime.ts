@@ -220,7 +220,7 @@ class Run implements Running {
         say,
       });
       if (step.next && !this.#isOver) this.#begin(step.next);
-      else this.#end(0, tell(outcome));
+      else this.#end(outcome && 'failed' in outcome ? 1 : 0, tell(outcome));
     } catch (error) {
       say((error as Error).message);
       const mayRetry = model.now - this.#begun < this.#scaled(step.timeout ?? 0);

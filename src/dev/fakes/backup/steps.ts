@@ -5,6 +5,8 @@
 import { createHash } from 'node:crypto';
 import { text } from 'node:stream/consumers';
 import { type MysqlRef, refKey } from '../../../api/names.ts';
+import { notCompared, verdictOf } from '../../../backup/compare/verdict.ts';
+import type { Checksums, NotCompared, TableSum } from '../../../backup/job/checksums.ts';
 import { type Facts, fixedIn } from '../../../backup/job/facts.ts';
 import { readSettings } from '../../../backup/job/settings.ts';
 import { Catalogue } from '../../../backup/repository/catalogue.ts';
@@ -15,12 +17,12 @@ import { prune } from '../../../backup/repository/prune.ts';
 import { Selection } from '../../../backup/restore/cutoff.ts';
 import { Log } from '../../../backup/restore/log.ts';
 import { obstacleToOpening } from '../../../backup/restore/obstacle.ts';
-import { inWords, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
+import { inWords, planExactly, planRestore, type RestorePlan } from '../../../backup/restore/plan.ts';
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
 import { parseFollowSettings } from '../../../mysql/follow-settings.ts';
-import { count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import { contains, count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 
 /** A container at work. */
@@ -48,6 +50,7 @@ export interface Left {
   facts?: Facts;
   data?: Data;
   outcome?: TerminationMessage;
+  checksums?: Checksums | NotCompared;
   /** When a moment was first asked for. */
   asked?: { readonly target: number | undefined; readonly at: Date };
 }
@@ -70,6 +73,8 @@ export interface Step {
 
 const signal = new AbortController().signal;
 const OBJECT = 'model.json';
+/** Milliseconds for which a verification waits until the archive has reached its checksums. */
+const ARCHIVE_TIMEOUT = 600_000;
 
 /** By the name of the command or the script. */
 export const STEPS: Readonly<Record<string, Step>> = {
@@ -78,7 +83,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
   clone: { takes: 6_000, timeout: 60_000, run: clone },
   upload: { takes: 6_000, run: upload },
   facts: { takes: 1_000, run: facts },
-  fetch: { takes: 1_000, run: find, next: { takes: 12_000, run: fetchBackup } },
+  checksum: { takes: 2_000, run: checksum },
+  compare: { takes: 5_000, run: compare },
+  fetch: { takes: 1_000, timeout: 2 * ARCHIVE_TIMEOUT, run: find, next: { takes: 12_000, run: fetchBackup } },
   seed: { takes: 1_000, run: seed },
   adopt: { takes: 3_000, run: adopt },
 };
@@ -203,11 +210,27 @@ async function find(desk: Desk): Promise<undefined> {
   await chosen(desk);
 }
 
-async function chosen({ env, store, left, now }: Desk): Promise<RestorePlan> {
+/** Undefined: there is nothing to compare with. Throws Retryable while the archive is behind. */
+async function exactly({ env, store, left, now }: Desk): Promise<RestorePlan | undefined> {
+  const { checksums } = left;
+  if (!checksums || 'why' in checksums) return undefined;
+  const plan = await planExactly(
+    { settings: readSettings(env), store, signal },
+    parseGtidSet(checksums.executed),
+  );
+  if (!('why' in plan)) return plan;
+  if (plan.mayCome && now.getTime() - Date.parse(checksums.time) < ARCHIVE_TIMEOUT)
+    throw new Retryable(plan.why);
+  left.checksums = { why: plan.why };
+  return undefined;
+}
+
+async function chosen(desk: Desk): Promise<RestorePlan> {
+  const { env, store, left, now } = desk;
   const settings = readSettings(env);
   const { targetTime: target } = settings;
   if (left.asked?.target !== target || !left.asked) left.asked = { target, at: now };
-  const choice = await planRestore({ settings, store, signal }, left.asked.at);
+  const choice = (await exactly(desk)) ?? (await planRestore({ settings, store, signal }, left.asked.at));
   const obstacle = obstacleToOpening(choice.backup, left.facts ?? new Map());
   if (obstacle) throw new Permanent(obstacle);
   return choice;
@@ -233,13 +256,13 @@ async function fetchBackup(desk: Desk): Promise<undefined> {
 export async function replay(
   settings: ReturnType<typeof readSettings>,
   store: Store,
-  { backup, segments, cutoff }: RestorePlan,
+  { backup, segments, cutoff, only }: RestorePlan,
 ): Promise<{ readonly data: Data; readonly selection: Selection }> {
   const key = new Catalogue(store, settings.cluster).key(backup.name, OBJECT);
   const base = JSON.parse(await text(store.get(key, signal))) as Data;
   const log = new Log({ settings, store, signal });
   const rows = { ...base.rows };
-  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff);
+  const selection = new Selection(parseGtidSet(backup.gtidExecuted), cutoff, only);
   for (const segment of segments) {
     const lines = (await text(log.read(segment, (stored) => stored))).split('\n').filter(Boolean);
     for (const [gtid = '', time, row] of lines.map((line) => line.split(' '))) {
@@ -273,6 +296,37 @@ async function adopt({
   }
   say(`the data is in place: ${sizeOf(left.data.executed)}`);
   return left.outcome;
+}
+
+async function checksum({ model, cluster, left, now, say }: Desk): Promise<undefined> {
+  try {
+    const { pod, version, volume } = donorIn(model, cluster);
+    const data = { executed: formatGtidSet(volume.executed), version, rows: volume.rows ?? {} };
+    left.checksums = {
+      time: wholeSeconds(now),
+      executed: data.executed,
+      tables: tablesOf(data),
+      hadDdl: false,
+    };
+    say(`took checksums on ${pod}`);
+  } catch (error) {
+    if (!(error instanceof Retryable)) throw error;
+    left.checksums = { why: `the live data could not be read: ${error.message}` };
+  }
+}
+
+/** All rows of a modelled server are in one table. */
+function tablesOf({ executed, rows = {} }: Data): TableSum[] {
+  const applied = parseGtidSet(executed);
+  const visible = Object.entries(rows).filter(([gtid]) => contains(applied, parseGtidSet(gtid)));
+  return [{ schema: 'model', name: 'rows', checksum: JSON.stringify(visible.sort()) }];
+}
+
+async function compare({ left: { data, outcome, checksums } }: Desk): Promise<TerminationMessage> {
+  if (!data || !checksums || !outcome || !('verified' in outcome))
+    throw new Permanent('the volume holds no copy of a server');
+  if ('why' in checksums) return notCompared(outcome.verified, checksums.why);
+  return verdictOf(outcome.verified, checksums, { executed: data.executed, tables: tablesOf(data) });
 }
 
 const sizeOf = (executed: string): string => `${count(parseGtidSet(executed))} transactions`;

@@ -49,7 +49,7 @@ own "SET GLOBAL super_read_only = OFF; SET GTID_NEXT = '$mark'; BEGIN; COMMIT"
 stop_private
 
 if [ "${ADOPT:-}" = verify ]; then
-  rm -rf "$COPY"
+  [ -n "${KEEP_COPY:-}" ] || rm -rf "$COPY" # `backup compare` reads it next
   tell
   say 'the backup is good'
   exit 0

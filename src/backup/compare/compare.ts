@@ -1,0 +1,60 @@
+/** The last step of a verification with spec.backup.compareRows: adopt.sh makes the copy what a restore would, and its tables are compared. */
+import { Permanent } from '../../errors.ts';
+import { executedOf, prepareSession, type Queryable } from '../../mysql/checksum/query.ts';
+import { listTables } from '../../mysql/checksum/tables.ts';
+import { type PrivateServer, withPrivateServer } from '../../private-server/server.ts';
+import { readChecksums, type TableSum } from '../job/checksums.ts';
+import type { Job } from '../job/job.ts';
+import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
+import { sessionOn } from './session.ts';
+import { tableSum } from './table-sum.ts';
+import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
+
+/** Each takes 16 kB of memory that the server gives back only when it ends. */
+const TABLES_PER_START = 10_000;
+
+export const compare = ({ settings, say, signal }: Job): Promise<TerminationMessage> =>
+  withPrivateServer(process.env, signal, async (server) => {
+    const { exitCode, message } = await server.run('adopt.sh', { KEEP_COPY: 'yes' });
+    const outcome = parseTerminationMessage(message);
+    if (exitCode !== 0 || !outcome || !('verified' in outcome))
+      throw new Permanent(message || `adopt.sh ended with ${exitCode}`);
+    const live = (await readChecksums(settings.volume)) ?? { why: 'no checksums were taken' };
+    if ('why' in live) {
+      say(`not compared: ${live.why}`);
+      return notCompared(outcome.verified, live.why);
+    }
+    say(`comparing ${live.tables.length} tables`);
+    const restored = await restoredChecksums(server);
+    const differing = differingTables(live.tables, restored.tables);
+    for (const name of differing) say(`${name} differs`);
+    say(`${differing.length} tables differ`);
+    return verdictOf(outcome.verified, live, restored);
+  });
+
+async function restoredChecksums(server: PrivateServer): Promise<Restored> {
+  const tables: TableSum[] = [];
+  for (;;) {
+    const { executed, total } = await started(server, async (db) => {
+      const names = await listTables(db);
+      for (const name of names.slice(tables.length, tables.length + TABLES_PER_START))
+        tables.push(await tableSum(db, name));
+      return { executed: await executedOf(db), total: names.length };
+    });
+    if (tables.length >= total) return { executed, tables };
+  }
+}
+
+async function started<Value>(
+  server: PrivateServer,
+  work: (db: Queryable) => Promise<Value>,
+): Promise<Value> {
+  await server.start(['max_allowed_packet = 1G']);
+  const connection = await server.connect();
+  const db = sessionOn(connection);
+  await prepareSession(db);
+  const value = await work(db);
+  await connection.end();
+  await server.stop();
+  return value;
+}

@@ -1,0 +1,50 @@
+/** Checksums of all tables of a member in one snapshot, while clients write. */
+import { timestamp } from '../../api/timestamp.ts';
+import { prepareSession, QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
+import type { Checksums, TableSum } from '../job/checksums.ts';
+import type { Job } from '../job/job.ts';
+import { tableSum } from './table-sum.ts';
+
+export interface LiveMember extends Pick<Job, 'clock' | 'say'> {
+  readonly inSession: <Value>(work: (db: Queryable) => Promise<Value>) => Promise<Value>;
+  readonly sleep: (milliseconds: number) => Promise<unknown>;
+}
+
+/** Milliseconds between two lines about the progress. */
+const PROGRESS_PERIOD = 10_000;
+
+/** A snapshot does not cover DDL: after two tables have swapped their names, each is read in place of the other, without an error. */
+const DEFINITIONS = `SELECT
+  (SELECT SUM(CRC32(CONCAT_WS(',', TABLE_ID, NAME, N_COLS, SPACE))) FROM information_schema.INNODB_TABLES),
+  (SELECT SUM(CRC32(CONCAT_WS(',', HEX(TABLE_SCHEMA), HEX(TABLE_NAME), HEX(COLUMN_NAME), ORDINAL_POSITION, HEX(COLUMN_TYPE), HEX(COLLATION_NAME))))
+    FROM information_schema.COLUMNS)`;
+
+export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
+  member.inSession(async (reader) => {
+    const { clock, say, sleep } = member;
+    const run = (sql: string) => reader.query(sql, QUERY_TIMEOUT);
+    await prepareSession(reader);
+    const before = `${await run(DEFINITIONS)}`;
+    const snapshot = await member.inSession(async (locker) => {
+      await prepareSession(locker);
+      return startSnapshot({ locker, readers: [reader], sleep, say });
+    });
+    const started = clock();
+    const tables: TableSum[] = [];
+    let [resumed, reported] = [started.getTime(), started.getTime()];
+    const afterChunk = async (): Promise<void> => {
+      // releases the metadata lock. DDL would wait for it until the end, and all clients of that table behind the DDL
+      await run('ROLLBACK TO SAVEPOINT chunk');
+      await sleep(Math.max(0, clock().getTime() - resumed));
+      resumed = clock().getTime();
+      if (resumed - reported < PROGRESS_PERIOD) return;
+      reported = resumed;
+      say(`reading table ${tables.length + 1} of ${snapshot.tables.length}`);
+    };
+    await run('SAVEPOINT chunk');
+    for (const table of snapshot.tables) tables.push(await tableSum(reader, table, afterChunk));
+    await run('COMMIT');
+    const hadDdl = `${await run(DEFINITIONS)}` !== before;
+    return { time: timestamp(started), executed: snapshot.executed, tables, hadDdl };
+  });

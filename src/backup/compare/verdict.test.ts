@@ -1,0 +1,84 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SOURCE } from '../../../test/support/binlog.ts';
+import { EMPTY } from '../../mysql/gtid.ts';
+import { newTimeline } from '../../mysql/timeline.ts';
+import { formatTerminationMessage } from '../job/failure.ts';
+import { withRetry } from './checksum.ts';
+import { verdictOf } from './verdict.ts';
+
+const backup = { name: 'b1', time: '2026-12-17T03:00:00Z' };
+const time = '2026-12-17T05:00:00Z';
+const executed = `${SOURCE}:1-9`;
+const table = (name: string, checksum?: string, schema = 'app') => ({ schema, name, checksum });
+type Tables = ReturnType<typeof table>[];
+const live = (tables: Tables, hadDdl = false) => ({ time, executed, tables, hadDdl });
+const copy = (tables: Tables) => ({
+  executed: `${executed},${newTimeline(new Date(time), EMPTY, 'copy')}:1`,
+  tables,
+});
+const whyNot = (outcome: ReturnType<typeof verdictOf>) => {
+  assert.ok('verified' in outcome && !outcome.verified.equal);
+  return outcome.verified.notCompared ?? '';
+};
+
+test('equal tables hold, also after DDL, and those without a checksum are counted', () => {
+  const tables = [table('a', '1'), table('memory')];
+  assert.deepEqual(verdictOf(backup, live(tables, true), copy(tables)), {
+    verified: { ...backup, equal: { time, tables: 1, leftOut: 1 } },
+  });
+});
+
+test('a difference names tables with other rows, and those that one side lacks', () => {
+  const outcome = verdictOf(
+    backup,
+    live([table('same', '1'), table('rows', '1'), table('engine', '1'), table('b.c', '1', 'a')]),
+    copy([table('same', '1'), table('rows', '2'), table('engine'), table('c', '1', 'a.b')]),
+  );
+  assert.ok('failed' in outcome);
+  const tables = ['app.rows', 'app.engine', 'a.`b.c`', '`a.b`.c'];
+  assert.deepEqual(outcome.failed.difference, { time, backup: 'b1', count: 4, tables });
+});
+
+test('nothing is compared at another GTID set', () => {
+  const tables = [table('a', '1')];
+  const outcome = verdictOf(backup, live(tables), { executed: `${SOURCE}:1-8`, tables });
+  assert.match(whyNot(outcome), /other transactions/);
+});
+
+test('a difference that DDL may explain is not compared', () => {
+  assert.match(whyNot(verdictOf(backup, live([table('a', '1')], true), copy([]))), /^DDL ran.*app\.a$/);
+});
+
+test('a table that cannot be read is neither equal nor different, and hides no difference', () => {
+  const long = { ...table('long'), unreadable: 'too long' };
+  const outcome = verdictOf(backup, live([long]), copy([table('long', '1')]));
+  assert.equal(whyNot(outcome), 'app.long has no checksum: too long');
+  assert.ok('failed' in verdictOf(backup, live([long, table('a', '1')]), copy([long])));
+});
+
+test('thousands of differing tables fit into the share of one of seven containers', () => {
+  const tables = Array.from({ length: 5_000 }, (_, at) => table(`${'表'.repeat(60)}${at}`, '1'));
+  for (const hadDdl of [false, true]) {
+    const text = formatTerminationMessage(verdictOf(backup, live(tables, hadDdl), copy([])));
+    assert.ok(Buffer.byteLength(text) < (12 * 1_024) / 7);
+    assert.match(text, /and 4998 more/);
+  }
+});
+
+test('the live data are read once more after DDL or an error, and no more often', async () => {
+  const job = { say: () => undefined, signal: new AbortController().signal };
+  const [good, doubtful, lost] = [live([]), live([], true), new Error('connection lost')];
+  const after = (...attempts: (typeof good | Error)[]) =>
+    withRetry(async (attempt) => {
+      const result = attempts[attempt] ?? assert.fail();
+      if (result instanceof Error) throw result;
+      return result;
+    }, job);
+  assert.equal(await after(lost, good), good);
+  assert.equal(await after(doubtful, good), good);
+  assert.equal(await after(doubtful, lost), doubtful);
+  assert.deepEqual(await after(lost, lost, good), {
+    why: 'the live data could not be read: connection lost',
+  });
+});

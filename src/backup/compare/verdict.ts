@@ -1,0 +1,53 @@
+/** What the checksums of the live data and of the restored copy say together. Pure. */
+import { shorten } from '../../api/shorten.ts';
+import { quoteTable, shownTable } from '../../mysql/checksum/tables.ts';
+import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
+import { withoutMarkers } from '../../mysql/timeline.ts';
+import type { Checksums, TableSum } from '../job/checksums.ts';
+import { differenceInWords, firstNames, namesInWords } from '../status/comparison.ts';
+import type { TerminationMessage, Verified } from '../status/termination-message.ts';
+
+export type Restored = Pick<Checksums, 'executed' | 'tables'>;
+
+/** Characters that fit into a termination message, whichever they are. */
+const LONGEST = 450;
+
+export const notCompared = (backup: Verified, why: string): TerminationMessage => ({
+  verified: { ...backup, notCompared: shorten(why, LONGEST) },
+});
+
+/** A table that only one side has differs too. */
+export function differingTables(live: readonly TableSum[], restored: readonly TableSum[]): string[] {
+  const unmatched = new Map(restored.map((table) => [quoteTable(table), table]));
+  const differing = live.filter((table) => {
+    const copy = unmatched.get(quoteTable(table));
+    unmatched.delete(quoteTable(table));
+    if (!copy) return true;
+    return !table.unreadable && !copy.unreadable && copy.checksum !== table.checksum;
+  });
+  return [...differing, ...unmatched.values()].map(shownTable);
+}
+
+/** Without the timeline marker that adopt.sh gives to the copy. */
+const writesIn = ({ executed }: Restored) => withoutMarkers(parseGtidSet(executed));
+
+export function verdictOf(backup: Verified, live: Checksums, restored: Restored): TerminationMessage {
+  if (!sameGtids(writesIn(live), writesIn(restored)))
+    return notCompared(backup, 'the restore has other transactions than the checksums of the live data');
+  const { time } = live;
+  const names = differingTables(live.tables, restored.tables);
+  if (names.length === 0) {
+    const unknown = [...live.tables, ...restored.tables].find(({ unreadable }) => unreadable);
+    if (unknown) return notCompared(backup, `${shownTable(unknown)} has no checksum: ${unknown.unreadable}`);
+    const leftOut = live.tables.filter(({ checksum }) => checksum === undefined).length;
+    return { verified: { ...backup, equal: { time, tables: live.tables.length - leftOut, leftOut } } };
+  }
+  const [tables, count] = [firstNames(names), names.length];
+  if (live.hadDdl)
+    return notCompared(
+      backup,
+      `DDL ran during the checksums, and may explain a difference. Verify at a time without DDL to check ${namesInWords(tables, count)}`,
+    );
+  const difference = { time, backup: backup.name, count, tables };
+  return { failed: { reason: 'VerifyFailed', message: differenceInWords(difference), difference } };
+}

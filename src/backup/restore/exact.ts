@@ -1,0 +1,38 @@
+/** The restore of a verification that is to end at the GTID set of the checksums of the live data. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { parseGtidSet } from '../../mysql/gtid.ts';
+import { readChecksums, writeChecksums } from '../job/checksums.ts';
+import type { Job } from '../job/job.ts';
+import { planExactly, type RestorePlan } from './plan.ts';
+import type { Unusables } from './unusable.ts';
+
+/** Seconds. Each check reads all indexes since the backup. */
+const [FIRST_PAUSE, LONGEST_PAUSE] = [1, 30];
+
+/** Waits for the archive. Undefined: there are no checksums, or the bucket does not lead there, which is then noted in their place. */
+export async function planForChecksums(
+  job: Job,
+  unusable: Unusables,
+  sleep = (seconds: number) => pause(seconds * 1_000, undefined, { signal: job.signal }),
+): Promise<RestorePlan | undefined> {
+  const { settings, say } = job;
+  const checksums = await readChecksums(settings.volume);
+  if (!checksums || 'why' in checksums) return undefined;
+  const wanted = parseGtidSet(checksums.executed);
+  for (let [waited, next] = [0, FIRST_PAUSE]; ; next = Math.min(2 * next, LONGEST_PAUSE)) {
+    const plan = await planExactly(job, wanted, unusable);
+    if (!('why' in plan)) return plan;
+    if (!plan.mayCome || waited >= settings.timeout) {
+      await giveUpComparison(job, plan.why + (plan.mayCome ? ` after ${waited} s` : ''));
+      return undefined;
+    }
+    if (waited === 0) say(`waiting: ${plan.why}`);
+    await sleep(next);
+    waited += next;
+  }
+}
+
+export async function giveUpComparison({ settings, say }: Job, why: string): Promise<void> {
+  say(`the rows will not be compared: ${why}`);
+  await writeChecksums(settings.volume, { why });
+}
