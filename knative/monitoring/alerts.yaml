@@ -57,6 +57,15 @@ spec:
             summary: Backups of the Mysql {{ $labels.namespace }}/{{ $labels.name }} have not been current for an hour
             description: The Mysql has spec.backup, and the condition Protected has not been True for an hour
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlbackupsnotcurrent
+        - alert: MysqlRestoreDiffers
+          # a new backup may clear the difference within minutes, and the earlier recovery points stay wrong
+          expr: max by (namespace, name) (max_over_time(mysql_cluster_restore_differing_tables[1h])) > 0
+          for: 1m
+          labels: { severity: critical }
+          annotations:
+            summary: A restore of the Mysql {{ $labels.namespace }}/{{ $labels.name }} differs from its live data
+            description: Within the last hour, a verification's restore was known to have other rows than the live data
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlrestorediffers
         - alert: MysqlFollowBroken
           expr: max by (namespace, name) (mysql_cluster_follow_info{channel="Broken"})
           for: 5m

@@ -46,6 +46,12 @@ spec:
         - name: backup_info
           help: 1 for each Mysql with spec.backup
           each: { type: Info, info: { path: [spec, backup, store], labelsFromPath: { bucket: [bucket] } } }
+        - name: restore_compared
+          help: When a restore last equalled the live data, with spec.backup.compareRows; 0 if never
+          each: { type: Gauge, gauge: { path: [status, backup, lastCompared, time], nilIsZero: true } }
+        - name: restore_differing_tables
+          help: Tables in which a restore differed from the live data, until a comparison holds
+          each: { type: Gauge, gauge: { path: [status, backup, difference, count], nilIsZero: true } }
         - name: member_info
           help: 1 for each member, as the operator last saw it
           each:

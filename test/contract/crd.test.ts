@@ -220,6 +220,11 @@ describe('backups and restores', () => {
     ['an hour that no clock shows', { backup: { store, schedule: '0 24 * * *' } }, /hour 0-23/],
     ['a trial with a schedule of four', { backup: { store, verify: '0 3 * *' } }, /five fields/],
     ['a window without a unit', { backup: { store, retentionPolicy: '30' } }, /for example 30d, 4w or 6m/],
+    [
+      'a comparison without the binary log',
+      { backup: { store, compareRows: true, continuous: false } },
+      /compareRows needs the binary log/,
+    ],
     ['an unknown provider', { backup: { store: { ...store, provider: 'gcs' } } }, /"s3", "azure"/],
     [
       'Azure without an endpoint',

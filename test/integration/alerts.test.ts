@@ -35,6 +35,7 @@ const since = (minutes: number): string => always((MINUTES - minutes) * 60);
 const SHOP = 'namespace="web", name="shop"';
 const condition = (type: string, status: string) =>
   `mysql_cluster_condition_since{${SHOP}, type="${type}", status="${status}"}`;
+const DIFFERING = `mysql_cluster_restore_differing_tables{${SHOP}}`;
 const RESYNC = 'namespace="mysql-operator", cronjob="mysql-operator-resync"';
 
 const answers = (code: number) =>
@@ -54,6 +55,7 @@ const HEALTHY: Series = {
   [`mysql_cluster_generation{${SHOP}}`]: always(4),
   [`mysql_cluster_observed_generation{${SHOP}}`]: always(4),
   [`mysql_cluster_backup_info{${SHOP}, bucket="backups"}`]: always(1),
+  [DIFFERING]: always(0),
   [condition('Ready', 'True')]: since(60),
   [condition('Available', 'True')]: since(60),
   [condition('Protected', 'True')]: since(60),
@@ -152,6 +154,13 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ [`mysql_cluster_observed_generation{${SHOP}}`]: undefined }),
     ['MysqlSpecNotSeen'],
   ],
+  ['a restore that differs', but({ [DIFFERING]: lately(3, 2) }), ['MysqlRestoreDiffers']],
+  [
+    'a difference that a new backup has cleared at once',
+    but({ [DIFFERING]: `0x${MINUTES - 30} 2 0x30` }),
+    ['MysqlRestoreDiffers'],
+  ],
+  ['a difference that was cleared hours ago', but({ [DIFFERING]: `2x30 0x${MINUTES - 30}` }), []],
   ['backups that fail for hours', but(turned('Protected', 120)), ['MysqlBackupsNotCurrent']],
   [
     'a cluster that is to have no backups',

@@ -76,7 +76,8 @@ async function verifyUnderWrites(bucket: Bucket, [primary, ...others]: readonly 
 async function begin(pod: Pod, standalone: boolean): Promise<void> {
   const expected = formatGtidSet(await executedOn(pod));
   const history = newTimeline(new Date(), EMPTY, 'the first one');
-  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected, history, standalone }, signal);
+  const order = { expected, history, ...(standalone && { standalone }) };
+  await membersOf(pod).bootstrap(pod.member, ACCESS, order, signal);
   await writable(pod);
   await pod.sql(
     'CREATE DATABASE app',

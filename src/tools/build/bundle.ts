@@ -30,7 +30,7 @@ export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
   reconcile: 650_000,
   archive: 500_000,
   resync: 200_000,
-  backup: 150_000,
+  backup: 170_000,
   doorbell: 10_000,
   agent: 165_000,
   aws: 500_000,
