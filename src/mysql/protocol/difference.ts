@@ -5,4 +5,6 @@ export interface Difference {
   readonly name: string;
   /** What differs and what cures it, without a full stop. Never a value of a row, or a password hash. */
   readonly detail: string;
+  /** Of an account: an entry in spec.users settles it at the promotion. */
+  readonly isDeclarable?: boolean;
 }

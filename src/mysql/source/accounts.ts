@@ -6,7 +6,8 @@ import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from
 /** Members have skip_name_resolve, so only an address or a pattern of addresses matches a client. */
 export const isHostName = (host: string): boolean => !/^[\d.%_/]*$/.test(host) && !host.includes(':');
 
-const WORDS: Readonly<Record<Aspect, string>> = {
+const WORDS: Readonly<Record<Aspect | 'lock', string>> = {
+  lock: 'lock',
   password: 'password',
   secondPassword: 'second password',
   expiry: 'password expiry',
@@ -16,6 +17,26 @@ const WORDS: Readonly<Record<Aspect, string>> = {
   revokes: 'partial revokes',
   roles: 'roles',
   defaultRoles: 'default roles',
+};
+
+/** What an entry of spec.users sets (../users.ts). */
+const DECLARABLE: ReadonlySet<Aspect | 'lock'> = new Set(['password', 'secondPassword', 'grants']);
+
+const DROPPED = {
+  detail: 'it was dropped on the source: drop it here after the promotion',
+  isDeclarable: true,
+};
+const MISSING = {
+  detail: 'it is missing here: declare it in spec.users, or create it after the promotion',
+  isDeclarable: true,
+};
+const AT_HOST_NAME = {
+  detail:
+    'clients cannot log in by a host name here: rename it to an address or % after the promotion, or lock it on the source',
+};
+const WITHOUT_PLUGIN = {
+  detail:
+    'its way to log in does not work here: give it a password and unlock it after the promotion, or lock it on the source',
 };
 
 /** MySQL 8.2 has split it. The other half, ALLOW_NONEXISTENT_DEFINER, is one that the older server does not know. */
@@ -43,23 +64,21 @@ class Comparison {
   }
 
   /** Undefined: it is the same. */
-  detailOf(name: string): string | undefined {
+  differenceOf(name: string): Pick<Difference, 'detail' | 'isDeclarable'> | undefined {
     const [there, here] = [this.#theirs.all.get(name), this.#ours.all.get(name)];
-    if (!there)
-      return here && !isHostName(here.host)
-        ? 'it was dropped on the source: drop it here after the promotion'
-        : undefined;
-    if (!here) return 'it is missing here: declare it in spec.users, or create it after the promotion';
-    if (this.#isShutOut(there))
-      return 'clients cannot log in by a host name here: rename it to an address or % after the promotion, or lock it on the source';
+    if (!there) return here && !isHostName(here.host) ? DROPPED : undefined;
+    if (!here) return MISSING;
+    if (this.#isShutOut(there)) return AT_HOST_NAME;
     // at a host name, nobody logs in to it here, and nobody has to
     const isReachable = !isHostName(there.host);
-    if (isReachable && canLogIn(there) && !(here.hasPlugin && (there.isPortable || !here.isLocked)))
-      return 'its way to log in does not work here: declare it in spec.users, or give it a password after the promotion';
-    const words = this.#differingWords(there, here, isReachable && (canLogIn(there) || canLogIn(here)));
-    return words.length > 0
-      ? `it differs in ${words.join(', ')}: repeat the change here after the promotion`
-      : undefined;
+    const isLockedByCopy = !there.isPortable && here.isLocked;
+    if (isReachable && canLogIn(there) && (!here.hasPlugin || isLockedByCopy)) return WITHOUT_PLUGIN;
+    const aspects = this.#differingAspects(there, here, isReachable && (canLogIn(there) || canLogIn(here)));
+    if (aspects.length === 0) return undefined;
+    return {
+      detail: `it differs in ${aspects.map((aspect) => WORDS[aspect]).join(', ')}: repeat the change here after the promotion`,
+      isDeclarable: aspects.every((aspect) => DECLARABLE.has(aspect)),
+    };
   }
 
   #isShutOut(there: Account): boolean {
@@ -70,15 +89,15 @@ class Comparison {
     return this.#resolvesNames && user !== PACKAGE_ACCOUNT && !this.#theirs.all.has(`${user}@%`);
   }
 
-  #differingWords(there: Account, here: Account, hasLogins: boolean): string[] {
+  #differingAspects(there: Account, here: Account, hasLogins: boolean): (Aspect | 'lock')[] {
     const [theirSums, ourSums] = [there.checksums.split(','), here.checksums.split(',')];
     const differs = (aspect: Aspect, index: number): boolean => {
       if (!hasLogins && LOGIN_ASPECTS.some((one) => one === aspect)) return false;
       if (theirSums[index] !== ourSums[index]) return true;
       return aspect === 'grants' && this.#dynamic(there, this.#theirs) !== this.#dynamic(here, this.#ours);
     };
-    const lock = hasLogins && there.isLocked !== here.isLocked ? ['lock'] : [];
-    return [...lock, ...ASPECTS.filter(differs).map((aspect) => WORDS[aspect])];
+    const aspects = ASPECTS.filter(differs);
+    return hasLogins && there.isLocked !== here.isLocked ? ['lock', ...aspects] : aspects;
   }
 
   #dynamic(account: Account, { privileges }: Accounts): string {
@@ -94,7 +113,7 @@ class Comparison {
 export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesNames: boolean): Difference[] {
   const comparison = new Comparison(theirs, ours, resolvesNames);
   return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
-    const detail = comparison.detailOf(name);
-    return detail ? [{ kind: 'account', name, detail }] : [];
+    const difference = comparison.differenceOf(name);
+    return difference ? [{ kind: 'account', name, ...difference }] : [];
   });
 }

@@ -58,7 +58,7 @@ export class Proof {
     // the reconciler sets those at the promotion
     const declared = new Set(declaredUsers.map((user) => `${user}@%`));
     const others = details
-      ?.filter(({ kind, name }) => kind !== 'account' || !declared.has(name))
+      ?.filter(({ name, isDeclarable }) => !isDeclarable || !declared.has(name))
       .map((difference) => ({ ...difference, isUnknown: false }));
     const findings = [
       ...(outcome?.findings ?? []),

@@ -80,3 +80,20 @@ test('a promotion does not go by an earlier reading when the last one fails', as
   await run.seconds(30);
   assert.deepEqual([run.isPromoted, run.comparison.state], [false, 'different']);
 });
+
+test('spec.users settles the password and the grants of an account, and not its lock', async () => {
+  const run = await FollowerRun.following();
+  run.sourceHas({
+    accounts: accountsOf({
+      rotated: { changed: ['password', 'secondPassword', 'grants'] },
+      locked: { isLocked: true },
+    }),
+  });
+  run.memberHas({ accounts: accountsOf({ rotated: {}, locked: {} }) });
+  run.askForProof({ declaredUsers: ['rotated', 'locked'] });
+  await run.seconds(5);
+  assert.deepEqual(
+    run.comparison.differences.first.map(({ name }) => name),
+    ['locked@%'],
+  );
+});
