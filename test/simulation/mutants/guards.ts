@@ -27,6 +27,7 @@ import { sleep } from './areas/sleep.ts';
 import { starts } from './areas/starts.ts';
 import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
+import { verification } from './areas/verification.ts';
 import { versions } from './areas/versions.ts';
 import { volumeGrowth } from './areas/volume-growth.ts';
 import { writeBlockers } from './areas/write-blockers.ts';
@@ -55,6 +56,7 @@ export const guards: readonly Guard[] = [
   ...versions,
   ...events,
   ...backups,
+  ...verification,
   ...binlog,
   ...pointInTime,
   ...archive,
