@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../src/api/mysql.ts';
-import { AGENT_CONTAINER, ANNOTATION } from '../../src/api/names.ts';
+import { AGENT_CONTAINER, ANNOTATION, NOT_COMPARED } from '../../src/api/names.ts';
 import { eventually } from '../support/eventually.ts';
 import { exits } from '../support/plugin.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
@@ -157,6 +157,9 @@ describe('a follower', { skip: noFollower }, () => {
       'SET GLOBAL super_read_only = ON',
     );
     await site.patch('db', { follow: { promote: true } });
+    // an earlier test has changed its password
+    await site.until('db', 'Promoting', /is held.*account mover@%/);
+    await site.kubectl(['annotate', 'mysql', 'db', `${ANNOTATION.acceptDifferences}=${NOT_COMPARED}`]);
     await site.until('db', 'Promoting', /replicates from another server/);
     await site.patch('db', { follow: { promote: false } });
     await site.until('db', 'Following');
@@ -195,6 +198,7 @@ describe('a follower', { skip: noFollower }, () => {
       size: 1,
       follow: { ...follow, port: await site.port('db'), credentialsSecret: 'copied', promote: true },
     });
+    await site.kubectl(['annotate', 'mysql', 'next', `${ANNOTATION.acceptDifferences}=${NOT_COMPARED}`]);
     await site.until('next', 'Promoting', /is a follower itself/);
     await site.remove('next');
   });

@@ -22,3 +22,13 @@ test('an answer counts that has arrived while the agent had no CPU', async ({ mo
     assert.deepEqual(await answer, []);
   });
 });
+
+test('a long session has its limit for each reply, and any other for all of them', async () => {
+  await using server = await scriptedServer('8.4.2');
+  const talk = (isLimitPerStatement: boolean) =>
+    inSession({ ...LOGIN, port: server.port, replyLimit: 640, isLimitPerStatement }, async (sql) => {
+      for (let count = 0; count < 25; count += 1) await sql.results('DO 0');
+    });
+  await talk(true);
+  await assert.rejects(talk(false), /its replies exceed/);
+});

@@ -32,7 +32,7 @@ function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partia
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   const holds = (type: string) => conditionOf(status, type)?.status === 'True';
-  return { ...decision, status, holds, events: announcements(facts, decision, status) };
+  return { ...decision, facts, status, holds, events: announcements(facts, decision, status) };
 }
 
 describe('a follower', () => {
@@ -199,6 +199,33 @@ describe('a promotion', () => {
       judged(skipping, 'running 0 - writable -').message,
       /to become read-only.*Nothing is compared/,
     );
+  });
+
+  test('lets an agent that cannot compare be replaced, and no agent that does compare', () => {
+    const replaces = (more: Partial<MemberAnswer>) => {
+      const { facts } = judged(asked(), 'running 0 - - -', more);
+      const agent = {
+        container: 'mysqld-agent',
+        image: 'operator:1',
+        isUp: true,
+        isAway: false,
+        failure: undefined,
+      };
+      const staying = facts.staying.map((member) => ({ ...member, agent }));
+      const { agentProgress } = decide(
+        {
+          ...facts,
+          staying,
+          primary: staying[0],
+          follow: followOf(facts.observed, staying, staying[0]),
+          agentRelease: { record: undefined, image: 'operator:2' },
+        },
+        settings,
+      );
+      return agentProgress;
+    };
+    assert.match(replaces({}) ?? '', /Replacing the agent/);
+    assert.equal(replaces(published({ state: 'equal' })), undefined);
   });
 
   test('leaves in the status what was accepted, and then removes the annotation', () => {
