@@ -1010,6 +1010,48 @@ spec:
                           persisted: { type: boolean, description: It comes from SET PERSIST. }
                     membersMayDiffer: { type: string, description: 'The setting that may have kept writes from other members, until that is accepted.' }
                     unloggedUntil: { type: string, format: date-time, description: A restore of a backup from before this time may lack writes. }
+                unloggedWrites:
+                  type: object
+                  description: Signs of writes that have bypassed the binary log, and what the comparison of the members has found.
+                  properties:
+                    signs:
+                      type: array
+                      description: Those that no comparison has disproved. A single member keeps them until it has others to compare with.
+                      items:
+                        type: object
+                        required: [sign]
+                        properties:
+                          member: { type: string, description: Pod name. }
+                          sign: { type: string, description: 'set, setSession, session, import, uncounted, definitions or skipped.' }
+                    marks:
+                      type: array
+                      description: The last occurrence of each sign, so that it counts once.
+                      items:
+                        type: object
+                        required: [member, sign, mark]
+                        properties:
+                          member: { type: string, description: Pod name. }
+                          sign: { type: string, description: As above. }
+                          mark: { type: string, description: Changes when the sign appears again. }
+                    openOn:
+                      type: array
+                      description: Members on which a session has sql_log_bin off.
+                      items: { type: string }
+                    round: { type: integer, format: int64, description: Goes up with each sign and when such a session ends. An earlier comparison is then void. }
+                    request: { type: string, description: The comparison that an agent is asked for. }
+                    differences:
+                      type: array
+                      description: Members whose rows differ.
+                      items:
+                        type: object
+                        required: [name, from, tables, uuid]
+                        properties:
+                          name: { type: string, description: Pod name. }
+                          from: { type: string, description: The primary with which it was compared. }
+                          tables: { type: string, description: The first tables that differ. }
+                          uuid: { type: string, description: Its server_uuid. A new volume voids the entry. }
+                          clonedAt: { type: integer, format: int64, description: 'Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                    backupAfter: { type: string, format: date-time, description: A backup from before this time may lack such writes. }
                 differingTables:
                   type: array
                   description: The last comparison of the members' tables, for as long as they differ.

@@ -24,6 +24,9 @@ import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
 import { timeZonesPort } from './adapters/time-zones.ts';
 import { tlsPort } from './adapters/tls.ts';
+import { comparingPort } from './adapters/unlogged/comparing.ts';
+import { signsPort } from './adapters/unlogged/signs.ts';
+import { StatementCount } from './adapters/unlogged/statement-count.ts';
 import { writablePort } from './adapters/writable.ts';
 import { checkingRoot } from './tasks/accounts/root.ts';
 import { Rotation } from './tasks/accounts/rotation.ts';
@@ -52,6 +55,8 @@ import { watchingTables } from './tasks/tables/tables.ts';
 import type { Context, Task, Tick } from './tasks/task.ts';
 import { confirmingTimeZones } from './tasks/time-zones.ts';
 import { reloadingTls } from './tasks/tls.ts';
+import { comparing } from './tasks/unlogged/comparing.ts';
+import { watchingSigns } from './tasks/unlogged/signs.ts';
 import { checkingWritable } from './tasks/writable.ts';
 
 export interface Member {
@@ -63,7 +68,9 @@ export interface Member {
 
 export function memberOf(context: Context, publisher: Publisher, pod: Pod): Member {
   const sessions = closingSessions(context, sessionsPort(pod));
-  const handover = handingOver(context, handoverPort(pod), sessions);
+  const statements = new StatementCount();
+  const signs = watchingSigns(context, signsPort(pod, statements));
+  const handover = handingOver(context, handoverPort(pod), sessions, signs.finish);
   const progress = new ArchiveProgress();
   const findings = new TableFindings();
   const rotation = new Rotation(context, rotationPort(pod));
@@ -73,7 +80,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
     config: applyingConfig(context, configPort(pod)),
-    settings: watchingSettings(context, settingsPort(pod)),
+    settings: watchingSettings(context, settingsPort(pod, statements)),
     ...(pod.env.INIT_SQL_KIND && { initSql: runningInitSql(context, initSqlPort(pod)) }),
     probeState: writingProbeState(pod),
     sessions: sessions.task,
@@ -83,6 +90,8 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     writable: checkingWritable(context, writablePort(pod)),
     tables: watchingTables(context, tablesPort(pod), findings),
     rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
+    signs: signs.task,
+    comparison: comparing(context, comparingPort(pod)),
     idle: watchingIdle(context, idlePort(pod)),
     follow: following(context, followPort(pod)),
     timeZones: confirmingTimeZones(context, timeZonesPort(pod)),

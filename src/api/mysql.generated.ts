@@ -1152,6 +1152,82 @@ membersMayDiffer?: string
 unloggedUntil?: string
 }
 /**
+ * Signs of writes that have bypassed the binary log, and what the comparison of the members has found.
+ */
+unloggedWrites?: {
+/**
+ * Those that no comparison has disproved. A single member keeps them until it has others to compare with.
+ */
+signs?: {
+/**
+ * Pod name.
+ */
+member?: string
+/**
+ * set, setSession, session, import, uncounted, definitions or skipped.
+ */
+sign: string
+}[]
+/**
+ * The last occurrence of each sign, so that it counts once.
+ */
+marks?: {
+/**
+ * Pod name.
+ */
+member: string
+/**
+ * As above.
+ */
+sign: string
+/**
+ * Changes when the sign appears again.
+ */
+mark: string
+}[]
+/**
+ * Members on which a session has sql_log_bin off.
+ */
+openOn?: string[]
+/**
+ * Goes up with each sign and when such a session ends. An earlier comparison is then void.
+ */
+round?: number
+/**
+ * The comparison that an agent is asked for.
+ */
+request?: string
+/**
+ * Members whose rows differ.
+ */
+differences?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * The primary with which it was compared.
+ */
+from: string
+/**
+ * The first tables that differ.
+ */
+tables: string
+/**
+ * Its server_uuid. A new volume voids the entry.
+ */
+uuid: string
+/**
+ * Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ */
+clonedAt?: number
+}[]
+/**
+ * A backup from before this time may lack such writes.
+ */
+backupAfter?: string
+}
+/**
  * The last comparison of the members' tables, for as long as they differ.
  */
 differingTables?: {

@@ -100,7 +100,7 @@ export const ANNOTATION = {
   acceptDataLoss: 'mysql.example.com/accept-data-loss',
   /** On a follower, by the user: the id of the differences from its source with which it may be promoted. */
   acceptDifferences: 'mysql.example.com/accept-differences',
-  /** On the Mysql, by the user: the primary may move, although a setting has kept writes from the other members. */
+  /** On the Mysql, by the user: the primary may move, although writes may not have reached the other members. */
   acceptUnloggedWrites: 'mysql.example.com/accept-unlogged-writes',
 } as const;
 

@@ -22,7 +22,9 @@ export const STATES = {
   Starting:
     'members start with existing data: after a restore, after hibernation, or on retained volumes; or a follower starts to replicate',
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
-  TablesDiffer: 'members have different tables although they have applied the same transactions',
+  TablesDiffer: 'members have different tables or rows although they have applied the same transactions',
+  Comparing:
+    'writes may have bypassed the binary log, so the rows of the members are compared. It keeps serving',
   Joining: 'members catch up with the group, or the group elects a primary',
   Initializing: 'the primary runs `spec.initSql`',
   ScalingDown: 'members are being removed',
@@ -33,7 +35,8 @@ export const STATES = {
   NotWritable: 'the group has a primary, but writes do not commit. The reason of Available is the cause',
   InitSqlFailed: '`spec.initSql` has failed or cannot start',
   StorageDegraded: 'the volume of a secondary is full or fails',
-  Unsafe: 'a member has a setting that can lose writes, or had one and may have other rows. It keeps serving',
+  Unsafe:
+    'a member has a setting that can lose writes, or the members may have different rows and cannot be compared. It keeps serving',
   AgentFailing: 'the agent of a member cannot be pulled, crashes or hangs. MySQL keeps serving',
   FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
   Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
@@ -95,7 +98,7 @@ export const CONDITIONS = {
       BackupMissing: 'the last backup is missing from the bucket, or damaged',
       BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',
       UnloggedWrites:
-        'a setting keeps writes out of the binary log, or from being replayed as they were made',
+        'a setting or a session keeps writes out of the binary log, or from being replayed as they were made',
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       RestoreDiffers: 'a verification has restored other rows than the live data have',

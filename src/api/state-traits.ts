@@ -40,6 +40,7 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
   Starting: { health: 'pending' },
   Errant: { health: 'degraded', namesUnsafe: true },
   TablesDiffer: { health: 'degraded', namesUnsafe: true },
+  Comparing: { health: 'pending', namesUnsafe: true },
   Joining: { health: 'pending', namesUnsafe: true },
   Initializing: { health: 'pending' },
   ScalingDown: { health: 'pending' },

@@ -15,6 +15,7 @@ import type {
   Access,
   BeginningData,
   Member,
+  MemberAnswer,
   MemberReport,
   Members,
   ReadOnly,
@@ -24,6 +25,7 @@ import type {
 import { inSession, rows, type Session } from './session.ts';
 import { currentStack, newestStack, type Stack } from './stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
+import { OWN_LOG_OFF, readSigns } from './unlogged.ts';
 import { admits, setUsers } from './users.ts';
 
 export interface MysqlMembersOptions {
@@ -70,13 +72,26 @@ export class MysqlMembers implements Members {
   }
 
   report(members: readonly Member[], access: Access, signal: AbortSignal): Promise<MemberReport[]> {
-    return Promise.all(
-      members.map((member) =>
-        inSession(this.#target(member, access), this.#deadline, signal, (session) =>
-          readAnswer(member.name, session),
-        ).catch((error: unknown): MemberReport => silenceOf(member.name, error)),
-      ),
-    );
+    return Promise.all(members.map((member) => this.#report(member, access, signal)));
+  }
+
+  /** The signs of unlogged writes come last and may be slow to read, which must not make a member silent, nor delay a failover. */
+  async #report(member: Member, access: Access, signal: AbortSignal): Promise<MemberReport> {
+    let answer: MemberAnswer | undefined;
+    try {
+      return await inSession(this.#target(member, access), this.#deadline, signal, async (session) => {
+        answer = await readAnswer(member.name, session);
+        if (answer.state !== 'ONLINE') return answer;
+        // the session may still wait for the status of the binary log
+        const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
+        if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
+          return { ...answer, unlogged: 'late' };
+        return { ...answer, unlogged: (await readSigns((query) => rows(session.server, query))).signs };
+      });
+    } catch (error) {
+      if (!answer) return silenceOf(member.name, error);
+      return serverError(error) === undefined ? { ...answer, unlogged: 'late' } : answer;
+    }
   }
 
   bootstrap(
@@ -342,7 +357,7 @@ async function prepare(session: Session, { replication }: Access, seeds: string)
   // an earlier bootstrap may have been cut short before it switched this off
   await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
   await server.query(`SET GLOBAL group_replication_group_seeds = ${server.escape(seeds)}`);
-  await server.query('SET SESSION sql_log_bin = 0');
+  await server.query(OWN_LOG_OFF);
   await server.query(
     dialect.recoveryAccount(server.escape(replication.user), server.escape(replication.password)),
   );

@@ -7,6 +7,7 @@
  */
 
 import type { Blocker } from './protocol/blocker.ts';
+import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
 
 /** The pod of a member, and how to reach it. */
@@ -94,6 +95,8 @@ export interface MemberAnswer {
   readonly agent?: Readonly<Record<string, string>>;
   /** Undefined: unknown. */
   readonly settings?: ServerSettings | undefined;
+  /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is not ONLINE, or does not tell. */
+  readonly unlogged?: Signs | 'late' | undefined;
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
   readonly blocker?: Blocker;
   /** Only of a primary: a digest of the settings that its binary log does not carry (replay-settings.ts). */

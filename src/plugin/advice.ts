@@ -55,7 +55,9 @@ const ADVICE: Readonly<Record<string, Advice>> = {
   Errant: rebuild,
   TablesDiffer: rebuild,
   Unsafe: ({ status }, name) =>
-    status?.settings?.membersMayDiffer ? `kubectl mysql checksum ${name}` : `kubectl describe mysql ${name}`,
+    status?.settings?.membersMayDiffer || status?.unloggedWrites?.request
+      ? `kubectl mysql checksum ${name}`
+      : `kubectl describe mysql ${name}`,
   NotWritable: ({ status }, name) => {
     const cause = conditionOf(status, 'Available')?.reason ?? '';
     if (['DiskFull', 'TooManyConnections'].includes(cause)) return `kubectl edit mysql ${name}`;

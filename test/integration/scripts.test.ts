@@ -8,6 +8,7 @@ import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { readScripts } from '../../src/mysql/scripts.ts';
+import { OWN_LOG_OFF } from '../../src/mysql/unlogged.ts';
 import { eventually } from '../support/eventually.ts';
 import { SCRIPTS } from '../support/scripts.ts';
 
@@ -73,10 +74,10 @@ describe('accounts.sh, which sets the accounts of a member', () => {
     using pod = aPod();
     for (const key of ['operator-password', 'replication-password', 'root-password']) pod.secret(key, 'x');
     const start = (await pod.bash('accounts.sh', 'start')).stdout.trim().split('\n');
-    assert.equal(start[0], 'SET SESSION sql_log_bin = 0;');
+    assert.equal(start[0], `${OWN_LOG_OFF};`);
     assert.equal(start.at(-1), 'SET GLOBAL super_read_only = ON;');
     const running = (await pod.bash('accounts.sh', 'running')).stdout.trim().split('\n');
-    assert.equal(running[0], 'SET SESSION sql_log_bin = 0;');
+    assert.equal(running[0], `${OWN_LOG_OFF};`);
     const writable = running.indexOf('SET GLOBAL super_read_only = OFF;');
     const again = running.findIndex((line) =>
       line.startsWith('SET GLOBAL super_read_only = NOT (@@server_uuid <=>'),

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MysqlSpec, MysqlStatus } from '../../src/api/mysql.ts';
-import { API_VERSION, KIND, LABEL, podName } from '../../src/api/names.ts';
+import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../src/api/names.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
@@ -54,9 +54,14 @@ export function operatorOf(
     ownImage: async () => 'operator:1',
     settings: someSettings(),
   });
+  let mounted = '';
   const reconcileOnce = async (with_: Ports): Promise<ReconcileResult> => {
     const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
     cluster.settle();
+    const config = api.find(api.kindOf('v1', 'ConfigMap'), REF.namespace, configMapName(REF.name));
+    const request = (config && textAt(config, 'data', 'member-comparison')) ?? '';
+    if (request !== mounted) await Promise.all(pods.map((pod) => pod.requestComparison(request)));
+    mounted = request;
     return done;
   };
   const own = ports();

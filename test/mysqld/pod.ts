@@ -228,6 +228,11 @@ export class Pod {
     });
   }
 
+  /** The key `member-comparison` of the ConfigMap. */
+  requestComparison(comparison: string): Promise<void> {
+    return this.#mount({ 'member-comparison': comparison });
+  }
+
   async #mount(config: Readonly<Record<string, string>>): Promise<void> {
     for (const [name, text] of Object.entries(config)) {
       // the agent must never read half a file

@@ -111,8 +111,11 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
       'DROP TABLE shop.scratch',
     );
     await primary.sql(UNLOGGED, 'CREATE TABLE shop.forced (id SERIAL)', 'INSERT INTO shop.forced VALUES (7)');
-    const { message } = await operator.until('TablesDiffer');
-    assert.match(message, /db-0: 2 in shop; tables on db-1: 1 in shop.*rebuild: db-1/);
+    // the comparison of the rows may be first
+    await eventually('the definitions are named', 60, async () => {
+      const { message } = await operator.until('TablesDiffer');
+      assert.match(message, /db-0: 2 in shop; tables on db-1: 1 in shop.*rebuild: db-1/);
+    });
     await incompatible(0, '');
   });
 

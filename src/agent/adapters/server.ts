@@ -28,6 +28,8 @@ export class Server implements Sql, StatusPort, PublishPort {
   /** `SELECT @@version`, as of the last connection. */
   version = '';
   dialect: Dialect = dialectFor('');
+  /** The SET statements that have opened a session or published, which are no sign of a client. */
+  ownSets = 0;
   readonly #socket: string;
   readonly #log: (message: string) => void;
   #session: Session | undefined;
@@ -64,6 +66,7 @@ export class Server implements Sql, StatusPort, PublishPort {
   async setPublished(texts: Texts): Promise<void> {
     const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${literal(text)}`);
     await this.results(`SET @agent = 1${assignments.join('')}`);
+    this.ownSets += 1;
   }
 
   /** A session of its own, for work in the background. */
@@ -72,7 +75,10 @@ export class Server implements Sql, StatusPort, PublishPort {
     work: (sql: Sql & Queryable) => Promise<Value>,
     timeout: number = BACKGROUND_TIMEOUT,
   ): Promise<Value> {
-    return inSession({ socketPath: this.#socket, user: 'mysql', timeout, signal }, work);
+    return inSession({ socketPath: this.#socket, user: 'mysql', timeout, signal }, (sql) => {
+      this.ownSets += 1;
+      return work(sql);
+    });
   }
 
   async results(statements: string, timeout?: number): Promise<Row[][]> {

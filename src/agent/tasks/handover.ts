@@ -39,6 +39,7 @@ export function handingOver(
   { clock, log }: Context,
   port: HandoverPort,
   sessions: Pick<Sessions, 'demotedFor' | 'closeAll'>,
+  beforeStop?: () => Promise<void>,
 ): Handover {
   let status: Status | undefined;
   let stop: Promise<void> | undefined;
@@ -83,6 +84,7 @@ export function handingOver(
     if (!status || isStopping || !port.isStopRequested()) return;
     isStopping = true;
     stop = prepareStop(status)
+      .finally(beforeStop)
       .finally(() => {
         isStopping = false;
         port.confirmStop();

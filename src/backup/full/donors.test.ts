@@ -41,6 +41,13 @@ test('a member with other tables than the primary is left out', () => {
   assert.deepEqual(chooseDonors(members).donors, ['db-2:3306', 'db-0:3306']);
 });
 
+test('only the primary is a donor while the rows of the members may differ', () => {
+  const members = group(3).map((member, ordinal) =>
+    changed(member, { agent: { member_comparison: ordinal === 1 ? '{"id":"1"}' : '' } }),
+  );
+  assert.deepEqual(chooseDonors(members).donors, ['db-0:3306']);
+});
+
 test('the settings are those of the primary, and a member with other ones is left out', () => {
   const members = group(3).map((member, ordinal) => ({
     ...member,

@@ -1,6 +1,8 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
+
 import { newestTimeline } from '../../mysql/group.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { ReplaySettings } from '../../mysql/replay-settings.ts';
 import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
 
@@ -53,7 +55,9 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   const primary = online.find(({ answer }) => answer.role === 'PRIMARY');
   const wanted = tableDigest(primary?.answer);
   const settings = (primary ?? online[0])?.settings;
-  const alike = online
+  // while the members are compared, or differ, only the primary is certain to have the rows that clients see
+  const mayDiffer = primary && online.some(({ answer }) => readValue(answer.agent, 'member_comparison'));
+  const alike = (mayDiffer ? [primary] : online)
     .filter(({ answer }) => !provablyDiffer(tableDigest(answer), wanted))
     .filter((member) => member.settings?.digest === settings?.digest);
   const free = alike.filter(({ serving }) => !serving);

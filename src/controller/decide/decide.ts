@@ -7,6 +7,7 @@ import type { Facts } from '../facts/facts.ts';
 import { agentSentences } from './agent-failing.ts';
 import { agentRollout } from './agent-rollout.ts';
 import { agentWarnings } from './agent-warnings.ts';
+import { digestWarnings } from './comparing.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
@@ -20,7 +21,12 @@ import { unsafeSentences } from './unsafe.ts';
 
 function notesOn(state: State, facts: Facts): readonly string[] {
   if (TRAITS[state].isSteady)
-    return [...configWarnings(facts), ...rootWarnings(facts), ...agentWarnings(facts)];
+    return [
+      ...configWarnings(facts),
+      ...rootWarnings(facts),
+      ...agentWarnings(facts),
+      ...digestWarnings(facts),
+    ];
   return TRAITS[state].namesUnsafe ? unsafeSentences(facts) : [];
 }
 

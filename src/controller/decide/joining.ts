@@ -50,7 +50,7 @@ export const cloningAnew: Rule = (facts) => {
   const member = half?.member;
   // during an upgrade, only some members are of its series
   const alike = [facts.donor, ...facts.online].find(
-    (one) => one?.steady && one.version === half?.version && !facts.tables.differing.includes(one),
+    (one) => one?.steady && one.version === half?.version && !facts.differing.includes(one),
   );
   const donor = (alike ?? facts.donor)?.member;
   if (!member || !donor) return undefined;

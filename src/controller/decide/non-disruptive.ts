@@ -228,11 +228,11 @@ function completedAnnotations({
   online,
   acceptance,
   rebuildRequest,
-  tables,
+  differing,
   size,
   observed,
 }: Facts): readonly string[] {
-  const rebuilt = online.some((one) => one.name === rebuildRequest && !tables.differing.includes(one));
+  const rebuilt = online.some((one) => one.name === rebuildRequest && !differing.includes(one));
   const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
   const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
   return [

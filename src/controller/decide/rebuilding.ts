@@ -10,11 +10,16 @@ const APPLIER_ERROR = /^(Replica|Slave) SQL for channel/;
  * Its tables differ, or its applier has failed, as after a write to a table that it lacks. A clone ends both, so the annotation acts once.
  * The primary is never among them.
  */
-export function memberToRebuild({ staying, rebuildRequest, tables, primary }: Facts): Answering | undefined {
+export function memberToRebuild({
+  staying,
+  rebuildRequest,
+  differing,
+  primary,
+}: Facts): Answering | undefined {
   const named = staying.filter(isAnswering).find(({ name }) => name === rebuildRequest);
   if (!named || !primary?.steady || !canCloneFrom(primary, named)) return undefined;
   const cannotJoin = !named.inGroup && APPLIER_ERROR.test(named.answer.trouble);
-  return tables.differing.includes(named) || cannotJoin ? named : undefined;
+  return differing.includes(named) || cannotJoin ? named : undefined;
 }
 
 /** Within a series, and before 8.0.37 within a release (MySQL manual, Clone Plugin Limitations). */
@@ -25,14 +30,14 @@ export function canCloneFrom({ version: donor = '' }: MemberView, { version = ''
 
 /** Only the primary is certain to have what clients see. The member leaves a group only while the rest of it is steady. */
 export const rebuilding: Rule = (facts) => {
-  const { memberViews, primary, tables } = facts;
+  const { memberViews, primary, tables, unlogged } = facts;
   const rebuilt = memberToRebuild(facts);
   if (!rebuilt || !primary?.member) return undefined;
   const others = memberViews.filter((view) => view !== rebuilt);
   const isNeeded = rebuilt.listed && others.some(({ listed, steady }) => listed && !steady);
   const isBusy = memberViews.some(({ answer }) => answer?.cloning);
   return {
-    state: tables.record ? 'TablesDiffer' : 'Joining',
+    state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
     message: `Rebuilding ${rebuilt.name} as a clone of ${primary.name}${isNeeded ? ' once the other members are ONLINE' : ''}.`,
     transitional: true,
     actions: isNeeded || isBusy ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: primary.member }],

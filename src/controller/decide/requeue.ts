@@ -1,4 +1,5 @@
 /** Whether to reconcile again without an event, because something is awaited of which no event may tell. */
+import { isDeepStrictEqual } from 'node:util';
 import { TRAITS } from '../../api/state-traits.ts';
 import { isPremature } from '../desired/backup-now.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -16,7 +17,7 @@ export function requeueOf(facts: Facts, decided: Decided): Requeue {
     when:
       awaitsChange(facts, decided) || hasRecoveringAgent(facts)
         ? 'always'
-        : makesBackupDue(facts)
+        : makesBackupDue(facts) || changesUnlogged(facts)
           ? 'afterStatusWrite'
           : 'never',
     hasTimeout,
@@ -43,6 +44,10 @@ const hasRecoveringAgent = ({ staying }: Facts): boolean => staying.some(({ agen
 /** The backup that is due follows from the status, so the next reconcile finds it. */
 const makesBackupDue = ({ protection: { reason } }: Facts): boolean =>
   reason === 'VersionChanged' || reason === 'BackupOutdated';
+
+/** So do the request in the ConfigMap, and the backup while the members differ. */
+const changesUnlogged = ({ unlogged, observed }: Facts): boolean =>
+  !isDeepStrictEqual(unlogged.status, observed.mysql.status?.unloggedWrites);
 
 /** Every pod has its address, and the StatefulSet is as it should be. */
 const arePodsInPlace = ({ members, awaitsController }: Facts): boolean =>

@@ -1,6 +1,7 @@
 /** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
 
 import { failingAgents } from './agent-failing.ts';
+import { keepingUncompared, onceSignsAreRead, uncompared } from './comparing.ts';
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { fencingLost, stoppingRejoins, unmarkingStarter } from './declared-lost.ts';
@@ -115,6 +116,7 @@ export const rules: readonly Rule[] = [
   errant, // a member holds transactions that the group lacks: name it and wait for the user
   rebuilding, // the user wants a clone for a member that differs or cannot join: take it from the primary
   tablesDiffer, // members have other tables than the primary: name them, and keep the primary
+  keepingUncompared, // writes may have bypassed the binary log: keep the primary until the members' rows agree
   leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it
   upgradingDonor, // new members have no donor of their version: upgrade one
   joining, // members are on their way into the group: wait for them
@@ -123,14 +125,14 @@ export const rules: readonly Rule[] = [
   waking, // the clients still come through the doorbell: that ends first
   initializing, // spec.initSql runs: do not interrupt it
   keepingUnloggedWrites, // a setting has kept writes from the other members: keep the primary until the user has saved them
-  scalingDown, // fewer members: they leave the group, then their pods go
+  onceSignsAreRead(scalingDown), // fewer members: they leave the group, then their pods go
   configuring, // spec.config has changed: wait until the running members have checked it, and name what they refuse
   scalingUp, // more members: add them, after the rollout of a new image
   haltingRollout, // a new pod's sidecar is not ready: replace no further pod
-  rollingOut, // outdated pods: replace the secondaries one by one, the primary last
+  onceSignsAreRead(rollingOut), // outdated pods: replace the secondaries one by one, the primary last
   awaitingRevision, // which pods are outdated is not known yet: wait
   refusingUnsafeSuccessor, // spec.primary names a member that may skip writes: wait
-  switchingOver, // spec.primary names another member: switch over
+  onceSignsAreRead(switchingOver), // spec.primary names another member: switch over
   newSpec, // this reconcile applies a new spec: say so, and requeue
 
   // trouble that the operator can only report: it comes after the planned changes, so that a spec which fixes it is still applied
@@ -141,6 +143,7 @@ export const rules: readonly Rule[] = [
   growingStandalone, // more members for a standalone one: start its group, or name the tables that prevent it
   unreadySidecars, // a sidecar keeps its member from the read Service: name it
   unsafe, // a member has a setting that can lose writes: name it and the way out
+  uncompared, // the user has let the primary move although rows may differ: still name them
   failingAgents, // an agent cannot be pulled, crashes or hangs: name the cause and the way out
   following, // spec.follow: tell how the channel is, or what the promotion waits for
   startingToSleep, // no client has come for spec.sleep.afterIdle: note it

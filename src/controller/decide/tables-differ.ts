@@ -36,7 +36,7 @@ const counts = ({ record = [] }: Tables): string =>
     .map((alike) => `tables on ${names(alike)}: ${alike[0]?.tables}`)
     .join('; ');
 
-const wayOut = (primary: MemberView, member: MemberView): string =>
+export const wayOut = (primary: MemberView, member: MemberView): string =>
   canCloneFrom(primary, member)
     ? `Save what only ${member.name} has; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
     : `MySQL ${member.version} cannot clone from ${primary.version}: dump the tables, drop them on ${primary.name} with DROP TABLE IF EXISTS, and import them.`;

@@ -1,10 +1,12 @@
 /** A member has a setting that can lose writes. It keeps serving: only the user knows which rows are right, and what the setting was for. */
+import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { unsafeByName } from '../../mysql/unsafe.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSame } from '../facts/settings.ts';
+import type { Unlogged } from '../facts/unlogged.ts';
 import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
 import { following } from './following.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
@@ -35,9 +37,17 @@ export const unsafe: Rule = (facts) => {
     : undefined;
 };
 
+const isSettled = ({ isSuspected, unread, status }: Unlogged, mysql: Mysql): boolean =>
+  !isSuspected &&
+  unread.length === 0 &&
+  status?.signs?.length === mysql.status?.unloggedWrites?.signs?.length;
+
 /** Not before the status has let go of the difference, or it would hold the primary again. */
-export const dropAcceptance = ({ settings, observed: { mysql } }: Facts): readonly Action[] =>
-  settings.isAccepted && !settings.membersMayDiffer && !mysql.status?.settings?.membersMayDiffer
+export const dropAcceptance = ({ settings, unlogged, observed: { mysql } }: Facts): readonly Action[] =>
+  settings.isAccepted &&
+  !settings.membersMayDiffer &&
+  !mysql.status?.settings?.membersMayDiffer &&
+  isSettled(unlogged, mysql)
     ? [
         {
           do: 'annotate',

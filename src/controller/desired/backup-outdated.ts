@@ -6,7 +6,7 @@ import { unsafeSince } from '../../backup/status/unsafe.ts';
 import { whatItDid } from '../../mysql/binlog/unsafe.ts';
 import type { Good } from './backup-due.ts';
 import { settingsChanged } from './settings-changed.ts';
-import { unsafeSetting } from './unlogged-writes.ts';
+import { unloggedSession, unsafeSetting } from './unlogged-writes.ts';
 
 export interface Outdated {
   /** Names the Job, together with the backup. It must stay the same from one reconcile to the next. */
@@ -32,6 +32,6 @@ const unsafeTransaction: Cause = (_, good, archiverStatus) => {
   );
 };
 
-const CAUSES: readonly Cause[] = [unsafeSetting, unsafeTransaction, settingsChanged];
+const CAUSES: readonly Cause[] = [unsafeSetting, unloggedSession, unsafeTransaction, settingsChanged];
 
 export const outdatedBy: Cause = (...known) => CAUSES.flatMap((cause) => cause(...known) ?? [])[0];

@@ -25,6 +25,7 @@ export function configMap(
   readers?: ReleasedReaders,
 ): Named<ConfigMap> {
   const { name } = mysql.metadata;
+  const comparison = mysql.status?.unloggedWrites?.request;
   const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',
@@ -40,6 +41,7 @@ export function configMap(
       ...(settings.jobProxy ? { 'job-proxy': JSON.stringify(settings.jobProxy) } : {}),
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
       ...followKeys(mysql),
+      ...(comparison && { 'member-comparison': comparison }),
       'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

@@ -1,4 +1,4 @@
-/** A backup from the time when a setting kept writes out of the binary log lacks some of them, and no replay brings them. */
+/** A backup from the time when a setting or a session kept writes out of the binary log lacks some of them, and no replay brings them. */
 import type { Mysql } from '../../api/mysql.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { type Good, startedAt } from './backup-due.ts';
@@ -18,3 +18,18 @@ export function unloggedAfter(
 
 export const unsafeSetting = ({ status }: Mysql, good: NonNullable<Good>) =>
   unloggedAfter(status?.settings?.unloggedUntil, good);
+
+export function bypassedBefore(
+  until: string | undefined,
+  good: NonNullable<Good>,
+): ReturnType<typeof unloggedAfter> {
+  return (
+    unloggedAfter(until, good) && {
+      what: `unlogged ${until}`,
+      message: `Writes may have bypassed the binary log before ${until}.`,
+    }
+  );
+}
+
+export const unloggedSession = ({ status }: Mysql, good: NonNullable<Good>) =>
+  bypassedBefore(status?.unloggedWrites?.backupAfter, good);

@@ -31,6 +31,7 @@ import { type Restore, restoreOf } from './restore.ts';
 import { type Settings, settingsOf } from './settings.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
+import { protectionDespite, type Unlogged, unloggedOf } from './unlogged.ts';
 import { type Users, usersOf } from './users.ts';
 import { writtenOf } from './written.ts';
 
@@ -71,7 +72,7 @@ export interface Facts {
   readonly sayInGroup: readonly MemberView[];
   /** Members that did not answer, and whose loss the user did not accept. */
   readonly silent: readonly MemberView[];
-  /** The member to clone others from: a secondary if there is one, as the primary has enough to do. */
+  /** The member to clone others from: a secondary if there is one, as the primary has enough to do, unless it may lack rows. */
   readonly donor: MemberView | undefined;
   /** The member that spec.primary names, when it is to stay. */
   readonly preferredPrimary: MemberView | undefined;
@@ -93,6 +94,9 @@ export interface Facts {
   readonly storage: MysqlStatus['storage'];
   readonly agentRelease: AgentRelease;
   readonly tables: Tables;
+  readonly unlogged: Unlogged;
+  /** Members that are known to have other tables or rows than the primary. */
+  readonly differing: readonly MemberView[];
   readonly settings: Settings;
   /** Undefined: no restore is asked for, or it is done. */
   readonly restore: Restore | undefined;
@@ -137,9 +141,13 @@ export function factsOf(observed: Observed): Facts {
   const staying = members.filter((view) => view.ordinal < (standalone ? Math.min(size, 1) : size));
   const online = memberViews.filter((view) => view.inGroup && view.state === 'ONLINE');
   const primary = online.find((view) => view.role === 'PRIMARY');
-  const tables = tablesOf({ members, primary, status, size: Math.max(replicas, noted ?? 0) });
+  const present = { members, primary, size: Math.max(replicas, noted ?? 0) };
+  const tables = tablesOf({ ...present, status });
+  const settings = settingsOf(observed);
+  const unlogged = unloggedOf({ ...present, observed, staying, tables, settings });
+  const differing = [...tables.differing, ...unlogged.differing];
   const pendingJobs = pendingJobsOf(observed);
-  const donors = online.filter((view) => view.steady && !tables.differing.includes(view));
+  const donors = online.filter((view) => view.steady && !differing.includes(view));
   const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
   const acceptedLosses = new Set([
     ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
@@ -170,7 +178,7 @@ export function factsOf(observed: Observed): Facts {
     online,
     sayInGroup: memberViews.filter((view) => view.answer && inSomeGroup(view.answer)),
     silent: members.filter((view) => !view.answer && !acceptedLosses.has(view.name)),
-    donor: donors.find((view) => view.role === 'SECONDARY') ?? donors[0],
+    donor: donors.find((view) => view.role === (unlogged.isSuspected ? 'PRIMARY' : 'SECONDARY')) ?? donors[0],
     preferredPrimary: staying.find((view) => view.ordinal === spec.primary),
     beginning:
       group || members.length === 0
@@ -184,7 +192,7 @@ export function factsOf(observed: Observed): Facts {
     claims,
     foreign: foreignObjects(observed),
     archive,
-    protection: protectionOf(observed, written, archive),
+    protection: protectionDespite(unlogged, protectionOf(observed, written, archive)),
     certificate: certificateOf(observed),
     storage: storageOf(
       observed,
@@ -192,7 +200,9 @@ export function factsOf(observed: Observed): Facts {
     ),
     agentRelease: agentReleaseOf(observed),
     tables,
-    settings: settingsOf(observed),
+    unlogged,
+    differing,
+    settings,
     restore: restoreOf(observed, pendingJobs),
     pendingJobs,
     users: usersOf(observed, primary),

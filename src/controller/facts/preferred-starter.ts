@@ -40,6 +40,7 @@ export function preferredStarter(
   // equal GTIDs do not mean equal rows then
   const mayDiffer =
     status.differingTables !== undefined ||
+    status.unloggedWrites?.signs !== undefined ||
     status.settings?.unsafe?.some((one) => one.member === wanted.name && harmOf(one) === 'skipped');
   return isNewer || mayDiffer || refused || isOfDisk(wanted.blocker) ? undefined : wanted;
 }

@@ -1,6 +1,8 @@
 /** Whether the members have the same tables. A difference stays in the status until it is disproved: a restart or new DDL only hides it. */
+
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
 import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/table-digest.ts';
 import { type Answering, isAnswering, type MemberView } from './member-view.ts';
 
@@ -53,8 +55,19 @@ export function tablesOf({ members, primary, status, size }: Input): Tables {
 const areAlike = (all: readonly ({ readonly digest: string } | undefined)[]): boolean =>
   all.every((one) => one?.digest === all[0]?.digest);
 
+type Copy = Pick<Entry, 'uuid' | 'clonedAt'>;
+
+/** Which copy of the data a member has. */
+export const copyOf = ({ uuid, clonedAt }: MemberAnswer): Copy => ({
+  uuid,
+  ...(clonedAt ? { clonedAt: Math.floor(clonedAt) } : {}),
+});
+
 /** By a new volume or a clone. */
-function isReplaced({ name, uuid, clonedAt = 0 }: Entry, members: readonly MemberView[]): boolean {
+export function isReplaced(
+  { name, uuid, clonedAt = 0 }: Copy & Pick<Entry, 'name'>,
+  members: readonly MemberView[],
+): boolean {
   const answer = members.find((member) => member.name === name)?.answer;
   return answer !== undefined && (answer.uuid !== uuid || Math.floor(answer.clonedAt ?? 0) > clonedAt);
 }
@@ -75,7 +88,6 @@ function entriesOf(compared: readonly Scanned[]): Entry[] {
         .slice(0, MOST_DATABASES)
         .map((database) => `${databases?.get(database)?.count ?? 0} in ${database}`)
         .join(', ') + more || `${count} in total`,
-    uuid: answer.uuid,
-    ...(answer.clonedAt ? { clonedAt: Math.floor(answer.clonedAt) } : {}),
+    ...copyOf(answer),
   }));
 }

@@ -44,6 +44,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(sleep ? { sleep } : {}),
     ...(facts.storage ? { storage: facts.storage } : {}),
     ...(facts.tables.record ? { differingTables: facts.tables.record } : {}),
+    ...(facts.unlogged.status ? { unloggedWrites: facts.unlogged.status } : {}),
     ...(facts.settings.status ? { settings: facts.settings.status } : {}),
     ...(facts.certificate ? { tls: facts.certificate } : {}),
     ...(facts.protection.status ? { backup: facts.protection.status } : {}),

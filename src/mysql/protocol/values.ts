@@ -13,6 +13,7 @@ import { initSqlProgress } from './init-sql.ts';
 import { rootLogin } from './root.ts';
 import { held, volumeUsage } from './storage.ts';
 import { datedDefinitions, ddlCount, incompatible, rejected } from './tables.ts';
+import { agentSigns, comparisonReport } from './unlogged.ts';
 
 const CODECS = {
   config: configReport,
@@ -39,6 +40,9 @@ const CODECS = {
   ddl_count: ddlCount,
   rejected,
   root: rootLogin,
+  /** An agent that publishes this can also compare the members. */
+  unlogged: agentSigns,
+  member_comparison: comparisonReport,
 } as const;
 
 export type ValueName = keyof typeof CODECS;

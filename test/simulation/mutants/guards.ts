@@ -25,6 +25,7 @@ import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
 import { starts } from './areas/starts.ts';
+import { unlogged } from './areas/unlogged.ts';
 import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
 import { verification } from './areas/verification.ts';
@@ -61,6 +62,7 @@ export const guards: readonly Guard[] = [
   ...pointInTime,
   ...archive,
   ...unsafe,
+  ...unlogged,
   ...users,
   ...certificates,
 ];

@@ -1,4 +1,5 @@
 /** The option files of a member, and the variables of its server. */
+
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { CLIENTS } from '../../../mysql/blocker.ts';
@@ -9,6 +10,7 @@ import type { SettingsPort } from '../../tasks/config/settings.ts';
 import { readLine, readText, replaceFile } from '../files.ts';
 import type { Pod } from '../pod.ts';
 import { literal, type Sql } from '../sql.ts';
+import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/statement-count.ts';
 import { DryRuns, textOf } from './dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';
 
@@ -85,10 +87,10 @@ export function configPort(pod: Pod): ConfigPort {
   };
 }
 
-export const settingsPort = ({ server }: Pod): SettingsPort => ({
+export const settingsPort = ({ server }: Pod, count: StatementCount): SettingsPort => ({
   async settingsDigest() {
-    const [row = {}] = await server.rows(settingsDigestQuery(server.version));
-    return Object.values(row)
+    const [row = {}] = await server.rows(`${settingsDigestQuery(server.version)}, ${STATEMENT_COLUMNS}`);
+    return Object.values(count.takeFrom(row, server.ownSets))
       .map((value) => value ?? 'NULL')
       .join(' ');
   },

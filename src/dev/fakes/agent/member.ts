@@ -1,4 +1,5 @@
 /** The tasks of a modelled member, in the order of src/agent/member.ts. README.md says which are left out. */
+
 import { following } from '../../../agent/tasks/follow/task.ts';
 import { handingOver } from '../../../agent/tasks/handover.ts';
 import { watchingIdle } from '../../../agent/tasks/idle.ts';
@@ -15,6 +16,8 @@ import { managingStorage } from '../../../agent/tasks/storage/storage.ts';
 import { TableFindings } from '../../../agent/tasks/tables/findings.ts';
 import { watchingTables } from '../../../agent/tasks/tables/tables.ts';
 import type { Context, Task } from '../../../agent/tasks/task.ts';
+import { comparing } from '../../../agent/tasks/unlogged/comparing.ts';
+import { watchingSigns } from '../../../agent/tasks/unlogged/signs.ts';
 import { checkingWritable } from '../../../agent/tasks/writable.ts';
 import { followPort } from './ports/follow.ts';
 import { handoverPort } from './ports/handover.ts';
@@ -27,6 +30,7 @@ import { sessionsPort } from './ports/sessions.ts';
 import { stallPort } from './ports/stall.ts';
 import { archivePort, storagePort } from './ports/storage.ts';
 import { tablesPort } from './ports/tables.ts';
+import { comparingPort, signsPort } from './ports/unlogged.ts';
 import { writablePort } from './ports/writable.ts';
 
 interface Ports {
@@ -43,7 +47,8 @@ interface Member {
 
 export function memberOf(context: Context, publisher: Publisher, { pod, session, port }: Ports): Member {
   const sessions = closingSessions(context, port('sessions', sessionsPort(pod)));
-  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions);
+  const signs = watchingSigns(context, port('signs', signsPort(pod)));
+  const handover = handingOver(context, port('handover', handoverPort(pod)), sessions, signs.finish);
   const progress = new ArchiveProgress();
   const archiveTiming = { ...ARCHIVE_TIMING, every: (ARCHIVE_TIMING.every * pod.model.times.tick) / 1_000 };
   const inSteps = (api: RoutingApi) => port('api', api);
@@ -58,6 +63,8 @@ export function memberOf(context: Context, publisher: Publisher, { pod, session,
     archive: callingArchiver(context, port('archive', archivePort(pod)), progress, archiveTiming),
     writable: checkingWritable(context, port('writable', writablePort(pod))),
     tables: watchingTables(context, port('tables', tablesPort(pod)), new TableFindings()),
+    signs: signs.task,
+    comparison: comparing(context, port('comparison', comparingPort(pod))),
     idle: watchingIdle(context, port('idle', idlePort(pod))),
     follow: following(context, followPort(pod, port)),
 

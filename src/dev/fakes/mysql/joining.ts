@@ -60,6 +60,8 @@ export class Joining {
       server.volume.halfCloned = false;
       Object.assign(server.volume, { closedLogs: [], openLog: 1 });
       if (donor.volume.rows || server.volume.rows) server.volume.rows = donor.volume.rows ?? {};
+      if (donor.volume.unloggedTables || server.volume.unloggedTables)
+        server.volume.unloggedTables = donor.volume.unloggedTables ?? [];
       server.clonedAt = time.now;
       server.forget();
       restart(server);

@@ -142,6 +142,7 @@ export class ModelMembers implements Members {
           : undefined,
       users: this.#model.usersOf(server),
       agent: publishedBy(server),
+      ...(server.state === 'ONLINE' && { unlogged: server.signs }),
       trouble: server.trouble,
     };
   }

@@ -365,6 +365,18 @@ export class GroupModel {
     return this.#commit(server, groupName, { row });
   }
 
+  /** A session turns the binary log off and writes to these tables. Returns what ends it. */
+  writeUnlogged(server: Server, ...tables: readonly string[]): () => void {
+    server.logSwitches += 1;
+    server.isLogOff = true;
+    server.volume.unloggedTables = [...(server.volume.unloggedTables ?? []), ...tables];
+    this.#changed(server);
+    return () => {
+      server.isLogOff = false;
+      this.#changed(server);
+    };
+  }
+
   /** A transaction with a given GTID, which no fence refuses: one of a follower's source, or its promotion. True: a majority has it. */
   commitAs(server: Server, gtid: string, row?: string): boolean {
     const isAcknowledged = this.#transactions.commitAs(server, gtid, this.now, row);
@@ -465,6 +477,8 @@ export class GroupModel {
     server.starts += 1;
     server.published = {};
     server.sessions = new Sessions();
+    server.logSwitches = 0;
+    server.isLogOff = false;
     // the operator counts refusals in the error log, which begins anew
     server.refusals = 0;
     server.hangs = false;

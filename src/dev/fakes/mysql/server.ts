@@ -2,6 +2,7 @@
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
+import type { Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
 import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import { Sessions } from './sessions.ts';
@@ -27,6 +28,10 @@ export interface Volume {
   fenced?: boolean;
   /** Of executed and received transactions. Only those of clients that name their rows. */
   rows?: Rows;
+  /** Tables that were written with the binary log off. Only a clone carries them. */
+  unloggedTables?: readonly string[];
+  /** What the agent keeps beside the data. */
+  marks?: Marks;
   /** Of the binary log, oldest first. */
   closedLogs?: readonly ClosedLog[];
   /** The number of the file that is being written. Default: 1. */
@@ -101,6 +106,9 @@ export class Server {
   ddlCount = 0;
   isDdlRunning = false;
   sessions = new Sessions();
+  /** How often a session has turned the binary log off since the start, and whether one still has. */
+  logSwitches = 0;
+  isLogOff = false;
   /** The variables of its agent's session. */
   published: Texts = {};
   /** How often the process has started. No session outlives it. */
@@ -124,6 +132,13 @@ export class Server {
 
   get answers(): boolean {
     return this.process === 'running' && !this.hangs && !this.partitioned;
+  }
+
+  get signs(): Signs {
+    return {
+      marks: this.logSwitches > 0 ? { set: `${this.starts}/${this.logSwitches}` } : {},
+      ...(this.isLogOff && { open: 'client' }),
+    };
   }
 
   /** Whether it refuses writes even as the primary. */

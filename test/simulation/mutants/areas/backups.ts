@@ -227,7 +227,7 @@ export const backups: readonly Guard[] = [
     name: 'rebuild-only-differing',
     against: 'the annotation wipes the primary or a sound member',
     file: 'src/controller/decide/rebuilding.ts',
-    find: 'tables.differing.includes(named) || cannotJoin',
+    find: 'differing.includes(named) || cannotJoin',
     replace: 'true',
     killers: ['src/controller/decide/tables-differ.test.ts'],
   },

@@ -1,0 +1,73 @@
+/** Compares the members' rows. Also on its own server it logs in as the operator, whose sessions keep no Mysql awake. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
+import { shownTable } from '../../../mysql/checksum/tables.ts';
+import type { Verdict } from '../../../mysql/protocol/unlogged.ts';
+import type { ComparingPort } from '../../tasks/unlogged/comparing.ts';
+import { readLine } from '../files.ts';
+import { peerLogin } from '../peer.ts';
+import type { Pod } from '../pod.ts';
+import { type Row, Session, type Sql } from '../sql.ts';
+
+/** Milliseconds. */
+const LOGIN_TIMEOUT = 10_000;
+/** The share of the time in which one session reads on each member. */
+const LOAD = 0.25;
+const MOST_NAMED = 5;
+/** The names of more would not fit into the agent's heap. */
+const MOST_TABLES = 20_000;
+
+const MEMBERS =
+  'SELECT MEMBER_ID AS uuid, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_ROLE AS role FROM performance_schema.replication_group_members' +
+  " WHERE MEMBER_STATE = 'ONLINE' AND MEMBER_VERSION NOT LIKE '5.%'";
+const TABLES = "SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE'";
+
+async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
+  const online = await sql.rows(MEMBERS);
+  const found = uuids.flatMap((wanted) => online.filter(({ uuid }) => uuid === wanted));
+  if (found.length < uuids.length) throw new Error('a member is not ONLINE, or runs MySQL 5.7');
+  if (found[0]?.role !== 'PRIMARY') throw new Error('the primary has changed');
+  if (Number(await sql.value(TABLES)) > MOST_TABLES)
+    throw new Error(`there are more than ${MOST_TABLES} tables`);
+  return found;
+}
+
+/** `copies`: the server_uuid of each, by the name that it has in the comparison. */
+export function verdictOf({ others }: Comparison, copies: ReadonlyMap<string, string>): Verdict {
+  const different = [...copies].flatMap(([name, uuid]) => {
+    const tables = others.filter((one) => one.result === 'different' && one.servers.includes(name));
+    const named = tables.slice(0, MOST_NAMED).map(({ table }) => shownTable(table));
+    return tables.length > 0 ? [{ uuid, count: tables.length, tables: named }] : [];
+  });
+  const unknown = others.find((one) => one.result === 'unknown');
+  return { different, ...(unknown && { unknown: `${shownTable(unknown.table)}: ${unknown.reason}` }) };
+}
+
+const podOf = ({ host }: Row): string => host?.split('.')[0] ?? '';
+
+export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => ({
+  self: () => pod,
+  request: () => readLine(folders.config, 'member-comparison'),
+  executed: async () => (await server.value('SELECT @@global.gtid_executed')) ?? '',
+  async compare(uuids, signal) {
+    if (!server.dialect.showPair) throw new Error(`MySQL ${server.version} has no certificate to log in by`);
+    const members = await server.inSession(signal, (sql) => findMembers(sql, uuids));
+    const ended = new AbortController();
+    const session = { timeout: LOGIN_TIMEOUT, signal: AbortSignal.any([signal, ended.signal]) };
+    try {
+      const servers = new Map<Server, string>();
+      for (const member of members) {
+        const login = peerLogin(folders, { host: member.host ?? '', port: Number(member.port) });
+        const db = await Session.open({ ...login, ...session });
+        servers.set({ name: `${podOf(member)}:${member.port}`, db }, member.uuid ?? '');
+      }
+      const [original, ...copies] = servers.keys();
+      if (!original) throw new Error('the request names no member');
+      const clock = { now: () => performance.now(), sleep: (pause: number) => sleep(pause, 0, { signal }) };
+      const comparison = await compareServers({ original, copies, load: LOAD, clock });
+      return verdictOf(comparison, new Map([...servers].map(([{ name }, uuid]) => [name, uuid])));
+    } finally {
+      ended.abort();
+    }
+  },
+});

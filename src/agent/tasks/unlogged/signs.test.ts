@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
+import type { Marks } from '../../../mysql/protocol/unlogged.ts';
+import { type Scan, type WatchingSigns, watchingSigns } from './signs.ts';
+
+const QUIET: Scan = { marks: {}, start: 'first', hasOwnSpelling: true, isCounting: true, reservedAt: '1' };
+
+function aServer() {
+  const server = { scan: QUIET, count: 0, scans: 0, volume: {} as Marks };
+  let watching: WatchingSigns | undefined;
+  const run = new TaskRun((context) => {
+    watching = watchingSigns(context, {
+      statementCount: () => String(server.count),
+      async scan() {
+        server.scans += 1;
+        return server.scan;
+      },
+      loadMarks: async () => server.volume,
+      async saveMarks(marks) {
+        server.volume = marks;
+      },
+    });
+    return watching.task;
+  });
+  async function after(change: Partial<Scan>, statements = 1) {
+    server.scan = { ...QUIET, ...change };
+    server.count += statements;
+    await run.ticks(10, PRIMARY);
+    return run.publisher.published('unlogged');
+  }
+  return { server, run, after, finish: () => watching?.finish() };
+}
+
+test('the digests are read only after a statement, and nothing is news without a sign', async () => {
+  const { server, run, after } = aServer();
+  await after({});
+  await after({}, 0);
+  assert.equal(server.scans, 1);
+  await after({});
+  assert.deepEqual([server.scans, run.publisher.news], [2, 0]);
+});
+
+test('a mark is news, and outlasts the server and the agent', async () => {
+  const { run, after } = aServer();
+  await after({ marks: { set: 'a' } });
+  assert.equal(run.publisher.news, 1);
+  run.restart();
+  assert.deepEqual((await after({ start: 'second' }))?.marks, { set: 'a' });
+});
+
+test('a statement just before the end of the pod is kept', async () => {
+  const { server, after, finish } = aServer();
+  await after({});
+  server.scan = { ...QUIET, marks: { import: 'a' } };
+  await finish();
+  assert.deepEqual(server.volume, { import: 'a' });
+});
+
+test('a session with the log off is one sign, and its end is news', async () => {
+  const { run, after } = aServer();
+  const marks = (await after({ open: 'client' }))?.marks;
+  assert.ok(marks?.session);
+  assert.deepEqual(await after({}, 0), { marks, hasOwnSpelling: true });
+  assert.equal(run.publisher.news, 2);
+});
+
+test('a server of an earlier release shows no sign for its scripts, nor for digests that were full before', async () => {
+  const old = {
+    hasOwnSpelling: false,
+    marks: { setSession: 'a' },
+    open: 'local',
+    reservedAt: undefined,
+  } as const;
+  assert.deepEqual((await aServer().after(old))?.marks, {});
+});
+
+test('full digests are no sign, and truncated ones are one for each start', async () => {
+  const { after } = aServer();
+  assert.deepEqual((await after({ isIncomplete: true }))?.marks, {});
+  for (const reservedAt of ['2', '3', undefined])
+    assert.deepEqual((await after({ reservedAt }))?.marks, { uncounted: 'first' });
+  for (const start of ['second', 'third'])
+    assert.deepEqual((await after({ start, isCounting: false }))?.marks, { uncounted: 'off' });
+});

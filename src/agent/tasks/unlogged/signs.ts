@@ -1,0 +1,114 @@
+/**
+ * Notifies the operator of signs that writes have bypassed the binary log. The server forgets them when it ends, so they are kept on the volume.
+ * The operator records which marks it has dealt with.
+ */
+import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
+import { Background } from '../background.ts';
+import type { Context, Task } from '../task.ts';
+
+export interface Scan extends Signs {
+  /** Tells one start of the server from the next. */
+  readonly start: string;
+  readonly hasOwnSpelling: boolean;
+  /** False: the digests are switched off. */
+  readonly isCounting: boolean;
+  /** Since when the digests have rows for the common spellings. Undefined: there was no room. */
+  readonly reservedAt: string | undefined;
+}
+
+export interface SignsPort {
+  /** Changes with each statement that may be a sign. It takes no query of its own. */
+  statementCount(): string | undefined;
+  scan(signal: AbortSignal): Promise<Scan>;
+  /** From the volume. */
+  loadMarks(): Promise<Marks>;
+  saveMarks(marks: Marks): Promise<void>;
+}
+
+export interface WatchingSigns {
+  readonly task: Task;
+  /** Before the server stops. Never rejects. */
+  finish(): Promise<void>;
+}
+
+/** The pause after a scan, as a multiple of its duration, and at most in milliseconds. */
+const [PAUSE_FACTOR, LONGEST_PAUSE] = [50, 30_000];
+/** Milliseconds by which the last scan may delay the end of the pod. */
+const FINISH_TIMEOUT = 2_000;
+
+export function watchingSigns(context: Context, port: SignsPort): WatchingSigns {
+  const { clock, publish, published, notify } = context;
+  const reservation = context.remembered<Pick<Scan, 'start' | 'reservedAt'>>('digests');
+  const scanning = new Background();
+  /** The connection and the count for which a scan has begun. */
+  let scanned: string | undefined;
+  let pausesUntil = 0;
+  let saved: string | undefined;
+
+  /** At most one mark for each start of the server: a monitor may truncate the digests every minute. */
+  function uncountedMark({ start, isCounting, reservedAt, hasOwnSpelling }: Scan): string | undefined {
+    if (!isCounting) return 'off';
+    // on a server of an earlier release, they have filled up before any agent could reserve a row
+    if (reservedAt === undefined) return hasOwnSpelling ? start : undefined;
+    const before = reservation.get();
+    return before?.start === start && before.reservedAt !== reservedAt ? start : undefined;
+  }
+
+  function signsOf(scan: Scan, before: AgentSigns): AgentSigns {
+    const { open, isIncomplete, hasOwnSpelling } = scan;
+    const { setSession, ...certain } = scan.marks;
+    const uncounted = uncountedMark(scan);
+    const marks = {
+      ...before.marks,
+      ...certain,
+      ...(setSession && hasOwnSpelling && { setSession }),
+      ...(open === 'client' && before.open !== 'client' && { session: String(clock.date()) }),
+      ...(uncounted && { uncounted }),
+    };
+    return {
+      marks,
+      ...(open && { open }),
+      ...(isIncomplete && { isIncomplete }),
+      ...(hasOwnSpelling && { hasOwnSpelling }),
+    };
+  }
+
+  async function check(signal: AbortSignal): Promise<void> {
+    const began = clock.now();
+    const scan = await port.scan(signal);
+    pausesUntil = clock.now() + Math.min(PAUSE_FACTOR * (clock.now() - began), LONGEST_PAUSE);
+    const last = published('unlogged');
+    const before = last ?? { marks: await port.loadMarks() };
+    saved ??= JSON.stringify(before.marks);
+    const signs = signsOf(scan, before);
+    const text = JSON.stringify(signs.marks);
+    publish('unlogged', signs);
+    if (text !== '{}' && (text !== JSON.stringify(last?.marks) || signs.open !== last?.open)) notify();
+    if (text !== saved) await port.saveMarks(signs.marks);
+    saved = text;
+    reservation.set({ start: scan.start, reservedAt: scan.reservedAt });
+  }
+
+  return {
+    task({ state, isFull, connection, now }) {
+      const result = scanning.take();
+      if (result?.ok === false) {
+        scanned = undefined;
+        throw result.error;
+      }
+      if (state === 'DOWN' || !isFull || scanning.isRunning || now < pausesUntil) return;
+      const count = `${connection} ${port.statementCount()}`;
+      // the end of a session is no statement
+      if (count === scanned && !published('unlogged')?.open) return;
+      scanned = count;
+      scanning.start(check);
+    },
+    async finish() {
+      const over = new AbortController();
+      await Promise.race([check(over.signal), clock.sleep(FINISH_TIMEOUT, over.signal)]).catch(
+        () => undefined,
+      );
+      over.abort();
+    },
+  };
+}

@@ -1,0 +1,164 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, settings, steps, uuidOf } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import { type AgentSigns, comparisonRequest, type Verdict } from '../../mysql/protocol/unlogged.ts';
+import { configDigest } from '../desired/config-digest.ts';
+import { factsOf } from '../facts/facts.ts';
+import { statusOf } from '../report/status.ts';
+import { decide } from './decide.ts';
+
+interface Says {
+  /** What the reconciler reads itself. */
+  readonly read?: MemberAnswer['unlogged'];
+  /** Null: its agent is of an earlier release. */
+  readonly agent?: AgentSigns | null;
+  readonly report?: { readonly id: string | undefined; readonly verdict: Verdict };
+  readonly skips?: boolean;
+}
+
+const SET = { marks: { set: '1' } };
+const EQUAL = { different: [] };
+const DIFFERENT = { different: [{ uuid: uuidOf(2), count: 7, tables: ['app.t'] }] };
+const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
+const OLD = { agent: null };
+
+function reconcile(cluster: ClusterBuilder, ...says: readonly Says[]) {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((one, ordinal) => {
+    const { read = { marks: {} }, agent = { marks: {} }, report, skips } = says[ordinal] ?? {};
+    const texts = {
+      config: `${configDigest(observed.mysql.spec)} applied`,
+      unlogged: agent ? JSON.stringify(agent) : '',
+      member_comparison: report ? JSON.stringify(report) : '',
+    };
+    const running = skips ? { replica_exec_mode: 'IDEMPOTENT' } : {};
+    return { ...one, unlogged: read, agent: texts, settings: { running, persisted: {}, binlog: undefined } };
+  });
+  const facts = factsOf({ ...observed, reports });
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
+  cluster.status({ unloggedWrites: status.unloggedWrites ?? {}, settings: status.settings ?? {} });
+  const request = comparisonRequest.read(status.unloggedWrites?.request ?? '');
+  const moves = steps(decision).filter((step) => /setPrimary|delete Pod|leave/.test(step));
+  return { ...decision, status, request, id: request?.id, moves };
+}
+const switching = () => aCluster({ primary: 1 }).online();
+
+describe('a sign of unlogged writes', () => {
+  test('holds a switchover, a rollout and a scale-down before any agent has noticed it', () => {
+    const planned = () => [
+      switching(),
+      aCluster().online().pod(0, { outdated: true }),
+      aCluster().online().spec({ size: 1 }),
+    ];
+    for (const cluster of planned()) assert.equal(reconcile(cluster).moves.length, 1);
+    for (const cluster of planned()) {
+      const { state, moves } = reconcile(cluster, {}, { read: SET });
+      assert.deepEqual([state, moves], ['Comparing', []]);
+    }
+  });
+
+  test('stays when the server has forgotten it, and counts once', () => {
+    const cluster = switching();
+    const { id } = reconcile(cluster, { read: SET });
+    assert.equal(reconcile(cluster).state, 'Comparing');
+    assert.equal(reconcile(cluster, { read: SET, report: { id, verdict: EQUAL } }).moves.length, 1);
+    assert.equal(reconcile(cluster, { read: SET }).state, 'SwitchingOver');
+  });
+
+  test('is not disproved by a comparison from before the next one', () => {
+    const cluster = switching();
+    const { id } = reconcile(cluster, { read: SET });
+    const later = { marks: { set: '2' } };
+    assert.equal(reconcile(cluster, { read: later, report: { id, verdict: EQUAL } }).state, 'Comparing');
+  });
+
+  test('leads to no comparison while a session has the log off, or a member is away', () => {
+    for (const open of ['client', 'local'] as const) {
+      const { request, message } = reconcile(switching(), { read: { ...SET, open } });
+      assert.equal(request, undefined);
+      assert.match(message, /once no session on db-0 has/);
+    }
+    const { state, request } = reconcile(switching().silent(2), { read: SET });
+    assert.deepEqual([state, request], ['Joining', undefined]);
+  });
+
+  test('is not disproved while a member may have a newer one', () => {
+    const cluster = switching();
+    const { id } = reconcile(cluster, { read: SET });
+    assert.equal(reconcile(cluster, { report: { id, verdict: EQUAL } }, { read: 'late' }).state, 'Comparing');
+  });
+
+  test('is also the end of a setting that skips writes', () => {
+    const cluster = aCluster().online();
+    assert.equal(reconcile(cluster, {}, { skips: true }).state, 'Unsafe');
+    assert.match(reconcile(cluster).message, /let a member skip writes.*db-0 compares/);
+  });
+
+  test('is not what the scripts of this or an earlier release do', () => {
+    const read = { marks: { setSession: '1' }, open: 'local' } as const;
+    for (const agent of [null, { marks: {} }]) {
+      const { state, status } = reconcile(aCluster().online(), { read, agent });
+      assert.deepEqual([state, status.unloggedWrites], ['Healthy', undefined]);
+    }
+    assert.equal(
+      reconcile(aCluster().online(), { read, agent: { marks: {}, hasOwnSpelling: true } }).state,
+      'Comparing',
+    );
+  });
+});
+
+test('no planned change begins before the signs are read, unless the user says so', () => {
+  assert.deepEqual(reconcile(switching(), { read: 'late' }).moves, []);
+  assert.equal(reconcile(switching().annotated(ACCEPTED), { read: 'late' }).moves.length, 1);
+  assert.equal(reconcile(aCluster().online(), { read: 'late' }).state, 'Healthy');
+});
+
+test('full digests are named, and the Mysql stays Healthy', () => {
+  const { state, message } = reconcile(aCluster().online(), { read: { marks: {}, isIncomplete: true } });
+  assert.equal(state, 'Healthy');
+  assert.match(message, /digests of db-0 are full or off/);
+});
+
+test('a difference stays until a complete comparison disproves it, whatever is accepted', () => {
+  const cluster = aCluster().online();
+  const { id } = reconcile(cluster, { read: SET });
+  const { message } = reconcile(cluster, { report: { id, verdict: DIFFERENT } });
+  assert.match(message, /db-2 differs from db-0 in app\.t and 6 more\..*rebuild: db-2\.$/);
+  cluster.annotated(ACCEPTED);
+  assert.equal(reconcile(cluster).state, 'TablesDiffer');
+  assert.equal(
+    reconcile(cluster, { report: { id, verdict: { ...EQUAL, unknown: 'locked' } } }).state,
+    'TablesDiffer',
+  );
+  assert.equal(reconcile(cluster, { report: { id, verdict: EQUAL } }).state, 'Healthy');
+});
+
+describe('members that cannot be compared', () => {
+  test('say so, and go on once the user accepts that', () => {
+    const cluster = switching();
+    const report = {
+      id: reconcile(cluster, { read: SET }).id,
+      verdict: { ...EQUAL, unknown: 'app.t: locked' },
+    };
+    const { state, message } = reconcile(cluster, { report });
+    assert.equal(state, 'Unsafe');
+    assert.match(message, /\(app\.t: locked\).*accept-unlogged-writes/);
+    const accepted = reconcile(cluster.annotated(ACCEPTED), { report });
+    assert.deepEqual([accepted.moves.length, accepted.status.unloggedWrites?.signs], [1, undefined]);
+  });
+
+  test('have a secondary compare where the primary is of an earlier release', () => {
+    assert.equal(reconcile(switching(), { ...OLD, read: SET }, OLD).request?.by, 'db-2');
+  });
+
+  test('get a new agent by the rollout of a secondary, but keep their primary', () => {
+    const cluster = aCluster().online().pod(0, { outdated: true }).pod(2, { outdated: true });
+    const says = [{ ...OLD, read: SET }, OLD, OLD];
+    assert.deepEqual(reconcile(cluster, ...says).moves, ['delete Pod/db-2']);
+    const { state, moves } = reconcile(cluster.pod(2, { outdated: false }), ...says);
+    assert.deepEqual([state, moves], ['Unsafe', []]);
+  });
+});

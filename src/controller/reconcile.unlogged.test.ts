@@ -1,0 +1,81 @@
+/** Writes that bypass the binary log, with the real tasks of the agents on modelled servers. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { applyMysql } from '../../test/support/hands.ts';
+import { aProtectedStage, condition, STORE, until } from '../../test/support/protected.ts';
+import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
+import { ANNOTATION } from '../api/names.ts';
+
+const load = (stage: Stage, ordinal: number, ...tables: string[]) =>
+  stage.cluster.model.writeUnlogged(stage.server(ordinal), ...tables);
+const ask = (stage: Stage, spec: object, annotations = {}) =>
+  applyMysql(stage.cluster, REF, { size: 3, image: 'mysql:8.4', ...spec }, annotations);
+const status = (stage: Stage) => stage.live('Mysql').status;
+
+async function reaches(stage: Stage, state: string, message = /./): Promise<void> {
+  let last = '';
+  for (let left = 100; left > 0; left -= 1) {
+    const result = await stage.reconcile();
+    last = `${result.state}: ${result.message}`;
+    if (result.state === state && message.test(result.message) && result.writes === 0) return;
+    await stage.pass(3_000);
+  }
+  assert.fail(last);
+}
+
+test('a switchover right after a load is held until each secondary is rebuilt', async () => {
+  await using stage = await aConvergedStage({ primary: 0 });
+  load(stage, 0, 'app.t')();
+  ask(stage, { primary: 1 });
+  await reaches(stage, 'TablesDiffer', /db-1 and db-2 differ from db-0 in app\.t\..*rebuild: db-1\.$/);
+  await stage.pass(60_000);
+  assert.equal((await stage.reconcile()).writes, 0);
+  ask(stage, { primary: 1 }, { [ANNOTATION.rebuild]: 'db-1' });
+  await reaches(stage, 'TablesDiffer', /db-2 differs from db-0.*rebuild: db-2\.$/);
+  assert.equal(status(stage).primary, 'db-0');
+  ask(stage, { primary: 1 }, { [ANNOTATION.rebuild]: 'db-2' });
+  await reaches(stage, 'Healthy', /db-1 accepts writes/);
+  assert.deepEqual(stage.server(1).volume.unloggedTables, ['app.t']);
+  assert.equal(stage.live('ConfigMap', 'db-config').data['member-comparison'], undefined);
+});
+
+test('a load that the operator has not seen is found after a crash, and its member is not the one to rebuild', async () => {
+  await using stage = await aConvergedStage();
+  load(stage, 0, 'app.t')();
+  await stage.pass(6_000);
+  stage.cluster.model.kill(stage.server(0));
+  await reaches(stage, 'TablesDiffer', /db-0 differs from db-[12].*If db-0 has the right rows/);
+  assert.equal(status(stage).rebuildCandidate, undefined);
+  ask(stage, { primary: 0 }, { [ANNOTATION.acceptUnloggedWrites]: 'true' });
+  await reaches(stage, 'TablesDiffer', /db-1 and db-2 differ from db-0.*rebuild: db-1\.$/);
+});
+
+test('a difference outlasts hibernation, and the absence of its member', async () => {
+  await using stage = await aConvergedStage();
+  load(stage, 2, 'app.t')();
+  await reaches(stage, 'TablesDiffer');
+  ask(stage, { size: 0, primary: 2 });
+  await reaches(stage, 'Hibernated');
+  ask(stage, { size: 3, primary: 2 });
+  await reaches(stage, 'TablesDiffer', /db-2 differs from db-0/);
+  ask(stage, { size: 1 });
+  await reaches(stage, 'Healthy');
+  ask(stage, { size: 3 });
+  await reaches(stage, 'TablesDiffer', /db-2 differs from db-0/);
+});
+
+for (const size of [1, 3]) {
+  test(`with ${size} members, it is not Protected until a backup after the session`, async () => {
+    await using stage = await aProtectedStage({ size, backup: { store: STORE } });
+    const backup = () => status(stage).backup.lastSuccessfulBackup.name;
+    const earlier = backup();
+    await stage.pass(5_000);
+    const end = load(stage, 0);
+    await reaches(stage, size === 1 ? 'Healthy' : 'Comparing');
+    assert.equal(condition(stage, 'Protected')?.reason, 'UnloggedWrites');
+    end();
+    await until(stage, () => condition(stage, 'Protected')?.status === 'True', 2_000);
+    assert.notEqual(backup(), earlier);
+    await reaches(stage, 'Healthy');
+  });
+}

@@ -1,0 +1,40 @@
+import type { ComparingPort } from '../../../../agent/tasks/unlogged/comparing.ts';
+import type { SignsPort } from '../../../../agent/tasks/unlogged/signs.ts';
+import { formatGtidSet } from '../../../../mysql/gtid.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+export const signsPort = (pod: Pod): SignsPort => ({
+  statementCount: () => String(pod.server.logSwitches),
+  async scan() {
+    const { signs, starts } = connected(pod);
+    return { ...signs, start: String(starts), hasOwnSpelling: true, isCounting: true, reservedAt: '0' };
+  },
+  loadMarks: async () => pod.server.volume.marks ?? {},
+  async saveMarks(marks) {
+    pod.server.volume.marks = marks;
+    pod.acted();
+  },
+});
+
+export const comparingPort = (pod: Pod): ComparingPort => ({
+  self: () => pod.server.pod,
+  request: () => pod.config('member-comparison'),
+  executed: async () => formatGtidSet(connected(pod).volume.executed),
+  async compare(uuids) {
+    const { view } = connected(pod);
+    const online = view?.members.filter(({ state, talks }) => state === 'ONLINE' && talks) ?? [];
+    const [original, ...copies] = uuids.flatMap((uuid) =>
+      online.filter(({ volume }) => volume.uuid === uuid),
+    );
+    pod.acted();
+    if (!original || original !== view?.primary || copies.length + 1 < uuids.length)
+      throw new Error('the members have changed');
+    const own = original.volume.unloggedTables ?? [];
+    const different = copies.flatMap(({ volume: { uuid, unloggedTables = [] } }) => {
+      const tables = [...new Set(own).symmetricDifference(new Set(unloggedTables))];
+      return tables.length > 0 ? [{ uuid, count: tables.length, tables }] : [];
+    });
+    return { different };
+  },
+});

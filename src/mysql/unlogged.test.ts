@@ -1,0 +1,39 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readSigns } from './unlogged.ts';
+
+/** The texts are those of MySQL 8.4. */
+async function signsOf(text: string, db: string | null = null, done = 1): Promise<string[]> {
+  const { signs } = await readSigns(async (query) =>
+    query.includes('variables_by_thread')
+      ? [{ counts: 1, only_local: null }]
+      : [{ db, text, done, since: '1' }],
+  );
+  return Object.keys(signs.marks);
+}
+
+test('a digest is a sign if its statement may have turned the log off, or has imported a tablespace', async () => {
+  for (const text of [
+    'SET `SQL_LOG_BIN` = ?',
+    'SET @@SESSION . `SQL_LOG_BIN` = @?',
+    'SET SESSION `sql_log_bin` = OFF',
+    'SET LOCAL `sql_log_bin` := FALSE',
+    'SET @? = @@`sql_log_bin` , `sql_LOG_bin` = ?',
+  ])
+    assert.deepEqual(await signsOf(text), ['set'], text);
+  assert.deepEqual(await signsOf('SET SESSION `sql_log_bin` = ? '), ['setSession']);
+  assert.deepEqual(await signsOf('SET SESSION `sql_log_bin` = ?', 'shop'), ['set']);
+  for (const what of ['TABLESPACE', 'PARTITION ALL TABLESPACE'])
+    assert.deepEqual(await signsOf(`ALTER TABLE \`t\` IMPORT ${what}`), ['import']);
+});
+
+test('it is none if it reads the variable, turns the log on, has failed or is the operator’s', async () => {
+  for (const text of [
+    'SET @? = @@SESSION . `SQL_LOG_BIN`',
+    'SET `sql_log_bin` = ON',
+    'SET SESSION `Sql_Log_Bin` = ?',
+    'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = OFF , `completion_type` = `NO_CHAIN`',
+  ])
+    assert.deepEqual(await signsOf(text), [], text);
+  assert.deepEqual(await signsOf('SET `SQL_LOG_BIN` = ?', null, 0), []);
+});
