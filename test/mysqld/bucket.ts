@@ -80,14 +80,16 @@ export class Bucket implements AsyncDisposable {
     return { pod, message: outcome.restored.message };
   }
 
-  /** Brings to the bucket what is new in the log. `times`: that many functions do it at once. */
-  async archive(source: Pod, times = 1): Promise<void> {
+  /** Brings to the bucket what is new in the log. `times`: that many functions do it at once. `others`: the rest of its group. */
+  async archive(source: Pod, times = 1, others: readonly Pod[] = []): Promise<void> {
     const { member, port } = source;
+    const members = [member, ...others.map((pod) => pod.member)];
     const cluster = refOf(aCluster().observed().mysql);
     const store = storeFrom(this.fake.env);
     const read = readFrom(() => port);
     const reconcile = async () => {
-      const ask = async () => sourcesIn([member], await membersOf(source).report([member], ACCESS, signal));
+      const ask = async () =>
+        sourcesIn(members, await membersOf(source, ...others).report(members, ACCESS, signal));
       const shipment: Shipment = {
         cluster,
         store,

@@ -61,13 +61,13 @@ async function verifyUnderWrites(bucket: Bucket, [primary, ...others]: readonly 
     await repeat(10, () => client.query(`UPDATE app.counter SET hits = hits + 1 WHERE id = ${id}`));
     client.destroy();
   };
-  const load = Promise.all([write(1), write(2), repeat(1_500, () => bucket.archive(primary))]);
+  const load = Promise.all([write(1), write(2), repeat(1_500, () => bucket.archive(primary, 1, others))]);
   const stop = async () => {
     isOver = true;
     await load;
   };
   try {
-    return await verify(bucket, [primary, ...others], { meddle: stop });
+    return await verify(bucket, [primary, ...others], { meddle: stop, env: { PATIENCE_SECONDS: '60' } });
   } finally {
     await stop();
   }
@@ -173,6 +173,15 @@ describe('the comparison with a single member', { skip }, () => {
     const swap = 'RENAME TABLE app.cache TO app.x, app.twin TO app.cache, app.x TO app.twin';
     assert.ok((await checksumsDuring(swap)).hadDdl);
     assert.ok((await checksumsDuring('ALTER TABLE app.cache RENAME COLUMN id TO other')).hadDdl);
+  });
+
+  test('leaves out a table whose tablespace is discarded', async () => {
+    await source.sql('ALTER TABLE app.twin DISCARD TABLESPACE');
+    const { tables } = await checksumsDuring('DO 0');
+    assert.deepEqual(
+      tables.filter(({ checksum }) => !checksum).map(({ name }) => name),
+      ['twin'],
+    );
   });
 });
 

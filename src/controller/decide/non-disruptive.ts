@@ -157,7 +157,9 @@ const tidy: Step = ({ observed: { mysql, jobs } }) => {
     .filter(({ status }) => status?.phase === 'Failed')
     .toSorted((a, b) => endOf(b) - endOf(a))[0];
   const mendedAt = Math.max(...[good?.time, verified?.time].map(millisOf));
-  const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && endOf(pod) > mendedAt;
+  // only the log has all tables that differ
+  const isDifferent = mysql.status?.backup?.difference !== undefined;
+  const isWorthReading = (pod: Live<Pod>) => pod === lastFailure && (isDifferent || endOf(pod) > mendedAt);
   return runs
     .filter((pod) => endOf(pod) <= (Date.parse(seenUntil) || 0) && !isWorthReading(pod))
     .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
