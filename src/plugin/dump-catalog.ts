@@ -12,6 +12,8 @@ export interface Contents {
   /** As database.name, with the views. */
   readonly tables: readonly string[];
   readonly functions: readonly string[];
+  /** Of --database. The import creates it. */
+  readonly database?: string | undefined;
 }
 
 const QUALIFIED = String.raw`(?:(${IDENTIFIER})\s*\.\s*)?(${IDENTIFIER})`;
@@ -23,7 +25,9 @@ export const CHARACTER_OPTION: RegExp = pattern`\b(?:CHARACTER SET|CHARSET|COLLA
 
 /** As a server prints the definition of a view: every name of an object is in backquotes. */
 const QUOTED = String.raw`(?:(\x60_*\x60)\.)?(\x60_*\x60)`;
-const READ = pattern`\b(?:extract|trim|substr|substring)\((?:[^()]|\([^()]*\))*?\bfrom\b|\b(?:from|join|straight_join) \(*${QUOTED}(?![.(])`;
+const READ = pattern`\b(?:from|join|straight_join) \(*${QUOTED}(?![.(])`;
+/** In their parentheses, FROM is before a column. */
+const TAKES_FROM = pattern`\b(?:extract|trim|substr|substring)\s*\(`;
 const CALLED = pattern`${QUOTED}\(`;
 const COMMON_TABLE = pattern`(${IDENTIFIER})\s*(?:\([^()]*\))? as \(`;
 
@@ -33,9 +37,11 @@ export class Catalog {
   /** In lower case, which a server may ignore. Nothing is taken out: a name in doubt is no obstacle. */
   readonly #known: Set<string>;
   readonly #functions: Set<string>;
+  readonly #chosen: string | undefined;
   #isCertain = true;
 
-  constructor({ collations, tables, functions }: Contents) {
+  constructor({ collations, tables, functions, database }: Contents) {
+    this.#chosen = database;
     this.#defaults = new Map(collations.map(([name, collation]) => [name, `COLLATE ${collation}`]));
     this.#tables = new Set(tables);
     this.#known = new Set(tables.map((name) => name.toLowerCase()));
@@ -56,13 +62,16 @@ export class Catalog {
     const { kind, sql, database, table, isInDump } = statement;
     const program = kind === 'other' ? programKind(sql) : undefined;
     if (kind !== 'rows' && !(program && isInDump) && sql.is(OPAQUE)) this.#isCertain = false;
-    if (!database && table && (kind === 'rows' || kind === 'create table')) return [NO_DATABASE_ADVICE];
+    if (this.#isCertain && !database && table && (kind === 'rows' || kind === 'create table'))
+      return [NO_DATABASE_ADVICE];
     if (kind === 'rows')
       return this.#lacks(database, table)
         ? [
             `there are rows for ${tableOf(statement)}, which neither the dump nor the server has: import its definition first`,
           ]
         : [];
+    if (kind === 'use' && this.#lacksDatabase(database))
+      return [`neither the dump nor the server has the database ${database}: create it first`];
     if (kind === 'create table') return this.#create(statement);
     if (kind === 'database' || kind === 'alter database') return this.#database(statement);
     if (program) return this.#program(statement, program);
@@ -107,20 +116,23 @@ export class Catalog {
     if (kind !== 'VIEW') return [];
     this.#known.add(name);
     if (!isInDump) return [];
-    const own = rest.matches(COMMON_TABLE).map(([, table = '']) => unquoted(table));
-    const used = (what: RegExp): readonly (readonly [string, string])[] =>
-      rest
+    const own = [
+      ...rest.matches(COMMON_TABLE).map(([, table = '']) => unquoted(table)),
+      unquoted(rest.match(OBJECT)[2] ?? ''),
+    ];
+    const used = (what: RegExp, text: Sql): readonly (readonly [string, string])[] =>
+      text
         .matches(what)
-        .filter(([, , object]) => object && !own.includes(unquoted(object)))
+        .filter(([, , object = '']) => !own.includes(unquoted(object)))
         .map(([, database = '', object = '']) => [unquoted(database) || current, unquoted(object)]);
     return [
-      ...used(READ)
+      ...used(READ, withoutCalls(rest, TAKES_FROM))
         .filter(([database, table]) => this.#lacks(database, table))
         .map(
           (table) =>
             `this view reads ${table.join('.')}, which neither the dump nor the server has: import that first, or remove the view`,
         ),
-      ...used(CALLED)
+      ...used(CALLED, rest)
         .filter(
           ([database, called]) => !SYSTEM_SCHEMAS.includes(database) && !this.hasFunction(database, called),
         )
@@ -133,10 +145,31 @@ export class Catalog {
 
   #lacks(database: string, table: string): boolean {
     const name = `${database}.${table}`.toLowerCase();
-    // the dump and the server may encode other characters differently
-    const isComparable = this.#isCertain && /^[ -~]+$/.test(name);
-    return isComparable && !SYSTEM_SCHEMAS.includes(database.toLowerCase()) && !this.#known.has(name);
+    return (
+      this.#isComparable(name) && !SYSTEM_SCHEMAS.includes(database.toLowerCase()) && !this.#known.has(name)
+    );
   }
+
+  #lacksDatabase(database: string): boolean {
+    const names = [...this.#defaults.keys(), this.#chosen ?? ''].map((name) => name.toLowerCase());
+    return this.#isComparable(database) && !names.includes(database.toLowerCase());
+  }
+
+  /** The dump and the server may encode other characters than ASCII differently. */
+  #isComparable(name: string): boolean {
+    return this.#isCertain && /^[ -~]+$/.test(name);
+  }
+}
+
+/** `start` matches up to the opening parenthesis. */
+function withoutCalls(sql: Sql, start: RegExp): Sql {
+  let { text } = sql;
+  for (const { index, 0: head } of sql.mask.matchAll(start)) {
+    const from = index + head.length;
+    const { end } = sql.list(from);
+    text = text.slice(0, from).padEnd(end) + text.slice(end);
+  }
+  return sql.with(text);
 }
 
 function nameIn(sql: Sql, current: string): string {

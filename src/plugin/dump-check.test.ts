@@ -136,6 +136,7 @@ describe('an obstacle is', () => {
   for (const [dump, why] of [
     ['CREATE TABLE old (a INT);', /the table shop.old exists/],
     ['CREATE DATABASE shop;', /the database shop exists/],
+    ['USE gone;', /the database gone/],
     ['INSERT INTO gone VALUES (1);', /rows for shop.gone/],
     [`INSERT INTO old VALUES ('${'x'.repeat(10_000)}');`, /max_allowed_packet/],
     ["CREATE TABLE t (a INT) `ENCRYPTED`='YES';", /encrypted by MariaDB/],
@@ -155,11 +156,12 @@ describe('no obstacle is', () => {
     'DROP TABLE IF EXISTS a, `old`; CREATE TABLE old (a INT);',
     'DROP DATABASE shop; CREATE DATABASE shop; CREATE TABLE old (a INT);',
     'RENAME TABLE old TO older; CREATE TABLE old (a INT); INSERT INTO older VALUES (1);',
+    'CREATE DATABASE fresh; USE fresh; USE SHOP;',
     'CALL make(); INSERT INTO made VALUES (1);',
     'CREATE TABLE IF NOT EXISTS old (a INT); CREATE TEMPORARY TABLE old (a INT);',
     "CREATE TABLE t (encrypted TEXT CHECK (encrypted = 'YES'), period INT, tablespace INT);",
     dumped(
-      'CREATE VIEW v AS with `c` (`a`) as (select 1) select extract(year from `a`), trim(1 from `c`.`a`) from (`c` join `OLD`)',
+      'CREATE VIEW v AS with `c` (`a`) as (select 1) select extract(year from `a`), trim(abs(abs(1)) from `c`.`a`) from (`c` join `OLD`)',
     ),
   ])
     test(JSON.stringify(dump), async () => assert.deepEqual((await checked(dump)).obstacles, []));

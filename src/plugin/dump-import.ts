@@ -62,7 +62,7 @@ class Import {
       obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, database, users }, this.#keys, new Notes());
-    await new Check(target, rewriter, new Probe(session), obstacles).run(
+    await new Check({ ...target, database }, rewriter, new Probe(session), obstacles).run(
       new DumpReader(database).statements(this.#counting(source)),
     );
     const lines = obstacles.lines();
