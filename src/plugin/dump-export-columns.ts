@@ -1,5 +1,6 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
 import type { RowOptions } from './dump-export-options.ts';
+import { Trouble } from './kubectl.ts';
 import { backquoted, type SqlSession, SYSTEM_SCHEMAS, toBinary, toText } from './sql-session.ts';
 
 export interface Column {
@@ -66,6 +67,8 @@ interface Loss {
   /** SQL. */
   readonly condition: string;
   readonly what: string;
+  /** The dump could not be loaded. */
+  readonly isFatal?: boolean;
 }
 
 function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly Loss[] {
@@ -78,6 +81,7 @@ function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly L
     return [
       {
         condition: isUnreadable,
+        isFatal: true,
         what: 'the server prints no JSON that is longer than max_allowed_packet. Raise that, and export again',
       },
       {
@@ -107,7 +111,7 @@ function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly L
   return [];
 }
 
-/** A line for each column that has such a value. It reads the tables that may have one. */
+/** A line for each column that has such a value. It reads the tables that may have one. Throws Trouble for a value that would be missing. */
 export async function inexactColumns(
   session: SqlSession,
   tables: readonly Table[],
@@ -126,8 +130,11 @@ export async function inexactColumns(
     if (options.where) await session.run(`USE ${backquoted(table.database)}`);
     const [counts = []] = await session.rows(`SELECT ${losses.map((_, at) => `SUM(c${at})`)} FROM
       (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quotedTable(table)} ${whereOf(options)}) AS found`);
-    for (const [at, { name, what }] of losses.entries())
-      if (Number(counts[at]) > 0) lines.push(`Not exact in ${counts[at]} of the rows of ${name}: ${what}.`);
+    for (const [at, { name, what, isFatal }] of losses.entries()) {
+      if (!(Number(counts[at]) > 0)) continue;
+      if (isFatal) throw new Trouble(`${name}: ${what}`);
+      lines.push(`Not exact in ${counts[at]} of the rows of ${name}: ${what}.`);
+    }
   }
   return lines;
 }

@@ -179,5 +179,18 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
       const { said } = await exits(0, exported('--order-by-primary'), /export without --order-by-primary/);
       assert.deepEqual(said.match(/(?<=rows of odd\.a b\.)\w+/g), ['ru', 'jp', 'wide', 'f']);
     });
+
+    test('fails where the server would print nothing for a document', async (t) => {
+      t.after(() => server.sql('SET GLOBAL max_allowed_packet = DEFAULT'));
+      await server.sql(
+        "INSERT INTO odd.prices VALUES (4, JSON_ARRAY(REPEAT('\\0', 200000)))",
+        'SET GLOBAL max_allowed_packet = 1048576',
+      );
+      await exits(
+        1,
+        plugin(['export', 'db', '-', '--database=odd', '--table=prices']),
+        /odd\.prices\.j: .*max_allowed_packet/,
+      );
+    });
   });
 });
