@@ -41,6 +41,7 @@ export function preferredStarter(
   const mayDiffer =
     status.differingTables !== undefined ||
     status.unloggedWrites?.signs !== undefined ||
+    status.unloggedWrites?.differences?.some(({ name }) => name === wanted.name) ||
     status.settings?.unsafe?.some((one) => one.member === wanted.name && harmOf(one) === 'skipped');
   return isNewer || mayDiffer || refused || isOfDisk(wanted.blocker) ? undefined : wanted;
 }
