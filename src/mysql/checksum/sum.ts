@@ -27,7 +27,7 @@ const TIMEOUT = { range: 600_000, table: 86_400_000 };
 
 const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 
-/** Bytes that tell a value from every other one of its column, and from those of the next column. NULL for NULL. */
+/** Bytes that tell a value from every other one of its column. NULL for NULL. */
 function bytesOf({ name, type }: Column): string {
   const column = quoteName(name);
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
@@ -39,15 +39,23 @@ function bytesOf({ name, type }: Column): string {
     return `CONCAT(SHA2(${column}, 256), ${['%:%:%', '____-__-__'].map((like) => `IFNULL(SHA2(JSON_SEARCH(${column}, 'all', '${like}'), 256), '-')`)})`;
   // CONCAT and CAST give NULL beyond max_allowed_packet
   if (LARGE.test(type)) return `SHA2(${column}, 256)`;
-  if (/char$|binary$/.test(type)) return `CONCAT(LENGTH(${column}), ':', CAST(${column} AS BINARY))`;
   return column;
 }
 
+/** CONCAT_WS leaves out a NULL. A short string may hold the separator, so its length comes first. */
+function fieldsOf(column: Column): string {
+  const bytes = bytesOf(column);
+  return /char$|binary$/.test(column.type)
+    ? `IFNULL(LENGTH(${bytes}), 'N'), ${bytes}`
+    : `IFNULL(${bytes}, 'N')`;
+}
+
+/** It makes the whole binary, so that no value is converted. A CAST of each value would cost half as much again. */
+const SEPARATOR = "CAST(',' AS BINARY)";
+
 function rowHash({ columns }: Table): string {
-  const values = columns
-    .filter(({ generated }) => generated !== 'virtual')
-    .map((column) => `IFNULL(CAST(${bytesOf(column)} AS BINARY), 'N')`);
-  return `CAST(CONV(LEFT(SHA2(CONCAT_WS(',', '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
+  const values = columns.filter(({ generated }) => generated !== 'virtual').map(fieldsOf);
+  return `CAST(CONV(LEFT(SHA2(CONCAT_WS(${SEPARATOR}, '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
 }
 
 /** Counts the JSON values whose text exceeds max_allowed_packet, which the server takes for empty. Text is at most six times as long. */
