@@ -13,6 +13,7 @@ import { Site } from '../mysqld/site.ts';
 import { aSource, followOf } from '../mysqld/standby.ts';
 import { spreadOf } from '../support/spread.ts';
 import { noSysbench } from '../support/sysbench.ts';
+import { compareCopies } from './copy.ts';
 
 const HELP = `npm run bench:follow -- [options]
 
@@ -20,13 +21,16 @@ Each round seeds a new follower of three members under sysbench writes, kills it
 the source's checksums. Prints one JSON line for each measurement: seconds from the source's last write to the follower's first, or MiB.
 MYSQLD_DIR names the follower's server, and MYSQLD_BEFORE_DIR that of a source outside. The defaults take half an hour.
 
-  --only PART,…   outside (a server without RELOAD or BACKUP_ADMIN), standby (a Mysql, across its failover), memory (of a dump)
+  --only PART,…   outside (a server without RELOAD or BACKUP_ADMIN), standby (a Mysql, across its failover), memory (of a dump),
+                  copy (of a seed, alone and with its proof, against mysqldump | mysql; seconds, CPU seconds and peak MiB)
+  --megabytes N,… for copy (500,5000)
   --rounds N      (10)
   --rows N,…      for memory (400000,4000000)
   --help          this text`;
 
 const OPTIONS = {
   only: { type: 'string', default: 'outside,standby,memory' },
+  megabytes: { type: 'string', default: '500,5000' },
   rounds: { type: 'string', default: '10' },
   rows: { type: 'string', default: '400000,4000000' },
 } as const;
@@ -128,9 +132,16 @@ function peaksUnder(pid: number | undefined): (readonly [string, number])[] {
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const rounds = wholeNumber('rounds', values.rounds);
   const sizes = values.rows.split(',').map((rows) => wholeNumber('rows', rows));
+  const megabytes = values.megabytes.split(',').map((size) => wholeNumber('megabytes', size));
   const parts = new Map([
     ['outside', () => outside(rounds)],
     ['standby', () => standby(rounds)],
+    [
+      'copy',
+      async () => {
+        for (const size of megabytes) tell(await compareCopies(size));
+      },
+    ],
     [
       'memory',
       async () => {
@@ -143,7 +154,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     if (!part) throw new Misused(`--only takes ${[...parts.keys()].join(', ')}, not ${name}`);
     return part;
   });
-  const lacking = noFollower || noSysbench;
+  const lacking = noFollower || (values.only !== 'copy' && noSysbench);
   if (lacking) throw new Misused(lacking);
   console.log(`MySQL ${INSTALLED?.version}`);
   for (const part of chosen) await part();

@@ -93,7 +93,11 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
   const defaults = await exactFloatDefaults(source, definitions);
   sessions.leaveSource();
 
-  await buildIndexes(target, postponed);
+  await buildIndexes(
+    target,
+    pairs.map((pair) => pair.target),
+    postponed,
+  );
   await raiseCounters(target, definitions, latest);
   for (const statement of defaults) await target.create('the default of a FLOAT', statement);
   await createObjects(target, objects, definitions.databases);

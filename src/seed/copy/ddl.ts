@@ -4,7 +4,7 @@ import { during, explained, isRefusal } from './failure.ts';
 import type { Bytes, Session } from './session.ts';
 
 /** Deprecated syntax and character sets; a definer whose account comes later. */
-const EXPECTED_WARNINGS = [1287, 1681, 3719, 3778, 4079, 1449];
+const EXPECTED_WARNINGS = [1287, 1681, 3719, 3778, 4079, 6124, 1449];
 
 export class Ddl {
   readonly session: Session;

@@ -5,7 +5,7 @@
 import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
 import { foreignKeysOf, type Item, keysOf, withoutCounter } from './create-table.ts';
 import type { Ddl } from './ddl.ts';
-import { CopyFailed, during, isRefusal } from './failure.ts';
+import { CopyFailed, during, explained, isRefusal } from './failure.ts';
 import { type Bytes, bytesOf, type Session } from './session.ts';
 import { createTable, showCreate, type TableDefinition } from './tables.ts';
 
@@ -17,6 +17,8 @@ export interface Postponed {
   /** As the target showed it with all its keys. */
   readonly whole: Bytes;
   readonly keys: readonly Item[];
+  /** An estimate, of all these keys. */
+  readonly entries: number;
   /** They need their indexes. */
   readonly foreignKeys: readonly Item[];
 }
@@ -28,23 +30,28 @@ export async function postponeIndexes(
 ): Promise<Postponed[]> {
   const postponed: Postponed[] = [];
   for (const [at, table] of definitions.entries()) {
-    const { rows = 0, key } = tables[at] ?? {};
-    if (rows < FEWEST_ROWS) continue;
-    const plan = await postpone(target, table, key?.index === 'PRIMARY');
+    const described = tables[at];
+    const plan = described && described.rows >= FEWEST_ROWS && (await postpone(target, table, described));
     if (plan) postponed.push(plan);
   }
   return postponed;
 }
 
 /** A unique key may be the one by which the table is cut, or one that a foreign key refers to. */
-async function postpone(target: Ddl, table: TableDefinition, isCutByPrimaryKey: boolean) {
+async function postpone(target: Ddl, table: TableDefinition, { rows, key }: Table) {
   const { session } = target;
   const whole = await showCreate(session, table);
   const all = keysOf(whole);
   const plain = all.filter(({ isUnique }) => !isUnique);
-  for (const keys of isCutByPrimaryKey && plain.length < all.length ? [all, plain] : [plain]) {
+  for (const keys of key?.index === 'PRIMARY' && plain.length < all.length ? [all, plain] : [plain]) {
     if (keys.length === 0) continue;
-    const plan: Postponed = { table, whole, keys, foreignKeys: foreignKeysOf(whole) };
+    const plan: Postponed = {
+      table,
+      whole,
+      keys,
+      entries: rows * keys.length,
+      foreignKeys: foreignKeysOf(whole),
+    };
     await target.use(table.schema);
     if (await comesBackTheSame(session, plan)) {
       await drop(session, plan);
@@ -68,13 +75,28 @@ async function comesBackTheSame(session: Session, plan: Postponed): Promise<bool
   }
 }
 
-export async function buildIndexes(target: Ddl, postponed: readonly Postponed[]): Promise<void> {
+/** Each of `builders` takes a table at a time. */
+export async function buildIndexes(
+  target: Ddl,
+  builders: readonly Session[],
+  postponed: readonly Postponed[],
+): Promise<void> {
   const { session } = target;
-  for (const plan of postponed) {
-    const what = `building the indexes of ${shownTable(plan.table)}`;
-    target.say(what);
-    await during(what, add(session, plan, plan.keys));
-  }
+  const what = ({ table }: Postponed): string => `building the indexes of ${shownTable(table)}`;
+  const queue = postponed.toSorted((a, b) => b.entries - a.entries).values();
+  const refused: Postponed[] = [];
+  const build = async (builder: Session): Promise<void> => {
+    for (const plan of queue) {
+      target.say(what(plan));
+      await add(builder, plan, plan.keys).catch((error: unknown) => {
+        if (!isRefusal(error)) throw explained(error, what(plan));
+        refused.push(plan);
+      });
+    }
+  };
+  await Promise.all(builders.map(build));
+  // related tables may deadlock, and the sort files of several may not fit on the volume
+  for (const plan of refused) await during(what(plan), add(session, plan, plan.keys));
   for (const plan of postponed) {
     const name = shownTable(plan.table);
     await target.use(plan.table.schema);

@@ -4,7 +4,7 @@ import fc from '../../../test/support/property.ts';
 import { exactDoubles } from './json-doubles.ts';
 import { LoadFile, type MakeRecoder } from './load-file.ts';
 import { RowPackets } from './row-packets.ts';
-import { asUtf32 } from './surrogates.ts';
+import { asUcs2 } from './surrogates.ts';
 
 function packet(payload: readonly number[], sequence: number): Buffer {
   const header = Buffer.from([0, 0, 0, sequence]);
@@ -78,7 +78,7 @@ test('only those numbers of a document are spelled anew that the parser might mi
   assert.equal(Number(spelled), -0.9999999999999999);
 });
 
-test('surrogates in UTF-8 keep their numbers in UTF-32', () => {
-  const text = recoded(Buffer.from('61c3a9eda0bdf09f9880', 'hex'), asUtf32);
-  assert.equal(Buffer.from(text, 'latin1').toString('hex'), '00000061000000e90000d83d0001f600');
+test('surrogates in UTF-8 keep their numbers in UCS-2', () => {
+  const text = recoded(Buffer.from('61c3a9eda0bd', 'hex'), asUcs2);
+  assert.equal(Buffer.from(text, 'latin1').toString('hex'), '006100e9d83d');
 });

@@ -5,7 +5,7 @@ import { shownName } from '../../mysql/identifier.ts';
 import { CopyFailed, during, explained } from './failure.ts';
 import type { Prove } from './proof.ts';
 import type { Session, Warning } from './session.ts';
-import { type Pair, type TextForm, transfer } from './transfer.ts';
+import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
 
 export interface InexactColumn {
   readonly schema: string;
@@ -94,16 +94,16 @@ async function* chunksOf(planner: Session, table: Table): AsyncGenerator<Chunk> 
 /** Exact values may warn too, as the error value of an ENUM does, so the proof decides what a warning means. */
 async function copyChunk(pair: Pair, { table, range }: Chunk, prove: Prove) {
   const { source, target } = pair;
-  const attempt = async (text: TextForm) => {
+  const attempt = async (carry: typeof transferWithSurrogates) => {
     await target.query('START TRANSACTION');
-    const transferred = await transfer(pair, table, range, text);
+    const transferred = await carry(pair, table, range);
     const verdict = await prove(pair, table, range);
     await target.execute(verdict.kind === 'proven' ? 'COMMIT' : 'ROLLBACK');
     return { ...transferred, verdict };
   };
-  const first = await attempt('bytes');
+  const first = await attempt(transfer);
   const mayHaveSurrogates = first.verdict.kind === 'different' && first.warnings.length > 0;
-  const { verdict, ...transferred } = mayHaveSurrogates ? await attempt('utf32') : first;
+  const { verdict, ...transferred } = mayHaveSurrogates ? await attempt(transferWithSurrogates) : first;
   if (verdict.kind === 'different') throw different(table, verdict.columns, transferred.warnings);
   // frees the metadata lock: DDL that waits for it would hold up the source's clients until the copy ends
   await source.query('ROLLBACK TO SAVEPOINT unlocked');

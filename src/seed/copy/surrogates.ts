@@ -1,10 +1,25 @@
 /**
- * Old servers took surrogates in UTF-8, as Java clients wrote them for emoji. MySQL refuses those bytes now, but still makes them of UTF-32, in
+ * Old servers took surrogates in UTF-8, as Java clients wrote them for emoji. MySQL refuses those bytes now, but still makes them of UCS-2, in
  * which such text therefore travels.
  */
+import { quoteName } from '../../mysql/checksum/query.ts';
+import type { Column, Table } from '../../mysql/checksum/tables.ts';
 import type { MakeRecoder } from './load-file.ts';
 
-export const asUtf32: MakeRecoder = (put) => {
+export const isUtf8Text = ({ type, charset = '', generated }: Column): boolean =>
+  /char$|text$/.test(type) && charset.startsWith('utf8') && !generated;
+
+/** A condition for the rows that have some: a conversion turns them into question marks. */
+export const hasSurrogates = ({ columns }: Table): string =>
+  columns
+    .filter(isUtf8Text)
+    .map(({ name }) => quoteName(name))
+    .map(
+      (text) => `NOT (SHA2(${text}, 256) <=> SHA2(CONVERT(CONVERT(${text} USING utf16) USING utf8mb4), 256))`,
+    )
+    .join(' OR ') || 'FALSE';
+
+export const asUcs2: MakeRecoder = (put) => {
   let point = 0;
   let missing = 0;
   return {
@@ -17,7 +32,7 @@ export const asUtf32: MakeRecoder = (put) => {
         point = byte & (0x7f >> leadingOnes);
         missing = Math.max(0, leadingOnes - 1);
       }
-      if (missing === 0) for (const shift of [24, 16, 8, 0]) put((point >> shift) & 0xff);
+      if (missing === 0) for (const shift of [8, 0]) put((point >> shift) & 0xff);
     },
     endValue() {
       missing = 0;

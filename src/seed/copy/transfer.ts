@@ -6,7 +6,7 @@ import { type Column, quoteTable, type Table } from '../../mysql/checksum/tables
 import { exactDoubles } from './json-doubles.ts';
 import { FILE_FORMAT, LoadFile, type MakeRecoder } from './load-file.ts';
 import type { Session, Warning } from './session.ts';
-import { asUtf32 } from './surrogates.ts';
+import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
 
 /** A session in the snapshot, and the one that writes what it reads. */
 export interface Pair {
@@ -20,7 +20,7 @@ export interface Transferred {
   readonly warnings: readonly Warning[];
 }
 
-export type TextForm = 'bytes' | 'utf32';
+type TextForm = 'bytes' | 'ucs2';
 
 /** How the values of a column travel. Most need nothing: the server reads exactly what it prints. */
 interface Form {
@@ -31,14 +31,15 @@ interface Form {
 
 const unsigned = (value: string): string => `CAST(${value} AS UNSIGNED)`;
 
-function formOf({ type, charset }: Column, text: TextForm): Form {
+function formOf(column: Column, text: TextForm): Form {
+  const { type } = column;
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
-  if (type === 'float' || type === 'double') return { read: (column) => `${column} * 1e0` };
+  if (type === 'float' || type === 'double') return { read: (name) => `${name} * 1e0` };
   // a member may look like a number, or be empty as the error value is
   if (type === 'enum' || type === 'set') return { read: unsigned, write: unsigned };
   if (type === 'json') return { recoder: exactDoubles, write: (value) => `CONVERT(${value} USING utf8mb4)` };
-  if (text === 'utf32' && charset?.startsWith('utf8'))
-    return { recoder: asUtf32, write: (value) => `CONVERT(${value} USING utf32)` };
+  if (text === 'ucs2' && isUtf8Text(column))
+    return { recoder: asUcs2, write: (value) => `CONVERT(${value} USING ucs2)` };
   return {};
 }
 
@@ -66,7 +67,7 @@ export async function transfer(
   { source, target }: Pair,
   table: Table,
   range: Range,
-  text: TextForm,
+  text: TextForm = 'bytes',
 ): Promise<Transferred> {
   const { select, load, recoders } = statementsFor(table, range, text);
   const data = new Readable({ highWaterMark: BUFFERED_BYTES, read: () => source.resume() });
@@ -81,4 +82,20 @@ export async function transfer(
   };
   const [warnings] = await Promise.all([target.load(load, data), read()]);
   return { rows: file.rows, bytes: file.bytes, warnings };
+}
+
+/** Slower, and for a range that `transfer` could not carry. */
+export async function transferWithSurrogates(
+  pair: Pair,
+  table: Table,
+  { condition }: Range,
+): Promise<Transferred> {
+  const rowsWhere = (term: string): Range => ({ condition: `(${condition}) AND ${term}` });
+  const valid = await transfer(pair, table, rowsWhere(`NOT (${hasSurrogates(table)})`));
+  const others = await transfer(pair, table, rowsWhere(`(${hasSurrogates(table)})`), 'ucs2');
+  return {
+    rows: valid.rows + others.rows,
+    bytes: valid.bytes + others.bytes,
+    warnings: [...valid.warnings, ...others.warnings],
+  };
 }

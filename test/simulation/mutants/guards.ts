@@ -9,6 +9,7 @@ import { binlog } from './areas/binlog.ts';
 import { bootstrap } from './areas/bootstrap.ts';
 import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
+import { copy } from './areas/copy.ts';
 import { cutover } from './areas/cutover.ts';
 import { events } from './areas/events.ts';
 import { followers } from './areas/followers.ts';
@@ -35,6 +36,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,
+  ...copy,
   ...promotionProof,
   ...cutover,
   ...preflight,

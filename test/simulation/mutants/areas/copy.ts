@@ -1,0 +1,29 @@
+/** Guards: the copy of a seed. */
+import type { Guard } from './guard.ts';
+
+export const copy: readonly Guard[] = [
+  {
+    name: 'copy-proof',
+    against: 'a column that SQL cannot carry hides a difference in another one',
+    file: 'src/seed/copy/proof.ts',
+    find: 'if (!(await differs(exact)))',
+    replace: 'if (doubtful.length > 0)',
+    killers: ['src/seed/copy/proof.test.ts'],
+  },
+  {
+    name: 'copy-ddl',
+    against: 'a follower starts with tables that DDL has changed after its snapshot',
+    file: 'src/seed/copy/tables.ts',
+    find: 'comparable(before) !== comparable(after)',
+    replace: 'false',
+    killers: ['src/seed/copy/tables.test.ts'],
+  },
+  {
+    name: 'copy-json-doubles',
+    against: 'a double in JSON becomes its neighbour',
+    file: 'src/seed/copy/json-doubles.ts',
+    find: 'respelled(number, isNegative);',
+    replace: 'number;',
+    killers: ['src/seed/copy/load-file.test.ts'],
+  },
+];
