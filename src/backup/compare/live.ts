@@ -36,6 +36,7 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
     const afterChunk = async (): Promise<void> => {
       // releases the metadata lock. DDL would wait for it until the end, and all clients of that table behind the DDL
       await run('ROLLBACK TO SAVEPOINT chunk');
+      // half of the time is the member's own
       await sleep(Math.max(0, clock().getTime() - resumed));
       resumed = clock().getTime();
       if (resumed - reported < PROGRESS_PERIOD) return;

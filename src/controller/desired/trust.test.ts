@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { someSettings } from '../../../test/support/settings.ts';
+import { verifyJob } from './backup.ts';
 import { changes } from './changes.ts';
 import { podTemplate } from './pod-template.ts';
 
@@ -39,4 +40,16 @@ test('a backup gets the certificates of the members, and no private key', () => 
 
 test('a member without the certificate is still backed up', () => {
   assert.doesNotMatch(JSON.stringify(podBeside(1)), /trust/);
+});
+
+test('a verification gets them only where it reads the members', () => {
+  const trusting = (compareRows: boolean, canVerify = true) => {
+    const backup = { store: { bucket: 'backups' }, compareRows };
+    const { spec } = verifyJob(aCluster({ backup }).observed().mysql, backup, 'operator:1', {}, canVerify);
+    return (spec?.jobTemplate.spec?.template.spec?.initContainers ?? [])
+      .filter(({ volumeMounts }) => volumeMounts?.some(({ name }) => name === 'trust'))
+      .map(({ name }) => name);
+  };
+  assert.ok(trusting(true).includes('checksum'));
+  assert.deepEqual([trusting(false), trusting(true, false)], [[], []]);
 });

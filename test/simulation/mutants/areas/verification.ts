@@ -51,6 +51,14 @@ export const verification: readonly Guard[] = [
     killers: RESTORES,
   },
   {
+    name: 'verify-pins-members',
+    against: "a verification sends the operator's password to whoever has a member's address",
+    file: 'src/controller/desired/backup.ts',
+    find: 'canVerify && backup.compareRows === true',
+    replace: 'false',
+    killers: ['src/controller/desired/trust.test.ts'],
+  },
+  {
     name: 'difference-unprotects',
     against: 'a restore differs from the live data, and the Mysql does not say so',
     file: 'src/controller/facts/protection.ts',
