@@ -202,6 +202,17 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     });
   });
 
+  test('notices the last digit of a DOUBLE', async () => {
+    await onSource('CREATE TABLE t (d DOUBLE)', 'INSERT INTO t VALUES (-1.2345678901234567e-100)');
+    const copying = copy(source, target, {
+      async prove(servers, ...range) {
+        await servers.target.query('UPDATE app.t SET d = -1.234567890123457e-100', 10_000);
+        return prove(servers, ...range);
+      },
+    });
+    await assert.rejects(copying, /differs from the source in d$/);
+  });
+
   test('has exactly the transactions of its GTID set, so that replication goes on from there, also by a FLOAT key', async () => {
     await onSource(
       // the source may be a Mysql, which writes here

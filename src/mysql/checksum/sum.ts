@@ -31,7 +31,9 @@ const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 function bytesOf({ name, type }: Column): string {
   const column = quoteName(name);
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
-  if (type === 'float' || type === 'double') return `${column} * 1e0`;
+  if (type === 'float') return `${column} * 1e0`;
+  // the text of a product has at most 22 characters, too few for -1.2345678901234567e-10
+  if (type === 'double') return `CAST(${column} AS JSON)`;
   // the empty text may be a member, or stand for an invalid value
   if (type === 'enum' || type === 'set' || type === 'bit') return `CAST(${column} AS UNSIGNED)`;
   // a date or a binary string in a document prints as a string does, so the paths of the strings that look like one count too
