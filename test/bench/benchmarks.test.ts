@@ -66,6 +66,11 @@ test('npm run bench:follow has the peak memory of a seed', { skip: noFollower ||
   for (const name of ['seconds', 'mysqld', 'mysqldump']) assert.ok(figures[name] > 0, name);
 });
 
+test('npm run bench:follow compares the copy of a seed with a dump', { skip: noFollower }, async () => {
+  const { ratio, withProof } = JSON.parse(await lastLineOf('bench:follow', '--only copy --megabytes 1'));
+  assert.ok(ratio > 0 && withProof.clientMiB > 0);
+});
+
 test('npm run image and npm run plugin name what they wrote', async () => {
   assert.match(await lastLineOf('image'), /dist\/image\.tar/);
   assert.match(await lastLineOf('plugin'), /^dist\/plugin\/kubectl-mysql/);
