@@ -5,7 +5,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { createConnection } from 'mysql2';
 import { queryable } from '../../src/mysql/checksum/driver.ts';
 import { USER_ACCOUNTS } from '../../src/mysql/source/providers.ts';
-import type { OwnServer } from '../../src/seed/preflight/facts.ts';
+import type { OwnServer } from '../../src/seed/preflight/checks/facts.ts';
 import { readOwnServer } from '../../src/seed/preflight/own-server.ts';
 import { checkSource } from '../../src/seed/preflight/preflight.ts';
 import { atLeast, INSTALLED, noMysqld, without } from './installation.ts';
@@ -140,17 +140,15 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     ]);
   });
 
-  test('notes second passwords, accounts at host names, a short retention and a heartbeat', async () => {
+  test('notes accounts at host names, a short retention and a heartbeat', async () => {
     await source.sql(
-      "CREATE USER two IDENTIFIED BY 'pw', byname@'%.example.com' IDENTIFIED BY 'pw', byaddress@'10.%' IDENTIFIED BY 'pw'",
-      "ALTER USER two IDENTIFIED BY 'pw2' RETAIN CURRENT PASSWORD",
+      "CREATE USER byname@'%.example.com' IDENTIFIED BY 'pw', byaddress@'10.%' IDENTIFIED BY 'pw'",
       'SET GLOBAL binlog_expire_logs_seconds = 600',
       'CREATE DATABASE percona',
       'CREATE TABLE percona.heartbeat (server_id INT PRIMARY KEY, ts VARCHAR(26))',
     );
     const { refusal, said } = await check();
     assert.equal(refusal, undefined);
-    assert.match(said, /second password: two@%:/);
     assert.match(said, /^For byname@%.example.com, clients cannot log in by a host name/m);
     assert.match(said, /keeps its binary log for 600 s/);
     assert.match(said, /stop whatever writes percona.heartbeat/);

@@ -3,7 +3,7 @@ import type { Queryable } from '../../mysql/checksum/query.ts';
 import { optionLines } from '../../mysql/options.ts';
 import type { Settings } from '../../mysql/source/settings.ts';
 import { releaseOf } from '../../mysql/source/versions.ts';
-import type { OwnServer } from './facts.ts';
+import type { OwnServer } from './checks/facts.ts';
 import { hasPlugin, readClocks, readSettings, readVariables } from './read-server.ts';
 
 /** Variables that also an option of another name sets. */
@@ -20,7 +20,7 @@ export function memberSettings(ofPrivate: Settings, myCnf: string): Settings {
 }
 
 /** `db` is a server of spec.image in the members' time zone, with their init.cnf and replay settings. `myCnf` is the members'. */
-export async function readOwnServer(db: Queryable, myCnf = ''): Promise<OwnServer> {
+export async function readOwnServer(db: Queryable, myCnf: string): Promise<OwnServer> {
   const variables = await readVariables(db);
   return {
     version: releaseOf(variables.get('version') ?? ''),

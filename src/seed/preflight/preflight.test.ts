@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { providerOf } from '../../mysql/source/providers.ts';
-import type { Account, Facts, OwnServer, SourceFacts } from './facts.ts';
-import { parseGrants } from './grants.ts';
+import type { Facts, OwnServer, SourceFacts } from './checks/facts.ts';
+import { parseGrants } from './checks/grants.ts';
 import { preflightOf } from './preflight.ts';
 import { MOST_BYTES } from './refusal.ts';
 
@@ -24,15 +24,6 @@ const CLOCKS = clocks('a', 'b', 'c');
 const FAILED = { failure: 'error 3024: timeout' };
 const tables = (...names: string[]) => ({
   value: names.map((full) => ({ schema: full.split('.')[0] ?? '', name: full.split('.')[1] ?? '' })),
-});
-const accounts = (...some: Partial<Account>[]) => ({
-  value: some.map((one) => ({
-    user: 'app',
-    host: '%',
-    hasNativePassword: false,
-    hasSecondPassword: false,
-    ...one,
-  })),
 });
 const on = (id: string) => ({ provider: { value: providerOf(id) } });
 const variables = (changes: Record<string, string> = {}) =>
@@ -64,7 +55,7 @@ function check(source: Partial<SourceFacts> = {}, own: Partial<OwnServer> = {}, 
       staleViews: tables(),
       heartbeats: tables(),
       providerTables: tables(),
-      accounts: accounts(),
+      nativeAccounts: { value: [] },
       shutOut: { value: [] },
       settings: { value: new Map() },
       providerAccounts: { value: [] },
@@ -256,7 +247,7 @@ test('a stale view stops a copy, but not a clone', () => {
 });
 
 test('native passwords need the plugin, which 9 does not have', () => {
-  const native = { accounts: accounts({ hasNativePassword: true }) };
+  const native = { nativeAccounts: { value: ['app@%'] } };
   refuses(check(native), /app@%: change them to caching_sha2_password, or set mysql_native_password/);
   refuses(check({ ...native, version: '8.4.2' }, { version: '9.7.4' }), /caching_sha2_password\.$/);
   passes(check(native, { hasNativePassword: true }));
@@ -278,7 +269,7 @@ test('only a heartbeat that is replicated must be stopped', () => {
 
 describe('a check that could not run', () => {
   test('stops the copy if the copy depends on it', () => {
-    for (const fact of ['provider', 'clocks', 'otherEngines', 'keyless', 'accounts'])
+    for (const fact of ['provider', 'clocks', 'otherEngines', 'keyless', 'nativeAccounts'])
       refuses(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);
   });
 
@@ -296,7 +287,10 @@ describe('a check that could not run', () => {
   });
 
   test('is no second obstacle where SELECT is missing', () => {
-    refuses(check({ accounts: FAILED, ...granted(GRANT.replace('SELECT, ', '')) }), /may be incomplete/);
+    refuses(
+      check({ nativeAccounts: FAILED, ...granted(GRANT.replace('SELECT, ', '')) }),
+      /may be incomplete/,
+    );
   });
 });
 
@@ -307,7 +301,7 @@ test('the message has both ends of every obstacle, however long the names are', 
     otherEngines: long,
     keyless: long,
     staleViews: long,
-    accounts: accounts({ hasNativePassword: true }),
+    nativeAccounts: { value: ['app@%'] },
   });
   assert.ok(Buffer.byteLength(JSON.stringify(refusal)) <= MOST_BYTES);
   assert.equal(obstacles.length, 8);

@@ -12,8 +12,8 @@ import {
   USER_ACCOUNTS,
 } from '../../mysql/source/providers.ts';
 import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
-import { type Account, type Reading, type SourceFacts, type Variables, valueIn } from './facts.ts';
-import { parseGrants } from './grants.ts';
+import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
+import { parseGrants } from './checks/grants.ts';
 import { hasPlugin, hasRows, readClocks, readSettings, textRows } from './read-server.ts';
 import {
   readDataBytes,
@@ -45,19 +45,12 @@ async function readGrantee(db: Queryable): Promise<string> {
   return `${quoteText(account.slice(0, at))}@${quoteText(account.slice(at + 1))}`;
 }
 
-async function readAccounts(db: Queryable): Promise<Account[]> {
-  const rows = await textRows(
+const readNativeAccounts = (db: Queryable): Promise<string[]> =>
+  column(
     db,
-    `SELECT user, host, plugin = 'mysql_native_password' AND authentication_string <> ''
-      /*!80014 , User_attributes->'$.additional_password' IS NOT NULL */ FROM mysql.user WHERE ${USER_ACCOUNTS} ORDER BY 1, 2`,
+    `SELECT CONCAT(user, '@', host) FROM mysql.user
+      WHERE plugin = 'mysql_native_password' AND authentication_string <> '' AND ${USER_ACCOUNTS} ORDER BY 1`,
   );
-  return rows.map(([user = '', host = '', isNative, hasSecond]) => ({
-    user,
-    host,
-    hasNativePassword: isNative === '1',
-    hasSecondPassword: hasSecond === '1',
-  }));
-}
 
 async function readShutOut(db: Queryable, variables: Variables): Promise<Difference[]> {
   const accounts = parseAccounts(await column(db, ACCOUNTS_QUERY));
@@ -101,7 +94,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     filtersLog: await attempt(readLogFilters(db, version)),
     rdsRetentionHours: known?.id === 'rds' ? await attempt(readRdsRetention(db)) : { value: undefined },
     clocks: await attempt(readClocks(db)),
-    accounts: await attempt(readAccounts(db)),
+    nativeAccounts: await attempt(readNativeAccounts(db)),
     shutOut: await attempt(readShutOut(db, variables)),
     settings: await attempt(readSettings(db)),
     providerAccounts: await attempt(

@@ -1,7 +1,8 @@
 /** All checks, in the order of the message. The notes that matter most come first, as an Event has room for few. */
-import type { Facts } from '../facts.ts';
-import type { Check, Finding } from '../finding.ts';
+
 import { checkAccounts, checkLogins } from './accounts.ts';
+import type { Facts } from './facts.ts';
+import type { Check, Finding } from './finding.ts';
 import { checkLog, checkLogFilters, checkReplica } from './log.ts';
 import { checkPassword, checkPrivileges, checkRevokes } from './privileges.ts';
 import { checkHeartbeats, checkProvider, checkProviderTables, checkReadOnly } from './provider.ts';

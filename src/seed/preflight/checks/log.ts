@@ -1,5 +1,5 @@
 /** Whether the source's binary log has every change, as rows and with GTIDs. */
-import { type Check, judge, note, obstacle } from '../finding.ts';
+import { type Check, judge, note, obstacle } from './finding.ts';
 
 export const checkLog: Check = ({ source: { variables } }) => {
   const format = variables.get('binlog_format') ?? 'ROW';

@@ -1,9 +1,9 @@
 /** Whether the account of spec.follow can read everything, and replicate. */
 import { shownName } from '../../../mysql/identifier.ts';
 import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
-import { type SourceFacts, valueIn } from '../facts.ts';
-import { type Check, type Finding, naming, note, obstacle } from '../finding.ts';
-import { includes, isGrantedOn } from '../grants.ts';
+import { type SourceFacts, valueIn } from './facts.ts';
+import { type Check, type Finding, naming, note, obstacle } from './finding.ts';
+import { includes, isGrantedOn } from './grants.ts';
 
 const ON_SCHEMAS = ['SELECT', 'SHOW VIEW', 'TRIGGER', 'EVENT', 'LOCK TABLES'];
 const PRIVILEGES = [...ON_SCHEMAS, 'REPLICATION SLAVE', 'REPLICATION CLIENT'];

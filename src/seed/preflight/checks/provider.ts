@@ -1,7 +1,7 @@
 /** What is different about a managed service. Nothing is left out of the copy without being named. */
 import { shownTable } from '../../../mysql/checksum/tables.ts';
-import { valueIn } from '../facts.ts';
-import { type Check, judge, naming, note } from '../finding.ts';
+import { valueIn } from './facts.ts';
+import { type Check, judge, naming, note } from './finding.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';
 

@@ -1,6 +1,6 @@
 /** Whether the source still has its binary log when the copy ends. Otherwise replication fails only then, and the copy is lost. */
-import { type SourceFacts, type Variables, valueIn } from '../facts.ts';
-import { type Check, type Finding, judge, note, obstacle } from '../finding.ts';
+import { type SourceFacts, type Variables, valueIn } from './facts.ts';
+import { type Check, type Finding, judge, note, obstacle } from './finding.ts';
 
 const HOUR_SECONDS = 3_600;
 const DAY_SECONDS = 24 * HOUR_SECONDS;

@@ -1,7 +1,7 @@
 /** Whether the source's data and DDL mean the same here. */
 import { REPLAY_VARIABLES } from '../../../mysql/replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
-import { type Check, judge, note, obstacle } from '../finding.ts';
+import { type Check, judge, note, obstacle } from './finding.ts';
 
 export const checkTableNames: Check = ({ source, own }) => {
   const theirs = source.variables.get('lower_case_table_names');

@@ -1,8 +1,8 @@
 /** What the versions of both servers allow. */
 import { canCloneFrom, canReplicateFrom } from '../../../mysql/source/versions.ts';
-import { type Facts, valueIn } from '../facts.ts';
-import { type Check, judge, note, obstacle } from '../finding.ts';
-import { includes } from '../grants.ts';
+import { type Facts, valueIn } from './facts.ts';
+import { type Check, judge, note, obstacle } from './finding.ts';
+import { includes } from './grants.ts';
 
 export const checkVersion: Check = ({ source, own }) =>
   canReplicateFrom(source.version, own.version)

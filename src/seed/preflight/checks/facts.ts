@@ -1,8 +1,8 @@
 /** What the preflight has read of both servers. The checks are pure functions of it. */
-import type { TableName } from '../../mysql/checksum/tables.ts';
-import type { Difference } from '../../mysql/protocol/difference.ts';
-import type { Provider } from '../../mysql/source/providers.ts';
-import type { Settings } from '../../mysql/source/settings.ts';
+import type { TableName } from '../../../mysql/checksum/tables.ts';
+import type { Difference } from '../../../mysql/protocol/difference.ts';
+import type { Provider } from '../../../mysql/source/providers.ts';
+import type { Settings } from '../../../mysql/source/settings.ts';
 import type { Grants } from './grants.ts';
 
 export type Reading<Value> = { readonly value: Value } | { readonly failure: string };
@@ -15,13 +15,6 @@ export type Variables = ReadonlyMap<string, string>;
 
 /** What a clock in the zone SYSTEM shows, by seconds since 1970, in ascending order. */
 export type Clocks = ReadonlyMap<number, string>;
-
-export interface Account {
-  readonly user: string;
-  readonly host: string;
-  readonly hasNativePassword: boolean;
-  readonly hasSecondPassword: boolean;
-}
 
 export interface SourceFacts {
   /** Digits and dots. */
@@ -45,8 +38,8 @@ export interface SourceFacts {
   readonly staleViews: Reading<readonly TableName[]>;
   readonly heartbeats: Reading<readonly TableName[]>;
   readonly providerTables: Reading<readonly TableName[]>;
-  /** Those that are copied. */
-  readonly accounts: Reading<readonly Account[]>;
+  /** Of those that are copied, the ones with a password of mysql_native_password. */
+  readonly nativeAccounts: Reading<readonly string[]>;
   /** How its accounts would differ from even an exact copy. */
   readonly shutOut: Reading<readonly Difference[]>;
   readonly settings: Reading<Settings>;
