@@ -9,7 +9,7 @@ const ROOT = join(import.meta.dirname, '../..');
 export const CRD: string = join(ROOT, 'crds/mysql.yaml');
 
 /** The entry point of a program that runs as a process of its own. */
-export const programPath = (name: 'resync' | 'backup' | 'doorbell' | 'agent'): string =>
+export const programPath = (name: 'resync' | 'backup' | 'seed' | 'doorbell' | 'agent'): string =>
   join(ROOT, IS_PACKAGED ? `dist/package/${name}.js` : `functions/${name}/main.ts`);
 
 /** Relative when it is below the working directory, because hints show it. */

@@ -21,3 +21,17 @@ export const FIND_EVENT_RECORD = `SELECT 1 FROM information_schema.TABLES WHERE 
 export const CREATE_EVENT_RECORD =
   `CREATE DATABASE IF NOT EXISTS ${SCHEMA};` +
   ` CREATE TABLE IF NOT EXISTS ${EVENT_RECORD} (fingerprint BINARY(64) PRIMARY KEY) ENGINE = InnoDB`;
+
+/** Arguments of CONCAT. */
+const backquoted = (name: string): string => `'\`', REPLACE(${name}, '\`', '\`\`'), '\`'`;
+const HOST = "SUBSTRING_INDEX(DEFINER, '@', -1)";
+const USER = `LEFT(DEFINER, CHAR_LENGTH(DEFINER) - CHAR_LENGTH(${HOST}) - 1)`;
+export const EVENT_NAME = 'EVENT_NAME COLLATE utf8_bin';
+/** An expression: the statement up to the event's name. Without a definer, ALTER EVENT would store the account of its session. */
+const ALTER = `CONCAT('ALTER DEFINER = ', ${backquoted(USER)}, '@', ${backquoted(HOST)}, ' EVENT ', ${backquoted('EVENT_SCHEMA')}, '.', ${backquoted(EVENT_NAME)})`;
+
+/** One row: that beginning of ALTER EVENT in `charset`, as hex. None when the character set cannot spell it. `from` ends with a condition. */
+export function spelledAlteration(from: string, charset: string): string {
+  const spelled = `CONVERT(${ALTER} USING ${charset})`;
+  return `SELECT HEX(${spelled}) ${from} AND HEX(CONVERT(${spelled} USING utf8mb4)) = HEX(${ALTER})`;
+}

@@ -1,4 +1,4 @@
-/** spec.follow as one line, for the members' ConfigMap and for the seed Job (scripts/job/source.sh). */
+/** spec.follow as one line, for the members' ConfigMap and for the seed Job. */
 const MODES = ['seed', 'follow', 'promote', 'force'] as const;
 
 export interface FollowSettings {

@@ -40,9 +40,7 @@ const bash = (script: string, args: readonly string[], more: NodeJS.ProcessEnv =
 const FUNCTIONS = [...(readScripts()['versions.sh'] ?? '').matchAll(/^(\w+)\(\)/gm)]
   .map(([, name = '']) => name)
   // the last two look at the volume: scripts.test.ts gives them one
-  .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name))
-  // these judge a pair of versions, and have a test of their own
-  .filter((name) => !['can_replicate_from', 'can_clone_from'].includes(name));
+  .filter((name) => !['at_least', 'holds_57_data', 'data_version'].includes(name));
 
 /**
  * Everything that the functions print, for all versions. Their argument is X: a password, a server_uuid. Those that judge data get the version
@@ -101,7 +99,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_apply_in_parallel: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
-  can_follow: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },
   version_options: {
@@ -175,13 +172,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = 'mysql_disable_super_read_only_if_primary' AND NOT enabled)":
       '8.0.26 to 9.7.4',
   },
-  log_status: { 'SHOW MASTER STATUS': '5.7.22 to 8.1.0', 'SHOW BINARY LOG STATUS': '8.4.3 to 9.7.4' },
-  disable_on_replica: { 'DISABLE ON SLAVE': '5.7.22 to 8.1.0', 'DISABLE ON REPLICA': '8.4.3 to 9.7.4' },
-  allow_old_foreign_keys: {
-    'DO 0': '5.7.22 to 8.1.0',
-    'SET GLOBAL restrict_fk_on_non_standard_key = OFF': '8.4.3 to 9.7.4',
-  },
-  privilege_here: { X: '5.7.22 to 9.7.4' },
   show_pair: {
     "SET GLOBAL ssl_ca = '/etc/mysql-tls/ca.crt', GLOBAL ssl_cert = '/etc/mysql-tls/tls.crt', GLOBAL ssl_key = '/etc/mysql-tls/tls.key';":
       '8.0.16 to 9.7.4',
@@ -202,22 +192,6 @@ describe('versions.sh', () => {
       assert.deepEqual(serversOf(name), lines);
     });
   }
-});
-
-test('a follower takes a source of its series or the one before, and clones only within a series', () => {
-  const judge = 'can_replicate_from "$1" && printf follows; can_clone_from "$1" && printf " and clones"; :';
-  for (const [source = '', server, expected] of [
-    ['8.0.33', '8.0.33', 'follows and clones'],
-    ['8.0.33', '8.0.41', 'follows'],
-    ['8.0.41', '8.0.37', 'follows and clones'],
-    ['8.0.33', '8.4.2', 'follows'],
-    ['8.4.6', '8.4.2', 'follows and clones'],
-    ['8.4.2', '9.7.4', 'follows'],
-    ['8.0.41', '9.7.4', ''],
-    ['8.4.2', '8.0.41', ''],
-    ['9.7.4', '9.6.0', ''],
-  ])
-    assert.equal(bash(judge, [source], { MYSQLD_VERSION: server }), expected, `${source} to ${server}`);
 });
 
 const has = (line: string) => (lines: readonly string[]) => lines.some((one) => one.includes(line));

@@ -5,6 +5,7 @@ import {
   existsSync,
   openSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
   writeSync,
@@ -56,7 +57,9 @@ export class Requests {
     const answer = join(this.#folder, 'answer');
     this.signal.throwIfAborted();
     rmSync(answer, { force: true });
-    writeFileSync(join(this.#folder, 'request'), words.map((word) => `${word}\0`).join(''), { mode: 0o600 });
+    const request = join(this.#folder, 'request');
+    writeFileSync(`${request}.new`, words.map((word) => `${word}\0`).join(''), { mode: 0o600 });
+    renameSync(`${request}.new`, request);
     this.#notify();
     while (!existsSync(answer)) {
       await sleep(POLL_MS);

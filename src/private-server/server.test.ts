@@ -55,11 +55,11 @@ test('a killed container ends a program that waits for something else', async (t
   await assert.rejects(work, /the container of the private server has ended/);
 });
 
-test('a container that gave up before the program started tells why', async (t) => {
+test('a volume that holds data is refused, and the program learns why', async (t) => {
   const { env, ended } = aContainer(t, { 'data/ibdata1': '' });
-  assert.equal(await ended, 1);
   await assert.rejects(
-    withPrivateServer(env, signal, (server) => server.create()),
+    withPrivateServer(env, signal, (server) => server.version()),
     /the volume holds data already/,
   );
+  assert.equal(await ended, 1);
 });

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Connection } from 'mysql2/promise';
-import { ignoringServerCharset } from '../mysql/encoding.ts';
+import { connected } from '../mysql/connected.ts';
 import { Requests } from './requests.ts';
 
 export interface ScriptEnd {
@@ -63,17 +63,11 @@ export class PrivateServer {
     return { exitCode: Number(exitCode), message: message.join(' ') };
   }
 
-  /** With all privileges. The server knows the account by the pod's uid (auth_socket). */
-  async connect(): Promise<Connection> {
+  /** With all privileges. The server knows the account by the pod's uid (auth_socket). `asBytes`: each character of a statement is sent as one byte. */
+  async connect({ asBytes = false } = {}): Promise<Connection> {
     const { createConnection } = await import('mysql2');
-    const driver = ignoringServerCharset(
-      createConnection({ socketPath: this.#socket, user: 'mysql', charset: 'utf8mb4' }),
-    );
-    // the next query reports it
-    driver.on('error', () => undefined);
-    const connection = driver.promise();
-    await connection.connect();
-    return connection;
+    const encoding = asBytes ? { charset: 'binary', flags: ['-SESSION_TRACK'] } : { charset: 'utf8mb4' };
+    return connected(createConnection({ socketPath: this.#socket, user: 'mysql', ...encoding }));
   }
 }
 

@@ -63,7 +63,7 @@ test('npm run bench:recovery has times and peak memory', { skip: noReplay }, asy
 
 test('npm run bench:follow has the peak memory of a seed', { skip: noFollower || noSysbench }, async () => {
   const figures = JSON.parse(await lastLineOf('bench:follow', '--only memory --rows 40000'));
-  for (const name of ['seconds', 'mysqld', 'mysqldump']) assert.ok(figures[name] > 0, name);
+  for (const name of ['seconds', 'mysqld', 'program']) assert.ok(figures[name] > 0, name);
 });
 
 test('npm run bench:follow compares the copy of a seed with a dump', { skip: noFollower }, async () => {

@@ -7,6 +7,7 @@ import { assertEqualData, cutOver, fill, load } from '../mysqld/cutover.ts';
 import { noFollower } from '../mysqld/follower.ts';
 import { Machine } from '../mysqld/group.ts';
 import { INSTALLED } from '../mysqld/installation.ts';
+import { programOf } from '../mysqld/job.ts';
 import { MOVER, Outside } from '../mysqld/outside.ts';
 import { seed } from '../mysqld/seed.ts';
 import { Site } from '../mysqld/site.ts';
@@ -21,7 +22,7 @@ Each round seeds a new follower of three members under sysbench writes, kills it
 the source's checksums. Prints one JSON line for each measurement: seconds from the source's last write to the follower's first, or MiB.
 MYSQLD_DIR names the follower's server, and MYSQLD_BEFORE_DIR that of a source outside. The defaults take half an hour.
 
-  --only PART,…   outside (a server without RELOAD or BACKUP_ADMIN), standby (a Mysql, across its failover), memory (of a dump),
+  --only PART,…   outside (a server without RELOAD or BACKUP_ADMIN), standby (a Mysql, across its failover), memory (of a seed),
                   copy (of a seed, alone and with its proof, against mysqldump | mysql; seconds, CPU seconds and peak MiB)
   --megabytes N,… for copy (500,5000)
   --rounds N      (10)
@@ -106,11 +107,13 @@ async function memory(rows: number): Promise<void> {
   const peaks: Record<string, number> = {};
   using _timer = setInterval(() => {
     for (const [name, mib] of peaksUnder(pod.pid)) peaks[name] = Math.max(peaks[name] ?? 0, mib);
+    const [[, mib] = ['', 0]] = peaksUnder(programOf(pod)?.pid);
+    peaks.program = Math.max(peaks.program ?? 0, mib);
   }, 100);
   const began = performance.now();
   await seed(pod, server.port, MOVER);
-  const { mysqld, mysqldump, mysql } = peaks;
-  tell({ what: 'memory', rows, seconds: (performance.now() - began) / 1_000, mysqld, mysqldump, mysql });
+  const { mysqld, program } = peaks;
+  tell({ what: 'memory', rows, seconds: (performance.now() - began) / 1_000, mysqld, program });
 }
 
 /** The peak resident MiB of a process and its descendants, by name. */

@@ -174,6 +174,22 @@ test('the bundle of backup asks members, and brings data to the store and back',
   assert.equal(bench.read('copy/shop/orders.ibd'), 'rows');
 });
 
+test('the bundle of seed reports why the server beside it has given up', async () => {
+  await using bench = await BackupBench.create();
+  bench.write('serve/failure', 'the volume holds data already');
+  bench.write('message', '');
+  const { VOLUME: RUN = '' } = bench.env;
+  execFileSync('mkfifo', [join(RUN, 'serve/pipe')]);
+  const env = {
+    RUN,
+    TERMINATION_LOG: join(RUN, 'message'),
+    FOLLOW_SOURCE: 'seed 127.0.0.1 9 encrypt',
+    FOLLOW_GROUP: 'group',
+  };
+  await assert.rejects(promisify(execFile)(process.execPath, [join(dist, 'seed.cjs')], { env }), { code: 1 });
+  assert.equal(bench.read('message'), 'the volume holds data already');
+});
+
 describe('the bundled driver', () => {
   test('reads a server’s greeting, its text and its refusals', async () => {
     const server = createServer((connection: Greeting) => {

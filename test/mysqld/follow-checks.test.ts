@@ -1,4 +1,4 @@
-/** The seed of a follower alone: what it refuses before it copies, and what it says of a dump. */
+/** The seed of a follower alone: what it refuses before it copies. */
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +8,7 @@ import { PAIR } from '../support/pair.ts';
 import { noFollower } from './follower.ts';
 import { Machine } from './group.ts';
 import { atLeast } from './installation.ts';
-import { MOVER, Outside, PRIVILEGES } from './outside.ts';
+import { MOVER, Outside } from './outside.ts';
 import type { Pod } from './pod.ts';
 import { seed } from './seed.ts';
 
@@ -72,26 +72,5 @@ describe('the seed', { skip: noFollower }, () => {
     assert.doesNotMatch(await refusal({}), /time zone|div_precision_increment/);
     await source.sql("SET GLOBAL time_zone = '+01:00'");
     assert.doesNotMatch(await refusal(tokyo), /time zone/);
-  });
-
-  test('says what a dump cannot keep', async () => {
-    await source.sql(
-      'DROP DATABASE app',
-      'DROP USER legacy',
-      `GRANT ${PRIVILEGES} ON *.* TO mover`,
-      'SET GLOBAL gtid_mode = ON',
-      "SET GLOBAL binlog_format = 'ROW'",
-      'CREATE DATABASE app',
-      'CREATE TABLE app.places (id INT PRIMARY KEY, latitude FLOAT)',
-      'CREATE USER rdsadmin',
-      'CREATE DEFINER = rdsadmin VIEW app.one AS SELECT 1',
-      'CREATE USER setter',
-      `GRANT ${source.version.startsWith('8.0') ? 'SET_USER_ID' : 'SET_ANY_DEFINER'} ON *.* TO setter`,
-    );
-    const { restored } = JSON.parse(await seed(pod, source.port, MOVER));
-    assert.equal(
-      restored.message,
-      'Copied 127.0.0.1 by a dump. Create these definers after the promotion: rdsadmin@%. A dump rounds FLOAT values to six digits, as in app.places.',
-    );
   });
 });

@@ -65,7 +65,7 @@ describe('a migration by dump', {
     assert.equal(status?.follow?.channel, 'Running');
     await assert.rejects(here('CREATE DATABASE mine'), { errno: 1290 });
     assert.deepEqual(await here("SHOW DATABASES LIKE 'later'"), []);
-    assert.match(await site.kubectl(['get', 'events']), /Copied 127.0.0.1 by a dump\.\s*$/m);
+    assert.match(await site.kubectl(['get', 'events']), /Copied 127\.0\.0\.1\./);
   });
 
   test('applies with one worker where several can deadlock with a joining member', async () => {

@@ -1,12 +1,10 @@
 /** The Mysql `db`, following a server outside that has the table app.t. */
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { eventually } from '../support/eventually.ts';
-import { missing } from '../support/requires.ts';
-import { MYSQLDUMP } from './installation.ts';
 import { MOVER, Outside } from './outside.ts';
 import { noSite, type Rows, Site } from './site.ts';
 
-export const noFollower: string | false = noSite || (!MYSQLDUMP && missing('mysqldump'));
+export const noFollower: string | false = noSite;
 
 export interface Follower extends AsyncDisposable {
   readonly source: Outside;

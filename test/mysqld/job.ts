@@ -69,6 +69,7 @@ async function ofOperator(
     PATH: process.env.PATH,
     VOLUME: at('volume'),
     RUN: at('run'),
+    CONFIG: at('config'),
     CREDENTIALS: at('credentials'),
     TRUST: at('tls'),
     BACKUP_KEYS: at('keys'),
@@ -95,4 +96,4 @@ async function ofOperator(
 const programs = new WeakMap<Pod, ChildProcess>();
 
 /** The program that the last Job of this pod has started. */
-export const programOf = (pod: Pod): ChildProcess => programs.get(pod) ?? assert.fail('no program has run');
+export const programOf = (pod: Pod): ChildProcess | undefined => programs.get(pod);

@@ -25,6 +25,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
   'seed/copy': 'mysql',
   'seed/preflight': 'api mysql',
+  seed: 'mysql private-server backup/status backup/job seed/*',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
   'controller/observe': 'api kubernetes mysql controller/desired',
@@ -37,7 +38,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api mysql backup/status',
-  '../functions': 'api kubernetes mysql runtime doorbell private-server agent/* backup/* controller/*',
+  '../functions': 'api kubernetes mysql runtime doorbell private-server seed/* agent/* backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',

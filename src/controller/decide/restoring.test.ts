@@ -119,3 +119,18 @@ describe('a restore', () => {
     assert.deepEqual(judged({ ...failed, mysql: changed }).own, ['delete']);
   });
 });
+
+test('the seed of an earlier release may finish, and is replaced when its pod has failed', () => {
+  const follow = { host: 'old', credentialsSecret: 'old' };
+  const claimed = withClaim(aCluster({ follow }).replicas(undefined).claims(0).observed());
+  const spec = {
+    template: { spec: { initContainers: [{ name: 'seed' }], containers: [{ name: 'adopt' }] } },
+  };
+  const failed = aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 127 });
+  const running = { ...failed, status: { phase: 'Running' } };
+  const doneWith = (observed: Observed, ...pods: (typeof failed)[]) =>
+    judged({ ...observed, jobs: { ...observed.jobs, pods } }).own;
+  assert.deepEqual(doneWith(withJob(claimed, { spec }), failed, running), []);
+  assert.deepEqual(doneWith(withJob(claimed, { spec }), failed), ['delete']);
+  assert.deepEqual(doneWith(withJob(claimed), failed), []);
+});

@@ -41,7 +41,9 @@ export const restoring: Rule = (facts) => {
             'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
           );
     case 'outdated':
-      return says('The spec has changed: restarting the restore.', [{ do: 'delete', target: restore.job }]);
+      return says('The spec or the operator has changed: restarting the restore.', [
+        { do: 'delete', target: restore.job },
+      ]);
     case 'running': {
       const from = (follow ?? request.server)?.host ?? 'the backup';
       const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
@@ -49,7 +51,7 @@ export const restoring: Rule = (facts) => {
         return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
       return says(
         restore.isCopied
-          ? `The data are copied. ${follow ? 'Verifying' : 'Replaying the binary log and verifying'} the result.`
+          ? 'The data are copied. Replaying the binary log and verifying the result.'
           : `Copying the data from ${from}${done}.`,
       );
     }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
-import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
 import { readScripts } from '../../mysql/scripts.ts';
 import { configMap } from './config-map.ts';
 import { groupName } from './secret.ts';
@@ -20,15 +20,6 @@ describe('the ConfigMap of the pods', () => {
     assert.equal(data?.['nudge-url'], settings.notifyUrl);
     assert.equal(data?.['script.run.sh'], settings.scripts['run.sh']);
     assert.match(data?.['my.cnf'] ?? '', /^max_connections = 500$/m);
-  });
-
-  test("has the seed's scripts only until a follower's group is started", () => {
-    const scripts = readScripts();
-    const hasSeed = (mysql: Mysql) =>
-      'script.seed-dump.sh' in (configMap(mysql, undefined, { ...settings, scripts }).data ?? {});
-    const follower = aMysql({ follow: { host: 'old', credentialsSecret: 'old' } });
-    const started = { ...follower, status: { bootstrap: { member: 'db-0' } } } as Mysql;
-    assert.deepEqual([aMysql(), follower, started].map(hasSeed), [false, true, false]);
   });
 
   test('has at most 50 kB once no released pod needs it', () => {

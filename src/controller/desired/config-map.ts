@@ -12,7 +12,7 @@ import { followKeys } from './follow.ts';
 import { idleSettings } from './idle.ts';
 import { initSqlSettings } from './init-sql.ts';
 import { ownedMetadata } from './owner.ts';
-import { type ReleasedReaders, scriptKeys, scriptsFor } from './script-keys.ts';
+import { type ReleasedReaders, scriptKeys } from './script-keys.ts';
 import { groupNameOf } from './secret.ts';
 import type { DesiredSettings } from './settings.ts';
 import { bytesOf, largest } from './volume-size.ts';
@@ -32,7 +32,7 @@ export function configMap(
     kind: 'ConfigMap',
     metadata: ownedMetadata(mysql, configMapName(name)),
     data: {
-      ...scriptKeys(scriptsFor(mysql, settings.scripts), live?.data, readers),
+      ...scriptKeys(settings.scripts, live?.data, readers),
       ...initSqlSettings(mysql.spec),
       'init.cnf': initCnf(mysql.spec.config),
       'my.cnf': myCnf(liveGroupName ?? groupNameOf(mysql), mysql.spec.config, configStamp(mysql.spec)),

@@ -103,3 +103,22 @@ test('a restore keeps the id that earlier releases gave it, or an upgrade would 
   const { mysql } = aCluster({ ...spec, resources: { requests: { cpu: 1 } } }).observed();
   assert.equal(restoreId(mysql), '6dfc20f725a6f3dc');
 });
+
+test('a seed and its server run together, request what a member does, and each have its limits', () => {
+  const limits = { cpu: '2', memory: '2Gi' };
+  const { restore } = podsOf({
+    follow: { host: 'old', credentialsSecret: 'old' },
+    resources: { limits: { ...limits, 'hugepages-2Mi': '8Mi' } },
+  });
+  assert.deepEqual(
+    restore.spec?.containers.map(({ name, resources }) => ({ name, ...resources })),
+    [
+      { name: 'seed', requests: { cpu: '200m', memory: '64Mi' }, limits },
+      {
+        name: 'server',
+        requests: { cpu: '1800m', memory: '1984Mi', 'hugepages-2Mi': '8Mi' },
+        limits: { ...limits, 'hugepages-2Mi': '8Mi' },
+      },
+    ],
+  );
+});

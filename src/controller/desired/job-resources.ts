@@ -37,14 +37,17 @@ export function jobResources(
 function shareOf({ agent: _, ...spec }: MysqlSpec, of: Step['of']): ResourceRequirements {
   const { server, agent } = memberResources(spec);
   const { requests = {}, limits = {} } = (spec.resources ?? {}) as ResourceRequirements;
-  // a limit without a request is the request too
-  const whole = { ...limits, ...requests };
   const part = of === 'operator' ? agent : server;
+  // a limit without a request is the request too
   const shares = { ...part?.limits, ...part?.requests };
-  const names = Object.keys(whole);
+  // the request of any other resource must equal its limit
+  const names = Object.keys({ ...limits, ...requests }).filter(
+    (name) => of === 'member' || ['cpu', 'memory', DISK].includes(name),
+  );
+  const most = present(Object.fromEntries(names.map((name) => [name, limits[name]])));
   return {
     requests: present(Object.fromEntries(names.map((name) => [name, shares[name] ?? '0']))),
-    ...(Object.keys(limits).length > 0 && { limits }),
+    ...(Object.keys(most).length > 0 ? { limits: most } : {}),
   };
 }
 

@@ -6,7 +6,7 @@ export type JobKind = 'backup' | 'verify' | 'restore';
 /** The container beside a step that is `withServer`. */
 export const JOB_SERVER_CONTAINER = 'server';
 
-/** One container. `operator`: the program `backup` of the operator's own image. `member`: a script in the image of the members. */
+/** One container. `operator`: a command of the program `backup` in the operator's own image, or the file of another program there. `member`: a script in the image of the members. */
 export interface Step {
   readonly name: string;
   readonly of: 'operator' | 'member';

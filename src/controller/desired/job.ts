@@ -121,7 +121,7 @@ function container(
     name: step.name,
     image: isOperator ? image : mysql.spec.image,
     imagePullPolicy: 'IfNotPresent',
-    command: isOperator ? ['node', '/app/backup.cjs', step.run] : ['bash', `/etc/mysql-operator/${step.run}`],
+    command: commandOf(step),
     env: [...byName([...(isOperator ? operatorEnv(mysql, store) : memberEnv(mysql)), ...(step.env ?? [])])],
     ...(resources ? { resources } : {}),
     securityContext: restricted,
@@ -137,6 +137,11 @@ function container(
         : []),
     ],
   };
+}
+
+function commandOf({ of, run }: Step): string[] {
+  if (of === 'member') return ['bash', `/etc/mysql-operator/${run}`];
+  return run.endsWith('.cjs') ? ['node', `/app/${run}`] : ['node', '/app/backup.cjs', run];
 }
 
 /** A later variable replaces an earlier one of the same name: the API server refuses to apply both. */

@@ -84,6 +84,10 @@ export function restoreJob(
   };
 }
 
+/** Earlier releases seeded by a script. A pod that runs has its own copy and can finish, but the ConfigMap has none for the next one. */
+export const isScriptedSeed = ({ spec }: Job): boolean =>
+  spec?.template.spec?.initContainers?.some(({ name }) => name === 'seed') ?? false;
+
 const adopt: Step = { name: 'adopt', of: 'member', run: 'adopt.sh' };
 
 type Work = Pick<JobInput, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
@@ -100,10 +104,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
     { name: 'FOLLOW_GROUP', value: groupNameOf(mysql) },
   ];
   return {
-    steps: [
-      { name: 'seed', of: 'member', run: 'seed.sh', env },
-      { ...adopt, env },
-    ],
+    steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, env }],
     store: undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),

@@ -6,7 +6,6 @@ import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod, PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
 import type { Live } from '../../api/live.ts';
-import type { Mysql } from '../../api/mysql.ts';
 import { newestRevision } from '../../api/revisions.ts';
 import type { Scripts } from '../../mysql/scripts.ts';
 
@@ -26,7 +25,7 @@ const forEach = (names: readonly string[], text: (name: string) => string): Scri
 const starter = (name: string): string => `exec bash "\${0%/*}/${START}" ${name}`;
 
 /** The Jobs of all releases call these, and get the scripts of the operator that reads their results. */
-const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'seed.sh', 'serve.sh'], starter);
+const JOB_STARTERS = forEach(['adopt.sh', 'clone.sh', 'facts.sh', 'serve.sh'], starter);
 
 /** A released one comes first: a released pod must not begin with a copy of our scripts. */
 const PASSWD_STARTER = forEach(['passwd.sh'], starter);
@@ -41,14 +40,6 @@ const TO_OWN_COPY = forEach(['run.sh', 'probe.sh', 'stop.sh'], (name) =>
       : "echo 'the scripts of this pod are gone from the ConfigMap: delete the pod' >&2; exit 1",
   ].join('\n'),
 );
-
-const OF_SEED = /^(seed|source|events)[.-]/;
-
-/** A third of the text is for the seed of a follower, which is over once it is recorded who starts the first group. */
-export const scriptsFor = ({ spec, status }: Mysql, scripts: Scripts): Scripts =>
-  spec.follow && !status?.bootstrap
-    ? scripts
-    : Object.fromEntries(Object.entries(scripts).filter(([name]) => !OF_SEED.test(name)));
 
 /** Who may read the released keys: released members, or perhaps a pod that began a moment ago. */
 export type ReleasedReaders = 'members' | 'unknown' | 'none';

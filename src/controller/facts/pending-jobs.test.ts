@@ -3,7 +3,9 @@ import { test } from 'node:test';
 import type { ContainerState, ContainerStatus } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
 import { restoreJob } from '../desired/restore.ts';
+import { readIdleJobs } from '../observe/idle-jobs.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 import { runOf } from './runs.ts';
 
@@ -50,4 +52,35 @@ test('the exit code of a native sidecar does not hide why a step failed', () => 
     initContainerStatuses: [container('proxy', { terminated: { exitCode: 137 } })],
   };
   assert.deepEqual(runOf({ ...pod, spec, status }), runOf(pod));
+});
+
+test('a program reports for the server beside it, unless the kernel has killed that', () => {
+  const outcomeOf = (phase: string, seed: object, server: object) => {
+    const containerStatuses = Object.entries({ seed, server }).map(([name, end]) =>
+      container(name, { terminated: { exitCode: 0, ...end } }),
+    );
+    return runOf({ ...aRun({ job: 'restore', ended: 5 }), status: { phase, containerStatuses } })?.outcome;
+  };
+  const done = { restored: { message: 'Copied old.' } };
+  const failure = (message: string) => ({ failed: { reason: 'RestoreFailed', message } });
+  const gone = { exitCode: 1, message: 'it has ended' };
+  assert.deepEqual(outcomeOf('Succeeded', { message: JSON.stringify(done) }, {}), done);
+  assert.deepEqual(outcomeOf('Failed', gone, { exitCode: 1 }), failure('it has ended'));
+  assert.deepEqual(
+    outcomeOf('Failed', gone, { exitCode: 137, reason: 'OOMKilled' }),
+    failure('server ended with 137 (OOMKilled)'),
+  );
+});
+
+test('a seed that runs is idle while its server lacks the image', async () => {
+  const { mysql, at } = aCluster({ follow: { host: 'old', credentialsSecret: 'old' } }).observed();
+  const { metadata } = aRun({ job: 'restore', ended: 60, owner: 'job' });
+  const job = { ...restoreJob(mysql, {}, 'operator:1'), metadata: { ...metadata, uid: 'job' } };
+  const idleWith = async (state: ContainerState) => {
+    const containerStatuses = [container('seed', { running: {} }), container('server', state)];
+    const pod = { metadata, spec: { nodeName: 'node', containers: [] }, status: { containerStatuses } };
+    return (await readIdleJobs([job], [pod], {} as Cluster, at, new AbortController().signal)).length;
+  };
+  assert.equal(await idleWith({ waiting: { reason: 'ImagePullBackOff' } }), 1);
+  assert.equal(await idleWith({ running: {} }), 0);
 });

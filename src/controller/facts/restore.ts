@@ -3,7 +3,7 @@
 import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { type Identity, identityOf } from '../../kubernetes/cluster.ts';
-import { restoredFrom, restoreId } from '../desired/restore.ts';
+import { isScriptedSeed, restoredFrom, restoreId } from '../desired/restore.ts';
 import { hasNode } from '../observe/idle-jobs.ts';
 import { mayRestore } from '../observe/jobs.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -15,7 +15,7 @@ export type Restore =
   | { readonly is: 'blocked'; readonly claims: readonly string[]; readonly leaving: boolean }
   | { readonly is: 'unclaimed' }
   | { readonly is: 'unstarted' }
-  /** The Job of another spec.restore, or one that somebody deletes. */
+  /** The Job of another spec.restore or of a release whose scripts are gone, or one that somebody deletes. */
   | { readonly is: 'outdated'; readonly job: Identity }
   | {
       readonly is: 'running';
@@ -66,11 +66,14 @@ export function restoreOf(
   // Any other change, as of spec.resources, may be the cure. It replaces only a Job that has no work to lose
   const hasNoWork = end || (pending && !(running && hasNode(running)));
   const madeFrom = Number(job.metadata.annotations?.[ANNOTATION.generation] ?? 0);
-  if (hasNoWork && madeFrom < mysql.metadata.generation)
+  const cannotRetry = isScriptedSeed(job) && (hasNoWork || (failures.length > 0 && !running));
+  if (cannotRetry || (hasNoWork && madeFrom < mysql.metadata.generation))
     return { is: 'outdated', job: identityOf('Job', job) };
   if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };
   if (pending) return { is: 'pending', why: pending.message };
   const trouble = running ? undefined : why;
-  const isCopied = running?.status?.containerStatuses?.some(({ state }) => state?.running) ?? false;
+  // a seed does all of its work in its last step
+  const isCopied =
+    !mysql.spec.follow && (running?.status?.containerStatuses?.some(({ state }) => state?.running) ?? false);
   return { is: 'running', percent: jobs.percent, isCopied, trouble };
 }

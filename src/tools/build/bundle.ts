@@ -6,8 +6,8 @@ import { writeScripts } from './scripts.ts';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
-/** What the image holds: the functions, the program of the Jobs that make and fetch backups, the doorbell and the member agent. */
-export const PROGRAMS = [...FUNCTIONS, 'backup', 'doorbell', 'agent'] as const;
+/** What the image holds: the functions, the programs of the Jobs that make and fetch backups and that seed a follower, the doorbell and the member agent. */
+export const PROGRAMS = [...FUNCTIONS, 'backup', 'seed', 'doorbell', 'agent'] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**
@@ -31,6 +31,7 @@ export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
   archive: 500_000,
   resync: 200_000,
   backup: 170_000,
+  seed: 100_000,
   doorbell: 10_000,
   agent: 165_000,
   aws: 500_000,

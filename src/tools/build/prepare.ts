@@ -28,6 +28,7 @@ async function main(): Promise<void> {
     local: 'src/dev/local/main.ts',
     resync: 'functions/resync/main.ts',
     backup: 'functions/backup/main.ts',
+    seed: 'functions/seed/main.ts',
     doorbell: 'functions/doorbell/main.ts',
     agent: 'functions/agent/main.ts',
   };

@@ -1,5 +1,6 @@
 /** A standby on a real cluster: the kubelet mounts the source's Secret, passes on the promotion, and the function is woken for both. */
 import assert from 'node:assert/strict';
+import { PRIVILEGES } from '../../mysqld/outside.ts';
 import { STANDBY_USER } from '../../mysqld/standby.ts';
 import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
@@ -48,3 +49,29 @@ e2eTest(
     assert.equal(await restarts(at), 0);
   },
 );
+
+e2eTest('standby: without BACKUP_ADMIN, the seed copies rows and accounts by SQL', async (at) => {
+  await at.apply(realMysql('east', { size: 1 }));
+  await at.until('east', 'Healthy', 180);
+  await local(
+    at,
+    'east-0',
+    `CREATE USER mover IDENTIFIED BY 'moving'; GRANT ${PRIVILEGES} ON *.* TO mover; CREATE DATABASE app;` +
+      ' CREATE TABLE app.t (id INT PRIMARY KEY, price FLOAT); INSERT INTO app.t VALUES (1, 19999.99);' +
+      ' CREATE EVENT app.purge_t ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 1 DAY DO DELETE FROM app.t',
+  );
+  const keys = ['--from-literal=username=mover', '--from-literal=password=moving'];
+  await at.kubectl('create', 'secret', 'generic', 'old', ...keys);
+  await at.apply(realMysql('west', { size: 1, follow: { host: 'east', credentialsSecret: 'old' } }));
+  await at.until('west', 'Following', 300);
+
+  assert.match(await at.kubectl('logs', 'job/west-restore', '--all-containers'), /copying the accounts/);
+  assert.match(await at.kubectl('get', 'events'), /Copied east\./);
+  const copied = await local(
+    at,
+    'west-0',
+    "SELECT CONCAT_WS(' ', ROUND(price, 2), (SELECT COUNT(*) FROM mysql.user WHERE user = 'mover')," +
+      ' (SELECT STATUS FROM information_schema.EVENTS)) FROM app.t',
+  );
+  assert.match(copied.trim(), /^19999\.99 1 \w+SIDE_DISABLED$/);
+});

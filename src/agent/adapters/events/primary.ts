@@ -3,10 +3,12 @@ import type { Dialect } from '../../../mysql/dialects/dialect.ts';
 import {
   CREATE_EVENT_RECORD,
   EVENT_FINGERPRINT,
+  EVENT_NAME,
   EVENT_RECORD,
   EVENT_SESSION,
   eventFingerprintAt,
   FIND_EVENT_RECORD,
+  spelledAlteration,
 } from '../../../mysql/events.ts';
 import type { Fingerprint, PrimaryEvents, ScheduledEvent } from '../../tasks/events/port.ts';
 import { onlyIf } from '../conditional.ts';
@@ -37,14 +39,6 @@ export const fingerprintsIn = (rows: readonly Row[]): Fingerprint[] =>
 const fromEvent = (fingerprint: Fingerprint): string =>
   `FROM ${EVENTS} WHERE ${EVENT_FINGERPRINT} = ${literal(fingerprint)}`;
 
-/** Arguments of CONCAT. */
-const backquoted = (name: string): string => `'\`', REPLACE(${name}, '\`', '\`\`'), '\`'`;
-const HOST = "SUBSTRING_INDEX(DEFINER, '@', -1)";
-const USER = `LEFT(DEFINER, CHAR_LENGTH(DEFINER) - CHAR_LENGTH(${HOST}) - 1)`;
-const NAME = 'EVENT_NAME COLLATE utf8_bin';
-/** An expression: the statement up to the event's name. Without a definer, ALTER EVENT would store the account of its session. */
-const ALTER = `CONCAT('ALTER DEFINER = ', ${backquoted(USER)}, '@', ${backquoted(HOST)}, ' EVENT ', ${backquoted('EVENT_SCHEMA')}, '.', ${backquoted(NAME)})`;
-
 export function primaryEvents(login: Login, dialect: Dialect, signal: AbortSignal): PrimaryEvents {
   const session = <Value>(work: (sql: Sql) => Promise<Value>): Promise<Value> =>
     inSession({ ...login, ...AS_BYTES, timeout: TIMEOUT, signal }, async (sql) => {
@@ -73,7 +67,7 @@ async function updateRecord(sql: Sql, { resumesScheduler }: Dialect): Promise<Fi
 
 async function find(sql: Sql, fingerprint: Fingerprint): Promise<ScheduledEvent | undefined> {
   const [row] = await sql.rows(
-    `SELECT JSON_QUOTE(CONCAT(EVENT_SCHEMA, '.', ${NAME})) AS name, ${STATUS} AS status, CHARACTER_SET_CLIENT AS charset,` +
+    `SELECT JSON_QUOTE(CONCAT(EVENT_SCHEMA, '.', ${EVENT_NAME})) AS name, ${STATUS} AS status, CHARACTER_SET_CLIENT AS charset,` +
       ` COLLATION_CONNECTION AS collation, IFNULL(EXECUTE_AT, ENDS) <= CONVERT_TZ(NOW(), '+00:00', TIME_ZONE) AS isOver ${fromEvent(fingerprint)}`,
   );
   return (
@@ -95,10 +89,7 @@ async function alter(
   action: 'ENABLE' | 'DISABLE',
 ): Promise<'altered' | 'unspellable'> {
   const event = fromEvent(fingerprint);
-  const spelled = `CONVERT(${ALTER} USING ${charset})`;
-  const hex = await sql.value(
-    `SELECT HEX(${spelled}) ${event} AND HEX(CONVERT(${spelled} USING utf8mb4)) = HEX(${ALTER})`,
-  );
+  const hex = await sql.value(spelledAlteration(event, charset));
   if (hex === undefined) return 'unspellable';
   // The next fingerprint is recorded ahead, for a failover right after this, and is dated back to a second that is over. Not so for an event that
   // runs here already: it might repeat a run

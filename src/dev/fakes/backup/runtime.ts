@@ -175,6 +175,11 @@ class Run implements Running {
     return { container, name };
   }
 
+  #serverBeside(container: JsonObject | undefined): JsonObject | undefined {
+    const [step, server] = objectsAt(this.#options.pod, 'spec', 'containers');
+    return step === container ? server : undefined;
+  }
+
   #scaled(milliseconds: number): number {
     return milliseconds / (this.#options.speed ?? 1);
   }
@@ -209,7 +214,7 @@ class Run implements Running {
         env,
         volume,
         cluster,
-        image: textAt(container, 'image') ?? '',
+        image: textAt(this.#serverBeside(container) ?? container, 'image') ?? '',
         get store() {
           return buckets.open(env);
         },

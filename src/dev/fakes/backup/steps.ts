@@ -86,7 +86,7 @@ export const STEPS: Readonly<Record<string, Step>> = {
   checksum: { takes: 2_000, run: checksum },
   compare: { takes: 5_000, run: compare },
   fetch: { takes: 1_000, timeout: 2 * ARCHIVE_TIMEOUT, run: find, next: { takes: 12_000, run: fetchBackup } },
-  seed: { takes: 1_000, run: seed },
+  seed: { takes: 1_000, run: seed, next: { takes: 3_000, run: adopt } },
   adopt: { takes: 3_000, run: adopt },
 };
 
@@ -140,7 +140,7 @@ async function seed({ env, model, image, left }: Desk): Promise<undefined> {
   if (!source) throw new Permanent('modelled servers cannot follow a source: start again with --mysqld');
   if (source.condition.isAway) throw new Permanent(`no connection to ${host}`);
   left.data = { executed: formatGtidSet(source.executed), version: versionOf(image), rows: source.rows };
-  left.outcome = { restored: { message: `Copied ${host} by a dump.` } };
+  left.outcome = { restored: { message: `Copied ${host}.` } };
 }
 
 async function upload({ env, store, left, mark, now, say }: Desk): Promise<TerminationMessage> {

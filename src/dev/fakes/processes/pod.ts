@@ -63,6 +63,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/agent.cjs': programPath('agent'),
   '/app/backup.cjs': programPath('backup'),
   '/app/doorbell.cjs': programPath('doorbell'),
+  '/app/seed.cjs': programPath('seed'),
 };
 /** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
 const MEMORY = 512 * 2 ** 20;

@@ -8,7 +8,6 @@ set -euo pipefail
 . "$SCRIPTS/job.sh"
 . "$SCRIPTS/checks.sh"
 . "$SCRIPTS/full-text.sh"
-[ -z "${FOLLOW_SOURCE:-}" ] || . "$SCRIPTS/events.sh" # only a seed has it
 keep_off_data
 tell() { [ ! -e "$JOB/outcome" ] || printf '%s' "$(<"$JOB/outcome")" >"$TERMINATION_LOG"; } # what `backup fetch` has prepared
 if restored; then
@@ -45,7 +44,10 @@ check_copy
 # Without a mark of their own, the log of these data would go on in the archive of the old ones, where the same GTIDs stand for other transactions
 own "SELECT REPLACE(@@global.gtid_executed, '\n', '')"; new_mark "$answer"
 own "SET GLOBAL super_read_only = OFF; SET GTID_NEXT = '$mark'; BEGIN; COMMIT"
-[ -z "${FOLLOW_SOURCE:-}" ] || disable_events || give_up 'a scheduled event cannot be disabled for the time of following: the log of the Job says why'
+if [ -n "${FOLLOW_SOURCE:-}" ]; then # the seed of an earlier release has left its events to this script
+  own "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"
+  [ "$answer" = 0 ] || give_up 'the copy has scheduled events that would run on the follower'
+fi
 stop_private
 
 if [ "${ADOPT:-}" = verify ]; then

@@ -4,7 +4,7 @@
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 DESK=$RUN/serve
-MOST_WAIT=${MOST_WAIT:-600} # seconds until the program must have started: its image may have to be pulled
+MOST_WAIT=600 # seconds until the program must have started: its image may have to be pulled
 mkdir -m 700 "$DESK"
 mkfifo "$DESK/pipe.new"
 exec 5<>"$DESK/pipe.new"
@@ -18,18 +18,17 @@ keep_off_data
 read -r -t "$MOST_WAIT" -u 5 _ || give_up "the program of this Job has not started within $MOST_WAIT s"
 exec 6<"$DESK/pipe" 5<&- # from now on the program is the only writer
 
-listen() { # succeeds at a request, and exits when the program has ended: its exit code is the Job's
+listen() { # waits a moment for a request, and exits when the program has ended: its exit code is the Job's
   local status=0
   read -r -t 0.2 -u 6 _ || status=$?
   [ "$status" != 1 ] || exit 0
-  [ "$status" = 0 ]
 }
 run_script() { # run_script SCRIPT [VARIABLE=VALUE…]: prints its exit code and its termination message
   local script status=0
   : >"$DESK/message"
   # shellcheck disable=SC2163
   (export TERMINATION_LOG=$DESK/message "${@:2}"; exec bash "$SCRIPTS/$1" >&2) 6<&- & script=$!
-  while kill -0 "$script" 2>/dev/null; do listen || :; done
+  while kill -0 "$script" 2>/dev/null; do listen; done
   wait "$script" || status=$?
   echo "$status $(<"$DESK/message")"
 }
@@ -48,7 +47,8 @@ serve() { # serve REQUEST [ARGUMENT…]
 }
 
 while :; do
-  if listen; then
+  listen
+  if [ -e "$DESK/request" ]; then # not by the line, which a read can lose at its timeout
     words=()
     while IFS= read -r -d '' word; do words+=("$word"); done <"$DESK/request"
     rm "$DESK/request" # it may hold a password

@@ -4,7 +4,6 @@ CONFIG=${CONFIG:-/etc/mysql-operator}        # my.cnf, init.cnf, storage (the Co
 SCRIPTS=${BASH_SOURCE%/*}                    # the pod's own copy (start.sh)
 CREDENTIALS=${CREDENTIALS:-/etc/mysql-credentials}
 TLS=${TLS:-/etc/mysql-tls}                   # tls.crt, tls.key, ca.crt: what this member shows to its clients
-FOLLOW_SECRET=${FOLLOW_SECRET:-/etc/mysql-follow} # username, password, ca.crt: for the source of spec.follow
 VOLUME=${VOLUME:-/var/lib/mysql}
 DATA=$VOLUME/data
 RUN=${RUN:-/var/run/mysqld}

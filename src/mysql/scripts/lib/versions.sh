@@ -22,7 +22,6 @@ at_least() { # at_least 8.0.27: is the server of that version or a newer one?
 can_apply_in_parallel() { at_least 8.0.27; } # by default, and in commit order
 can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only tested from here on
 can_clone() { at_least 8.0.17; }
-can_follow() { at_least 8.0.27; }
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
 # --- my.cnf
@@ -124,17 +123,6 @@ is_fenced() { # an expression
   if at_least 8.0.26; then echo "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = '$FENCE_ACTION' AND NOT enabled)"
   else echo FALSE; fi
 }
-
-# --- the source of a follower
-can_replicate_from() { # can_replicate_from 8.0.33: of this series, or of the one before it (MySQL manual, Replication Compatibility)
-  local series=${1%.*}
-  at_least "$series" && { ! at_least 9.0.0 || MYSQLD_VERSION=$1 at_least 8.4; }
-}
-can_clone_from() { [ "$1" = "$MYSQLD_VERSION" ] || { [ "${1%.*}" = "${MYSQLD_VERSION%.*}" ] && at_least 8.0.37 && MYSQLD_VERSION=$1 at_least 8.0.37; }; }
-log_status() { if at_least 8.2.0; then echo 'SHOW BINARY LOG STATUS'; else echo 'SHOW MASTER STATUS'; fi; }
-disable_on_replica() { if at_least 8.2.0; then echo 'DISABLE ON REPLICA'; else echo 'DISABLE ON SLAVE'; fi; }
-allow_old_foreign_keys() { if at_least 8.4.0; then echo 'SET GLOBAL restrict_fk_on_non_standard_key = OFF'; else echo 'DO 0'; fi; }
-privilege_here() { if [ "$1" = SET_USER_ID ] && at_least 8.2.0; then echo 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER'; else echo "$1"; fi; }
 
 # --- TLS
 # Makes the running server show the mounted certificate. That never stands in my.cnf: with a bad pair there, mysqld starts without TLS, and lets

@@ -1,0 +1,72 @@
+/** Entry point of the Job that gives a follower its first data. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { Permanent, Retryable } from '../../src/errors.ts';
+import { parseFollowSettings } from '../../src/mysql/follow-settings.ts';
+import { withPrivateServer } from '../../src/private-server/server.ts';
+import { InvalidConfig } from '../../src/runtime/config.ts';
+import { run } from '../../src/runtime/run.ts';
+import { CopyFailed } from '../../src/seed/copy/failure.ts';
+import { seed } from '../../src/seed/seed.ts';
+import { readSourceLogin } from '../../src/seed/source.ts';
+import { ServerSteps } from '../../src/seed/steps.ts';
+
+const HELP = `seed
+
+Checks the source of spec.follow, and copies it to the volume of member 0. It needs serve.sh in a container beside it.
+
+Environment:
+  FOLLOW_SOURCE          seed HOST PORT verify|encrypt
+  FOLLOW_GROUP           the follower's group name
+  FOLLOW_SECRET          folder with username, password and ca.crt (/etc/mysql-follow)
+  CONFIG                 folder with my.cnf (/etc/mysql-operator)
+  VOLUME                 (/var/lib/mysql)
+  RUN                    folder that both containers share (/var/run/mysqld)
+
+Exit code: 0 done, 1 failed, 2 wrong usage. The outcome is written to TERMINATION_LOG.`;
+
+const say = (text: string): void => console.log(`${new Date().toISOString().replace(/\.\d+/, '')} ${text}`);
+
+function end(message: string, exitCode: number): never {
+  const log = process.env.TERMINATION_LOG || '/dev/termination-log';
+  // the kubelet has made it; there is none when a person runs this
+  if (existsSync(log)) writeFileSync(log, message);
+  // open connections would keep the process alive
+  process.exit(exitCode);
+}
+
+function fail(error: unknown): never {
+  if (error instanceof Permanent || error instanceof Retryable || error instanceof CopyFailed) {
+    say(error.message);
+    return end(error.message, 1);
+  }
+  // Not the whole error, as the driver's has the statement. And whoever may read the status need not know the data
+  console.error(error instanceof Error ? error.stack : error);
+  return end('the seed has failed: the log of the Job says why', 1);
+}
+
+async function main(): Promise<void> {
+  const { env, argv } = process;
+  if (argv[2] === '--help') {
+    console.log(HELP);
+    return;
+  }
+  const settings = parseFollowSettings(env.FOLLOW_SOURCE ?? '');
+  if (!settings || !env.FOLLOW_GROUP || argv.length > 2)
+    throw new InvalidConfig('seed needs FOLLOW_SOURCE and FOLLOW_GROUP, and takes no argument (see --help)');
+  const places = {
+    volume: env.VOLUME || '/var/lib/mysql',
+    config: env.CONFIG || '/etc/mysql-operator',
+    group: env.FOLLOW_GROUP,
+  };
+  const readSource = () => readSourceLogin(settings, env.FOLLOW_SECRET || '/etc/mysql-follow');
+  const ending = new AbortController();
+  process.on('uncaughtException', fail);
+  for (const signal of ['SIGTERM', 'SIGINT'] as const)
+    process.once(signal, () => ending.abort(new Retryable(`the seed was ended by ${signal}`)));
+  const outcome = await withPrivateServer(env, ending.signal, (server) =>
+    seed({ server, steps: new ServerSteps(server, places, say), readSource, say }),
+  ).catch(fail);
+  end(outcome, 0);
+}
+
+run(main);

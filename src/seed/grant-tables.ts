@@ -1,0 +1,63 @@
+/** Rows of the grant tables on their way between two servers. All values travel in hexadecimal, so no name is ever parsed or quoted. */
+import { QUERY_TIMEOUT, type Queryable, quoteName } from '../mysql/checksum/query.ts';
+
+/** Values in hexadecimal, by the column's name in lower case. */
+export type GrantRow = Readonly<Record<string, string | null>>;
+
+export interface GrantTable {
+  readonly name: string;
+  /** Those that both servers have. A provider may have added some. */
+  readonly columns: readonly Column[];
+}
+
+interface Column {
+  readonly name: string;
+  readonly isBinary: boolean;
+}
+
+const ROWS_PER_STATEMENT = 500;
+
+async function columnsOf(db: Queryable, table: string): Promise<Column[]> {
+  const rows = await db.query(`SHOW COLUMNS FROM mysql.${table}`, QUERY_TIMEOUT);
+  return rows.map(([name, type]) => ({ name: `${name}`.toLowerCase(), isBinary: /blob/.test(`${type}`) }));
+}
+
+export async function sharedTable(source: Queryable, target: Queryable, name: string): Promise<GrantTable> {
+  const theirs = new Set((await columnsOf(source, name)).map((column) => column.name));
+  return { name, columns: (await columnsOf(target, name)).filter((column) => theirs.has(column.name)) };
+}
+
+export async function readRows(
+  db: Queryable,
+  { name, columns }: GrantTable,
+  where: string,
+): Promise<GrantRow[]> {
+  const values = columns.map((column) =>
+    column.isBinary
+      ? `HEX(${quoteName(column.name)})`
+      : `HEX(CONVERT(${quoteName(column.name)} USING utf8mb4))`,
+  );
+  const rows = await db.query(`SELECT ${values.join(', ')} FROM mysql.${name} WHERE ${where}`, QUERY_TIMEOUT);
+  return rows.map((row) => Object.fromEntries(columns.map((column, at) => [column.name, row[at] ?? null])));
+}
+
+function literalOf(hex: string | null | undefined, { isBinary }: Column): string {
+  if (hex === null || hex === undefined) return 'NULL';
+  // the source has chosen this text
+  if (!/^[0-9a-f]*$/i.test(hex)) throw new SyntaxError('a value of a grant table is not hexadecimal');
+  return isBinary ? `x'${hex}'` : `CONVERT(x'${hex}' USING utf8mb4)`;
+}
+
+export async function writeRows(
+  db: Queryable,
+  { name, columns }: GrantTable,
+  rows: readonly GrantRow[],
+): Promise<void> {
+  const names = columns.map((column) => quoteName(column.name)).join(', ');
+  for (let at = 0; at < rows.length; at += ROWS_PER_STATEMENT) {
+    const tuples = rows
+      .slice(at, at + ROWS_PER_STATEMENT)
+      .map((row) => `(${columns.map((column) => literalOf(row[column.name], column)).join(', ')})`);
+    await db.query(`REPLACE INTO mysql.${name} (${names}) VALUES ${tuples.join(', ')}`, QUERY_TIMEOUT);
+  }
+}

@@ -1,0 +1,19 @@
+/** What a seed that has succeeded tells the user, in an Event. */
+
+/** Kubernetes takes 1 kB for the note of an Event. */
+const MOST_BYTES = 900;
+const MORE = 'The log of the Job has more notes.';
+const MOST_NAMED = 8;
+
+export function someOf(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED;
+  return names.slice(0, MOST_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+}
+
+/** `notes`: sentences, the most important first. Only whole ones are kept. */
+export function outcomeMessage(done: string, notes: readonly string[]): string {
+  const whole = [done, ...notes].join(' ');
+  if (Buffer.byteLength(whole) <= MOST_BYTES) return whole;
+  const fits = (text: string): boolean => Buffer.byteLength(`${text} ${MORE}`) <= MOST_BYTES;
+  return `${notes.reduce((text, note) => (fits(`${text} ${note}`) ? `${text} ${note}` : text), done)} ${MORE}`;
+}

@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { outcomeMessage } from './outcome.ts';
+import { seed } from './seed.ts';
+
+const SOURCE = { host: 'old', port: 3306, user: 'u', password: 'p', verifies: false, caFile: undefined };
+
+/** Records what a seed does. */
+function aSeed({ isRestored = false, version = '8.4.6', preflight = {}, failing = '' } = {}) {
+  const calls: string[] = [];
+  const step = (name: string) => async () => void calls.push(name);
+  let outcome = '';
+  const run = () =>
+    seed({
+      readSource: () => SOURCE,
+      say: () => undefined,
+      server: {
+        isRestored: async () => isRestored,
+        version: async () => version,
+        start: step('start'),
+        stop: step('stop'),
+        async run(script) {
+          calls.push(script);
+          return script === failing ? { exitCode: 1, message: 'no' } : { exitCode: 0, message: outcome };
+        },
+      },
+      steps: {
+        startEmpty: step('empty'),
+        discard: step('discard'),
+        disableEvents: step('events'),
+        check: async () => ({
+          ...{ refusal: undefined, obstacles: [], notes: [], canClone: false, excludedSchemas: [] },
+          ...preflight,
+        }),
+        async copy() {
+          calls.push('copy');
+          return ['A column differs.'];
+        },
+        keepOutcome(message) {
+          outcome = message;
+        },
+      },
+    });
+  return { run, done: () => calls.join(' ') };
+}
+
+test('copies the rows, and tells the notes of the copy and of the preflight', async () => {
+  const { run, done } = aSeed({ preflight: { notes: ['Keep the log.'] } });
+  assert.equal(await run(), 'Copied old. A column differs. Keep the log.');
+  assert.equal(done(), 'empty copy events stop adopt.sh');
+});
+
+test('disables the events of a clone, too', async () => {
+  const { run, done } = aSeed({ preflight: { canClone: true } });
+  assert.equal(await run(), 'Cloned old.');
+  assert.equal(done(), 'empty discard clone.sh start events stop adopt.sh');
+});
+
+test('copies into a new server when the clone fails', async () => {
+  const { run, done } = aSeed({ preflight: { canClone: true }, failing: 'clone.sh' });
+  assert.match(await run(), /^Copied old\./);
+  assert.equal(done(), 'empty discard clone.sh empty copy events stop adopt.sh');
+});
+
+test('copies nothing from a source that the preflight refuses', async () => {
+  const { run, done } = aSeed({ preflight: { refusal: 'it has no GTIDs', canClone: true } });
+  await assert.rejects(run(), /it has no GTIDs/);
+  assert.equal(done(), 'empty discard');
+});
+
+test('does not ask the source again when an earlier pod has put the data in place', async () => {
+  const { run, done } = aSeed({ isRestored: true });
+  await run();
+  assert.equal(done(), 'adopt.sh');
+});
+
+test('fails when the copy is not adopted', async () => {
+  await assert.rejects(aSeed({ failing: 'adopt.sh' }).run(), /^Permanent: no$/);
+});
+
+test('refuses an image that cannot follow', async () => {
+  await assert.rejects(aSeed({ version: '8.0.26' }).run(), /set spec.image to 8.0.27 or later/);
+});
+
+test('keeps whole notes within the bytes of an Event, and says that there are more', () => {
+  assert.equal(
+    outcomeMessage('Copied old.', ['First.', `${'я'.repeat(450)}.`, 'Last.']),
+    'Copied old. First. Last. The log of the Job has more notes.',
+  );
+});

@@ -1,0 +1,88 @@
+/**
+ * The seed of a follower: checks the source, copies it into the folder `copy` of the volume, and has adopt.sh put that in place. Killed at any
+ * moment, it may run once more.
+ */
+import { Permanent } from '../errors.ts';
+import { compareVersions } from '../mysql/dialect.ts';
+import type { PrivateServer } from '../private-server/server.ts';
+import { outcomeMessage } from './outcome.ts';
+import type { Preflight } from './preflight/preflight.ts';
+import type { Source } from './source.ts';
+
+export interface SeedSteps {
+  /** Leaves an empty private server running. */
+  startEmpty(): Promise<void>;
+  /** Stops that server, and removes its data. */
+  discard(): Promise<void>;
+  check(source: Source): Promise<Preflight>;
+  /** Into the empty server. Resolves with sentences about what differs. */
+  copy(source: Source, preflight: Preflight): Promise<readonly string[]>;
+  disableEvents(): Promise<void>;
+  /** For adopt.sh, which reports it also after a retry. */
+  keepOutcome(message: string): void;
+}
+
+export interface Seed {
+  readonly server: Pick<PrivateServer, 'isRestored' | 'version' | 'run' | 'start' | 'stop'>;
+  readonly steps: SeedSteps;
+  readonly readSource: () => Source;
+  readonly say: (line: string) => void;
+}
+
+/** The first with member actions and the communication stack MYSQL. */
+const OLDEST_FOLLOWER = '8.0.27';
+
+/** Resolves with the termination message. */
+export async function seed(job: Seed): Promise<string> {
+  if (!(await job.server.isRestored())) await fill(job);
+  const { exitCode, message } = await job.server.run('adopt.sh');
+  if (exitCode !== 0) throw new Permanent(message || `adopt.sh ended with ${exitCode}`);
+  return message;
+}
+
+async function fill(job: Seed): Promise<void> {
+  const { server, steps, say } = job;
+  const version = await server.version();
+  if (compareVersions(version, OLDEST_FOLLOWER) < 0)
+    throw new Permanent(
+      `MySQL ${version} cannot follow another server: set spec.image to ${OLDEST_FOLLOWER} or later`,
+    );
+  const source = job.readSource();
+
+  say(`checking ${source.host}`);
+  await steps.startEmpty();
+  const preflight = await steps.check(source);
+  for (const line of [...preflight.obstacles, ...preflight.notes]) say(line);
+  if (preflight.refusal) {
+    await steps.discard();
+    throw new Permanent(preflight.refusal);
+  }
+
+  const isCloned = preflight.canClone && (await clone(job, source));
+  const notes = isCloned ? [] : await steps.copy(source, preflight);
+  await steps.disableEvents();
+  await server.stop();
+  steps.keepOutcome(
+    outcomeMessage(`${isCloned ? 'Cloned' : 'Copied'} ${source.host}.`, [...notes, ...preflight.notes]),
+  );
+  say(['the copy is complete.', ...notes].join(' '));
+}
+
+/** Leaves a server running: on the clone, or an empty one if that has failed. */
+async function clone({ server, steps, say }: Seed, source: Source): Promise<boolean> {
+  await steps.discard();
+  say(`cloning ${source.host}: the container "server" logs the progress`);
+  const { exitCode, message } = await server.run('clone.sh', {
+    DONORS: `${source.host}:${source.port}`,
+    CLONE_USER: source.user,
+    CLONE_PASSWORD: source.password,
+    CLONE_CA: source.caFile ?? '',
+  });
+  if (exitCode === 0) {
+    await server.start();
+    return true;
+  }
+  say(`the clone has failed, so the rows are copied instead: ${message}`);
+  await steps.startEmpty();
+  return false;
+}

@@ -1,0 +1,44 @@
+/** The server of spec.follow, as the seed Job reaches it. */
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Connection } from 'mysql2/promise';
+import { Permanent } from '../errors.ts';
+import { connected } from '../mysql/connected.ts';
+import type { FollowSettings } from '../mysql/follow-settings.ts';
+import type { SourceLogin } from './preflight/no-connection.ts';
+
+export interface Source extends SourceLogin {
+  /** The path of the CA that must have signed its certificate. */
+  readonly caFile: string | undefined;
+}
+
+const CONNECT_TIMEOUT_MS = 10_000;
+
+/** `secrets`: the folder in which those of spec.follow are mounted. Throws Permanent when a key is missing. */
+export function readSourceLogin({ host, port, verifies }: FollowSettings, secrets: string): Source {
+  const read = (key: string): string =>
+    existsSync(join(secrets, key)) ? readFileSync(join(secrets, key), 'utf8').replace(/\n+$/, '') : '';
+  const [user, password] = [read('username'), read('password')];
+  if (!user || !password)
+    throw new Permanent(
+      'the Secret that spec.follow.credentialsSecret names is missing or incomplete: it needs the keys username and password',
+    );
+  if (verifies && !read('ca.crt'))
+    throw new Permanent(
+      'the Secret that spec.follow.caSecret names is missing or incomplete: it needs the key ca.crt',
+    );
+  return { host, port, user, password, verifies, caFile: verifies ? join(secrets, 'ca.crt') : undefined };
+}
+
+/** Always encrypted. As with the mysql client's VERIFY_CA, the name in the certificate does not count. */
+export async function connectTo({ host, port, user, password, caFile }: Source): Promise<Connection> {
+  const { createConnection } = await import('mysql2');
+  const driver = createConnection({
+    ...{ host, port, user, password },
+    charset: 'utf8mb4',
+    connectTimeout: CONNECT_TIMEOUT_MS,
+    flags: ['-LOCAL_FILES'],
+    ssl: { ca: caFile ? readFileSync(caFile) : [], rejectUnauthorized: caFile !== undefined },
+  });
+  return connected(driver);
+}

@@ -1,0 +1,125 @@
+/** The steps of a seed on real servers and on the Job's volume. */
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SHARED } from '../backup/job/job.ts';
+import type { TerminationMessage } from '../backup/status/termination-message.ts';
+import { Permanent } from '../errors.ts';
+import { QUERY_TIMEOUT, quoteText } from '../mysql/checksum/query.ts';
+import { errorNumberOf } from '../mysql/source/client-error.ts';
+import type { PrivateServer } from '../private-server/server.ts';
+import { copyAccounts, missingDefiners } from './accounts.ts';
+import { copyDatabases } from './copy/copy.ts';
+import { disableEvents } from './events.ts';
+import { noConnection } from './preflight/no-connection.ts';
+import { readOwnServer } from './preflight/own-server.ts';
+import { checkSource, type Preflight } from './preflight/preflight.ts';
+import type { SeedSteps } from './seed.ts';
+import { openSession } from './session.ts';
+import { connectTo, type Source } from './source.ts';
+
+export interface Places {
+  readonly volume: string;
+  /** The members' ConfigMap. */
+  readonly config: string;
+  /** The follower's group name. */
+  readonly group: string;
+}
+
+/** Indexes are sorted there, and the node's disk may be too small. */
+const SORTING = 'job/tmp';
+/** What a failed clone.sh leaves behind. */
+const RECIPIENT = 'job/recipient';
+/** Milliseconds. It writes the whole buffer pool to the disk. */
+const FLUSH_TIMEOUT = 3_600_000;
+
+export class ServerSteps implements SeedSteps {
+  readonly #server: PrivateServer;
+  readonly #places: Places;
+  readonly #say: (line: string) => void;
+
+  constructor(server: PrivateServer, places: Places, say: (line: string) => void) {
+    this.#server = server;
+    this.#places = places;
+    this.#say = say;
+  }
+
+  async startEmpty(): Promise<void> {
+    for (const left of [RECIPIENT, SHARED.promised, SHARED.outcome]) this.#remove(left);
+    mkdirSync(this.#path(SORTING), { recursive: true });
+    await this.#server.create();
+    // after a crash, the Job makes its data anew
+    await this.#server.start(['innodb_doublewrite = OFF', `tmpdir = ${this.#path(SORTING)}`]);
+  }
+
+  async discard(): Promise<void> {
+    await this.#server.stop();
+    this.#remove(SHARED.copy);
+  }
+
+  async check(source: Source): Promise<Preflight> {
+    using target = await openSession(() => this.#server.connect());
+    using sessions = new DisposableStack();
+    return await checkSource({
+      source,
+      connect: async () => sessions.use(await openSession(() => connectTo(source))),
+      own: await readOwnServer(target, readFileSync(join(this.#places.config, 'my.cnf'), 'utf8')),
+    });
+  }
+
+  async copy(source: Source, { excludedSchemas }: Preflight): Promise<readonly string[]> {
+    const [server, say] = [this.#server, this.#say];
+    const connectTarget = () => server.connect();
+    const connectSource = () =>
+      connectTo(source).catch((cause: unknown) =>
+        Promise.reject(new Permanent(noConnection(source, cause), { cause })),
+      );
+    // an event names its time zone
+    await server.loadTimeZones();
+    {
+      using target = await openSession(connectTarget);
+      await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT);
+      await target.query('ALTER INSTANCE DISABLE INNODB REDO_LOG', QUERY_TIMEOUT);
+    }
+    const copied = await copyDatabases({
+      connectSource,
+      connectTarget,
+      excludedSchemas,
+      say,
+      signal: server.signal,
+    });
+
+    // a new session: the copy may have taken longer than any wait_timeout
+    using target = await openSession(connectTarget);
+    using origin = await openSession(connectSource);
+    say('copying the accounts');
+    const accounts = await copyAccounts(origin, target, say).catch((cause: unknown) =>
+      // the server's text could quote a hash
+      Promise.reject(new Permanent(`the accounts cannot be copied: error ${errorNumberOf(cause)}`)),
+    );
+    // without any transaction, the other members would take this one for empty
+    const executed = copied.executed || `${this.#places.group}:1`;
+    await target.query(`SET GLOBAL gtid_purged = ${quoteText(executed)}`, QUERY_TIMEOUT);
+    await target.query('ALTER INSTANCE ENABLE INNODB REDO_LOG', FLUSH_TIMEOUT);
+    writeFileSync(this.#path(SHARED.promised), `${executed}\n`);
+    return [...copied.notes, ...accounts, ...(await missingDefiners(target))];
+  }
+
+  async disableEvents(): Promise<void> {
+    using target = await openSession(() => this.#server.connect({ asBytes: true }));
+    await target.query('SET GLOBAL super_read_only = OFF', QUERY_TIMEOUT);
+    await disableEvents(target, await this.#server.version());
+  }
+
+  keepOutcome(message: string): void {
+    const outcome: TerminationMessage = { restored: { message } };
+    writeFileSync(this.#path(SHARED.outcome), JSON.stringify(outcome));
+  }
+
+  #path(name: string): string {
+    return join(this.#places.volume, name);
+  }
+
+  #remove(name: string): void {
+    rmSync(this.#path(name), { recursive: true, force: true });
+  }
+}
