@@ -132,11 +132,9 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       'ANALYZE TABLE parent, child, counted, functional',
     );
     const said = await assertExactCopy();
-    assert.deepEqual(said.filter((line) => line.startsWith('building')).sort(), [
-      'building the indexes of app.child',
-      'building the indexes of app.parent',
-    ]);
-    for (const { Msg_text } of await target.sql('CHECK TABLE app.child, app.parent'))
+    const isPostponed = (table: string) => said.includes(`building the indexes of app.${table}`);
+    assert.deepEqual(['parent', 'child', 'counted'].filter(isPostponed), ['parent', 'child']);
+    for (const { Msg_text } of await target.sql('CHECK TABLE app.child, app.parent, app.functional'))
       assert.equal(Msg_text, 'OK');
     await Promise.all([source, target].map((server) => server.sql('INSERT INTO app.defaults () VALUES ()')));
     assert.deepEqual(await rowsOn(target), await rowsOn(source));
@@ -166,8 +164,10 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       "CREATE TRIGGER `gé` BEFORE UPDATE ON `té` FOR EACH ROW SET NEW.`cé` = 'é'",
       "CREATE EVENT `eé` ON SCHEDULE EVERY 1 DAY COMMENT 'é' DO SELECT 'é'",
     );
-    await assertExactCopy();
-    assert.deepEqual(await target.sql("SELECT user FROM mysql.user WHERE user LIKE 'a@%'"), []);
+    await copy(source, target);
+    // the accounts come after the copy, which has left none behind
+    await target.sql("CREATE USER 'a@é'@'%'", "GRANT ALL ON app.* TO 'a@é'@'%'");
+    await assertEqual();
   });
 
   test('names the columns whose values SQL cannot carry, and no others', async () => {

@@ -1,9 +1,15 @@
 /**
- * MySQL prints a double in JSON exactly, but its parser (RapidJSON without full precision) reads about one in six of those with 16 or 17 digits as
- * a neighbour: 0.9999999999999999 becomes 1.0. So such a number is spelled in a way that this parser reads as the same double. Should a
- * later one read it differently, the proof tells.
+ * MySQL prints a double in JSON exactly, but the parser of 8.0 and 8.4 (RapidJSON without full precision) reads about one in six of those with 16 or
+ * 17 digits as a neighbour. For such a server, a number is spelled in a way that its parser reads as the same double.
  */
+import { QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
 import type { MakeRecoder } from './load-file.ts';
+
+export async function misreadsDoubles(server: Queryable): Promise<boolean> {
+  const example = '0.9999999999999999';
+  const [[read] = []] = await server.query(`SELECT CAST('${example}' AS JSON)`, QUERY_TIMEOUT);
+  return read !== example;
+}
 
 const LARGEST_POWER = 308;
 const POWERS = Array.from({ length: LARGEST_POWER + 1 }, (_, power) => Number(`1e${power}`));

@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
 import { explained, type Side } from './failure.ts';
+import { misreadsDoubles } from './json-doubles.ts';
 import { Session } from './session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts';
 import type { Pair } from './transfer.ts';
@@ -73,7 +74,7 @@ export class Sessions {
     await prepareSource(source);
     const target = await this.#connect('target');
     await prepareTarget(target);
-    return { source, target };
+    return { source, target, misreadsDoubles: await misreadsDoubles(target) };
   }
 
   async #connect(side: Side): Promise<Session> {

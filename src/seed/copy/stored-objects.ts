@@ -1,7 +1,7 @@
 /** Reads routines, views, triggers and events, each with the settings of the session that created it. */
 import { quoteText } from '../../mysql/checksum/query.ts';
 import { quoteTable, shownTable, type TableName } from '../../mysql/checksum/tables.ts';
-import { CopyFailed } from './failure.ts';
+import { CopyFailed, during } from './failure.ts';
 import type { Bytes, Session } from './session.ts';
 
 type Kind = 'FUNCTION' | 'PROCEDURE' | 'VIEW' | 'TRIGGER' | 'EVENT';
@@ -58,7 +58,10 @@ export async function readStoredObjects(
       const place = { schema: schema ?? '', name: name ?? '' };
       if (!isKind(kind))
         throw new CopyFailed(`${shownTable(place)} is a kind of routine that cannot be copied`);
-      const [row = []] = await source.queryBytes(`SHOW CREATE ${kind} ${quoteTable(place)}`);
+      const [row = []] = await during(
+        `reading ${shownObject({ kind, ...place })}`,
+        source.queryBytes(`SHOW CREATE ${kind} ${quoteTable(place)}`),
+      );
       const shown = (column: (typeof SHOWN)[Kind][number]) => row[SHOWN[kind].indexOf(column)] ?? undefined;
       const statement = shown('statement');
       if (!statement)

@@ -12,6 +12,8 @@ import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
 export interface Pair {
   readonly source: Session;
   readonly target: Session;
+  /** Of the target's JSON parser. */
+  readonly misreadsDoubles: boolean;
 }
 
 export interface Transferred {
@@ -25,28 +27,32 @@ type TextForm = 'bytes' | 'ucs2';
 /** How the values of a column travel. Most need nothing: the server reads exactly what it prints. */
 interface Form {
   readonly read?: (column: string) => string;
-  readonly recoder?: MakeRecoder;
+  readonly recoder?: MakeRecoder | undefined;
   readonly write?: (variable: string) => string;
 }
 
 const unsigned = (value: string): string => `CAST(${value} AS UNSIGNED)`;
 
-function formOf(column: Column, text: TextForm): Form {
+function formOf(column: Column, text: TextForm, misreadsDoubles: boolean): Form {
   const { type } = column;
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
   if (type === 'float' || type === 'double') return { read: (name) => `${name} * 1e0` };
   // a member may look like a number, or be empty as the error value is
   if (type === 'enum' || type === 'set') return { read: unsigned, write: unsigned };
-  if (type === 'json') return { recoder: exactDoubles, write: (value) => `CONVERT(${value} USING utf8mb4)` };
+  if (type === 'json')
+    return {
+      recoder: misreadsDoubles ? exactDoubles : undefined,
+      write: (value) => `CONVERT(${value} USING utf8mb4)`,
+    };
   if (text === 'ucs2' && isUtf8Text(column))
     return { recoder: asUcs2, write: (value) => `CONVERT(${value} USING ucs2)` };
   return {};
 }
 
-function statementsFor(table: Table, range: Range, text: TextForm) {
+function statementsFor(table: Table, range: Range, formFor: (column: Column) => Form) {
   const columns = table.columns
     .filter(({ generated }) => !generated)
-    .map((column, at) => ({ name: quoteName(column.name), variable: `@v${at}`, ...formOf(column, text) }));
+    .map((column, at) => ({ name: quoteName(column.name), variable: `@v${at}`, ...formFor(column) }));
   const values = columns.map(({ name, read }) => read?.(name) ?? name);
   const fields = columns.map(({ name, variable, write }) => (write ? variable : name));
   const assignments = columns.flatMap(({ name, variable, write }) =>
@@ -64,12 +70,14 @@ function statementsFor(table: Table, range: Range, text: TextForm) {
 const BUFFERED_BYTES = 256 * 1024;
 
 export async function transfer(
-  { source, target }: Pair,
+  { source, target, misreadsDoubles }: Pair,
   table: Table,
   range: Range,
   text: TextForm = 'bytes',
 ): Promise<Transferred> {
-  const { select, load, recoders } = statementsFor(table, range, text);
+  const { select, load, recoders } = statementsFor(table, range, (column) =>
+    formOf(column, text, misreadsDoubles),
+  );
   const data = new Readable({ highWaterMark: BUFFERED_BYTES, read: () => source.resume() });
   const file = new LoadFile(recoders, (piece) => {
     if (!data.push(piece)) source.pause();
