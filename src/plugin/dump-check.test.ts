@@ -59,7 +59,7 @@ test('each difference in a dump of MariaDB is adapted, with a note', async () =>
     ['KEY (`id`)) ENGINE=InnoDB', /AUTO_INCREMENT column `id`: new rows are numbered through the table/],
     ["`t` text DEFAULT (0), `b` blob DEFAULT (X'00ff'), `d` text DEFAULT (-1.50)", /in parentheses/],
     [
-      "DEFAULT (concat(ucase(left(md5(`id`),3)),')')), `at` datetime(6) DEFAULT (current_timestamp(3))",
+      "DEFAULT (concat(ucase(left(hex(`id` * 2748),3)),')')), `at` datetime(6) DEFAULT (current_timestamp(3))",
       /in parentheses/,
     ],
     ['(u char(36), ip varchar(45)) RETURNS char(36)', /uuid to char\(36\), which takes any text/],

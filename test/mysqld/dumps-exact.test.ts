@@ -63,8 +63,8 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
         'SELECT t, HEX(b), d, q, same, minus, deep FROM defaults ORDER BY id',
       ),
       [
-        ['0', '00FF', '-1.50', "it's é", 1, -1, 'C4C)'],
-        ['0', '00FF', '-1.50', "it's é", 2, -2, 'C81)'],
+        ['0', '00FF', '-1.50', "it's é", 1, -1, 'ABC)'],
+        ['0', '00FF', '-1.50', "it's é", 2, -2, '157)'],
       ],
     );
     assert.deepEqual(await inIt('CALL work()', 'CALL more(@u)', 'SELECT LENGTH(same(@u, NULL))'), [[36]]);
