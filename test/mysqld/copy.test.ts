@@ -136,7 +136,11 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     assert.deepEqual(['parent', 'child', 'counted'].filter(isPostponed), ['parent', 'child']);
     for (const { Msg_text } of await target.sql('CHECK TABLE app.child, app.parent, app.functional'))
       assert.equal(Msg_text, 'OK');
-    await Promise.all([source, target].map((server) => server.sql('INSERT INTO app.defaults () VALUES ()')));
+    await Promise.all(
+      [source, target].map((server) =>
+        server.sql("SET sql_mode = ''", 'INSERT INTO app.defaults () VALUES ()'),
+      ),
+    );
     assert.deepEqual(await rowsOn(target), await rowsOn(source));
   });
 
