@@ -12,8 +12,7 @@ import { Promotion } from '../../src/agent/tasks/follow/promotion.ts';
 import { SourceDetails } from '../../src/agent/tasks/follow/source-details.ts';
 import type { Workers } from '../../src/agent/tasks/follow/workers.ts';
 import type { Context } from '../../src/agent/tasks/task.ts';
-import { compareVersions } from '../../src/mysql/dialect.ts';
-import { USER_ACCOUNTS } from '../../src/mysql/source/providers.ts';
+import { copyAccounts as seedAccounts } from '../../src/seed/accounts.ts';
 import { eventually } from '../support/eventually.ts';
 import { INSTALLED, noMysqld, without } from './installation.ts';
 import { MOVER, Outside } from './outside.ts';
@@ -68,22 +67,18 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     );
   }
 
-  /** By statements, as between two series. */
+  /** As a user repeats a change. */
   async function copyAccounts(names: readonly string[]): Promise<void> {
     const shown = async (statement: string) =>
       (await source.sql('SET print_identified_with_as_hex = ON', statement))
         .flatMap(Object.values)
         .map(String);
-    const splitsPrivilege = compareVersions(copy.version, '8.2.0') >= 0;
     for (const name of names)
-      await copy.sql(`DROP USER IF EXISTS ${name}`, ...(await shown(`SHOW CREATE USER ${name}`)));
-    for (const name of names)
-      for (const grant of await shown(`SHOW GRANTS FOR ${name}`))
-        await copy.sql(
-          splitsPrivilege
-            ? grant.replace('SET_USER_ID', 'SET_ANY_DEFINER, ALLOW_NONEXISTENT_DEFINER')
-            : grant,
-        );
+      await copy.sql(
+        `DROP USER IF EXISTS ${name}`,
+        ...(await shown(`SHOW CREATE USER ${name}`)),
+        ...(await shown(`SHOW GRANTS FOR ${name}`)),
+      );
   }
 
   before(async () => {
@@ -94,11 +89,11 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     ]);
     await both(...ORDINARY);
     await source.sql(...ACCOUNTS);
-    const names = await source.sql(
-      `SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) AS name FROM mysql.user WHERE ${USER_ACCOUNTS} ORDER BY account_locked DESC`,
-    );
-    await copyAccounts(names.map(({ name }) => String(name)));
     const root = { host: '127.0.0.1', port: copy.port, user: 'root', timeout: 30_000 };
+    await copy.sql('DROP USER mover');
+    await inSession({ ...root, port: source.port }, (from) =>
+      inSession(root, (to) => seedAccounts(from, to, assert.fail)),
+    );
     const server = {
       version: copy.version,
       inSession: (_: unknown, work: (sql: Sql) => Promise<unknown>) => inSession(root, work),
