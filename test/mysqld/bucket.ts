@@ -55,12 +55,12 @@ export class Bucket implements AsyncDisposable {
   }
 
   /** Resolves with the termination message. */
-  async backUp(source: Pod): Promise<string> {
+  async backUp(...members: readonly Pod[]): Promise<string> {
     const backup = { store: this.#store };
     const { spec } = backupJob(aCluster({ backup }).observed().mysql, backup, IMAGE);
     const pod = await this.volume();
     const said = await runJob(pod, spec?.jobTemplate.spec, this.fake.env, {
-      DONORS: `127.0.0.1:${source.port}`,
+      DONORS: members.map(({ port }) => `127.0.0.1:${port}`).join(),
     });
     await this.#machine.remove([pod]);
     return said;

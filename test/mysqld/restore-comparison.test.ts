@@ -193,7 +193,7 @@ describe('the comparison with a group', { skip }, () => {
     await begin(primary, false);
     await membersOf(primary, secondary).join(secondary.member, ACCESS, [primary.member], signal);
     await eventually('it has joined', 120, async () => (await stateOf(secondary)) === 'ONLINE');
-    await bucket.backUp(primary);
+    await bucket.backUp(primary, secondary);
     const { equal, log } = await verifyUnderWrites(bucket, [primary, secondary]);
     assert.equal(equal?.tables, 1, log);
     assert.match(log, new RegExp(`taking checksums on 127.0.0.1:${secondary.port}`));
