@@ -29,7 +29,7 @@ export const checkReadOnly: Check = ({ source }) =>
   valueIn(source.provider)?.hasReadOnly === false
     ? [
         note(
-          'It cannot be made read-only: for the cutover, stop all its writers, then run kubectl mysql promote --writers-stopped',
+          'It cannot be made read-only: for the cutover, stop all its writers, then run kubectl mysql promote NAME --writers-stopped SECONDS',
         ),
       ]
     : [];
