@@ -15,7 +15,7 @@ const TABLES_PER_START = 10_000;
 
 export const compare = ({ settings, say, signal }: Job): Promise<TerminationMessage> =>
   withPrivateServer(process.env, signal, async (server) => {
-    const { exitCode, message } = await server.run('adopt.sh', { KEEP_COPY: 'yes' });
+    const { exitCode, message } = await server.run('adopt.sh', { ADOPT: 'compare' });
     const outcome = parseTerminationMessage(message);
     if (exitCode !== 0 || !outcome || !('verified' in outcome))
       throw new Permanent(message || `adopt.sh ended with ${exitCode}`);

@@ -50,8 +50,8 @@ if [ -n "${FOLLOW_SOURCE:-}" ]; then # the seed of an earlier release has left i
 fi
 stop_private
 
-if [ "${ADOPT:-}" = verify ]; then
-  [ -n "${KEEP_COPY:-}" ] || rm -rf "$COPY" # `backup compare` reads it next
+if [ "${ADOPT:-}" = verify ] || [ "${ADOPT:-}" = compare ]; then
+  [ "$ADOPT" = compare ] || rm -rf "$COPY" # `backup compare` reads it next
   tell
   say 'the backup is good'
   exit 0
