@@ -1,10 +1,12 @@
 /** The seed Job as a whole: what it carries besides rows, and that it ends and starts again when one of its parts dies. */
 import assert from 'node:assert/strict';
-import { readFile, rm } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { differingAccounts } from '../../src/mysql/source/accounts.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../src/mysql/source/accounts-query.ts';
+import { withPrivateServer } from '../../src/private-server/server.ts';
 import { eventually } from '../support/eventually.ts';
 import { noFollower } from './follower.ts';
 import { answers, Machine } from './group.ts';
@@ -154,4 +156,26 @@ test('a seed clones where it may, and copies by SQL when the clone fails', { ski
   await pod.configure({ innodb_page_size: 8192 });
   assert.match(await seed(pod, source.port, MOVER), /Copied 127\.0\.0\.1\./);
   assert.match(pod.log, /the clone has failed.*innodb_page_size/);
+});
+
+test('a copy whose events an earlier release has left enabled is not put in place', {
+  skip: noFollower,
+}, async () => {
+  await using machine = await Machine.create();
+  const pod = await machine.pod(0);
+  await pod.prepare();
+  pod.start('serve.sh');
+  await withPrivateServer({ RUN: join(pod.folder, 'run') }, new AbortController().signal, async (server) => {
+    await server.create();
+    await server.start();
+    const connection = await server.connect();
+    await connection.query('SET GLOBAL super_read_only = OFF');
+    await connection.query('CREATE EVENT sys.e ON SCHEDULE EVERY 1 DAY DO DO 0');
+    connection.destroy();
+    await server.stop();
+    await writeFile(join(pod.folder, 'volume', 'job', 'promised'), '');
+    const { message } = await server.run('adopt.sh', { FOLLOW_SOURCE: 'seed old 3306 encrypt' });
+    assert.match(message, /scheduled events that would run on the follower/);
+  });
+  assert.ok(!existsSync(pod.data));
 });
