@@ -176,11 +176,11 @@ describe('the comparison with a single member', { skip }, () => {
   });
 
   test('leaves out a table whose tablespace is discarded', async () => {
-    await source.sql('ALTER TABLE app.twin DISCARD TABLESPACE');
+    await source.sql('CREATE TABLE app.gone (id INT PRIMARY KEY)', 'ALTER TABLE app.gone DISCARD TABLESPACE');
     const { tables } = await checksumsDuring('DO 0');
     assert.deepEqual(
       tables.filter(({ checksum }) => !checksum).map(({ name }) => name),
-      ['twin'],
+      ['gone'],
     );
   });
 });
