@@ -11,6 +11,9 @@ type Typed = (command: string) => string;
 /** In these, no agent learns of the request. */
 const STUCK: readonly string[] = ['Invalid', 'NameConflict'] satisfies State[];
 
+const BEFORE_WRITERS_START =
+  'Before you start any writer again, set spec.follow.promote to false: a pause in their writes would set off the promotion';
+
 export const isCurrent = ({ status, metadata }: Mysql): boolean =>
   status?.observedGeneration === metadata.generation;
 
@@ -76,5 +79,6 @@ export function obstacleInComparison(mysql: Mysql, typed: Typed): string | undef
     ...findingLines(comparison),
     'What you cure is compared again, and the promotion then goes on by itself. To accept all of this:',
     accepting(comparison.id),
+    ...(mysql.spec.follow?.writersStoppedSeconds ? [BEFORE_WRITERS_START] : []),
   ].join('\n');
 }

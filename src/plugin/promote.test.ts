@@ -72,6 +72,39 @@ test('--writers-stopped takes seconds', async () => {
   assert.deepEqual(cluster.patches, [{ spec: { follow: { promote: true, writersStoppedSeconds: 10 } } }]);
 });
 
+test('a new request withdraws what was said for an earlier one, and a pending one keeps it', async () => {
+  const patchesFor = async (isPending: boolean, options = {}) => {
+    const mysql = aMysql(
+      'Following',
+      {},
+      { annotations: { [ANNOTATION.acceptDifferences]: 'not-compared' } },
+    );
+    const follow = { host: 'old', credentialsSecret: 'old', promote: isPending, writersStoppedSeconds: 10 };
+    const cluster = aCluster(
+      { ...mysql, spec: { ...mysql.spec, follow } },
+      aMysql('Healthy', { promotedAt: 'now' }),
+    );
+    await promote(cluster, 'db', options);
+    return cluster.patches;
+  };
+  const patchWith = (accepted: string | null, writersStoppedSeconds: number | null) => ({
+    metadata: { annotations: { [ANNOTATION.acceptDifferences]: accepted } },
+    spec: { follow: { promote: true, writersStoppedSeconds } },
+  });
+  assert.deepEqual(await patchesFor(false), [patchWith(null, null)]);
+  assert.deepEqual(await patchesFor(false, { accept: 'not-compared', writersStopped: '5' }), [
+    patchWith('not-compared', 5),
+  ]);
+  assert.deepEqual(await patchesFor(true), [{ spec: { follow: { promote: true } } }]);
+});
+
+test('a promotion that is held with stopped writers warns against starting them', () => {
+  const held = aMysql('Promoting', { comparison: HELD });
+  const follow = { host: 'old', credentialsSecret: 'old', promote: true, writersStoppedSeconds: 10 };
+  const stopped = { ...held, spec: { ...held.spec, follow } };
+  assert.match(obstacleInComparison(stopped, String) ?? '', /Before you start any writer again/);
+});
+
 test('a follower that waiting cannot help is not even asked', async () => {
   for (const [mysql, words] of [
     [aMysql('FollowBroken', { recovery: 'NewCopy' }), /needs a new copy.*The message/],

@@ -1,7 +1,7 @@
 /** `kubectl mysql promote`: asks for the promotion of a follower, shows what that waits for, and ends when the Mysql is writable. */
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
-import { isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
+import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
 import { type Kubectl, Trouble } from './kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
@@ -31,14 +31,14 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
     );
   refuse(obstacleInSpec(mysql) ?? obstacleInState(mysql, typed));
   if (!isPromoted(mysql)) {
-    await kubectl.text([
-      'patch',
-      'mysql',
-      name,
-      '--type=merge',
-      '-p',
-      JSON.stringify(requestOf(mysql, options)),
-    ]);
+    const request = requestOf(mysql, options);
+    await kubectl.text(['patch', 'mysql', name, '--type=merge', '-p', JSON.stringify(patchOf(request))]);
+    if (request.accept === null)
+      console.error(`Removed the earlier ${ANNOTATION.acceptDifferences}. To accept again, use --accept`);
+    if (request.writersStoppedSeconds === null)
+      console.error(
+        'Removed the earlier writersStoppedSeconds. Once they are stopped, use --writers-stopped',
+      );
     console.error(
       'The promotion stays asked for when this command ends. To call it off, set spec.follow.promote to false',
     );
@@ -63,10 +63,15 @@ function refuse(obstacle: string | undefined): void {
   if (obstacle) throw new Trouble(obstacle);
 }
 
-function requestOf(
-  { status, metadata: { name } }: Mysql,
-  { accept, writersStopped }: PromoteOptions,
-): object {
+/** As in a merge patch: undefined leaves a value, and null removes it. */
+interface Request {
+  readonly accept: string | null | undefined;
+  readonly writersStoppedSeconds: number | null | undefined;
+}
+
+function requestOf(mysql: Mysql, { accept, writersStopped }: PromoteOptions): Request {
+  const { spec, status, metadata } = mysql;
+  const { name } = metadata;
   const id = status?.follow?.comparison?.id;
   if (accept !== undefined && accept !== NOT_COMPARED && accept !== id)
     refuse(
@@ -78,11 +83,18 @@ function requestOf(
     !(/^\d+$/.test(writersStopped) && seconds >= 1 && seconds <= LONGEST_QUIET)
   )
     refuse(`--writers-stopped takes seconds from 1 to ${LONGEST_QUIET}, not ${writersStopped}`);
+  // what was said for a promotion that was called off does not hold for the next one: the writers may be back
+  const withdrawn = (earlier: unknown) => (earlier && !spec.follow?.promote ? null : undefined);
   return {
-    ...(accept && { metadata: { annotations: { [ANNOTATION.acceptDifferences]: accept } } }),
-    spec: { follow: { promote: true, ...(writersStopped && { writersStoppedSeconds: seconds }) } },
+    accept: accept ?? withdrawn(acceptedDifferences(mysql)),
+    writersStoppedSeconds: writersStopped ? seconds : withdrawn(spec.follow?.writersStoppedSeconds),
   };
 }
+
+const patchOf = ({ accept, writersStoppedSeconds }: Request): object => ({
+  ...(accept !== undefined && { metadata: { annotations: { [ANNOTATION.acceptDifferences]: accept } } }),
+  spec: { follow: { promote: true, writersStoppedSeconds } },
+});
 
 /** The comparison also goes on in a state that tells of something else. */
 function progressOf(mysql: Mysql): string {

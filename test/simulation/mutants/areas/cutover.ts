@@ -55,6 +55,14 @@ export const cutover: readonly Guard[] = [
     killers: DETAILS,
   },
   {
+    name: 'cutover-earlier-word',
+    against: 'the word that writers were stopped for a cutover that was called off promotes while they write',
+    file: 'src/plugin/promote.ts',
+    find: 'withdrawn(spec.follow?.writersStoppedSeconds)',
+    replace: 'undefined',
+    killers: ['src/plugin/promote.test.ts'],
+  },
+  {
     name: 'cutover-failed-reading',
     against: 'a promotion goes by an earlier comparison when the last one has failed',
     file: 'src/agent/tasks/follow/source-details.ts',
