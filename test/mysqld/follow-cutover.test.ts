@@ -46,7 +46,14 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
   let port: FollowPort;
   let details: SourceDetails;
   const logged: string[] = [];
+  let memory: unknown;
   const context = {
+    remembered: () => ({
+      get: () => memory,
+      set(value: unknown) {
+        memory = value;
+      },
+    }),
     clock: { now: () => performance.now() },
     log: (message: string) => logged.push(message),
   } as unknown as Context;

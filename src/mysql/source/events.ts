@@ -30,7 +30,7 @@ const stayOff = (events: readonly EventId[], why: string): EventPlan => ({
 });
 
 /** super_read_only stops the scheduler's thread, and leaves the variable. So a fenced server still says what it means to do. */
-const schedules = (settings: Settings): boolean => settings.get('event_scheduler') === 'ON';
+export const schedules = (settings: Settings): boolean => settings.get('event_scheduler') === 'ON';
 
 /** Nobody can tell a scheduler that was stopped for the cutover from one that never ran. */
 export function planEvents(

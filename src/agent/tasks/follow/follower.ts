@@ -135,6 +135,7 @@ export class Follower {
   async #end(end: End): Promise<End> {
     // also one that has come with a clone
     await this.#port.channel.drop();
+    this.#details.forget();
     if (end === 'secondary') await this.#port.member.saveSourceEvents(undefined);
     return end;
   }

@@ -1,16 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { accountsOf } from '../../../../test/support/accounts.ts';
+import { SECONDARY } from '../../../../test/support/agent.ts';
 import { FollowerRun } from '../../../../test/support/follower.ts';
 import type { SourceSetup } from './port.ts';
 
 const SCHEDULER_OFF = { settings: new Map([['event_scheduler', 'OFF']]) };
 
-/** The events that a forced promotion enables, after the source has been in each of these states for a minute and is gone. */
-async function enabledAfter(
-  states: readonly Partial<SourceSetup>[],
-  run = new FollowerRun(),
-): Promise<unknown> {
+/** A state that the source is in for over a minute, or anything else that happens. */
+type Step = Partial<SourceSetup> | ((run: FollowerRun) => unknown);
+
+/** The events that a forced promotion enables after these steps, when the source is gone. */
+async function enabledAfter(steps: readonly Step[], run = new FollowerRun()): Promise<unknown> {
   const { member } = run.port;
   const { promote } = member;
   let [saved, enabled]: (readonly string[] | undefined)[] = [];
@@ -23,9 +24,12 @@ async function enabledAfter(
     return promote(group, events);
   };
   run.sourceHas({ events: { enabled: ['61.62'], replicated: ['61.63'] } });
-  for (const state of states) {
-    run.sourceHas(state);
-    await run.seconds(66);
+  for (const step of steps) {
+    if (typeof step === 'function') await step(run);
+    else {
+      run.sourceHas(step);
+      await run.seconds(72);
+    }
   }
   run.source.set({ isAway: true });
   run.ask('force');
@@ -44,6 +48,32 @@ test('the events of a replica stay off, also when the cutover has stopped or rem
   assert.deepEqual(await enabledAfter([{ channel: 'running' }]), []);
   assert.deepEqual(await enabledAfter([{ channel: 'stopped', isReadOnly: true }]), []);
   assert.deepEqual(await enabledAfter([{ channel: 'running', isReadOnly: true }, { channel: 'none' }]), []);
+});
+
+test('a new agent knows that the source was a replica, unless its member has been a secondary since', async () => {
+  const replica = { channel: 'running', isReadOnly: true } as const;
+  assert.deepEqual(await enabledAfter([replica, (run) => run.restart(), { channel: 'none' }]), []);
+  const demoted = async (run: FollowerRun) => {
+    const { member } = run.port;
+    const { status } = member;
+    member.status = async () => ({ ...(await status()), role: 'other' });
+    await run.ticks(7, SECONDARY);
+    member.status = status;
+  };
+  assert.deepEqual(await enabledAfter([{}, demoted, { channel: 'stopped', isReadOnly: true }]), []);
+});
+
+test('the events of a source start here that has stopped its scheduler only to shut down', async () => {
+  const shutDown = async (run: FollowerRun) => {
+    const { source } = run.port;
+    const { setup } = source;
+    source.setup = async (connection) => {
+      run.source.set({ isAway: true });
+      return { ...(await setup(connection)), ...SCHEDULER_OFF };
+    };
+    await run.seconds(66);
+  };
+  assert.deepEqual(await enabledAfter([{}, shutDown]), ['61.62']);
 });
 
 test('the events of a fenced source start here, also if it was a replica once', async () => {

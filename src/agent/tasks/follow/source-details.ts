@@ -3,9 +3,9 @@ import type { FollowSettings } from '../../../mysql/follow-settings.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { differingAccounts } from '../../../mysql/source/accounts.ts';
-import { planEvents } from '../../../mysql/source/events.ts';
+import { planEvents, schedules } from '../../../mysql/source/events.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
-import { type Context, Disconnected, messageOf } from '../task.ts';
+import { type Context, Disconnected, messageOf, type Remembered } from '../task.ts';
 import type { Connection, FollowPort, SourceSetup } from './port.ts';
 
 /** In units of `repeat`: a minute. */
@@ -18,15 +18,23 @@ export class SourceDetails {
   differences: readonly Difference[] | undefined;
   readonly #context: Context;
   readonly #port: FollowPort;
+  /** Once a cutover has removed the source's channel, a later agent could not tell. */
+  readonly #wasReplica: Remembered<boolean>;
   #dueAt = 0;
   #mode: FollowSettings['mode'] | undefined;
-  #isReplica: boolean | undefined;
+  #wasScheduling = false;
   #failure = '';
 
   constructor(context: Context, port: FollowPort, differing: readonly string[]) {
     this.#context = context;
     this.#port = port;
+    this.#wasReplica = context.remembered('follow-source-replica');
     this.differingAccounts = differing;
+  }
+
+  /** For a member that no longer reads its source. */
+  forget(): void {
+    this.#wasReplica.set(undefined);
   }
 
   async readIfDue(connection: Connection, mode: FollowSettings['mode']): Promise<void> {
@@ -56,13 +64,19 @@ export class SourceDetails {
     const resolvesNames = theirs.settings.get('skip_name_resolve') !== 'ON';
     const accounts = differingAccounts(theirs.accounts, ours.accounts, resolvesNames);
     this.differingAccounts = accounts.slice(0, MAX_DIFFERING_ACCOUNTS).map(({ name }) => name);
-    this.#isReplica = isReplica(theirs, this.#isReplica);
+    const isOfReplica = isReplica(theirs, this.#wasReplica.get());
+    this.#wasReplica.set(isOfReplica);
     const events = planEvents(theirs.events, {
       theirs: theirs.settings,
       ours: ours.settings,
-      isReplica: this.#isReplica,
+      isReplica: isOfReplica,
     });
-    await member.saveSourceEvents(events.toEnable);
+    const hasJustStopped = this.#wasScheduling && !schedules(theirs.settings);
+    this.#wasScheduling = schedules(theirs.settings);
+    // a Mysql stops its scheduler seconds before its pod ends, and that must not be the last word of a source that is lost
+    if (hasJustStopped && this.#mode === 'follow')
+      this.#dueAt = this.#context.clock.now() + this.#context.repeat;
+    else await member.saveSourceEvents(events.toEnable);
     return [...differingSettings(theirs.settings, ours.settings), ...events.differences, ...accounts];
   }
 }
