@@ -201,6 +201,24 @@ describe('a promotion', () => {
     );
   });
 
+  test('says that such an agent does not take the word that the writers are stopped', () => {
+    const stopped = aFollower({ follow: { ...follow, promote: true, writersStoppedSeconds: 10 } }).annotated({
+      [ANNOTATION.acceptDifferences]: 'not-compared',
+    });
+    assert.match(
+      judged(stopped, 'running 0 - writable -').message,
+      /ignores writersStoppedSeconds.*rollout restart/,
+    );
+  });
+
+  test('by such an agent is recorded as not compared', () => {
+    const { status, events } = judged(asked(PROMOTED), 'running 0 - - -');
+    assert.deepEqual(status.follow?.comparison, { state: 'Skipped' });
+    assert.match(events.find(({ reason }) => reason === 'Promoted')?.note ?? '', /was not compared/);
+    const proven = judged(asked(PROMOTED), '', published({ state: 'equal' }));
+    assert.equal(proven.status.follow?.comparison, undefined);
+  });
+
   test('lets an agent that cannot compare be replaced, and no agent that does compare', () => {
     const replaces = (more: Partial<MemberAnswer>) => {
       const { facts } = judged(asked(), 'running 0 - - -', more);

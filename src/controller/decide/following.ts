@@ -9,6 +9,7 @@ import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
 import { followKeys } from '../desired/follow.ts';
 import type { Facts } from '../facts/facts.ts';
+import { cannotCompare } from '../facts/promotion-proof.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { whyBroken } from './follow-broken.ts';
 import { awaitedProof, remarkOnProof } from './promotion-proof.ts';
@@ -51,6 +52,11 @@ export const following: Rule = (facts) => {
   if (!comparison) return promoting(`Calling off the promotion.${remarks}`, true);
   const unproven = awaitedProof(facts, comparison, channel, host);
   if (unproven) return promoting(`${unproven[0]}${remarks}`, unproven[1]);
+  if (spec.follow.writersStoppedSeconds && channel.awaited === 'writable' && cannotCompare(primary))
+    return promoting(
+      `${primary.name} has the agent of an earlier release, which ignores writersStoppedSeconds and waits for ${host} to become read-only. If that cannot be, run kubectl rollout restart statefulset ${observed.mysql.metadata.name}.${remarks}`,
+      false,
+    );
   const [awaited, isUnderWay] = awaitedOf(channel, spec.follow);
   return promoting(`${awaited}.${remarkOnProof(comparison)}${remarks}`, isUnderWay);
 };

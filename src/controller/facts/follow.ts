@@ -7,7 +7,12 @@ import type { Channel } from '../../mysql/protocol/follow.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import type { Observed } from '../observe/observed.ts';
 import type { MemberView } from './member-view.ts';
-import { type ComparisonStatus, comparisonAtPromotion, comparisonOf } from './promotion-proof.ts';
+import {
+  type ComparisonStatus,
+  cannotCompare,
+  comparisonAtPromotion,
+  comparisonOf,
+} from './promotion-proof.ts';
 
 export interface Follow {
   readonly isPromoted: boolean;
@@ -27,11 +32,13 @@ export function followOf(
   const { spec, status } = mysql;
   const groupName = access?.groupName ?? status?.groupName ?? '';
   if (!isFollowerGroup(groupName) || !(spec.follow ?? (status?.bootstrap && status.follow))) return undefined;
+  const isOver =
+    isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName));
   return {
-    isPromoted:
-      isPromoted(mysql) || memberViews.some(({ transactions }) => hasPromotion(transactions, groupName)),
+    isPromoted: isOver,
     channel: readValue(primary?.answer?.agent, 'follow'),
-    comparison: comparisonOf(mysql, primary),
+    // an agent of an earlier release may promote before the operator's upgrade has reached its ConfigMap
+    comparison: isOver && cannotCompare(primary) ? { state: 'Skipped' } : comparisonOf(mysql, primary),
     isUnreported: primary?.agent?.failure !== undefined,
   };
 }
