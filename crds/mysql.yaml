@@ -1022,7 +1022,7 @@ spec:
                         required: [sign]
                         properties:
                           member: { type: string, description: Pod name. }
-                          sign: { type: string, description: 'set, setSession, session, import, uncounted, definitions or skipped.' }
+                          sign: { type: string, description: 'set, setSession, session, import, uncounted, definitions, skipped or returned.' }
                     marks:
                       type: array
                       description: The last occurrence of each sign, so that it counts once.
@@ -1051,6 +1051,10 @@ spec:
                           tables: { type: string, description: The first tables that differ. }
                           uuid: { type: string, description: Its server_uuid. A new volume voids the entry. }
                           clonedAt: { type: integer, format: int64, description: 'Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                    leftOut:
+                      type: array
+                      description: Members that were scaled away during the last comparison and have a volume. They are compared when they return.
+                      items: { type: string }
                     backupAfter: { type: string, format: date-time, description: A backup from before this time may lack such writes. }
                 differingTables:
                   type: array

@@ -1164,7 +1164,7 @@ signs?: {
  */
 member?: string
 /**
- * set, setSession, session, import, uncounted, definitions or skipped.
+ * set, setSession, session, import, uncounted, definitions, skipped or returned.
  */
 sign: string
 }[]
@@ -1222,6 +1222,10 @@ uuid: string
  */
 clonedAt?: number
 }[]
+/**
+ * Members that were scaled away during the last comparison and have a volume. They are compared when they return.
+ */
+leftOut?: string[]
 /**
  * A backup from before this time may lack such writes.
  */

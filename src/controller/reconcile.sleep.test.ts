@@ -327,3 +327,12 @@ test('after an ignored user has called a sleep off, it falls asleep without anot
   assert.partialDeepStrictEqual(await stage.reconcile(), { state: 'Healthy', again: true });
   assert.equal((await stage.converged()).state, 'Asleep');
 });
+
+test('a sign of unlogged writes calls the sleep off until the members agree', async () => {
+  await using stage = await awake({ size: 3 });
+  stage.advance(MINUTE);
+  await until(stage, () => stateOf(stage) === 'FallingAsleep', 1_000);
+  stage.cluster.model.writeUnlogged(stage.server(0), 'app.t')();
+  await until(stage, () => ['TablesDiffer', 'Asleep'].includes(stateOf(stage) ?? ''), 3_000);
+  assert.deepEqual([stateOf(stage), replicas(stage)], ['TablesDiffer', 3]);
+});

@@ -64,6 +64,21 @@ test('a difference outlasts hibernation, and the absence of its member', async (
   await reaches(stage, 'TablesDiffer', /db-2 differs from db-0/);
 });
 
+test('a member that was scaled away during a load is compared when it returns with its volume', async () => {
+  await using stage = await aConvergedStage({ primary: 0 });
+  ask(stage, { size: 2 });
+  await reaches(stage, 'Healthy');
+  load(stage, 0, 'app.t')();
+  await reaches(stage, 'TablesDiffer');
+  ask(stage, { size: 2 }, { [ANNOTATION.rebuild]: 'db-1' });
+  await reaches(stage, 'Healthy');
+  ask(stage, { size: 3 });
+  await reaches(stage, 'TablesDiffer', /db-2 differs from db-0.*rebuild: db-2\.$/);
+  ask(stage, { size: 3 }, { [ANNOTATION.rebuild]: 'db-2' });
+  await reaches(stage, 'Healthy');
+  assert.equal(status(stage).unloggedWrites.leftOut, undefined);
+});
+
 for (const size of [1, 3]) {
   test(`with ${size} members, it is not Protected until a backup after the session`, async () => {
     await using stage = await aProtectedStage({ size, backup: { store: STORE } });

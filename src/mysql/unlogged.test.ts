@@ -33,6 +33,8 @@ test('it is none if it reads the variable, turns the log on, has failed or is th
     'SET `sql_log_bin` = ON',
     'SET SESSION `Sql_Log_Bin` = ?',
     'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = OFF , `completion_type` = `NO_CHAIN`',
+    // where OFF is no keyword, as in 5.7
+    'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = `OFF` , `completion_type` = `NO_CHAIN`',
   ])
     assert.deepEqual(await signsOf(text), [], text);
   assert.deepEqual(await signsOf('SET `SQL_LOG_BIN` = ?', null, 0), []);

@@ -8,10 +8,10 @@ import type { Marks, ServerSign, Signs } from './protocol/unlogged.ts';
 /** A digest keeps the case of a name, so this spelling tells the operator's own statements from a user's. scripts/lib/accounts.sh has it too. */
 export const OWN_LOG_OFF = 'SET SESSION Sql_Log_Bin = 0';
 
-/** How the digests of those begin: that one, and the one of scripts/lib/time-zones.sh. */
+/** How the digests of those begin: that one, and the one of scripts/lib/time-zones.sh, up to the first word that versions print differently. */
 const OWN_DIGESTS = [
   'SET SESSION `Sql_Log_Bin` = ?',
-  'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = OFF , `completion_type` =',
+  'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` =',
 ];
 /** Earlier releases send this without a default database, at each join and password rotation. */
 const EARLIER_DIGEST = 'SET SESSION `sql_log_bin` = ?';

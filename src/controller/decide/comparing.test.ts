@@ -16,6 +16,7 @@ interface Says {
   readonly agent?: AgentSigns | null;
   readonly report?: { readonly id: string | undefined; readonly verdict: Verdict };
   readonly skips?: boolean;
+  readonly blocker?: MemberAnswer['blocker'];
 }
 
 const SET = { marks: { set: '1' } };
@@ -27,14 +28,20 @@ const OLD = { agent: null };
 function reconcile(cluster: ClusterBuilder, ...says: readonly Says[]) {
   const observed = cluster.observed();
   const reports = observed.reports.map((one, ordinal) => {
-    const { read = { marks: {} }, agent = { marks: {} }, report, skips } = says[ordinal] ?? {};
+    const { read = { marks: {} }, agent = { marks: {} }, report, skips, blocker } = says[ordinal] ?? {};
     const texts = {
       config: `${configDigest(observed.mysql.spec)} applied`,
       unlogged: agent ? JSON.stringify(agent) : '',
       member_comparison: report ? JSON.stringify(report) : '',
     };
     const running = skips ? { replica_exec_mode: 'IDEMPOTENT' } : {};
-    return { ...one, unlogged: read, agent: texts, settings: { running, persisted: {}, binlog: undefined } };
+    return {
+      ...one,
+      ...(blocker && { blocker }),
+      unlogged: read,
+      agent: texts,
+      settings: { running, persisted: {}, binlog: undefined },
+    };
   });
   const facts = factsOf({ ...observed, reports });
   const decision = decide(facts, settings);
@@ -89,6 +96,14 @@ describe('a sign of unlogged writes', () => {
     const cluster = switching();
     const { id } = reconcile(cluster, { read: SET });
     assert.equal(reconcile(cluster, { report: { id, verdict: EQUAL } }, { read: 'late' }).state, 'Comparing');
+  });
+
+  test('names the way on where the primary is alone, or cannot write', () => {
+    const alone = reconcile(aCluster({ size: 1 }).online().replicas(2).withoutPod(1), { read: SET });
+    assert.match(alone.message, /No other member is ONLINE.*accept-unlogged-writes/);
+    const { state, message, moves } = reconcile(switching(), { read: SET, blocker: 'DiskFull' });
+    assert.deepEqual([state, moves], ['NotWritable', []]);
+    assert.match(message, /switchovers, rollouts and scaling wait.*accept-unlogged-writes/);
   });
 
   test('is also the end of a setting that skips writes', () => {

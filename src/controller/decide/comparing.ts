@@ -44,7 +44,7 @@ const gettingAgent: Rule = (facts) => {
 function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
   const absent = joining(facts);
   const other = firstOf(absent ? [notWritable] : [notWritable, storageDegraded, following], facts);
-  if (other && other.state !== 'Following') return other;
+  if (other && other.state !== 'Following') return hold.length > 0 ? despiteHold(other) : other;
   if (facts.unlogged.differences.length > 0) return differ(facts, hold, absent);
   const suspicion = [`Writes may have bypassed the binary log: ${inWords(facts.unlogged.signs)}.`, ...hold];
   if (absent) {
@@ -54,6 +54,12 @@ function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
   const step = nextStep(facts);
   return { ...step, message: [...suspicion, step.message].join(' ') };
 }
+
+/** The way out of such a state may be a switchover or a new spec. */
+const despiteHold = (other: Conclusion): Conclusion => ({
+  ...other,
+  message: `${other.message} Writes may have bypassed the binary log, so switchovers, rollouts and scaling wait; to go on, ${OVERRIDE}.`,
+});
 
 function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion {
   const { openOn, obstacle, comparer } = unlogged;
@@ -74,6 +80,11 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
   if (openOn.length > 0)
     return comparing(
       `The members are compared once no session on ${listed(openOn)} has sql_log_bin off.`,
+      true,
+    );
+  if (members.filter(({ steady }) => steady).length < 2)
+    return comparing(
+      `No other member is ONLINE to compare with, and one may have rows that the primary lacks; to go on without that, ${OVERRIDE}.`,
       true,
     );
   if (comparer) return comparing(`The agent of ${comparer.name} compares the members.`, true);
@@ -136,6 +147,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   uncounted: 'the statement digests were truncated, full or off',
   definitions: 'the table definitions differed',
   skipped: 'a setting let a member skip writes',
+  returned: 'a member is back that the last comparison left out',
 } satisfies Record<Sign, string>;
 
 const listed = (members: readonly string[]): string => names(members.map((name) => ({ name })));

@@ -144,7 +144,7 @@ export function factsOf(observed: Observed): Facts {
   const present = { members, primary, size: Math.max(replicas, noted ?? 0) };
   const tables = tablesOf({ ...present, status });
   const settings = settingsOf(observed);
-  const unlogged = unloggedOf({ ...present, observed, staying, tables, settings });
+  const unlogged = unloggedOf({ ...present, observed, staying, claims, tables, settings });
   const differing = [...tables.differing, ...unlogged.differing];
   const pendingJobs = pendingJobsOf(observed);
   const donors = online.filter((view) => view.steady && !differing.includes(view));

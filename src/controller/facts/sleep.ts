@@ -75,13 +75,14 @@ function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string 
 /** Accounts and reasons, for a person. Empty: a healthy Mysql may fall asleep. */
 export function keptAwakeBy(facts: Facts): readonly string[] {
   if (!isIdle(facts)) return usersOfMembers(facts);
-  const { spec, members, protection, users, observed } = facts;
+  const { spec, members, protection, users, unlogged, observed } = facts;
   return [
     causeToWake(facts),
     wakeRequestedAt(facts) !== undefined && `a wake request within the last ${spec.sleep?.afterIdle}`,
     spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
     observed.dueBackup && 'a backup is due',
     isComparisonAwaited(facts) && 'a verification needs the members',
+    unlogged.isSuspected && 'the members are being compared',
     users && !users.areSet && 'spec.users is being applied',
     members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
   ].filter((reason) => typeof reason === 'string');

@@ -8,8 +8,8 @@ export type UnloggedStatus = NonNullable<MysqlStatus['unloggedWrites']>;
 type Mark = NonNullable<UnloggedStatus['marks']>[number];
 export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
 
-/** `definitions`: the members' tables have differed. `skipped`: a setting has let a member skip writes. */
-export type Sign = ServerSign | 'definitions' | 'skipped';
+/** `definitions`: the members' tables have differed. `skipped`: a setting has let a member skip writes. `returned`: a member is back that a comparison has left out. */
+export type Sign = ServerSign | 'definitions' | 'skipped' | 'returned';
 
 /** What the reconciler has just read, and what the agent has seen before: that may be some seconds old, or of an earlier start. */
 export function signsOn({ answer }: MemberView): Signs | undefined {

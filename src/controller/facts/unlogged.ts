@@ -14,6 +14,7 @@ import { readValue } from '../../mysql/protocol/values.ts';
 import { digest } from '../desired/digest.ts';
 import { bypassedBefore } from '../desired/unlogged-writes.ts';
 import type { Observed } from '../observe/observed.ts';
+import type { Claim } from './claims.ts';
 import { type Answering, isAnswering, type MemberView } from './member-view.ts';
 import type { Protection } from './protection.ts';
 import { harmOf, type Settings } from './settings.ts';
@@ -47,6 +48,7 @@ interface Input {
   readonly primary: MemberView | undefined;
   /** Of the membership, also while it hibernates. */
   readonly size: number;
+  readonly claims: readonly Claim[];
   readonly tables: Tables;
   readonly settings: Settings;
 }
@@ -58,7 +60,8 @@ export function unloggedOf(input: Input): Unlogged {
   const before = observed.mysql.status?.unloggedWrites ?? {};
   const comparer = comparerOf(input, before);
   const { marks, openOn, ...found } = newSigns(members, before);
-  const added = [...found.signs, ...(comparer && size > 1 ? endedTroubles(input) : [])];
+  const { away, returned } = leftOutBefore(input, before);
+  const added = [...found.signs, ...returned, ...(comparer && size > 1 ? endedTroubles(input) : [])];
   const isNewRound = added.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
   const round = (before.round ?? 0) + Number(isNewRound);
   const raised = [...(before.signs ?? []), ...added].filter(
@@ -83,6 +86,7 @@ export function unloggedOf(input: Input): Unlogged {
   const differences = recorded.filter(isPresent);
   const isWaived = settings.isAccepted && obstacle !== undefined && differences.length === 0;
   const signs = isEqual || (isWaived && openOn.length === 0) ? [] : raised;
+  const leftOut = isEqual ? volumesBesides(compared, input) : away;
   const isSuspected = size > 1 && (signs.length > 0 || differences.length > 0);
 
   // a backup counts once no more is written, and it is known which member has the rows
@@ -98,6 +102,7 @@ export function unloggedOf(input: Input): Unlogged {
     ...(round > 0 && { round }),
     ...(isSuspected && request && { request: comparisonRequest.write(request) }),
     ...(recorded.length > 0 && { differences: recorded }),
+    ...(leftOut.length > 0 && { leftOut }),
     ...(backupAfter && { backupAfter }),
   };
   return {
@@ -113,6 +118,22 @@ export function unloggedOf(input: Input): Unlogged {
     obstacle,
     unread,
   };
+}
+
+/** The volume of a member that was scaled away may lack the rows on which the others agree, and no GTID would tell. */
+const volumesBesides = (compared: readonly Answering[], { claims }: Input): string[] =>
+  claims
+    .map(({ name }) => name)
+    .filter((name) => !compared.some((member) => member.name === name))
+    .sort();
+
+function leftOutBefore(
+  { claims, staying }: Input,
+  { leftOut = [] }: UnloggedStatus,
+): { away: string[]; returned: Suspicion[] } {
+  const kept = leftOut.filter((name) => claims.some((claim) => claim.name === name));
+  const away = kept.filter((name) => !staying.some((member) => member.name === name));
+  return { away, returned: away.length < kept.length ? [{ sign: 'returned' }] : [] };
 }
 
 /** Their cure does not show that the rows are alike. While they last, other rules name them. */

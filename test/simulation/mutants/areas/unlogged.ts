@@ -45,6 +45,14 @@ export const unlogged: readonly Guard[] = [
     killers: RULE,
   },
   {
+    name: 'compared-on-return',
+    against: 'a member that was scaled away comes back without the rows, and counts as Healthy',
+    file: 'src/controller/facts/unlogged.ts',
+    find: '...found.signs, ...returned,',
+    replace: '...found.signs,',
+    killers: RECONCILE,
+  },
+  {
     name: 'marks-on-volume',
     against: 'a restart hides a load that the operator has not seen',
     file: 'src/agent/tasks/unlogged/signs.ts',
