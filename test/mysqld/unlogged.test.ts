@@ -50,6 +50,11 @@ describe('unlogged writes in a group', { skip }, () => {
     await operator.until('Healthy');
   });
 
+  test('the comparison has taken no rows of the digests', async () => {
+    const reads = `SELECT DIGEST_TEXT FROM ${DIGESTS} WHERE DIGEST_TEXT LIKE 'SELECT %orders%'`;
+    for (const pod of pods) assert.deepEqual(await pod.sql(reads), []);
+  });
+
   test('a switchover right after a load as by myloader is held, and the table is named', async () => {
     await primary.sql('SET SQL_LOG_BIN=0', "INSERT INTO shop.orders VALUES (1, 'a'), (2, 'b')");
     operator.apply({}, { primary: 1 });

@@ -1,6 +1,11 @@
 /** Checksums of all tables of a member in one snapshot, while clients write. */
 import { timestamp } from '../../api/timestamp.ts';
-import { prepareSession, QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+import {
+  keepOutOfDigests,
+  prepareSession,
+  QUERY_TIMEOUT,
+  type Queryable,
+} from '../../mysql/checksum/query.ts';
 import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
@@ -25,6 +30,7 @@ export const liveChecksums = (member: LiveMember): Promise<Checksums> =>
     const { clock, say, sleep } = member;
     const run = (sql: string) => reader.query(sql, QUERY_TIMEOUT);
     await prepareSession(reader);
+    await keepOutOfDigests(reader);
     const before = `${await run(DEFINITIONS)}`;
     const snapshot = await member.inSession(async (locker) => {
       await prepareSession(locker);

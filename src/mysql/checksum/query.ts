@@ -1,4 +1,5 @@
 /** What the checksum module needs of a session, whether a driver or a mysql client is behind it. */
+import { serverError } from '../failure.ts';
 
 /** The module selects no NULL, as the mysql client prints it like a text. */
 export type Rows = readonly (readonly (string | null)[])[];
@@ -29,6 +30,18 @@ export async function prepareSession(db: Queryable): Promise<void> {
     QUERY_TIMEOUT,
   );
   await db.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ', QUERY_TIMEOUT);
+}
+
+/**
+ * For a session on a member. The statements for each table would take rows of the statement digests, and full ones may miss a `SET sql_log_bin`.
+ * A secondary allows this too, and a refusal does no harm.
+ */
+export async function keepOutOfDigests(db: Queryable): Promise<void> {
+  const statement =
+    "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";
+  await db.query(statement, QUERY_TIMEOUT).catch((error: unknown) => {
+    if (serverError(error) === undefined) throw error;
+  });
 }
 
 export async function executedOf(db: Queryable): Promise<string> {

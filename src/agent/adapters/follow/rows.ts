@@ -1,7 +1,7 @@
 /** Compares the rows of a follower with those of its source, in one session on each. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare.ts';
-import { QUERY_TIMEOUT, type Queryable, quoteText } from '../../../mysql/checksum/query.ts';
+import { keepOutOfDigests, QUERY_TIMEOUT, type Queryable, quoteText } from '../../../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/checksum/tables.ts';
 import { ddlCountIn, showDdlCounters } from '../../../mysql/ddl-counters.ts';
 import { serverError } from '../../../mysql/failure.ts';
@@ -48,6 +48,7 @@ async function compare(source: Queryable, own: Queryable, request: RowsRequest):
     QUERY_TIMEOUT,
   );
   if (reached !== uuid) throw new Error('the address of the source leads to more than one server');
+  await keepOutOfDigests(own);
   const estimate = only ? 0 : await estimateRows(own);
   const { others } = await compareServers({
     original: { name: 'the source', db: source },

@@ -1,6 +1,7 @@
 /** Compares the members' rows. Also on its own server it logs in as the operator, whose sessions keep no Mysql awake. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
+import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
 import { shownTable } from '../../../mysql/checksum/tables.ts';
 import type { Verdict } from '../../../mysql/protocol/unlogged.ts';
 import type { ComparingPort } from '../../tasks/unlogged/comparing.ts';
@@ -59,6 +60,7 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
       for (const member of members) {
         const login = peerLogin(folders, { host: member.host ?? '', port: Number(member.port) });
         const db = await Session.open({ ...login, ...session });
+        await keepOutOfDigests(db);
         servers.set({ name: `${podOf(member)}:${member.port}`, db }, member.uuid ?? '');
       }
       const [original, ...copies] = servers.keys();
