@@ -1164,7 +1164,7 @@ signs?: {
  */
 member?: string
 /**
- * set, setSession, session, import, uncounted, definitions, skipped or returned.
+ * set, setSession, session, import, uncounted, definitions, skipped, filtered or returned.
  */
 sign: string
 }[]

@@ -56,6 +56,11 @@ describe('binlog_ignore_db', { skip: noSite }, () => {
     assert.deepEqual(await ids(), [1, 2]);
 
     await annotate(`${ACCEPT}=true`);
+    await site.until('db', 'TablesDiffer', /in audit\.t\./, SECONDS);
+    // as the import of the saved rows does
+    await eventually('it takes writes', 30, () =>
+      site.sql('db', ['DROP TABLE IF EXISTS audit.t', 'CREATE TABLE audit.t (id INT PRIMARY KEY)']),
+    );
     await site.until('db', 'Healthy', /./, SECONDS);
     await eventually('the annotation is removed', 30, async () => {
       const { annotations = {} } = (await site.mysql('db')).metadata;

@@ -112,6 +112,16 @@ describe('a sign of unlogged writes', () => {
     assert.match(reconcile(cluster).message, /let a member skip writes.*db-0 compares/);
   });
 
+  test('is also the end of a setting that kept writes out of the log, although the user has let the primary move', () => {
+    const cluster = aCluster()
+      .online()
+      .annotated(ACCEPTED)
+      .status({ settings: { membersMayDiffer: 'binlog_ignore_db' } });
+    const { id } = reconcile(cluster);
+    assert.match(reconcile(cluster).message, /a setting kept writes out of it.*db-0 compares/);
+    assert.equal(reconcile(cluster, { report: { id, verdict: DIFFERENT } }).state, 'TablesDiffer');
+  });
+
   test('is not what the scripts of this or an earlier release do', () => {
     const read = { marks: { setSession: '1' }, open: 'local' } as const;
     for (const agent of [null, { marks: {} }]) {

@@ -147,6 +147,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   uncounted: 'the statement digests were truncated, full or off',
   definitions: 'the table definitions differed',
   skipped: 'a setting let a member skip writes',
+  filtered: 'a setting kept writes out of it',
   returned: 'a member is back that the last comparison left out',
 } satisfies Record<Sign, string>;
 

@@ -100,5 +100,5 @@ function sentenceFor(alike: readonly Finding[]): readonly string[] {
 const whileHeld = ({ name, primary, settings }: Facts): string =>
   `Rows that ${settings.membersMayDiffer} kept out of the binary log are only on the member that was the primary then, so a failover hides them. ` +
   `Switchovers, rollouts and scaling wait. Stop those writes, compare the members with kubectl mysql checksum ${name}, and save the databases that differ` +
-  ` from ${primary?.name ?? 'the primary'} with kubectl mysql export. Then annotate with ${ANNOTATION.acceptUnloggedWrites}: "true", and import them once the state is Healthy.` +
+  ` from ${primary?.name ?? 'the primary'} with kubectl mysql export. Then annotate with ${ANNOTATION.acceptUnloggedWrites}: "true", and import them once the state is TablesDiffer or Healthy.` +
   ' What you have not saved may be lost.';

@@ -8,8 +8,13 @@ export type UnloggedStatus = NonNullable<MysqlStatus['unloggedWrites']>;
 type Mark = NonNullable<UnloggedStatus['marks']>[number];
 export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
 
-/** `definitions`: the members' tables have differed. `skipped`: a setting has let a member skip writes. `returned`: a member is back that a comparison has left out. */
-export type Sign = ServerSign | 'definitions' | 'skipped' | 'returned';
+/**
+ * - definitions: the members' tables have differed
+ * - skipped: a setting has let a member skip writes
+ * - filtered: a setting has kept writes out of the binary log
+ * - returned: a member is back that a comparison has left out
+ */
+export type Sign = ServerSign | 'definitions' | 'skipped' | 'filtered' | 'returned';
 
 /** What the reconciler has just read, and what the agent has seen before: that may be some seconds old, or of an earlier start. */
 export function signsOn({ answer }: MemberView): Signs | undefined {

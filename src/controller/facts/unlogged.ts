@@ -143,6 +143,7 @@ function endedTroubles({ observed: { mysql }, tables, settings }: Input): Suspic
   return [
     ...(mysql.status?.differingTables && !tables.record ? [{ sign: 'definitions' }] : []),
     ...(hasStoppedSkipping ? [{ sign: 'skipped' }] : []),
+    ...(mysql.status?.settings?.membersMayDiffer && !settings.membersMayDiffer ? [{ sign: 'filtered' }] : []),
   ];
 }
 
