@@ -282,6 +282,43 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       await running;
     });
 
+  test('fails when a table exists only at the time of the snapshot', async () => {
+    await onSource('CREATE TABLE a (id INT PRIMARY KEY)');
+    // an open transaction keeps the copy from its snapshot
+    const writer = await rootOn(source);
+    await writer.query('BEGIN');
+    await writer.query('INSERT INTO app.a VALUES (1)');
+    const copying = copy(source, target, {
+      say(line) {
+        // DDL commits
+        if (line.includes('not locked yet')) void writer.query('CREATE TABLE IF NOT EXISTS app.brief (id INT)');
+      },
+      async prove(...range) {
+        await onSource('DROP TABLE brief');
+        return prove(...range);
+      },
+    });
+    await assert.rejects(
+      copying.finally(() => writer.destroy()),
+      /during the copy: run no DDL/,
+    );
+  });
+
+  test('needs no more than three connections of the source', async () => {
+    await onSource('CREATE TABLE t (id INT PRIMARY KEY)', 'INSERT INTO t VALUES (1)');
+    await eventually('earlier copies have left', 30, async () =>
+      assert.deepEqual(
+        await source.sql("SELECT 1 FROM information_schema.PROCESSLIST WHERE USER = 'mover'"),
+        [],
+      ),
+    );
+    await onSource('ALTER USER mover WITH MAX_USER_CONNECTIONS 3');
+    const said = await assertExactCopy().finally(() =>
+      onSource('ALTER USER mover WITH MAX_USER_CONNECTIONS 0'),
+    );
+    assert.match(`${said}`, /copying 1 instead of 3 ranges at once/);
+  });
+
   test('ends when the source stops answering', async () => {
     await onSource('CREATE TABLE t (id INT PRIMARY KEY)');
     const pid = source.pid ?? assert.fail();

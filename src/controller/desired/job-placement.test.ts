@@ -104,6 +104,11 @@ test('a restore keeps the id that earlier releases gave it, or an upgrade would 
   assert.equal(restoreId(mysql), '6dfc20f725a6f3dc');
 });
 
+test('the heap of a seed, which holds the definitions of all tables, is limited only by its container', () => {
+  const { restore } = podsOf({ follow: { host: 'old', credentialsSecret: 'old' } });
+  assert.doesNotMatch(JSON.stringify(restore.spec?.containers), /max-old-space-size/);
+});
+
 test('a seed and its server run together, request what a member does, and each have its limits', () => {
   const limits = { cpu: '2', memory: '2Gi' };
   const { restore } = podsOf({

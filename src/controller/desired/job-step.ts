@@ -14,4 +14,6 @@ export interface Step {
   readonly env?: readonly EnvVar[];
   /** For a last step of the operator: a container of the members' image runs beside it, with the same `env` (src/private-server). */
   readonly withServer?: true;
+  /** Its heap has no fixed size. Node.js then sizes it by the container's memory limit. */
+  readonly growsWithTables?: true;
 }

@@ -122,7 +122,9 @@ function container(
     image: isOperator ? image : mysql.spec.image,
     imagePullPolicy: 'IfNotPresent',
     command: commandOf(step),
-    env: [...byName([...(isOperator ? operatorEnv(mysql, store) : memberEnv(mysql)), ...(step.env ?? [])])],
+    env: [
+      ...byName([...(isOperator ? operatorEnv(mysql, store, step) : memberEnv(mysql)), ...(step.env ?? [])]),
+    ],
     ...(resources ? { resources } : {}),
     securityContext: restricted,
     volumeMounts: [
@@ -160,8 +162,9 @@ const memberEnv = ({ metadata: { namespace, name }, spec }: Mysql): readonly Env
 const operatorEnv = (
   { metadata: { namespace, name } }: Mysql,
   store: Store | undefined,
+  { growsWithTables }: Step,
 ): readonly EnvVar[] => [
-  { name: 'NODE_OPTIONS', value: '--max-old-space-size=160' },
+  ...(growsWithTables ? [] : [{ name: 'NODE_OPTIONS', value: '--max-old-space-size=160' }]),
   { name: 'CLUSTER_NAMESPACE', value: namespace },
   { name: 'CLUSTER_NAME', value: name },
   { name: 'DONORS', value: `${nodesServiceName(name)}.${namespace}.svc:${SQL_PORT}` },

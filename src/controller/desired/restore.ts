@@ -104,7 +104,7 @@ function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
     { name: 'FOLLOW_GROUP', value: groupNameOf(mysql) },
   ];
   return {
-    steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, env }],
+    steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
     store: undefined,
     encryptionSecret: undefined,
     mounted: followParts(mysql.spec),

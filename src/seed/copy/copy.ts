@@ -15,6 +15,7 @@ import { type Servers, Sessions } from './sessions.ts';
 import { readStoredObjects } from './stored-objects.ts';
 import {
   assertSameColumns,
+  assertSameNames,
   assertUnchanged,
   createTables,
   describeAll,
@@ -62,6 +63,10 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
   // the operator's own database is copied too, as the source's writes to it replicate
   const excluded = [...SYSTEM_SCHEMAS, ...request.excludedSchemas];
   const { source, target: session, pairs } = await sessions.open(WORKERS);
+  if (pairs.length < WORKERS)
+    say(
+      `the source allows no more connections: copying ${pairs.length} instead of ${WORKERS} ranges at once`,
+    );
   const target = new Ddl(session, say);
 
   // all that takes no snapshot comes first: the source keeps old versions of its rows for as long as there is one
@@ -74,7 +79,8 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
 
   const objects = await readStoredObjects(source, excluded);
   const readers = pairs.map((pair) => pair.source);
-  const { executed } = await startSnapshot({ locker: source, readers, systemSchemas: excluded, sleep, say });
+  const snapshot = await startSnapshot({ locker: source, readers, systemSchemas: excluded, sleep, say });
+  assertSameNames(definitions, snapshot.tables);
   if (JSON.stringify(await readStoredObjects(source, excluded)) !== JSON.stringify(objects))
     throw changedDuringCopy('views, routines, triggers or events were');
   const withFullText = new Set(
@@ -105,7 +111,7 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
     ({ schema, table, column }) => `${shownTable({ schema, name: table })}.${shownName(column)}`,
   );
   for (const name of names) say(`values of ${name} differ from the source`);
-  return { executed, inexact, notes: names.length > 0 ? [inexactNote(names)] : [] };
+  return { executed: snapshot.executed, inexact, notes: names.length > 0 ? [inexactNote(names)] : [] };
 }
 
 function inexactNote(names: readonly string[]): string {

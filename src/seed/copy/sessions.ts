@@ -1,6 +1,7 @@
 /** All connections of a copy. A statement may rightly take hours, so one more connection checks that the source is still there. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Connection } from 'mysql2/promise';
+import { errorNumberOf } from '../../mysql/source/client-error.ts';
 import { explained, type Side } from './failure.ts';
 import { misreadsDoubles } from './json-doubles.ts';
 import { Session } from './session.ts';
@@ -20,6 +21,8 @@ export interface Servers {
 /** Milliseconds. */
 const SILENCE = 60_000;
 const CHECKS_IN_SILENCE = 10;
+/** Beyond max_connections, max_user_connections, and the limit of the account. */
+const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
 export class Sessions {
   readonly #servers: Servers;
@@ -32,13 +35,19 @@ export class Sessions {
     this.#servers = servers;
   }
 
-  /** One pair for definitions, and `workers` for rows. */
+  /** One pair for definitions, and `workers` for rows: fewer if the source has no more connections, but at least one. */
   async open(workers: number): Promise<Pair & { readonly pairs: readonly Pair[] }> {
     void this.#watch(await this.#connect('source'));
     await prepareTargetServer(await this.#connect('target'));
     for (const first of this.#open.target.splice(0)) first.end();
     const own = await this.#pair();
-    return { ...own, pairs: await Promise.all(Array.from({ length: workers }, () => this.#pair())) };
+    const pairs = [await this.#pair()];
+    try {
+      while (pairs.length < workers) pairs.push(await this.#pair());
+    } catch (error) {
+      if (!NO_MORE_CONNECTIONS.includes(errorNumberOf(error))) throw error;
+    }
+    return { ...own, pairs };
   }
 
   /** Rejects as soon as the source has vanished or the copy is aborted. */

@@ -1,4 +1,5 @@
 /** The definitions of databases and tables: reading them, creating them, and noticing that they have changed. */
+import { hash } from 'node:crypto';
 import { quoteName, quoteText } from '../../mysql/checksum/query.ts';
 import {
   describeTable,
@@ -60,9 +61,17 @@ export async function readDefinitions(source: Session, excluded: readonly string
 
 /** Table locks do not hold up CREATE TABLE, and a snapshot does not cover DDL. */
 export function assertUnchanged(before: Definitions, after: Definitions): void {
+  // table by table, as thousands of definitions must fit in memory
+  const digestOf = (table: TableDefinition): string =>
+    hash('sha256', JSON.stringify({ ...table, statement: withoutCounter(table.statement) }));
   const comparable = ({ tables, ...rest }: Definitions): string =>
-    JSON.stringify([rest, tables.map((table) => ({ ...table, statement: withoutCounter(table.statement) }))]);
+    JSON.stringify([rest, tables.map(digestOf)]);
   if (comparable(before) !== comparable(after)) throw changedDuringCopy('tables were');
+}
+
+/** A table that exists only around the snapshot is in neither reading of the definitions, and replication would stop at its next statement. */
+export function assertSameNames({ tables }: Definitions, inSnapshot: readonly TableName[]): void {
+  if (`${tables.map(quoteTable)}` !== `${inSnapshot.map(quoteTable)}`) throw changedDuringCopy('tables were');
 }
 
 export async function describeAll(source: Session, { tables }: Definitions): Promise<Table[]> {
