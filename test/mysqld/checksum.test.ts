@@ -201,6 +201,24 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     }
   });
 
+  for (const [charset, type, values] of [
+    ['tis620', 'CHAR(6)', ["''", "x'e9'", "'a'", "x'a1'", "x'a1e8'", "x'a1e9'", "x'e0a1'", "x'a2'"]],
+    ['utf8mb4', 'VARCHAR(6)', ["'a'", "_ucs2 x'0062d83dde00'", "'c'", "'d'", "'e'"]],
+  ] as const)
+    test(`has each row in one range where a key in ${charset} is no use as a bound`, async () => {
+      await run(
+        original,
+        `CREATE TABLE ${charset} (k ${type} CHARSET ${charset} PRIMARY KEY, n INT)`,
+        `INSERT INTO ${charset} VALUES ${values.map((value, n) => `(${value}, ${n})`)}`,
+      );
+      const own = await table(charset);
+      let total = NO_ROWS;
+      for await (const range of ranges(original, own, 1))
+        total = addSums(total, await sumOf(original, own, range));
+      assert.equal(total.rows, values.length);
+      assert.deepEqual(total, await sumOf(original, own));
+    });
+
   test('is taken at the transactions that a snapshot tells, under writes', async () => {
     await run(original, 'CREATE TABLE counted (id INT AUTO_INCREMENT PRIMARY KEY)');
     const start = parseGtidSet(await catchUp(pair(), 60));

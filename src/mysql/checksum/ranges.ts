@@ -35,19 +35,23 @@ export async function* ranges(
   if (!table.key) return yield within;
   const { index, columns } = table.key;
   const names = columns.map(({ name }) => quoteName(name));
-  for (let after = within.after; ; ) {
+  for (let [after, size] = [within.after, rows]; ; ) {
     const rest = rangeOf(names, after, within.upTo);
     const [bound, next] = await db.query(
       `SELECT ${columns.map(asBound)} FROM ${quoteTable(table)} FORCE INDEX (${quoteName(index)}) WHERE ${rest.condition}
-        ORDER BY ${names} LIMIT ${rows - 1}, 2`,
+        ORDER BY ${names} LIMIT ${size - 1}, 2`,
       QUERY_TIMEOUT,
     );
     if (!bound || !next) return yield rest;
+    if (columns.some((column, at) => holdsSurrogate(column, bound[at] ?? ''))) {
+      size *= 2;
+      continue;
+    }
     const upTo = columns.map((column, at) => literalOf(column, bound[at] ?? ''));
     // a bound that the server does not find again would be a loop without an end
     if (`${upTo}` === `${after}`) return yield rest;
     yield rangeOf(names, after, upTo);
-    after = upTo;
+    [after, size] = [upTo, rows];
   }
 }
 
@@ -55,6 +59,10 @@ const isFloat = ({ type }: Column): boolean => type === 'float' || type === 'dou
 const isNumber = (column: Column): boolean =>
   isFloat(column) || /^(\w*int|decimal|year|bit)$/.test(column.type);
 const isTime = ({ type }: Column): boolean => /^(date|time)/.test(type);
+
+/** Old servers took surrogates in UTF-8. No literal may hold one now, so such a key is no bound. */
+const holdsSurrogate = ({ charset = '' }: Column, hex: string): boolean =>
+  charset.startsWith('utf8') && /^(..)*ED[AB]/.test(hex);
 
 function asBound(column: Column): string {
   const name = quoteName(column.name);

@@ -117,8 +117,9 @@ const columnOf = ([name, type, definition, charset, collation, extra]: Fields): 
       : undefined,
 });
 
-/** An index sorts these by their number, and a comparison by their text. */
-const UNFIT_AS_BOUND = /^(enum|set)$/;
+/** An index sorts ENUM and SET by their number, and a comparison by their text. With tis620_thai_ci, a range of an index misses rows. */
+const isUnfitAsBound = ({ type, collation }: Column): boolean =>
+  type === 'enum' || type === 'set' || collation === 'tis620_thai_ci';
 
 function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key'] {
   for (const [index, own] of Map.groupBy(parts, ([name]) => name ?? '')) {
@@ -126,7 +127,7 @@ function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key
     for (const [, name, prefix, order, nullable] of own) {
       const column = columns.find((one) => one.name === name);
       const isSameOrder = order === own[0]?.[3];
-      if (!column || prefix || nullable || !isSameOrder || UNFIT_AS_BOUND.test(column.type)) break;
+      if (!column || prefix || nullable || !isSameOrder || isUnfitAsBound(column)) break;
       fit.push(column);
     }
     if (fit.length > 0) return { index, columns: fit };

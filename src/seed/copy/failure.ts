@@ -35,10 +35,10 @@ const ER_INVALID_JSON_TEXT = 3140;
 
 /** `what` is the step that has failed, as in "copying shop.orders". */
 export function explained(error: unknown, what: string): unknown {
-  // the source sends such a value as an empty text
+  // the source sends a value that is too long as an empty text, and the target cuts one at an invalid byte
   if (error instanceof Unreadable || serverError(error) === ER_INVALID_JSON_TEXT)
     return new CopyFailed(
-      `${what} has failed at a JSON value: raise max_allowed_packet on the source above the length of its text`,
+      `${what} has failed at a JSON value: raise max_allowed_packet on the source above the length of its text, or correct it there if it is not valid UTF-8`,
     );
   if (!isSessionError(error)) return error;
   const { side, code } = error;

@@ -1,6 +1,6 @@
 /** Copies the rows of all tables, several ranges at once. Each range is proven before it is committed, while both servers still cache its pages. */
-import { type Range, ranges } from '../../mysql/checksum/ranges.ts';
-import { shownTable, type Table } from '../../mysql/checksum/tables.ts';
+import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
+import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
 import { CopyFailed, during, explained } from './failure.ts';
 import type { Prove } from './proof.ts';
@@ -34,11 +34,13 @@ type Batch = Iterable<Chunk> | AsyncIterable<Chunk>;
 
 /** Milliseconds. */
 const PROGRESS_EVERY = 10_000;
+const TABLE_TIMEOUT = 86_400_000;
 
 export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   const { tables, pairs, say } = request;
   const inexact = new Map<Table, Set<string>>();
   const warned = new Set<Table>();
+  const rowsOf = new Map<Table, number>();
   const done = { rows: 0, bytes: 0 };
   const expected = tables.reduce((sum, { rows }) => sum + rows, 0);
   const copied = (): string => `${done.rows} rows (${Math.round(done.bytes / 2 ** 20)} MiB)`;
@@ -47,6 +49,7 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   async function copy(pair: Pair, chunk: Chunk): Promise<void> {
     const { table } = chunk;
     const result = await during(`copying ${shownTable(table)}`, copyChunk(pair, chunk, request.prove));
+    rowsOf.set(table, (rowsOf.get(table) ?? 0) + result.rows);
     done.rows += result.rows;
     done.bytes += result.bytes;
     for (const column of result.inexact) inexact.set(table, (inexact.get(table) ?? new Set()).add(column));
@@ -60,14 +63,40 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
     for await (const batch of batches) for await (const chunk of batch) await copy(pair, chunk);
   }
 
+  /** A proof covers the rows that its range finds. An index on text may miss some, where a collation or invalid bytes sort inconsistently. */
+  async function complete(pair: Pair, table: Table): Promise<void> {
+    const rows = rowsOf.get(table) ?? 0;
+    if ((await countInSnapshot(pair, table)) === rows) return;
+    say(`the ranges of ${shownTable(table)} do not have each row once: copying it in one piece`);
+    await pair.target.query(`DELETE FROM ${quoteTable(table)}`, TABLE_TIMEOUT);
+    done.rows -= rows;
+    await copy(pair, { table, range: WHOLE });
+  }
+
+  async function copyAll(): Promise<void> {
+    await Promise.all(pairs.map(work));
+    const doubtful = tables.filter(({ key }) => key?.columns.some(({ collation }) => collation)).values();
+    await Promise.all(
+      pairs.map(async (pair) => {
+        for (const table of doubtful) await during(`counting ${shownTable(table)}`, complete(pair, table));
+      }),
+    );
+  }
+
   const timer = setInterval(() => say(`copied ${copied()} of about ${expected} rows`), PROGRESS_EVERY);
-  await Promise.all(pairs.map(work)).finally(() => clearInterval(timer));
+  await copyAll().finally(() => clearInterval(timer));
   say(`copied and proved ${copied()} of ${tables.length} tables`);
   return tables.flatMap((table) =>
     table.columns
       .filter(({ name }) => inexact.get(table)?.has(name))
       .map(({ name }) => ({ schema: table.schema, table: table.name, column: name })),
   );
+}
+
+async function countInSnapshot({ source }: Pair, table: Table): Promise<number> {
+  const [[rows] = []] = await source.query(`SELECT COUNT(*) FROM ${quoteTable(table)}`, TABLE_TIMEOUT);
+  await source.query('ROLLBACK TO SAVEPOINT unlocked');
+  return Number(rows);
 }
 
 /** The tables that get one worker come first, so that none of them runs alone at the end. */

@@ -19,6 +19,14 @@ export const copy: readonly Guard[] = [
     killers: ['src/seed/copy/tables.test.ts'],
   },
   {
+    name: 'copy-count',
+    against: 'a row that no range finds is missing from the copy and from its proof',
+    file: 'src/seed/copy/rows.ts',
+    find: '(await countInSnapshot(pair, table)) === rows',
+    replace: 'true',
+    killers: ['src/seed/copy/rows.test.ts'],
+  },
+  {
     name: 'copy-json-doubles',
     against: 'a double in JSON becomes its neighbour',
     file: 'src/seed/copy/json-doubles.ts',
