@@ -291,7 +291,8 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     const copying = copy(source, target, {
       say(line) {
         // DDL commits
-        if (line.includes('not locked yet')) void writer.query('CREATE TABLE IF NOT EXISTS app.brief (id INT)');
+        if (line.includes('not locked yet'))
+          void writer.query('CREATE TABLE IF NOT EXISTS app.brief (id INT)');
       },
       async prove(...range) {
         await onSource('DROP TABLE brief');
