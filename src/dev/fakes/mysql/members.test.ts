@@ -70,6 +70,7 @@ test('reports come in the order of the members; a member that does not answer is
     users: undefined,
     agent: {},
     trouble: '',
+    unlogged: { marks: {} },
   });
   assert.deepEqual(second, {
     answered: true,
