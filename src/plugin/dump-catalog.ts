@@ -1,10 +1,11 @@
 /** The tables and functions that the server will have at each statement of a dump, as far as the text tells. */
+
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './dump-advice.ts';
 import { programKind } from './dump-programs.ts';
 import { type Statement, tableOf } from './dump-read.ts';
 import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { PROGRAM } from './dump-targets.ts';
-import { SYSTEM_SCHEMAS } from './sql-session.ts';
 
 export interface Contents {
   /** The collation of each database. That of the server has the empty name. */

@@ -1,7 +1,9 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
+
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import type { RowOptions } from './dump-export-options.ts';
 import { Trouble } from './kubectl.ts';
-import { backquoted, type SqlSession, SYSTEM_SCHEMAS, toBinary, toText } from './sql-session.ts';
+import { backquoted, type SqlSession, toBinary, toText } from './sql-session.ts';
 
 export interface Column {
   readonly name: string;

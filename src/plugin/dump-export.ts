@@ -5,13 +5,14 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../api/mysql.ts';
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { inexactColumns, needsOwnRows, tablesOf } from './dump-export-columns.ts';
 import { rowOptionsOf } from './dump-export-options.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './dump-export-rows.ts';
 import { asTrouble } from './dump-source.ts';
 import { type Kubectl, type Running, Trouble } from './kubectl.ts';
 import { size, withProgress } from './progress.ts';
-import { LOGIN, primaryOf, SqlSession, SYSTEM_SCHEMAS, toBinary, toText } from './sql-session.ts';
+import { LOGIN, primaryOf, SqlSession, toBinary, toText } from './sql-session.ts';
 
 export interface Selection {
   readonly database: string | undefined;

@@ -1,9 +1,9 @@
 /** A group takes no rows into a table without a key, and phpMyAdmin adds all keys after the rows. A first reading of the file finds them. */
 
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from './dump-read.ts';
 import { pattern, type Sql } from './dump-sql.ts';
 import { hasKey, withItems } from './dump-table.ts';
-import { SYSTEM_SCHEMAS } from './sql-session.ts';
 
 const KEY = /\b(PRIMARY\s+KEY|UNIQUE|SERIAL)\b|\bKEY\s*[,)]/i;
 const ADDS_INDEX = /^\s*ADD\s+(CONSTRAINT\s+(\S+\s+)?)?(PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL)\b/i;

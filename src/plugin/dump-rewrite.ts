@@ -1,5 +1,6 @@
 /** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
 
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './dump-constraints.ts';
 import {
   accountName,
@@ -20,7 +21,7 @@ import { atLine, type Piece, TOOL_WARNING } from './dump-split.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { withItems } from './dump-table.ts';
 import { HIDDEN, targetsOf } from './dump-targets.ts';
-import { backquoted, SYSTEM_SCHEMAS, toText } from './sql-session.ts';
+import { backquoted, toText } from './sql-session.ts';
 
 export interface Destination {
   /** Of --database. */

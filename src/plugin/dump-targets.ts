@@ -1,8 +1,9 @@
 /** The databases that a statement would change, as far as its text tells. What stored programs do when they run is not among them. */
+
+import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { ALTER_DATABASE } from './dump-read.ts';
 import { IDENTIFIER, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { type Token, tokensOf } from './dump-tokens.ts';
-import { SYSTEM_SCHEMAS } from './sql-session.ts';
 
 /** In place of a name: the text does not show it. */
 export const HIDDEN = '';

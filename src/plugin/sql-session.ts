@@ -16,14 +16,6 @@ export const LOGIN: readonly string[] = [
   '--max-allowed-packet=1G',
 ];
 
-export const SYSTEM_SCHEMAS: readonly string[] = [
-  'mysql',
-  'sys',
-  'information_schema',
-  'performance_schema',
-  'mysql_operator',
-];
-
 export const toBinary = (text: string): string => Buffer.from(text).toString('latin1');
 export const toText = (binary: string): string => Buffer.from(binary, 'latin1').toString();
 export const backquoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
