@@ -163,8 +163,10 @@ describe('a follower', { skip: noFollower }, () => {
     await site.until('db', 'Promoting', /replicates from another server/);
     await site.patch('db', { follow: { promote: false } });
     await site.until('db', 'Following');
-    await source.sql('SET GLOBAL read_only = OFF', 'STOP REPLICA', 'RESET REPLICA ALL');
+    await source.sql('STOP REPLICA', 'RESET REPLICA ALL', 'SET GLOBAL read_only = OFF', 'CREATE USER seen');
     await follower.replicates();
+    // the events of a replica stay off, so the agent must have seen that it is none any more
+    await site.until('db', 'Following', /seen@%/);
   });
 
   test('serves reads when the source has purged what it needs, and its promotion waits', async () => {

@@ -163,7 +163,7 @@ export class Follower {
     if (sharesIdentity(source, member, this.#group)) return { state: 'identity' };
     if (hasNewTimeline(source, member.executed)) return { state: 'timeline' };
     this.#lag.sample(source, member);
-    await this.#details.readIfDue(connection, settings.mode);
+    await this.#details.readIfDue(connection, settings.mode, source);
     return { source, connection };
   }
 

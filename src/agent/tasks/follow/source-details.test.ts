@@ -82,6 +82,16 @@ test('the events of a fenced source start here, also if it was a replica once', 
   assert.deepEqual(await enabledAfter(states), ['61.62']);
 });
 
+test('the events of a replica start here that has taken writes for a few seconds before it was fenced', async () => {
+  const becomes = (isReplica: boolean, isReadOnly: boolean) => async (run: FollowerRun) => {
+    run.source.set({ isReplica, isReadOnly });
+    run.sourceHas({ channel: isReplica ? 'running' : 'none', isReadOnly });
+    await run.seconds(isReplica ? 72 : 6);
+  };
+  const steps = [becomes(true, true), becomes(false, false), becomes(false, true)];
+  assert.deepEqual(await enabledAfter(steps), ['61.62']);
+});
+
 async function askedForProof(): Promise<FollowerRun> {
   const run = await FollowerRun.following();
   run.askForProof();

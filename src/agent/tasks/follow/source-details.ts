@@ -6,7 +6,7 @@ import { differingAccounts } from '../../../mysql/source/accounts.ts';
 import { planEvents, schedules } from '../../../mysql/source/events.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
 import { type Context, Disconnected, messageOf, type Remembered } from '../task.ts';
-import type { Connection, FollowPort, SourceSetup } from './port.ts';
+import type { Connection, FollowPort, Source, SourceSetup } from './port.ts';
 
 /** In units of `repeat`: a minute. */
 const READ_EVERY = 6;
@@ -23,6 +23,7 @@ export class SourceDetails {
   #dueAt = 0;
   #mode: FollowSettings['mode'] | undefined;
   #wasScheduling = false;
+  #wasWritable = false;
   #failure = '';
 
   constructor(context: Context, port: FollowPort, differing: readonly string[]) {
@@ -37,9 +38,13 @@ export class SourceDetails {
     this.#wasReplica.set(undefined);
   }
 
-  async readIfDue(connection: Connection, mode: FollowSettings['mode']): Promise<void> {
+  async readIfDue(connection: Connection, mode: FollowSettings['mode'], source: Source): Promise<void> {
     const { clock, repeat } = this.#context;
-    if (clock.now() < this.#dueAt && mode === this.#mode) return;
+    // a replica that has taken over may be made read-only again within the minute, and would still count as a replica
+    const isWritable = !source.isReadOnly && !source.isReplica;
+    const hasTakenOver = isWritable && !this.#wasWritable && this.#wasReplica.get();
+    this.#wasWritable = isWritable;
+    if (clock.now() < this.#dueAt && mode === this.#mode && !hasTakenOver) return;
     [this.#dueAt, this.#mode] = [clock.now() + READ_EVERY * repeat, mode];
     await this.read(connection);
   }
