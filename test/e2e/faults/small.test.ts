@@ -45,7 +45,7 @@ describe('small members', { concurrency: 1 }, () => {
     { minutes: 15 },
   );
 
-  e2eTest("limit-range: a member starts under a minimum that is above its agent's share", async (at) => {
+  e2eTest('limit-range: a member starts under a minimum above the share of its agent', async (at) => {
     const limits = [{ type: 'Container', min: { cpu: '100m', memory: '100Mi' } }];
     await at.apply({ apiVersion: 'v1', kind: 'LimitRange', metadata: { name: 'least' }, spec: { limits } });
     await at.apply(

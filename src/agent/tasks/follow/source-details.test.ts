@@ -84,7 +84,7 @@ test('the events of a fenced source start here, also if it was a replica once', 
 
 test('the events of a replica start here that has taken writes for a few seconds before it was fenced', async () => {
   const becomes = (isReplica: boolean, isReadOnly: boolean) => async (run: FollowerRun) => {
-    run.source.set({ isReplica, isReadOnly });
+    run.source.set({ isReadOnly });
     run.sourceHas({ channel: isReplica ? 'running' : 'none', isReadOnly });
     await run.seconds(isReplica ? 72 : 6);
   };
