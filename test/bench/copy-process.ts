@@ -2,12 +2,11 @@
 import { createConnection } from 'mysql2/promise';
 import { copyDatabases } from '../../src/seed/copy/copy.ts';
 
-const { source, socketPath, isProven } = JSON.parse(process.argv[2] ?? '');
+const { source, socketPath } = JSON.parse(process.argv[2] ?? '');
 await copyDatabases({
   connectSource: () => createConnection({ ...source, ssl: { rejectUnauthorized: false } }),
   connectTarget: () => createConnection({ socketPath, user: 'root' }),
   excludedSchemas: [],
   say: (line) => console.error(`… ${(performance.now() / 1_000).toFixed(1)} s: ${line}`),
-  ...(isProven ? {} : { prove: async () => ({ kind: 'proven', inexact: [] }) }),
 });
 console.log(process.resourceUsage().maxRSS / 1_024);

@@ -123,11 +123,10 @@ export async function compareCopies(megabytes: number): Promise<object> {
   await using source = await Outside.create(undefined, 'innodb_buffer_pool_size=1G');
   await fill(source, megabytes);
   const { username: user, password } = MOVER;
-  const copying = (isProven: boolean) => (target: Outside) => {
+  const copying = (target: Outside) => {
     const job = {
       source: { host: '127.0.0.1', port: source.port, user, password },
       socketPath: socketOf(target),
-      isProven,
     };
     const script = join(import.meta.dirname, 'copy-process.ts');
     return run(process.execPath, [script, JSON.stringify(job)], { NODE_OPTIONS: '--max-old-space-size=160' });
@@ -143,16 +142,6 @@ export async function compareCopies(megabytes: number): Promise<object> {
       SOCKET: socketOf(target),
     }),
   );
-  const copyAlone = await measure(source, copying(false));
-  const withProof = await measure(source, copying(true));
-  return {
-    what: 'copy',
-    megabytes,
-    dump,
-    copyAlone,
-    withProof,
-    proofSeconds: withProof.seconds - copyAlone.seconds,
-    ratioAlone: dump.seconds / copyAlone.seconds,
-    ratio: dump.seconds / withProof.seconds,
-  };
+  const copy = await measure(source, copying);
+  return { what: 'copy', megabytes, dump, copy, ratio: dump.seconds / copy.seconds };
 }

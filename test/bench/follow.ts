@@ -23,7 +23,7 @@ the source's checksums. Prints one JSON line for each measurement: seconds from 
 MYSQLD_DIR names the follower's server, and MYSQLD_BEFORE_DIR that of a source outside. The defaults take half an hour.
 
   --only PART,…   outside (a server without RELOAD or BACKUP_ADMIN), standby (a Mysql, across its failover), memory (of a seed),
-                  copy (of a seed, alone and with its proof, against mysqldump | mysql; seconds, CPU seconds and peak MiB)
+                  copy (of a seed, with its checksums, against mysqldump | mysql; seconds, CPU seconds and peak MiB)
   --megabytes N,… for copy (500,5000)
   --rounds N      (10)
   --rows N,…      for memory (400000,4000000)

@@ -28,7 +28,7 @@ export interface CopyRequest extends Servers {
   /** In addition to the system schemas. */
   readonly excludedSchemas: readonly string[];
   readonly say: (line: string) => void;
-  /** The benchmark replaces it to tell the cost of the proof. */
+  /** Tests replace it to act in the middle of a copy. */
   readonly prove?: Prove;
 }
 

@@ -37,6 +37,14 @@ test('an equal range is proven, and one that differs only in JSON names that col
   assert.deepEqual(await verdictOn(['b']), { kind: 'proven', inexact: ['b'] });
 });
 
+test('a column that is named already is not read again, and excuses no other one', async () => {
+  const withNamed = (changed: string[]) =>
+    prove({ source: server([]), target: server(changed) }, table, WHOLE, new Set(['b']));
+  assert.deepEqual(await withNamed(['b']), { kind: 'proven', inexact: [] });
+  assert.deepEqual(await withNamed(['a', 'b']), { kind: 'proven', inexact: ['a'] });
+  assert.deepEqual(await withNamed(['price', 'b']), { kind: 'different', columns: ['price'] });
+});
+
 test('an inexact column excuses neither another one nor a missing row', async () => {
   assert.deepEqual(await verdictOn(['price', 'b']), { kind: 'different', columns: ['price'] });
   assert.deepEqual(await verdictOn([], 0), { kind: 'different', columns: [] });

@@ -14,6 +14,8 @@ export type Prove = (
   servers: { readonly source: Queryable; readonly target: Queryable },
   table: Table,
   range: Range,
+  /** Columns that another range has found inexact, so that nothing is left to learn about them. */
+  named?: ReadonlySet<string>,
 ) => Promise<Verdict>;
 
 /** MySQL shows a member with a character beyond U+FFFF as `?`, wherever it is asked. The checksum of such a column is that of its numbers. */
@@ -25,7 +27,7 @@ const membersAsText = ({ columns }: Table): Column[] =>
 /** JSON travels as text, which has no decimals, dates or binary strings. A stored column is computed again, and may come out differently. */
 const mayBeInexact = ({ type, generated }: Column): boolean => type === 'json' || generated === 'stored';
 
-export const prove: Prove = async ({ source, target }, table, range) => {
+export const prove: Prove = async ({ source, target }, table, range, named) => {
   const differs = async (columns: readonly Column[]): Promise<boolean> => {
     const part = { ...table, columns };
     return !sameSum(...(await Promise.all([sumOf(source, part, range), sumOf(target, part, range)])));
@@ -36,7 +38,9 @@ export const prove: Prove = async ({ source, target }, table, range) => {
     return names;
   };
   const exact = table.columns.filter((column) => !mayBeInexact(column));
-  const doubtful = [...table.columns.filter(mayBeInexact), ...membersAsText(table)];
+  const doubtful = [...table.columns.filter(mayBeInexact), ...membersAsText(table)].filter(
+    ({ name }) => !named?.has(name),
+  );
   if (!(await differs([...exact, ...doubtful]))) return { kind: 'proven', inexact: [] };
   if (!(await differs(exact))) return { kind: 'proven', inexact: await differing(doubtful, exact) };
   return { kind: 'different', columns: (await differs([])) ? [] : await differing(exact, []) };

@@ -3,7 +3,7 @@ import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
 import { CopyFailed, during, explained } from './failure.ts';
-import type { Prove } from './proof.ts';
+import type { Prove, Verdict } from './proof.ts';
 import type { Session, Warning } from './session.ts';
 import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
 
@@ -48,7 +48,8 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
 
   async function copy(pair: Pair, chunk: Chunk): Promise<void> {
     const { table } = chunk;
-    const result = await during(`copying ${shownTable(table)}`, copyChunk(pair, chunk, request.prove));
+    const proof = () => request.prove(pair, table, chunk.range, inexact.get(table));
+    const result = await during(`copying ${shownTable(table)}`, copyChunk(pair, chunk, proof));
     rowsOf.set(table, (rowsOf.get(table) ?? 0) + result.rows);
     done.rows += result.rows;
     done.bytes += result.bytes;
@@ -121,12 +122,12 @@ async function* chunksOf(planner: Session, table: Table): AsyncGenerator<Chunk> 
 }
 
 /** Exact values may warn too, as the error value of an ENUM does, so the proof decides what a warning means. */
-async function copyChunk(pair: Pair, { table, range }: Chunk, prove: Prove) {
+async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promise<Verdict>) {
   const { source, target } = pair;
   const attempt = async (carry: typeof transferWithSurrogates) => {
     await target.query('START TRANSACTION');
     const transferred = await carry(pair, table, range);
-    const verdict = await prove(pair, table, range);
+    const verdict = await prove();
     await target.execute(verdict.kind === 'proven' ? 'COMMIT' : 'ROLLBACK');
     return { ...transferred, verdict };
   };

@@ -4,6 +4,8 @@ import type { Session } from './session.ts';
 
 /** Seconds for which either server waits while the other one is busy. */
 const PEER_TIMEOUT = 3_600;
+/** For each session that builds an index. The default of 1 MiB takes more merge passes. */
+const SORT_BYTES = 16 * 2 ** 20;
 
 export async function prepareSource(source: Session): Promise<void> {
   await prepareSession(source);
@@ -30,6 +32,6 @@ export async function prepareTarget(target: Session): Promise<void> {
     `SET ${TARGET_DEFAULTS}, character_set_results = binary, foreign_key_checks = OFF, innodb_strict_mode = OFF, explicit_defaults_for_timestamp = ON,
       sql_quote_show_create = ON, net_read_timeout = ${PEER_TIMEOUT}, innodb_lock_wait_timeout = ${PEER_TIMEOUT}
       /*!80013 , sql_require_primary_key = OFF */ /*!80030 , sql_generate_invisible_primary_key = OFF */
-      /*!80400 , restrict_fk_on_non_standard_key = OFF */`,
+      /*!80027 , innodb_ddl_buffer_size = ${SORT_BYTES} */ /*!80400 , restrict_fk_on_non_standard_key = OFF */`,
   );
 }
