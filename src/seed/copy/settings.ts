@@ -5,7 +5,7 @@ import type { Session } from './session.ts';
 /** Seconds for which either server waits while the other one is busy. */
 const PEER_TIMEOUT = 3_600;
 /** For each session that builds an index. The default of 1 MiB takes more merge passes. */
-const SORT_BYTES = 16 * 2 ** 20;
+const SORT_BYTES = 8 * 2 ** 20;
 
 export async function prepareSource(source: Session): Promise<void> {
   await prepareSession(source);
