@@ -6,7 +6,7 @@ import { temporaryFolder } from './support/folder.ts';
 import { conclude, ROOT, runFiles } from './support/run-files.ts';
 
 const SUITES: Readonly<Record<string, readonly string[]>> = {
-  unit: ['test/{simulation,contract,repo,support}/**/*.test.ts', 'src/**/*.test.ts'],
+  unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
   integration: ['test/{integration,gitops}/**/*.test.ts'],
   mysqld: ['test/mysqld/*.test.ts'],
   apps: ['test/apps/*.test.ts'],

@@ -15,6 +15,8 @@ import { commitOf, RELEASED } from '../support/release.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
+import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
+import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep } from './sleep.ts';
 
@@ -31,13 +33,20 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
   --from REF          for that (${RELEASED})
+  --only pairs        only how long writes wait after two faults that overlap: the named pairs, then --rounds drawn ones; needs four
+                      nodes, --s3-image and CLUSTER_POWER
+  --seed TEXT         from which they are drawn (1)
+  --pair PAIR         only this pair, --rounds times (1); may be repeated
   --gb N              of data for that (2)
   --mysql-image NAME  for these (mysql:8.4)
   --s3-image NAME     for backups: versitygw
   --json              one JSON object instead of a table
   --help              this text
 
-With CLUSTER_NODE (a command that runs its arguments on the node, as root) resident memory is told beside the working set.`;
+With CLUSTER_NODE (a command that runs its arguments on the node, as root) resident memory is told beside the working set.
+CLUSTER_POWER takes off, on, cut or heal, and a node other than the first: its power, or its network cable.
+
+PAIR is ${SYNTAX}`;
 
 const BENCH = 'bench-mysql-operator';
 const EMPTY = 'empty';
@@ -63,7 +72,9 @@ interface Numbers {
 const OPTIONS = {
   kubeconfig: { type: 'string' },
   image: { type: 'string' },
-  rounds: { type: 'string', default: '20' },
+  rounds: { type: 'string' },
+  seed: { type: 'string', default: '1' },
+  pair: { type: 'string', multiple: true },
   only: { type: 'string' },
   from: { type: 'string', default: RELEASED },
   gb: { type: 'string', default: '2' },
@@ -73,14 +84,17 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  if (values.only !== undefined && !['rest', 'backup', 'sleep', 'agent'].includes(values.only))
-    throw new Misused(`--only knows rest, backup, sleep and agent, not ${values.only}`);
+  if (values.only !== undefined && !['rest', 'backup', 'sleep', 'agent', 'pairs'].includes(values.only))
+    throw new Misused(`--only knows rest, backup, sleep, agent and pairs, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
-  const rounds = wholeNumber('rounds', values.rounds);
+  const rounds = wholeNumber('rounds', values.rounds ?? (values.pair ? '1' : '20'));
   const gigabytes = wholeNumber('gb', values.gb);
   const [mysqlImage, s3Image] = [values['mysql-image'], values['s3-image']];
-  if (values.only === 'backup' && !s3Image)
-    throw new Misused('--only backup needs an S3 server: say --s3-image');
+  if ((values.only === 'backup' || values.only === 'pairs') && !s3Image)
+    throw new Misused(`--only ${values.only} needs an S3 server: say --s3-image`);
+  if (values.pair && values.only !== 'pairs') throw new Misused('--pair needs --only pairs');
+  const pairs = values.only === 'pairs' ? pairsOf(values, rounds) : undefined;
+  if (pairs) await assertFitForPairs();
   const work = join(root, '.cache/cluster-suite');
   const image = values.image ?? buildImage(work);
   // standard output is for the result only
@@ -96,6 +110,15 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     return console.log(values.json ? JSON.stringify({ before, after }) : comparison(before, after));
   }
   await installThis();
+  if (pairs) {
+    const [log, dumps] = [join(work, 'function.log'), join(work, 'pairs')];
+    process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image, log, dumps });
+    const played = await playPairs(pairs, tell);
+    console.log(values.json ? JSON.stringify(played) : summaryOf(played));
+    const failures = played.flatMap((round) => round.failures);
+    if (failures.length > 0) throw new Error(failures.join('\n'));
+    return;
+  }
   if (values.only === 'backup' || values.only === 'sleep') {
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image });
     const at = await freshNamespace();
@@ -131,6 +154,11 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     await kubectl('delete', 'namespace', BENCH, '--wait=false');
   }
 }
+
+const pairsOf = ({ pair, seed }: Values<typeof OPTIONS>, rounds: number): Pair[] =>
+  pair
+    ? Array.from({ length: rounds }, () => pair.map(parsePair)).flat()
+    : [...Object.keys(NAMED).map(parsePair), ...drawPairs(seed, rounds)];
 
 /** A namespace with the empty services, and a pod that sends the requests. */
 function benchObjects(image: string) {

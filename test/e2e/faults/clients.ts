@@ -8,14 +8,13 @@ import { eventually, kubectlLines } from '../support/kubectl.ts';
 import { local, primaryOf } from '../support/members.ts';
 
 export const APP = { databases: [{ name: 'orders' }], users: [{ name: 'app', owner: ['orders'] }] };
+export const WRITTEN = 'CREATE TABLE IF NOT EXISTS orders.written (id INT PRIMARY KEY)';
 const { HIKARI_IMAGE } = process.env;
 export const POOLS = ['knex', 'sequelize', ...(HIKARI_IMAGE ? ['hikari'] : [])];
 
 export async function clientsOf(at: E2eTest, names: readonly string[]) {
   const sql = async (statement: string) => local(at, await primaryOf(at, 'm'), statement);
-  await eventually('the table is there', 60, () =>
-    sql('CREATE TABLE IF NOT EXISTS orders.written (id INT PRIMARY KEY)'),
-  );
+  await eventually('the table is there', 60, () => sql(WRITTEN));
   const rows: { client: string; id: string; time: number }[] = [];
   const streams = (await start(at, names)).map((args) =>
     kubectlLines(['-n', at.namespace, ...args], (line) => {
@@ -34,6 +33,8 @@ export async function clientsOf(at: E2eTest, names: readonly string[]) {
   return {
     /** Until each client has written some rows more. */
     write,
+    /** The acknowledged ones so far, with milliseconds since 1970. */
+    rows,
     /** Seconds, by change and client. */
     gaps,
     /** Notes each client's longest time between two rows, from before the change until it writes again. */

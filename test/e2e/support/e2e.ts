@@ -123,12 +123,15 @@ const worthKnowing: readonly (readonly string[])[] = [
   ['get', 'events', '--sort-by=.lastTimestamp'],
 ];
 
-/** Writes everything useful into files, and prints the most important part. */
-async function dump(name: string, namespace: string): Promise<void> {
+const look = (...args: readonly string[]) => kubectl(...args).catch(String);
+const reconcileLines = (namespace: string) =>
+  reconcilesIn(suite().log, namespace).map((result) => JSON.stringify(result));
+
+/** Writes everything useful into files, and returns their folder. */
+export async function saveLogs(name: string, namespace: string): Promise<string> {
   const folder = join(suite().dumps, name.replaceAll(/\W+/g, '-').slice(0, 60));
   mkdirSync(folder, { recursive: true });
   const save = (file: string, text: string) => writeFileSync(join(folder, file), text);
-  const look = (...args: readonly string[]) => kubectl(...args).catch(String);
   for (const args of worthKnowing) {
     save(`${args[0]}-${args[1]?.split(',')[0]}.txt`, await look('-n', namespace, ...args));
   }
@@ -141,9 +144,13 @@ async function dump(name: string, namespace: string): Promise<void> {
   }
   save('operator.txt', await look('-n', NAMESPACE, 'get', 'ksvc,apiserversource,pods,jobs', '-o', 'wide'));
   save('operator-pods.txt', await look('-n', NAMESPACE, 'describe', 'pods', '-l', FUNCTION_PODS));
-  const reconciles = reconcilesIn(suite().log, namespace).map((result) => JSON.stringify(result));
-  save('passes.txt', reconciles.join('\n'));
-  console.log(`--- ${name} failed; everything is in ${folder}`);
+  save('passes.txt', reconcileLines(namespace).join('\n'));
+  return folder;
+}
+
+/** Saves the logs, and prints the most important part. */
+async function dump(name: string, namespace: string): Promise<void> {
+  console.log(`--- ${name} failed; everything is in ${await saveLogs(name, namespace)}`);
   console.log(await look('-n', namespace, 'get', 'mysql,pods', '-o', 'wide'));
-  console.log(reconciles.slice(-15).join('\n'));
+  console.log(reconcileLines(namespace).slice(-15).join('\n'));
 }

@@ -7,8 +7,8 @@ import { eventually } from './kubectl.ts';
 export const inMember = (at: E2eTest, pod: string, script: string, ...args: readonly string[]) =>
   at.kubectl('exec', pod, '-c', 'mysqld', '--', 'bash', '-c', script, 'bash', ...args);
 
-/** Sends a signal to mysqld itself, for a crash or a stall. The pod's PID 1 keeps running. */
-export const signal = (at: E2eTest, pod: string, name: 'KILL' | 'STOP' | 'CONT'): Promise<string> =>
+/** Sends a signal to mysqld itself, for a crash or a stall. The pod's PID 1 keeps running. Signal 0 only checks that the process is there. */
+export const signal = (at: E2eTest, pod: string, name: 'KILL' | 'STOP' | 'CONT' | '0'): Promise<string> =>
   inMember(at, pod, 'kill -"$1" "$(</var/run/mysqld/mysqld.pid)"', name);
 
 /** Runs a statement on the server of this pod, with the local account. */

@@ -1,0 +1,148 @@
+/** Causes each kind of fault, and says when it has ended: from then on, only the operator and its members keep a client waiting. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { backupName, claimName, parsePodName } from '../../../src/api/names.ts';
+import type { E2eTest } from '../../e2e/support/e2e.ts';
+import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
+import { signal } from '../../e2e/support/members.ts';
+import { power } from '../../e2e/support/tools.ts';
+import { memberPods, patch } from './mysql.ts';
+import type { Fault, Victim } from './pair.ts';
+
+export interface Scene {
+  readonly at: E2eTest;
+  /** As they were when the round began. */
+  readonly victims: Readonly<Record<Victim, { readonly pod: string; readonly node: string }>>;
+  /** By node: when its cable or power was back, in milliseconds since 1970. Infinity while it is away. */
+  readonly backAt: Map<string, number>;
+  /** Brings back the nodes that are still away. */
+  readonly repairs: AsyncDisposableStack;
+  readonly note: (text: string) => void;
+}
+
+/** A fault that has begun. */
+export interface Caused {
+  /** Waits until the operator has taken up a request. Other faults are under way at once. */
+  readonly underWay?: () => Promise<unknown>;
+  /** Waits for its end, and returns that in milliseconds since 1970. */
+  readonly end: () => Promise<number>;
+}
+
+export async function cause(fault: Fault, scene: Scene): Promise<Caused> {
+  const { at, victims } = scene;
+  switch (fault.kind) {
+    case 'kill':
+      await kill(victims[fault.victim].pod, scene);
+      return endsNow();
+    case 'delete':
+      await deletePod(at, victims[fault.victim].pod);
+      return endsNow();
+    case 'volume':
+      return loseVolume(victims[fault.victim].pod, scene);
+    case 'cut':
+    case 'power':
+      return loseNode(fault, scene);
+    case 'rollout':
+      return rollOut(at);
+    case 'scaling':
+      await patch(at, { size: fault.size });
+      return endsNow(() =>
+        eventually('the scaling has begun', 120, async () => {
+          const { spec } = await at.get('statefulset', 'm');
+          return spec.replicas === fault.size;
+        }),
+      );
+    case 'backup':
+      return backUp(at);
+  }
+}
+
+function endsNow(underWay?: Caused['underWay']): Caused {
+  const now = Date.now();
+  return { ...(underWay && { underWay }), end: async () => now };
+}
+
+const deletePod = (at: E2eTest, pod: string, ...options: readonly string[]) =>
+  at.kubectl('delete', 'pod', pod, '--wait=false', '--ignore-not-found', ...options);
+
+async function rollOut(at: E2eTest): Promise<Caused> {
+  const [key, value] = ['rolled-out-at', `${Date.now()}`];
+  await patch(at, { podTemplate: { annotations: { [key]: value } } });
+  return endsNow(() =>
+    eventually('the rollout has begun', 120, async () =>
+      (await memberPods(at)).some(
+        ({ metadata }) => metadata.deletionTimestamp || metadata.annotations[key] === value,
+      ),
+    ),
+  );
+}
+
+/** The other fault may have taken the server away already. */
+const kill = (pod: string, { at, note }: Scene) =>
+  signal(at, pod, 'KILL').catch(() => note(`${pod} had no server to kill`));
+
+/** The member gets no time to leave its group. Ends when the claim is gone, as no new one can be made before. */
+async function loseVolume(pod: string, scene: Scene): Promise<Caused> {
+  const { at } = scene;
+  const claim = claimName('m', parsePodName(pod)?.ordinal ?? 0);
+  await at.kubectl('delete', 'pvc', claim, '--wait=false');
+  await kill(pod, scene);
+  await deletePod(at, pod, '--grace-period=1');
+  const end = async () => {
+    await at.kubectl('wait', `pvc/${claim}`, '--for=delete', '--timeout=180s');
+    return Date.now();
+  };
+  return { end };
+}
+
+async function loseNode(
+  { kind, victim, seconds }: Extract<Fault, { kind: 'cut' | 'power' }>,
+  { victims, backAt, repairs }: Scene,
+): Promise<Caused> {
+  const { node } = victims[victim];
+  let repair: Promise<number> | undefined;
+  const bringBack = () => {
+    repair ??= (kind === 'cut' ? plugIn(node) : boot(node)).then((time) => {
+      backAt.set(node, time);
+      return time;
+    });
+    return repair;
+  };
+  repairs.defer(async () => void (await bringBack()));
+  backAt.set(node, Number.POSITIVE_INFINITY);
+  await power.run(kind === 'cut' ? 'cut' : 'off', node);
+  if (seconds === 'forever') return endsNow();
+  return { end: () => pause(seconds * 1_000).then(bringBack) };
+}
+
+async function plugIn(node: string): Promise<number> {
+  await power.run('heal', node);
+  return Date.now();
+}
+
+/** The node is back with its kubelet's first heartbeat. Its condition Ready does not tell: that outlasts a short outage. */
+async function boot(node: string): Promise<number> {
+  const heartbeat = () =>
+    kubectl('get', 'lease', '-n', 'kube-node-lease', node, '-o', 'jsonpath={.spec.renewTime}');
+  const last = await heartbeat();
+  const [first] = await Promise.all([
+    eventually(`${node} has booted`, 180, async () => {
+      const time = await heartbeat();
+      return time !== last && time;
+    }),
+    power.run('on', node),
+  ]);
+  return Date.parse(first);
+}
+
+async function backUp(at: E2eTest): Promise<Caused> {
+  const job = `${backupName('m')}-${Date.now().toString(36)}`;
+  await at.kubectl('create', 'job', job, `--from=cronjob/${backupName('m')}`);
+  return endsNow(() =>
+    eventually('the backup has begun', 120, async () => {
+      const [pod] = await at.list('pod', `job-name=${job}`);
+      // the first container only checks the store; the second clones
+      if (pod) return pod.status.initContainerStatuses?.[0]?.state.terminated !== undefined;
+      return (await at.get('job', job))?.status.completionTime !== undefined;
+    }),
+  );
+}

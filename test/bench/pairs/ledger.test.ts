@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { type Books, errorsIn } from './ledger.ts';
+
+const books = (first: number, second: number, transfers: Books['transfers'] = [[7, 0, 1, 30]]): Books => ({
+  accounts: [first, second].map((balance, id) => [id, balance]),
+  transfers,
+});
+
+test('a transfer may be there although it was not acknowledged', () => {
+  assert.deepEqual(errorsIn(books(970, 1_030), [], 2), []);
+});
+
+test('a transfer that is lost, applied twice or applied in half is found', () => {
+  assert.deepEqual(errorsIn(books(1_000, 1_000, []), [7], 2), [
+    '1 acknowledged transfers are missing, from 7 on',
+  ]);
+  assert.deepEqual(errorsIn(books(940, 1_060), [7], 2), ['2 balances do not follow from the transfers']);
+  assert.deepEqual(errorsIn(books(970, 1_000), [7], 2), [
+    '1 balances do not follow from the transfers',
+    'the sum of the balances is off by -30',
+  ]);
+});

@@ -1,0 +1,78 @@
+/** The Mysql `m` of all rounds, and how it gets back to three members on a node each. */
+import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
+import { claimName, LABEL } from '../../../src/api/names.ts';
+import { apartFromMembers } from '../../../src/controller/desired/pod-template.ts';
+import { APP } from '../../e2e/faults/clients.ts';
+import type { E2eTest } from '../../e2e/support/e2e.ts';
+import { eventually } from '../../e2e/support/kubectl.ts';
+import { local, podsOf, routesItself } from '../../e2e/support/members.ts';
+import { realMysql } from '../../e2e/support/samples.ts';
+import { SIZE } from './pair.ts';
+
+/** Its members and Jobs run on `nodes`, although those are cordoned to keep the operator and the store away from the faults. */
+export async function createMysql(at: E2eTest, store: object, nodes: readonly string[]): Promise<void> {
+  const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: nodes }];
+  const podTemplate = {
+    tolerations: [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }],
+    affinity: {
+      ...apartFromMembers('m'),
+      nodeAffinity: {
+        requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },
+      },
+    },
+  };
+  await at.apply(realMysql('m', { ...APP, size: SIZE, backup: { store }, podTemplate }));
+  await at.until('m', 'Healthy', 600);
+  await routesItself(at, 'm');
+}
+
+export const patch = (at: E2eTest, spec: object): Promise<string> =>
+  at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', JSON.stringify({ spec }));
+
+export const memberPods = (at: E2eTest) => at.list('pod', `${LABEL.cluster}=m`);
+
+const ONLINE =
+  "SELECT COUNT(*) FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE'";
+
+/** Healthy, and the members agree: the status may be older than a fault. */
+export async function isWhole(at: E2eTest, { metadata, spec, status }: Mysql): Promise<boolean> {
+  if (status?.observedGeneration !== metadata.generation) return false;
+  if (conditionOf(status, 'Ready')?.reason !== 'Healthy') return false;
+  const pods = await memberPods(at);
+  if (pods.length !== spec.size || pods.some((pod) => pod.metadata.deletionTimestamp)) return false;
+  const counts = await Promise.all(
+    podsOf('m', spec.size).map((pod) => local(at, pod, ONLINE).catch(() => '')),
+  );
+  return counts.every((count) => Number(count) === spec.size);
+}
+
+const untilWhole = (at: E2eTest) =>
+  eventually('the Mysql is whole', 300, async () => isWhole(at, await at.get('mysql', 'm')));
+
+export const untilNoJobRuns = (at: E2eTest): Promise<true> =>
+  eventually('no backup runs', 300, async () =>
+    (await at.list('job')).every(({ status }) => status.conditions?.length > 0),
+  );
+
+/** Undoes what a round has left, so that a pair means the same in any round. */
+export async function reset(at: E2eTest): Promise<void> {
+  const { spec } = await at.get('mysql', 'm');
+  if (spec.size !== SIZE) {
+    await patch(at, { size: SIZE });
+    await untilWhole(at);
+  }
+  const claims = Array.from({ length: SIZE }, (_, ordinal) => claimName('m', ordinal));
+  for (const { metadata } of await at.list('pvc'))
+    if (metadata.name.startsWith('data-m-') && !claims.includes(metadata.name))
+      await at.kubectl('delete', 'pvc', metadata.name);
+  await eventually('each member has a node of its own', 300, async () => {
+    const pods = await memberPods(at);
+    const sharing = pods.find(
+      (pod, index) => pods.findIndex(({ spec }) => spec.nodeName === pod.spec.nodeName) < index,
+    );
+    if (!sharing) return true;
+    await at.kubectl('delete', 'pod', sharing.metadata.name);
+    await untilWhole(at);
+    return false;
+  });
+}

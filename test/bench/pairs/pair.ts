@@ -1,0 +1,139 @@
+/** Two faults that overlap: how they are drawn from a seed, and how they are written for `--pair`. */
+import { Misused } from '../../../src/tools/command.ts';
+import { Random } from '../../support/random.ts';
+
+/** Members at the start of each round. */
+export const SIZE = 3;
+export const KINDS = ['kill', 'delete', 'cut', 'power', 'volume', 'rollout', 'scaling', 'backup'] as const;
+/** By their roles when the round begins. The secondaries are in the order of their names. */
+export const VICTIMS = ['primary', 'secondary1', 'secondary2'] as const;
+type Kind = (typeof KINDS)[number];
+export type Victim = (typeof VICTIMS)[number];
+
+export type Fault =
+  | { readonly kind: 'kill' | 'delete' | 'volume'; readonly victim: Victim }
+  | { readonly kind: 'cut' | 'power'; readonly victim: Victim; readonly seconds: number | 'forever' }
+  | { readonly kind: 'scaling'; readonly size: number }
+  | { readonly kind: 'rollout' | 'backup' };
+
+export interface Pair {
+  readonly first: Fault;
+  /** Seconds from when the first fault is under way to the second. */
+  readonly offset: number;
+  readonly second: Fault;
+}
+
+export const NAMED: Readonly<Record<string, string>> = {
+  // long enough for the primary to leave its group
+  'rollout-cut': 'rollout,1,cut:primary:24',
+  'two-partitioned': 'cut:secondary1:forever,0,cut:secondary2:forever',
+};
+
+/** Seconds without cable or power: from less than a member takes to be suspected, to more than it waits for a majority. */
+const OUTAGE = { least: 3, most: 30 };
+/** Seconds for which the effects of the other faults last at least, so that a second one overlaps. */
+const EFFECT = { kill: 6, delete: 4, volume: 6, rollout: 15, scaling: 4, backup: 3 };
+
+/** Each run of eight has every kind once as the first fault and once as the second. More rounds only add pairs. */
+export function drawPairs(seed: string, rounds: number): Pair[] {
+  const random = new Random(seed);
+  const [firstKind, secondKind] = [dealer(random), dealer(random)];
+  return Array.from({ length: rounds }, () => {
+    // two members each time: they are the majority
+    const victim = random.pick(VICTIMS);
+    const other = victim === 'primary' || random.chance(1 / 3) ? otherThan(victim, random) : 'primary';
+    const step = random.pick([-1, 1]);
+    const first = faultOf(firstKind(), victim, SIZE + step, random);
+    const lasts = 'seconds' in first ? Number(first.seconds) : EFFECT[first.kind];
+    const offset = random.below(lasts * 10) / 10;
+    return { first, offset, second: faultOf(secondKind(), other, SIZE - step, random) };
+  });
+}
+
+function dealer(random: Random): () => Kind {
+  let left: readonly Kind[] = [];
+  return () => {
+    if (left.length === 0) left = KINDS;
+    const kind = random.pick(left);
+    left = left.filter((one) => one !== kind);
+    return kind;
+  };
+}
+
+const otherThan = (victim: Victim, random: Random): Victim =>
+  random.pick(VICTIMS.filter((one) => one !== victim && one !== 'primary'));
+
+function faultOf(kind: Kind, victim: Victim, size: number, random: Random): Fault {
+  switch (kind) {
+    case 'kill':
+    case 'delete':
+    case 'volume':
+      return { kind, victim };
+    case 'cut':
+    case 'power':
+      return { kind, victim, seconds: OUTAGE.least + random.below(OUTAGE.most - OUTAGE.least + 1) };
+    case 'scaling':
+      return { kind, size };
+    case 'rollout':
+    case 'backup':
+      return { kind };
+  }
+}
+
+const isForever = (fault: Fault): boolean => 'seconds' in fault && fault.seconds === 'forever';
+
+/** The victims whose data the operator will not see again. */
+export const goneIn = ({ first, second }: Pair): Victim[] =>
+  [first, second].flatMap((fault) =>
+    'victim' in fault && (fault.kind === 'volume' || isForever(fault)) ? fault.victim : [],
+  );
+
+const formatFault = (fault: Fault): string => Object.values(fault).join(':');
+
+export const formatPair = ({ first, offset, second }: Pair): string =>
+  [formatFault(first), offset, formatFault(second)].join(',');
+
+export const SYNTAX = `FAULT,SECONDS,FAULT or one of ${Object.keys(NAMED).join(', ')}
+A fault is kill:VICTIM, delete:VICTIM, volume:VICTIM, cut:VICTIM:SECONDS, power:VICTIM:SECONDS, scaling:SIZE, rollout or backup.
+A victim is one of ${VICTIMS.join(', ')}.`;
+
+/** Throws Misused. */
+export function parsePair(text: string): Pair {
+  const [one = '', offset = '', other = '', ...rest] = (NAMED[text] ?? text).split(',');
+  const [first, second] = [parseFault(one), parseFault(other)];
+  if (!first || !second || !isNumber(offset) || rest.length > 0)
+    throw new Misused(`--pair cannot be ${text}. It is ${SYNTAX}`);
+  if ('victim' in first && 'victim' in second && first.victim === second.victim)
+    throw new Misused(`--pair ${text} has the same victim twice: name two members`);
+  const pair = { first, offset: Number(offset), second };
+  if ([first, second].some(isForever) && goneIn(pair).length < 2)
+    throw new Misused(`--pair ${text} would not end: "forever" needs another "forever" or a lost volume`);
+  return pair;
+}
+
+const isNumber = (text: string): boolean => /^\d+(\.\d+)?$/.test(text);
+
+function parseFault(text: string): Fault | undefined {
+  const [name, ...args] = text.split(':');
+  const [whom = '', time = ''] = args;
+  const kind = KINDS.find((one) => one === name);
+  const victim = VICTIMS.find((one) => one === whom);
+  switch (kind) {
+    case 'kill':
+    case 'delete':
+    case 'volume':
+      return victim && args.length === 1 ? { kind, victim } : undefined;
+    case 'cut':
+    case 'power':
+      if (!victim || args.length !== 2) return undefined;
+      if (time === 'forever') return { kind, victim, seconds: time };
+      return isNumber(time) ? { kind, victim, seconds: Number(time) } : undefined;
+    case 'scaling':
+      return /^[124-9]$/.test(args.join(':')) ? { kind, size: Number(whom) } : undefined;
+    case 'rollout':
+    case 'backup':
+      return args.length === 0 ? { kind } : undefined;
+    case undefined:
+      return undefined;
+  }
+}

@@ -1,0 +1,110 @@
+/** One round: two faults, and what a user does until the Mysql is whole again. */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import { conditionOf, type Mysql } from '../../../src/api/mysql.ts';
+import type { E2eTest } from '../../e2e/support/e2e.ts';
+import { eventually, kubectlLines } from '../../e2e/support/kubectl.ts';
+import { primaryOf } from '../../e2e/support/members.ts';
+import { cause, type Scene } from './faults.ts';
+import type { Ledger } from './ledger.ts';
+import { isWhole, memberPods, untilNoJobRuns } from './mysql.ts';
+import { formatPair, goneIn, type Pair } from './pair.ts';
+import { User } from './user.ts';
+import { type Waits, waitsOf } from './waits.ts';
+
+/** Seconds from the first fault until the Mysql must be whole. */
+const TIMEOUT = 480;
+
+export interface Round extends Waits {
+  readonly pair: string;
+  /** Set when a loss was accepted, from which the waits then count: the acknowledged transfers that went with it. */
+  readonly givenUp?: number;
+  /** What the operator did wrong. */
+  readonly failures: readonly string[];
+}
+
+/** `note` gets the faults, the user's actions and each state. Throws when the Mysql does not recover. */
+export async function playRound(
+  at: E2eTest,
+  ledger: Ledger,
+  pair: Pair,
+  note: (text: string) => void,
+): Promise<Round> {
+  await using repairs = new AsyncDisposableStack();
+  const scene: Scene = { at, victims: await victimsOf(at), backAt: new Map(), repairs, note };
+  note(JSON.stringify(scene.victims));
+  using watch = await watchMysql(at, note);
+  const user = new User(
+    scene,
+    goneIn(pair).map((victim) => scene.victims[victim].pod),
+  );
+  const began = Date.now();
+  await ledger.write();
+  let hasEnded = false;
+  const faults = overlap(pair, scene).finally(() => {
+    hasEnded = true;
+  });
+  const recovery = eventually('the Mysql is whole again', TIMEOUT, async () => {
+    await user.checkOffer(watch.latest);
+    if (!hasEnded) return false;
+    await user.acceptLoss(watch.latest());
+    // members that were cut off for good return only to a Mysql that serves without them
+    if (user.acceptedAt && ledger.timesSince(user.acceptedAt).length > 0) await repairs.disposeAsync();
+    if ([...scene.backAt.values()].includes(Number.POSITIVE_INFINITY)) return false;
+    await user.rebuild(watch.latest());
+    return (await isWhole(at, watch.latest())) && isWhole(at, await at.get('mysql', 'm'));
+  });
+  const [end] = await Promise.all([faults, recovery]);
+  await untilNoJobRuns(at);
+  await ledger.write();
+  return {
+    pair: formatPair(pair),
+    ...waitsOf(ledger.timesSince(began), user.acceptedAt ?? end),
+    ...(user.acceptedAt && { givenUp: await ledger.giveUp(began, user.acceptedAt) }),
+    failures: [...user.failures],
+  };
+}
+
+async function victimsOf(at: E2eTest): Promise<Scene['victims']> {
+  const name = await primaryOf(at, 'm');
+  const members = (await memberPods(at)).map(({ metadata, spec }) => ({
+    pod: metadata.name,
+    node: spec.nodeName,
+  }));
+  const primary = members.find(({ pod }) => pod === name);
+  const [secondary1, secondary2] = members.filter((member) => member !== primary);
+  assert.ok(primary && secondary1 && secondary2, 'a round begins with three members');
+  return { primary, secondary1, secondary2 };
+}
+
+/** Returns when both have ended, in milliseconds since 1970. */
+async function overlap({ first, offset, second }: Pair, scene: Scene): Promise<number> {
+  const one = await cause(first, scene);
+  scene.note(`first fault: ${first.kind}`);
+  const later = async () => {
+    await one.underWay?.();
+    await pause(offset * 1_000);
+    const other = await cause(second, scene);
+    scene.note(`second fault: ${second.kind}`);
+    return other.end();
+  };
+  const end = Math.max(...(await Promise.all([one.end(), later()])));
+  scene.note(`both faults ended at ${new Date(end).toISOString()}`);
+  return end;
+}
+
+/** It watches, because polling would take CPU from what is measured. */
+async function watchMysql(at: E2eTest, note: Scene['note']) {
+  let mysql: Mysql = await at.get('mysql', 'm');
+  const stateOf = ({ status }: Mysql) => {
+    const { reason, message } = conditionOf(status, 'Ready') ?? {};
+    return `${reason}: ${message}`;
+  };
+  const args = ['get', 'mysql', 'm', '-n', at.namespace, '--watch', '-o', 'jsonpath={@}{"\\n"}'];
+  const { stop } = kubectlLines(args, (line) => {
+    const before = stateOf(mysql);
+    mysql = JSON.parse(line);
+    if (stateOf(mysql) !== before) note(stateOf(mysql));
+  });
+  return { latest: () => mysql, [Symbol.dispose]: stop };
+}

@@ -1,0 +1,137 @@
+/** How soon a Mysql takes writes again after two faults that overlap, and whether its ledger is right on every member and in a restore. */
+import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { reachesArchive } from '../../../src/controller/desired/backup-now.ts';
+import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
+import { Misused } from '../../../src/tools/command.ts';
+import { archiverStatusOf } from '../../e2e/support/archive.ts';
+import { type E2eTest, freshNamespace, saveLogs } from '../../e2e/support/e2e.ts';
+import { collectLog } from '../../e2e/support/function-log.ts';
+import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
+import { local, podsOf, primaryOf } from '../../e2e/support/members.ts';
+import { NAMESPACE, suite } from '../../e2e/support/names.ts';
+import { firstNode, memberNodes, nodeNames, onlyOn } from '../../e2e/support/nodes.ts';
+import { s3In } from '../../e2e/support/s3.ts';
+import { realMysql } from '../../e2e/support/samples.ts';
+import { spreadOf } from '../../support/spread.ts';
+import { type Ledger, openLedger } from './ledger.ts';
+import { createMysql, reset } from './mysql.ts';
+import { formatPair, type Pair, SIZE } from './pair.ts';
+import { playRound, type Round } from './round.ts';
+
+/** Seconds. The logs of a round with a longer wait are kept. */
+const SLOW = 15;
+const MEMBERS = podsOf('m', SIZE);
+const COLUMNS = {
+  firstWrite: 'first write',
+  longestAfter: 'longest wait after the end',
+  longest: 'longest in the round',
+} as const;
+
+type Tell = (text: string) => void;
+
+/** Throws Misused. */
+export async function assertFitForPairs(): Promise<void> {
+  if (!process.env.CLUSTER_POWER) throw new Misused('--only pairs needs CLUSTER_POWER (--help explains it)');
+  const { length } = await nodeNames();
+  if (length <= SIZE)
+    throw new Misused(`--only pairs needs ${SIZE + 1} nodes, and the cluster has ${length}`);
+}
+
+/** Throws when the Mysql does not recover, or its ledger is wrong. */
+export async function playPairs(pairs: readonly Pair[], tell: Tell): Promise<Round[]> {
+  const home = await firstNode();
+  await using cleanup = new AsyncDisposableStack();
+  cleanup.use(await onlyOn([home]));
+  // an operator on a victim's node would be a third fault
+  await kubectl(
+    'delete',
+    'pod',
+    '-n',
+    NAMESPACE,
+    `--field-selector=spec.nodeName!=${home}`,
+    '--grace-period=1',
+  );
+  rmSync(suite().dumps, { recursive: true, force: true });
+  mkdirSync(suite().dumps, { recursive: true });
+  cleanup.defer(collectLog(suite().log).stop);
+  const at = await freshNamespace();
+  cleanup.defer(async () => {
+    await at.kubectl('delete', 'mysql,pod', '--all', '--wait=false');
+    await kubectl('delete', 'namespace', at.namespace, '--wait=false');
+  });
+  try {
+    const store = await s3In(at);
+    await createMysql(at, store, await memberNodes());
+    const ledger = cleanup.use(await openLedger(at));
+    await eventually('the first backup is made', 300, () => lastBackupOf(at));
+    const rounds = await playRounds(at, ledger, pairs, tell);
+    await checkRestore(at, ledger, store);
+    tell(`${ledger.count()} acknowledged transfers are on every member and in the restore`);
+    return rounds;
+  } catch (error) {
+    tell(`logs: ${await saveLogs('failed', at.namespace)}`);
+    throw error;
+  }
+}
+
+async function playRounds(at: E2eTest, ledger: Ledger, pairs: readonly Pair[], tell: Tell): Promise<Round[]> {
+  const timeline = join(suite().dumps, 'timeline.txt');
+  const note = (text: string) => appendFileSync(timeline, `${new Date().toISOString()} ${text}\n`);
+  tell(`each fault and state goes to ${timeline}`);
+  const rounds: Round[] = [];
+  for (const [index, pair] of pairs.entries()) {
+    const name = `round ${index + 1}`;
+    await reset(at);
+    note(`=== ${name}: ${formatPair(pair)}`);
+    tell(`${name}: ${formatPair(pair)}`);
+    const round = await playRound(at, ledger, pair, note);
+    rounds.push(round);
+    tell(`  ${outcomeOf(round)}`);
+    if (round.longestAfter > SLOW || round.failures.length > 0)
+      tell(`  logs: ${await saveLogs(name, at.namespace)}`);
+    const { spec } = await at.get('mysql', 'm');
+    await ledger.check(podsOf('m', spec.size));
+  }
+  await reset(at);
+  return rounds;
+}
+
+const lastBackupOf = async (at: E2eTest) => (await at.get('mysql', 'm')).status.backup?.lastSuccessfulBackup;
+
+/** From the last backup and the archived log, which has been through the faults since. */
+async function checkRestore(at: E2eTest, ledger: Ledger, store: object): Promise<void> {
+  await ledger.stop();
+  await ledger.check(MEMBERS);
+  const executed = await local(at, await primaryOf(at, 'm'), "SELECT REPLACE(@@gtid_executed, '\\n', '')");
+  await eventually('the bucket has every transaction', 300, async () => {
+    const [archive, backup] = await Promise.all([archiverStatusOf(at, 'm'), lastBackupOf(at)]);
+    if (!archive || !reachesArchive(backup, archive)) return false;
+    return contains(parseGtidSet(archive.gtids), parseGtidSet(executed.trim()));
+  });
+  await at.apply(realMysql('restored', { size: 1, restore: { store, name: 'm' } }));
+  await at.until('restored', 'Healthy', 300);
+  await ledger.check(['restored-0']);
+  await ledger.compare([...MEMBERS, 'restored-0']);
+}
+
+const columns = Object.entries(COLUMNS) as [keyof typeof COLUMNS, string][];
+
+function outcomeOf(round: Round): string {
+  const { givenUp, failures } = round;
+  return [
+    columns.map(([key, name]) => `${name} ${round[key].toFixed(1)} s`).join(', '),
+    ...(givenUp === undefined ? [] : [`counted from accept-data-loss, which cost ${givenUp} transfers`]),
+    ...failures.map((failure) => `FAILED: ${failure}`),
+  ].join('; ');
+}
+
+export function summaryOf(rounds: readonly Round[]): string {
+  const spreads = columns.map(([key, name]) => {
+    const { median, most, count } = spreadOf(rounds.map((round) => round[key]));
+    return `${name}: median ${median.toFixed(1)} s, worst ${most.toFixed(1)} s of ${count}`;
+  });
+  return [...rounds.map((round) => `${round.pair.padEnd(48)} ${outcomeOf(round)}`), '', ...spreads].join(
+    '\n',
+  );
+}

@@ -1,0 +1,74 @@
+/** A user who follows the advice of the status where it is right, and notes where it is not. */
+import type { Mysql, MysqlStatus } from '../../../src/api/mysql.ts';
+import { ANNOTATION } from '../../../src/api/names.ts';
+import { signal } from '../../e2e/support/members.ts';
+import type { Scene } from './faults.ts';
+import { SIZE } from './pair.ts';
+
+/** Milliseconds that the status may take to notice that a node is back. */
+const NOTICES_WITHIN = 10_000;
+
+/** The members whose loss the status offers to accept. */
+export function offeredIn(status: MysqlStatus | undefined): string[] {
+  const offers = (status?.conditions ?? []).map(
+    ({ message }) => message.split(`${ANNOTATION.acceptDataLoss}: `)[1] ?? '',
+  );
+  return [...new Set(offers.flatMap((offer) => /^[\w,-]+/.exec(offer)?.[0].split(',') ?? []))];
+}
+
+/** Its node is connected and its server's process is there, whether that answers or not. */
+async function isReachable(pod: string, { at, backAt }: Scene): Promise<boolean> {
+  const node = (await at.get('pod', pod))?.spec.nodeName;
+  if (!node || Date.now() < (backAt.get(node) ?? 0) + NOTICES_WITHIN) return false;
+  return signal(at, pod, '0').then(
+    () => true,
+    () => false,
+  );
+}
+
+export class User {
+  readonly failures = new Set<string>();
+  /** Milliseconds since 1970. */
+  acceptedAt: number | undefined;
+  readonly #scene: Scene;
+  /** The members whose data the faults take for good. */
+  readonly #gone: readonly string[];
+
+  constructor(scene: Scene, gone: readonly string[]) {
+    this.#scene = scene;
+    this.#gone = gone;
+  }
+
+  async checkOffer(latest: () => Mysql): Promise<void> {
+    const offered = () => offeredIn(latest().status).filter((pod) => !this.#gone.includes(pod));
+    for (const pod of offered())
+      if ((await isReachable(pod, this.#scene)) && offered().includes(pod))
+        this.#fail(`the status offers accept-data-loss for ${pod}, which is reachable and has its data`);
+  }
+
+  /** Only the loss of a majority needs the user. Accepting any other would restart the clock. */
+  async acceptLoss({ status }: Mysql): Promise<void> {
+    const offered = offeredIn(status);
+    if (this.acceptedAt || this.#gone.length * 2 <= SIZE) return;
+    if (!this.#gone.every((pod) => offered.includes(pod))) return;
+    await this.#annotate(ANNOTATION.acceptDataLoss, this.#gone.join(','));
+    this.acceptedAt = Date.now();
+  }
+
+  async rebuild({ metadata, status }: Mysql): Promise<void> {
+    const pod = status?.rebuildCandidate;
+    if (!pod || metadata.annotations?.[ANNOTATION.rebuild]) return;
+    if (!this.acceptedAt) this.#fail(`${pod} needs a rebuild, although no loss was accepted`);
+    await this.#annotate(ANNOTATION.rebuild, pod);
+  }
+
+  async #annotate(key: string, value: string): Promise<void> {
+    await this.#scene.at.kubectl('annotate', '--overwrite', 'mysql', 'm', `${key}=${value}`);
+    this.#scene.note(`annotated ${key}=${value}`);
+  }
+
+  #fail(failure: string): void {
+    if (!this.failures.has(failure)) this.#scene.note(failure);
+    this.failures.add(failure);
+  }
+}
