@@ -16,7 +16,7 @@ import { servePodApi } from './pod-api.ts';
 /** Runs `folder`/NAME.cjs with `node`. Beside each bundle that it loads, it leaves a code cache. */
 export async function warmUp(node: string, folder: string, name: FunctionName): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
-  const cluster = new EmbeddedCluster();
+  const cluster = new EmbeddedCluster({ hasLoopbackPods: true });
   cluster.installCrd();
   cluster.applyYaml(
     '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: warm}, spec: {size: 1, image: "mysql:8.4"}}',
@@ -28,6 +28,7 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     PORT: `${sink}`,
     LOG_LEVEL: 'error',
     K_SINK: `http://127.0.0.1:${sink}/`,
+    NUDGE_URL: `http://127.0.0.1:${sink}/`,
     // without it a new Mysql gets no pods, and the driver is never loaded
     OPERATOR_IMAGE: 'mysql-operator',
     ...api.env,

@@ -18,6 +18,8 @@ import { parseManifest } from './manifest.ts';
 export interface KubernetesOptions extends ApiOptions {
   /** Runs the pods. Without a runtime, a pod is ready as soon as it is on its node. */
   readonly runtime?: Runtime;
+  /** Pods get addresses of this machine. For whoever really connects to them: the default ones may be somebody else's. */
+  readonly hasLoopbackPods?: boolean;
 }
 
 /** Milliseconds between two steps: some things change with time alone. */
@@ -41,7 +43,7 @@ export class KubernetesCluster {
     this.#deployments = new DeploymentController(this.api);
     this.#jobs = new JobController(this.api, clock);
     this.#cronJobs = new CronJobController(this.api, clock);
-    this.#kubelet = new Kubelet(this.api, clock, runtime);
+    this.#kubelet = new Kubelet(this.api, clock, runtime, options.hasLoopbackPods);
     this.api.onChange(({ type, stored }) => {
       if (type === 'DELETED' || (type === 'ADDED' && ownerUids(stored.object).length > 0))
         this.#garbage = true;

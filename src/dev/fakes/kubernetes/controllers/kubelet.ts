@@ -32,9 +32,11 @@ export class Kubelet {
   readonly #configMap: Kind;
   readonly #pods = new Work((key) => this.#syncPod(key));
   readonly #claims = new Work((key) => this.#bind(key));
+  readonly #firstOctet: number;
   #addresses: number;
 
-  constructor(api: Api, clock: () => Date, runtime?: Runtime) {
+  constructor(api: Api, clock: () => Date, runtime?: Runtime, hasLoopbackPods = false) {
+    this.#firstOctet = hasLoopbackPods ? 127 : 10;
     this.#api = api;
     this.#clock = clock;
     this.#runtime = runtime;
@@ -186,7 +188,7 @@ export class Kubelet {
 
   #nextAddress(): string {
     this.#addresses += 1;
-    return `10.${244 + (this.#addresses >> 16)}.${(this.#addresses >> 8) & 255}.${this.#addresses & 255}`;
+    return `${this.#firstOctet}.${244 + (this.#addresses >> 16)}.${(this.#addresses >> 8) & 255}.${this.#addresses & 255}`;
   }
 }
 
