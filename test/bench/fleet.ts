@@ -1,27 +1,35 @@
 /** `npm run bench:fleet`: many modelled Mysqls lose their primaries at the same moment. */
+import { existsSync } from 'node:fs';
+import { open, readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
 import { API_VERSION, KIND, type MysqlRef, refKey } from '../../src/api/names.ts';
 import { EventSources } from '../../src/dev/fakes/event-sources.ts';
-import { serveCluster } from '../../src/dev/fakes/served.ts';
-import { command, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { makePrograms } from '../../src/tools/build/programs.ts';
+import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { Auditor } from '../simulation/soak/auditor.ts';
-import { startProcess } from '../simulation/soak/process.ts';
-import { applyMysql, primaryOf } from '../support/hands.ts';
+import { temporaryFolder } from '../support/folder.ts';
+import { primaryOf } from '../support/hands.ts';
+import { aFleet } from './fleet-cluster.ts';
+import { firstAnswer, startWith } from './processes.ts';
 
 const HELP = `npm run bench:fleet -- [options]
 
-Kills the primaries of all Mysqls at once: three modelled members each, as quick as real ones, in a namespace of their own. The reconciler is a
-process with the heap options of its manifest. Prints one JSON line for each size: seconds until every status names the new primary, and until every
-Mysql is Healthy again; API requests, CPU seconds and peak memory of the reconciler.
+Kills the primaries of all Mysqls at once: three modelled members each, as quick as real ones, in a namespace of their own. The reconciler is the
+built bundle with its code cache and the environment of the image and the manifest. It reaches the API and the members over TLS; they listen on
+port 3306 of addresses from 127.244.0.1 on. Prints one JSON line for each size: seconds until every status names the new primary, and until every
+Mysql is Healthy again; reconciles, API requests, CPU seconds and peak memory of the reconciler.
 
-  --mysqls N,…    (100,1000)
-  --speed N       of the modelled servers; 1 is real time (1)
-  --help          this text`;
+  --mysqls N,…       (100,1000)
+  --speed N          of the modelled servers; 1 is real time (1)
+  --programs FOLDER  what npm run build has made, instead of a new build
+  --help             this text`;
 
 const OPTIONS = {
   mysqls: { type: 'string', default: '100,1000' },
   speed: { type: 'string', default: '1' },
+  programs: { type: 'string' },
 } as const;
 
 /** Milliseconds. */
@@ -29,29 +37,28 @@ const TIMEOUT = 900_000;
 /** Milliseconds without a request after which the reconciler counts as idle. */
 const QUIET = 2_000;
 
-async function measure(mysqls: number, speed: number): Promise<object> {
+async function measure(mysqls: number, speed: number, programs: string): Promise<object> {
   await using cleanup = new AsyncDisposableStack();
   let [requests, lastRequest] = [0, 0];
-  const intercept = (): undefined => {
+  const onRequest = (): undefined => {
     requests += 1;
     lastRequest = performance.now();
   };
-  const { cluster, api } = cleanup.use(await serveCluster({ speed, intercept }));
+  const { cluster, refs, env } = cleanup.use(await aFleet({ mysqls, programs, speed, onRequest }));
   const auditor = new Auditor(cluster);
-  const refs = Array.from(
-    { length: mysqls },
-    (_, index): MysqlRef => ({ namespace: `tenant-${index}`, name: 'db' }),
-  );
-  for (const { namespace: name } of refs)
-    cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Namespace', metadata: { name } }));
-  cleanup.defer(cluster.run());
+  const logFile = join(cleanup.use(temporaryFolder()).path, 'log');
+  const server = cleanup.use(startWith('function', env, programs, cleanup.use(await open(logFile, 'w')).fd));
+  await firstAnswer(server, 'default/none');
+  const sink = `http://127.0.0.1:${server.port}/`;
+  cleanup.defer(new EventSources(cluster, { source: 'https://kubernetes.default.svc', sink }).run());
 
   const waitFor = async (what: string, isDone: (ref: MysqlRef) => boolean): Promise<number> => {
     const began = performance.now();
     for (let left = refs, ticks = 1; left.length > 0; left = left.filter((ref) => !isDone(ref)), ticks += 1) {
       if (performance.now() - began > TIMEOUT) throw new Error(`${left.length} Mysqls are not ${what}`);
-      if (ticks % 100 === 0) console.error(`… ${left.length} of ${mysqls} are not yet ${what}`);
-      await pause(100);
+      if (ticks % 100 === 0)
+        console.error(`… ${left.length} of ${mysqls} are not yet ${what}, ${server.rss()} MiB`);
+      await Promise.race([server.gone, pause(100)]);
     }
     return performance.now();
   };
@@ -59,22 +66,8 @@ async function measure(mysqls: number, speed: number): Promise<object> {
     for (const began = performance.now(); performance.now() - lastRequest < QUIET; await pause(100))
       if (performance.now() - began > TIMEOUT) throw new Error('the reconciler does not come to rest');
   };
-  const reconciler = async (stack: AsyncDisposableStack) => {
-    const server = stack.use(await startProcess(api.url, cluster.members));
-    stack.defer(new EventSources(cluster, { source: api.url, sink: server.sink }).run());
-    return server;
-  };
-  {
-    await using creating = new AsyncDisposableStack();
-    await reconciler(creating);
-    for (const ref of refs) applyMysql(cluster, ref, { size: 3, image: 'mysql:8.4' });
-    await waitFor('created', (ref) => auditor.unrest(ref) === '');
-    await idle();
-  }
 
-  // another process, as after scale to zero
-  const server = await reconciler(cleanup);
-  const before = { requests, ...(await server.measure()) };
+  const before = { requests, cpuSeconds: server.cpu() };
   const began = performance.now();
   const killed = new Map(refs.map((ref) => [refKey(ref), primaryOf(cluster, ref)]));
   for (const primary of killed.values()) if (primary) cluster.model.kill(primary);
@@ -91,22 +84,31 @@ async function measure(mysqls: number, speed: number): Promise<object> {
   const healthy = await waitFor('Healthy', (ref) => auditor.unrest(ref) === '');
   await idle();
   if (auditor.violations.length > 0) throw new Error(auditor.violations.join('\n'));
-  const { peak, cpuSeconds } = await server.measure();
+  const log = await readFile(logFile, 'utf8');
+  if (log.includes('code cache')) throw new Misused(`another Node has built ${programs}: build it again`);
   const tenths = (value: number): number => Math.round(value * 10) / 10;
   return {
     mysqls,
     primarySeconds: tenths((reported - began) / 1_000),
     healthySeconds: tenths((healthy - began) / 1_000),
+    reconciles: log.match(/"trigger":/g)?.length,
     requests: requests - before.requests,
-    cpuSeconds: tenths(cpuSeconds - before.cpuSeconds),
-    peakMiB: peak,
+    cpuSeconds: tenths(server.cpu() - before.cpuSeconds),
+    peakMiB: server.peak(),
   };
 }
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const sizes = values.mysqls.split(',').map((size) => wholeNumber('mysqls', size));
   const speed = wholeNumber('speed', values.speed);
-  for (const size of sizes) console.log(JSON.stringify(await measure(size, speed)));
+  using built = temporaryFolder();
+  const programs = resolve(values.programs ?? built.path);
+  if (values.programs === undefined) await makePrograms(join(import.meta.dirname, '../..'), programs);
+  else if (!existsSync(join(programs, 'reconcile.cjs')))
+    throw new Misused(
+      `--programs must be a folder that npm run build has made, and ${programs} has no reconcile.cjs`,
+    );
+  for (const size of sizes) console.log(JSON.stringify(await measure(size, speed, programs)));
 }
 
 await command({ help: HELP, options: OPTIONS, main });

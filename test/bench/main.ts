@@ -4,10 +4,23 @@ import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { readServiceName, refKey } from '../../src/api/names.ts';
 import { selfSigned } from '../../src/tools/build/self-signed.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
+import { deleteObject } from '../support/hands.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
-import { aStub, FORMS, type Form, firstAnswer, type Server, type Stub, start } from './processes.ts';
+import { aFleet } from './fleet-cluster.ts';
+import {
+  aStub,
+  DIST,
+  FORMS,
+  type Form,
+  firstAnswer,
+  type Server,
+  type Stub,
+  start,
+  startWith,
+} from './processes.ts';
 import { noReplay, type Replayed, replays } from './replay.ts';
 import { countRequests } from './requests.ts';
 import { resyncOf } from './resync.ts';
@@ -15,13 +28,15 @@ import { monotonic, subjectOf } from './stub.ts';
 
 const HELP = `npm run bench -- [options]
 
-Builds dist/ and measures: boot to the first event answered with a write (beside a bare node:http server, without the code cache, and
-unbundled), resident memory, warm event to first write, events a second, requests a pass, and the resync. With mysqld, mysql and mysqlbinlog on
+Builds dist/, runs it with the environment of the image and the manifest, and measures: boot to the first event answered with a write (beside a
+bare node:http server, without the code cache, unbundled, and with three members to query), resident memory, warm event to first write, events a
+second, requests a pass, and the resync. With mysqld, mysql and mysqlbinlog on
 the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside mysqlbinlog | mysql.
 
   --rounds N      of everything that is repeated (10)
   --quick         one fifth of the work, for a look
   --smoke         the least work: shows that it runs, and its figures mean nothing
+  --only boot     only the boot and its memory
   --only replay   only the binary log
   --json          one JSON object instead of a table
   --help          this text`;
@@ -58,8 +73,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     progress('replay of a binary log');
     return replays(100_000 / share, Math.min(rounds, 3));
   };
-  if (values.only !== undefined) {
-    if (values.only !== 'replay') throw new Misused(`--only knows replay, not ${values.only}`);
+  if (values.only !== undefined && values.only !== 'boot') {
+    if (values.only !== 'replay') throw new Misused(`--only knows boot and replay, not ${values.only}`);
     if (noReplay) throw new Misused(noReplay);
     const replay = await replayed();
     tell({ replay }, () => replayRows(replay));
@@ -78,10 +93,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   writeFileSync(join(account, 'token'), 'token');
   try {
     progress('boot to first event, each form in turn');
-    const boot = await boots(
-      account,
-      values.smoke ? 1 : Math.max(3, Math.round(rounds / (values.quick ? 2 : 1))),
-    );
+    const starts = values.smoke ? 1 : Math.max(3, Math.round(rounds / (values.quick ? 2 : 1)));
+    const boot = { ...(await boots(account, starts)), [WITH_MEMBERS]: await bootsWithMembers(starts) };
+    if (values.only === 'boot') return tell({ boot }, () => bootRows(boot));
     progress('warm event to first write');
     const warm = await warmWrites(account, 200 / share);
     progress('events a second, and memory');
@@ -104,7 +118,13 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   }
 }
 
-type Boot = Record<Form, { readonly firstEvent: Spread; readonly rss: Spread }>;
+const WITH_MEMBERS = 'function, three members';
+
+interface Started {
+  readonly firstEvent: Spread;
+  readonly rss: Spread;
+}
+type Boot = Record<Form | typeof WITH_MEMBERS, Started>;
 
 /** Mysqls that lack only their ConfigMap: the first event of each leads to exactly one write. */
 async function madeAndDisturbed(stub: Stub, count: number): Promise<void> {
@@ -119,7 +139,7 @@ async function madeAndDisturbed(stub: Stub, count: number): Promise<void> {
 }
 
 /** Starts every form once in each round, so that a noisy moment disturbs all of them. */
-async function boots(account: string, rounds: number): Promise<Boot> {
+async function boots(account: string, rounds: number): Promise<Record<Form, Started>> {
   await using stub = await aStub(account);
   const forms = Object.keys(FORMS) as Form[];
   await madeAndDisturbed(stub, rounds * forms.length);
@@ -141,7 +161,25 @@ async function boots(account: string, rounds: number): Promise<Boot> {
       form,
       { firstEvent: spreadOf(times.get(form) ?? []), rss: spreadOf(memory.get(form) ?? []) },
     ]),
-  ) as Boot;
+  ) as Record<Form, Started>;
+}
+
+/** The Mysql runs, so the function also loads the driver and queries each member over TLS. */
+async function bootsWithMembers(rounds: number): Promise<Started> {
+  await using fleet = await aFleet({ mysqls: 1, programs: DIST });
+  const times: number[] = [];
+  const memory: number[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    for (const ref of fleet.refs) {
+      deleteObject(fleet.cluster, 'v1', 'Service', { ...ref, name: readServiceName(ref.name) });
+      const started = performance.now();
+      await using server = startWith('function', { ...fleet.env, MOST_LOOKS: '0' });
+      await firstAnswer(server, refKey(ref));
+      times.push(performance.now() - started);
+      memory.push(server.rss());
+    }
+  }
+  return { firstEvent: spreadOf(times), rss: spreadOf(memory) };
 }
 
 async function warmWrites(account: string, count: number): Promise<Spread> {
@@ -229,19 +267,20 @@ type Result = {
   replay: readonly Replayed[];
 };
 
-function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): readonly Row[] {
-  const bare = boot.bare;
+function bootRows(boot: Boot): readonly Row[] {
+  const { bare } = boot;
   const ms = ({ median, least, most }: Spread) =>
     `${median.toFixed(0)} ms (${least.toFixed(0)}–${most.toFixed(0)})`;
+  const ratio = (own: Spread, base: Spread) => `${(own.median / base.median).toFixed(2)}×`;
+  return Object.entries(boot).map(([form, { firstEvent, rss }]) => ({
+    what: `boot → first event, ${form}`,
+    value: `${ms(firstEvent)} ${ratio(firstEvent, bare.firstEvent)}   ${rss.median} MiB ${ratio(rss, bare.rss)}`,
+  }));
+}
+
+function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): readonly Row[] {
   return [
-    ...(Object.keys(boot) as Form[]).map((form) => {
-      const { firstEvent, rss } = boot[form];
-      const ratio = (own: Spread, base: Spread) => `${(own.median / base.median).toFixed(2)}×`;
-      return {
-        what: `boot → first event, ${form}`,
-        value: `${ms(firstEvent)} ${ratio(firstEvent, bare.firstEvent)}   ${rss.median} MiB ${ratio(rss, bare.rss)}`,
-      };
-    }),
+    ...bootRows(boot),
     {
       what: 'warm event → first write',
       value: `p50 ${warm.median.toFixed(1)} ms, p95 ${warm.p95.toFixed(1)} ms`,

@@ -5,15 +5,21 @@ import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { createServer } from 'node:net';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { nodeOptions } from '../support/node-options.ts';
+import type { FunctionName } from '../../src/tools/build/bundle.ts';
+import { PROCESS } from '../../src/tools/build/image-archive.ts';
+import { variablesOf } from '../support/node-options.ts';
 import type { Command, Counts } from './stub.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
+export const DIST = join(root, 'dist');
+
+type Environment = Readonly<Record<string, string>>;
 
 export interface Stub extends AsyncDisposable {
-  readonly port: number;
-  readonly account: string;
+  /** What leads a process there. */
+  readonly env: Environment;
   tell(command: Command): Promise<unknown>;
   counts(): Promise<Counts>;
 }
@@ -35,23 +41,26 @@ export async function aStub(account: string): Promise<Stub> {
     return answer;
   };
   return {
-    port,
-    account,
+    env: {
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+      KUBERNETES_SERVICE_PORT: `${port}`,
+      SERVICE_ACCOUNT_FOLDER: account,
+    },
     tell,
     counts: async () => (await tell({ do: 'count' })) as Counts,
     [Symbol.asyncDispose]: () => ended(child),
   };
 }
 
-/** The forms of the function, and the bare server. */
+/** The forms of the function, and the bare server. They run in the folder of the built programs. */
 export const FORMS = {
   bare: [
     '-e',
     "require('node:http').createServer((q,s)=>{q.resume();s.writeHead(204).end()}).listen(process.env.PORT)",
   ],
-  function: ['dist/reconcile.cjs'],
-  'function without code cache': ['dist/reconcile.bundle.cjs'],
-  'function unbundled': ['functions/reconcile/main.ts'],
+  function: ['reconcile.cjs'],
+  'function without code cache': ['reconcile.bundle.cjs'],
+  'function unbundled': [join(root, 'functions/reconcile/main.ts')],
 } as const;
 export type Form = keyof typeof FORMS;
 
@@ -59,6 +68,8 @@ export interface Server extends AsyncDisposable {
   readonly port: number;
   /** Resident memory in MiB. */
   rss(): number;
+  /** The most of it so far. */
+  peak(): number;
   /** Seconds of CPU since its start. */
   cpu(): number;
   /** Rejects when the process ends by itself. */
@@ -66,24 +77,37 @@ export interface Server extends AsyncDisposable {
   post(subject: string): Promise<number>;
 }
 
-/** Starts the process and does not wait until it listens: a cold start is measured from this moment on. */
-export async function start(form: Form, stub: Stub, env: Record<string, string> = {}): Promise<Server> {
-  const port = await freePort();
+/** The variables of the image and of the manifest. */
+export const shippedEnvironment = (name: FunctionName): Environment => ({
+  ...Object.fromEntries(PROCESS.Env.map((entry) => entry.split('='))),
+  ...variablesOf(name),
+});
+
+/** With what a pod gets from Knative, or finds out by one request. */
+export const reconcilerEnvironment = (port: number): Environment => ({
+  ...shippedEnvironment('reconcile'),
+  PORT: `${port}`,
+  NUDGE_URL: `http://127.0.0.1:${port}/`,
+  OPERATOR_IMAGE: 'mysql-operator',
+});
+
+/** Each event gets one reconcile, and no requeue. */
+export const start = async (form: Form, { env }: Stub): Promise<Server> =>
+  startWith(form, {
+    ...reconcilerEnvironment(await freePort()),
+    ...env,
+    // the same for all starts, or each would write its own into the ConfigMaps
+    NUDGE_URL: `http://127.0.0.1:${env.KUBERNETES_SERVICE_PORT}/`,
+    MOST_LOOKS: '0',
+  });
+
+/** Does not wait until the process listens: a cold start is measured from this moment on. `log`: a file descriptor. */
+export function startWith(form: Form, env: Environment, programs = DIST, log?: number): Server {
+  const port = Number(env.PORT);
   const child = spawn(process.execPath, FORMS[form], {
-    cwd: root,
-    stdio: ['ignore', 'ignore', 'inherit'],
-    env: {
-      PATH: process.env.PATH ?? '',
-      PORT: `${port}`,
-      LOG_LEVEL: 'error',
-      KUBERNETES_SERVICE_HOST: '127.0.0.1',
-      KUBERNETES_SERVICE_PORT: `${stub.port}`,
-      SERVICE_ACCOUNT_FOLDER: stub.account,
-      MOST_LOOKS: '0',
-      OPERATOR_IMAGE: 'mysql-operator',
-      NODE_OPTIONS: nodeOptions('reconcile'),
-      ...env,
-    },
+    cwd: programs,
+    stdio: ['ignore', log ?? 'ignore', 'inherit'],
+    env,
   });
   const gone = once(child, 'exit').then(([code, signal]) => {
     throw new Error(`${form} ended with ${code ?? signal}`);
@@ -91,12 +115,14 @@ export async function start(form: Form, stub: Stub, env: Record<string, string> 
   // a caller who waits for an answer gets this error
   gone.catch(() => undefined);
   const agent = new Agent({ keepAlive: true, maxSockets: 64 });
+  const mebibytes = (field: string): number => {
+    const status = readFileSync(`/proc/${child.pid}/status`, 'utf8');
+    return Math.round(Number(new RegExp(`${field}:\\s+(\\d+)`).exec(status)?.[1]) / 102.4) / 10;
+  };
   return {
     port,
-    rss: () =>
-      Math.round(
-        Number(/VmRSS:\s+(\d+)/.exec(readFileSync(`/proc/${child.pid}/status`, 'utf8'))?.[1]) / 102.4,
-      ) / 10,
+    rss: () => mebibytes('VmRSS'),
+    peak: () => mebibytes('VmHWM'),
     cpu: () => {
       const stat = readFileSync(`/proc/${child.pid}/stat`, 'utf8');
       // proc_pid_stat(5): utime and stime in hundredths of a second, counted after the name in brackets
@@ -140,7 +166,7 @@ function post(port: number, agent: Agent, subject: string): Promise<number> {
   });
 }
 
-async function freePort(): Promise<number> {
+export async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;
@@ -149,7 +175,7 @@ async function freePort(): Promise<number> {
   return port;
 }
 
-async function ended(child: ChildProcess): Promise<void> {
+export async function ended(child: ChildProcess): Promise<void> {
   if (child.exitCode !== null || child.signalCode !== null) return;
   child.kill('SIGKILL');
   await once(child, 'exit');

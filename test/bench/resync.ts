@@ -4,8 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { fileURLToPath } from 'node:url';
-import { nodeOptions } from '../support/node-options.ts';
-import { aStub, type Stub } from './processes.ts';
+import { aStub, type Stub, shippedEnvironment } from './processes.ts';
 
 export interface ResyncRun {
   readonly mysqls: number;
@@ -26,17 +25,16 @@ export async function resyncOf(account: string, mysqls: number): Promise<ResyncR
     response.writeHead(204).end();
   }).listen(0, '127.0.0.1');
   await once(sink, 'listening');
+  const url = `http://127.0.0.1:${(sink.address() as AddressInfo).port}/`;
   const started = performance.now();
   const child = spawn(process.execPath, ['dist/resync.cjs'], {
     cwd: fileURLToPath(new URL('../..', import.meta.url)),
     stdio: ['ignore', 'pipe', 'inherit'],
     env: {
-      PATH: process.env.PATH ?? '',
-      NODE_OPTIONS: nodeOptions('resync'),
-      K_SINK: `http://127.0.0.1:${(sink.address() as AddressInfo).port}/`,
-      KUBERNETES_SERVICE_HOST: '127.0.0.1',
-      KUBERNETES_SERVICE_PORT: `${stub.port}`,
-      SERVICE_ACCOUNT_FOLDER: account,
+      ...shippedEnvironment('resync'),
+      ...stub.env,
+      K_SINK: url,
+      ARCHIVE_SINK: url,
     },
   });
   const output = child.stdout.toArray();

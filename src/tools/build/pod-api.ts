@@ -5,7 +5,7 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Api, handlerFor } from '../../dev/fakes/kubernetes/index.ts';
+import { type Api, handlerFor, type ServerOptions } from '../../dev/fakes/kubernetes/index.ts';
 import { selfSigned } from './self-signed.ts';
 
 export interface PodApi extends AsyncDisposable {
@@ -13,10 +13,10 @@ export interface PodApi extends AsyncDisposable {
   readonly env: Readonly<Record<string, string>>;
 }
 
-export async function servePodApi(api: Api): Promise<PodApi> {
+export async function servePodApi(api: Api, options?: ServerOptions): Promise<PodApi> {
   const account = mkdtempSync(join(tmpdir(), 'account-'));
   const { key, cert } = await selfSigned();
-  const server = createServer({ key, cert }, handlerFor(api)).listen(0, '127.0.0.1');
+  const server = createServer({ key, cert }, handlerFor(api, options)).listen(0, '127.0.0.1');
   await once(server, 'listening');
   writeFileSync(join(account, 'ca.crt'), cert);
   writeFileSync(join(account, 'token'), 'token');

@@ -1,0 +1,118 @@
+/** Healthy Mysqls of three modelled members, each in a namespace of its own, which the built reconciler reaches as in a pod: over TLS. */
+import { fork } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type MysqlRef, parsePodName } from '../../src/api/names.ts';
+import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
+import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
+import { serveCluster } from '../../src/dev/fakes/served.ts';
+import { BUILT_SCRIPTS } from '../../src/mysql/scripts.ts';
+import { agentBuild } from '../../src/runtime/agent-build.ts';
+import { readConfig } from '../../src/runtime/config.ts';
+import { servePodApi } from '../../src/tools/build/pod-api.ts';
+import { answer, type Call } from '../simulation/soak/members.ts';
+import { applyMysql } from '../support/hands.ts';
+import { PAIR, samePair } from '../support/pair.ts';
+import { someSettings } from '../support/settings.ts';
+import type { Groups } from './fleet-members.ts';
+import { ended, freePort, reconcilerEnvironment } from './processes.ts';
+
+export interface FleetOptions {
+  readonly mysqls: number;
+  /** The folder of the built programs. */
+  readonly programs: string;
+  readonly speed?: number;
+  /** Called for each request of the reconciler to the API. */
+  readonly onRequest?: () => undefined;
+}
+
+export interface Fleet extends AsyncDisposable {
+  readonly cluster: EmbeddedCluster;
+  readonly refs: readonly MysqlRef[];
+  /** For the reconciler. With it, nothing is due. */
+  readonly env: Readonly<Record<string, string>>;
+}
+
+/** The Mysqls are made in the past, in rounds of so many milliseconds. */
+const ROUND = 3_000;
+const MOST_ROUNDS = 100;
+const RECONCILE_DEADLINE = 60_000;
+
+export async function aFleet({ mysqls, programs, speed = 1, onRequest }: FleetOptions): Promise<Fleet> {
+  await using cleanup = new AsyncDisposableStack();
+  let behind = MOST_ROUNDS * ROUND;
+  const clock = () => new Date(Date.now() - behind);
+  const { cluster, client } = cleanup.use(await serveCluster({ speed, clock, hasLoopbackPods: true }));
+  const api = cleanup.use(await servePodApi(cluster.api, onRequest && { intercept: onRequest }));
+  const env = { ...reconcilerEnvironment(await freePort()), ...api.env };
+  const config = readConfig(env, undefined);
+  const scripts = JSON.parse(readFileSync(join(programs, BUILT_SCRIPTS), 'utf8'));
+  const ports: Ports = {
+    cluster: client,
+    members: cluster.members,
+    clock,
+    issue: samePair,
+    ownImage: async () => config.image,
+    operator: { startedAt: clock(), build: agentBuild(programs) },
+    settings: { ...someSettings(), ...config, scripts },
+  };
+
+  const refs = Array.from({ length: mysqls }, (_, index) => ({ namespace: `tenant-${index}`, name: 'db' }));
+  cluster.agents.sinks = { operator: async () => 204, archiver: async () => 204 };
+  for (const ref of refs) {
+    cluster.applyAll([{ apiVersion: 'v1', kind: 'Namespace', metadata: { name: ref.namespace } }]);
+    applyMysql(cluster, ref, { size: 3, image: 'mysql:8.4' });
+  }
+  for (let left = refs; left.length > 0; ) {
+    if (behind === 0) throw new Error(`${left.length} Mysqls do not become Healthy`);
+    left = await notYetHealthy(left, ports);
+    cluster.settle();
+    behind -= ROUND;
+    cluster.settle();
+    await cluster.agents.catchUp();
+  }
+  behind = 0;
+  cluster.settle();
+  await cluster.agents.catchUp();
+  cleanup.defer(cluster.run());
+  await serveMembers(cluster, refs, cleanup);
+  const owned = cleanup.move();
+  return { cluster, refs, env, [Symbol.asyncDispose]: () => owned.disposeAsync() };
+}
+
+/** Reconciles each once. */
+async function notYetHealthy(refs: readonly MysqlRef[], ports: Ports): Promise<MysqlRef[]> {
+  const left: MysqlRef[] = [];
+  for (const ref of refs) {
+    const { state, again, writes } = await reconcile(ref, ports, AbortSignal.timeout(RECONCILE_DEADLINE));
+    if (state !== 'Healthy' || again || writes > 0) left.push(ref);
+  }
+  return left;
+}
+
+async function serveMembers(
+  cluster: EmbeddedCluster,
+  refs: readonly MysqlRef[],
+  cleanup: AsyncDisposableStack,
+) {
+  const child = fork(join(import.meta.dirname, 'fleet-members.ts'));
+  const failed = (code: number | null): never => {
+    throw new Error(`the process that serves the members ended with ${code}`);
+  };
+  child.once('exit', failed);
+  cleanup.defer(() => ended(child.off('exit', failed)));
+  const groups = refs.map(({ namespace, name }) =>
+    cluster.model
+      .clusterOf(namespace, name)
+      .map(({ pod, address, host }) => ({
+        name: pod,
+        ordinal: parsePodName(pod)?.ordinal ?? 0,
+        address,
+        host,
+      })),
+  );
+  child.send({ groups, certificate: PAIR.certificate, key: PAIR.key } satisfies Groups);
+  await once(child, 'message');
+  child.on('message', (call: Call) => void answer(cluster.members, call, child));
+}

@@ -1,0 +1,62 @@
+/** The rows from which src/mysql/answer.ts reads a report. */
+import type { MemberAnswer } from '../../src/mysql/members.ts';
+import type { Row } from '../support/mysql-wire.ts';
+
+const flag = (isSet: boolean): string => (isSet ? '1' : '0');
+
+const SETTINGS: Row = {
+  binlog_error_action: 'ABORT_SERVER',
+  binlog_format: 'ROW',
+  default_storage_engine: 'InnoDB',
+  gtid_mode: 'ON',
+  init_connect: '',
+  init_replica: '',
+  innodb_force_recovery: '0',
+  log_replica_updates: '1',
+  replica_exec_mode: 'STRICT',
+  replica_skip_errors: 'OFF',
+  replica_type_conversions: '',
+  sync_binlog: '1',
+  innodb_flush_log_at_trx_commit: '1',
+  innodb_doublewrite: 'ON',
+  innodb_flush_method: 'O_DIRECT',
+  innodb_checksum_algorithm: 'crc32',
+  innodb_log_checksums: '1',
+  innodb_log_compressed_pages: '1',
+};
+
+/** By a part of the statement. */
+const QUERIES: readonly (readonly [string, (report: MemberAnswer) => readonly Row[]])[] = [
+  ['@@version AS version', ({ version, uuid }) => [{ version, uuid }]],
+  [
+    'gtid_executed AS executed',
+    ({ executed, superReadOnly }) => [
+      { executed, readonly: flag(superReadOnly), writable: flag(!superReadOnly), marked: '0' },
+    ],
+  ],
+  [
+    'MEMBER_STATE AS state',
+    ({ uuid, state, peers }) =>
+      (peers.length > 0 ? peers : [{ uuid, host: '', state, role: undefined }]).map((peer) => ({
+        id: peer.uuid,
+        host: peer.host,
+        state: peer.state,
+        role: peer.role ?? '',
+      })),
+  ],
+  ['VIEW_ID AS view', ({ viewId }) => [{ view: viewId ?? null }]],
+  ['AS received', ({ received }) => [{ received }]],
+  ['AS users', ({ users }) => [{ users: users ? JSON.stringify(users) : null }]],
+  [
+    'user_variables_by_thread',
+    ({ agent = {} }) => Object.entries(agent).map(([name, value]) => ({ name, value })),
+  ],
+  ['SELECT enabled FROM', ({ fenced }) => [{ enabled: flag(!fenced) }]],
+  ['AS binlog_format', () => [{ ...SETTINGS, waiting: '0' }]],
+  ['SHOW BINARY LOG STATUS', () => [{ Binlog_Do_DB: '', Binlog_Ignore_DB: '' }]],
+  ['AS only_local', () => [{ counts: '1', only_local: null }]],
+];
+
+/** Any other query finds nothing, as on a member without trouble. */
+export const rowsFor = (statement: string, report: MemberAnswer): readonly Row[] =>
+  QUERIES.find(([part]) => statement.includes(part))?.[1](report) ?? [];
