@@ -90,7 +90,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     operator: { startedAt: clock(), build: agentBuild() },
     progress,
     doorbell,
-    recent: new Recent(),
+    recent: new Recent(settings.scripts),
   };
   const stayUp = keepAlive(notifyUrl, clock);
   const server: RunningServer = await startServer({

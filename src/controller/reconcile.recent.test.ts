@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { stillHeld } from '../../test/support/garbage.ts';
 import { aConvergedStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import { LABEL } from '../api/names.ts';
 import { Recent } from './observe/recent.ts';
@@ -85,6 +86,25 @@ describe('reconciles that follow a change', () => {
     for (; last.again; last = await reconcile()) stage.advance(500);
     assert.equal(last.state, 'Healthy');
     assert.ok(stage.live('Service', 'db-read'));
+  });
+
+  test('hold on to no object that was read while they wait for the members', async () => {
+    const { stage, reconcile } = await aFailover();
+    await using _ = stage;
+    const { cluster } = stage.ports;
+    const read: WeakRef<object>[] = [];
+    const get = cluster.get.bind(cluster);
+    const list = cluster.list.bind(cluster);
+    const noted = <Read>(answer: Read): Read => {
+      for (const object of [answer].flat()) if (object) read.push(new WeakRef(object));
+      return answer;
+    };
+    cluster.get = (...args) => get(...args).then(noted);
+    cluster.list = (...args) => list(...args).then(noted);
+    const { hasNews = assert.fail('it does not wait for the members alone') } = await reconcile();
+    assert.ok(read.length > 3);
+    assert.deepEqual(await stillHeld(read), []);
+    assert.equal(await hasNews(signal()), false);
   });
 
   test('read everything once the Mysql is at rest, as nothing is kept of it', async () => {

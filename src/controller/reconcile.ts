@@ -11,7 +11,7 @@ import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import type { DesiredSettings } from './desired/settings.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
-import { membersHaveNews } from './observe/news.ts';
+import { newsSince } from './observe/news.ts';
 import { observe, type Sources } from './observe/observe.ts';
 import { type ReportResult, report } from './report/report.ts';
 import type { ReconcileResult } from './result.ts';
@@ -64,7 +64,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     // while a pod is awaited, its event comes sooner than a reconcile
     ...(isClientWaiting && (canPeek || applied.writes + reported.writes > 0) ? { isUrgent: true } : {}),
     ...(hasTimeout ? { hasTimeout } : {}),
-    ...(canPeek ? { hasNews: (later) => membersHaveNews(facts.observed, ports.members, later) } : {}),
+    ...(canPeek ? { hasNews: newsSince(facts.observed, ports.members) } : {}),
   };
 }
 

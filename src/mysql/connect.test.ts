@@ -45,3 +45,10 @@ describe('the operator logs in', () => {
     assert.deepEqual(member.users, ['operator']);
   });
 });
+
+test('a connection has no room for prepared statements', async () => {
+  await using member = await scriptedServer('9.7.4');
+  const server = await connect(targetAt(member.port, CERTIFICATES));
+  server.destroy();
+  assert.equal(server.config.maxPreparedStatements, 1);
+});

@@ -48,8 +48,13 @@ export async function connect({ name: _, certificates, replyLimit, ...target }: 
   const options = {
     ...target,
     multipleStatements: false,
-    // Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members
-    ssl: { rejectUnauthorized: false, minVersion: 'TLSv1.2' },
+    // We prepare none. The driver allocates its cache for them with each connection: half a megabyte by default
+    maxPreparedStatements: 1,
+    // or it captures a stack for each query
+    trace: false,
+    // Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members.
+    // Without `ca`, it would also load all public authorities
+    ssl: { rejectUnauthorized: false, ca: [], minVersion: 'TLSv1.2' },
   };
   const server = bounded(
     (bounds) => ignoringServerCharset(createConnection({ ...options, ...bounds })),

@@ -1,21 +1,27 @@
 /** Whether the members say anything new. This costs the API server nothing, so a failover can be followed closely. */
-import type { MemberReport, Members } from '../../mysql/members.ts';
+import type { Member, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
 
 /**
- * Asks the members again. False only when their answers are the same as in `observed`: in all that names them, their group and their trouble.
- * Transactions and times are left out, as they change all the time.
+ * The returned function asks the members again. It gives false only when their answers are the same as in `observed`: in all that names them, their
+ * group and their trouble. Transactions and times are left out, as they change all the time.
+ *
+ * It lives until the next reconcile of its Mysql, so it must not hold on to the observed objects.
  */
-export async function membersHaveNews(
+export function newsSince(
   { mysql, pods, access, reports }: Observed,
   members: Members,
-  signal: AbortSignal,
-): Promise<boolean> {
-  const all = pods.flatMap((pod) => memberOf(mysql, pod) ?? []);
-  if (!access || all.length === 0) return true;
-  return gistOf(await members.report(all, access, signal)) !== gistOf(reports);
+): (signal: AbortSignal) => Promise<boolean> {
+  const all = membersOf(mysql, pods);
+  const before = gistOf(reports);
+  return async (signal) =>
+    !access || all.length === 0 || gistOf(await members.report(all, access, signal)) !== before;
 }
+
+/** Apart, because all closures of a function share what any of them captures. */
+const membersOf = (mysql: Observed['mysql'], pods: Observed['pods']): readonly Member[] =>
+  pods.flatMap((pod) => memberOf(mysql, pod) ?? []);
 
 const gistOf = (reports: readonly MemberReport[]): string =>
   JSON.stringify(

@@ -30,7 +30,8 @@ import { readChildren } from './children.ts';
 import { type AskDoorbell, readDoorbells } from './doorbells.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed, Operator } from './observed.ts';
-import type { Recent, Surroundings } from './recent.ts';
+import type { Surroundings } from './packed.ts';
+import type { Recent } from './recent.ts';
 import { warningsOf } from './warnings.ts';
 
 export interface Sources extends JobSources {

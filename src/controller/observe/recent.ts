@@ -3,11 +3,11 @@
  * reconcile. While a change is followed, events come by the dozen, and they tell of the Mysql and its pods, hardly ever of anything around them.
  */
 import type { Mysql } from '../../api/mysql.ts';
+import type { Scripts } from '../../mysql/scripts.ts';
 import type { Observed } from './observed.ts';
+import { type Packed, pack, type Surroundings, unpack } from './packed.ts';
 
-export type Surroundings = Pick<Observed, 'children' | 'claims' | 'givenTls' | 'bindings'>;
-
-interface Known extends Surroundings {
+interface Known extends Packed {
   /** Of the Mysql, as this process has read or written it last. */
   readonly resourceVersion: string;
   /** In milliseconds. */
@@ -18,10 +18,19 @@ interface Known extends Surroundings {
 const GOOD_FOR = 10_000;
 /** Milliseconds in which the events of our last writes arrive. It is less than the pause before the function requeues. */
 const ECHOES = 400;
+/** Characters of all that is kept: enough for 1,000 ordinary Mysqls. */
+export const ROOM = 24_000_000;
 
 export class Recent {
   /** By uid of the Mysql, oldest first. */
   readonly #known = new Map<string, Known>();
+  readonly #scripts: readonly string[];
+  #room: number;
+
+  constructor(scripts: Scripts = {}, room: number = ROOM) {
+    this.#scripts = Object.values(scripts);
+    this.#room = room;
+  }
 
   /**
    * Undefined when they must be read: that was too long ago, or somebody else has written the Mysql since. That may be a person with a new spec,
@@ -29,27 +38,24 @@ export class Recent {
    */
   around({ metadata: { uid, resourceVersion } }: Mysql, now: Date): Surroundings | undefined {
     const known = this.#known.get(uid);
-    return known?.resourceVersion === resourceVersion && isGood(known, now) ? known : undefined;
+    return known?.resourceVersion === resourceVersion && isGood(known, now) ? unpack(known) : undefined;
   }
 
-  /** `written` is the Mysql with the status that this reconcile gave it. */
-  keep(
-    { children, claims, givenTls, bindings, at }: Observed,
-    { metadata: { uid, resourceVersion } }: Mysql,
-  ): void {
+  /**
+   * `written` is the Mysql with the status that this reconcile gave it. Without room, nothing is kept: Mysqls take turns, so the oldest entry is the
+   * one that is needed next.
+   */
+  keep(observed: Observed, { metadata: { uid, resourceVersion } }: Mysql): void {
+    const { at } = observed;
     this.forget(uid);
-    this.#known.set(uid, {
-      children,
-      claims,
-      givenTls,
-      bindings,
-      resourceVersion,
-      goodUntil: at.getTime() + GOOD_FOR,
-    });
-    for (const [uid, known] of this.#known) {
-      if (isGood(known, at)) return;
-      this.#known.delete(uid);
+    for (const [other, known] of this.#known) {
+      if (isGood(known, at)) break;
+      this.forget(other);
     }
+    const packed = pack(observed, this.#scripts);
+    if (packed.json.length > this.#room) return;
+    this.#room -= packed.json.length;
+    this.#known.set(uid, { ...packed, resourceVersion, goodUntil: at.getTime() + GOOD_FOR });
   }
 
   /** This process has written the status once more. */
@@ -67,6 +73,7 @@ export class Recent {
   }
 
   forget(uid: string): void {
+    this.#room += this.#known.get(uid)?.json.length ?? 0;
     this.#known.delete(uid);
   }
 }

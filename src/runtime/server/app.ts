@@ -29,6 +29,11 @@ export interface AppOptions {
 
 /** The API server takes objects of up to 1.5 MiB (etcd's request limit). In Resource mode the adapter sends the whole object, as JSON. */
 const BODY_LIMIT = '3mb';
+/**
+ * Senders that wait for a reconcile. Each holds a connection, and every member of every Mysql may be one. The others get at once what they would get
+ * after the reply budget. The resync, which must be slowed down by the answers, has fewer.
+ */
+const MOST_WAITING = 100;
 
 export function createApp(options: AppOptions): Express {
   const { queue, log, replyBudget, promise = 'taken', later = onTheClock } = options;
@@ -37,6 +42,7 @@ export function createApp(options: AppOptions): Express {
     if (failure) return promise === 'finished' || failure.name === 'Retryable' ? 'retry' : 'done';
     return again ? soFar : 'done';
   };
+  let waiting = 0;
   const app = express();
   app.disable('x-powered-by');
   app.disable('etag');
@@ -65,13 +71,16 @@ export function createApp(options: AppOptions): Express {
     }
     // its failure is in the log
     if (concern.also) queue.enqueue(concern.also, concern.trigger).catch(() => undefined);
-    return withinBudget(
-      queue
-        .enqueue(concern.ref, concern.trigger, traceOf(request))
-        .then(outcomeAfter, (): Outcome => 'retry'),
-      soFar,
-      (spent) => later(replyBudget, spent),
-    );
+    const outcome = queue
+      .enqueue(concern.ref, concern.trigger, traceOf(request))
+      .then(outcomeAfter, (): Outcome => 'retry');
+    if (promise === 'taken' && waiting >= MOST_WAITING) return soFar;
+    waiting += 1;
+    try {
+      return await withinBudget(outcome, soFar, (spent) => later(replyBudget, spent));
+    } finally {
+      waiting -= 1;
+    }
   }
 }
 

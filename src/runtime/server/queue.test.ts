@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
+import { stillHeld } from '../../../test/support/garbage.ts';
 import { Retryable } from '../../errors.ts';
 import { Queue } from './queue.ts';
 import type { ReconcileResult } from './result.ts';
@@ -182,6 +183,72 @@ test('an event that arrives while the members are asked has its own reconcile, a
     begun.map(({ trigger }) => trigger),
     ['nudge', 'event'],
   );
+});
+
+/** So many Mysqls whose peeks are due, and end when the test says so. */
+async function duePeeks(count: number, concurrency: number) {
+  const made = aQueue({ concurrency });
+  const peeks: { name: string; end: (hasNews: boolean) => void }[] = [];
+  for (let index = 0; index < count; index += 1) {
+    const name = `db-${index}`;
+    void made.queue.enqueue(ref(name), '');
+    made.last().end({ again: true, hasNews: () => new Promise((end) => peeks.push({ name, end })) });
+    await turn();
+  }
+  made.begun.length = 0;
+  return { ...made, peeks };
+}
+
+test('no more peeks run at once than there are workers, and no reconcile waits for them', async () => {
+  const { queue, peeks, elapse, names } = await duePeeks(50, 4);
+  elapse();
+  assert.equal(peeks.length, 4);
+  peeks[0]?.end(false);
+  await turn();
+  assert.equal(peeks.length, 5);
+  void queue.enqueue(ref('other'), '');
+  assert.deepEqual(names(), ['other']);
+});
+
+test('two peeks run while reconciles have all workers, and more as those end', async () => {
+  const { queue, begun, peeks, elapse } = await duePeeks(10, 4);
+  for (const name of ['a', 'b', 'c', 'd']) void queue.enqueue(ref(name), '');
+  elapse();
+  assert.equal(peeks.length, 2);
+  for (const { end } of begun) end();
+  await turn();
+  assert.equal(peeks.length, 4);
+});
+
+test('an event replaces a peek that waits or runs', async () => {
+  const { queue, last, peeks, planned, elapse, names } = await duePeeks(4, 2);
+  elapse();
+  for (const name of ['db-0', 'db-2']) {
+    void queue.enqueue(ref(name), '');
+    last().end({ again: true });
+    await turn();
+  }
+  peeks[0]?.end(true);
+  await turn();
+  assert.deepEqual(
+    peeks.map(({ name }) => name),
+    ['db-0', 'db-1', 'db-3'],
+  );
+  assert.deepEqual([names(), planned.size], [['db-0', 'db-2'], 2]);
+});
+
+test('a planned requeue does not hold on to the error of its reconcile', async () => {
+  const queue = new Queue({
+    concurrency: 1,
+    requeueAfter: 60_000,
+    maxRequeues: 1,
+    run: async () => ({ ...converged, failure: new Retryable('conflict') }),
+  });
+  const failure = await queue
+    .enqueue(ref('a'), '')
+    .then(({ failure }) => new WeakRef(failure ?? assert.fail()));
+  assert.deepEqual(await stillHeld([failure]), []);
+  await queue.drain();
 });
 
 test('an event replaces the planned requeue and resets the count of requeues', async () => {

@@ -3,7 +3,14 @@
  * different Mysqls run side by side, up to a limit. When a reconcile asks for a requeue, its entry plans one; an event resets the count of requeues.
  */
 import { type MysqlRef, refKey } from '../../api/names.ts';
-import { NO_REQUEUES, nextRequeue, type RequeueCounts, type RequeuePolicy } from './requeue.ts';
+import {
+  forRequeue,
+  type LastReconcile,
+  NO_REQUEUES,
+  nextRequeue,
+  type RequeueCounts,
+  type RequeuePolicy,
+} from './requeue.ts';
 import type { ReconcileResult } from './result.ts';
 import { type Later, later as onTheClock } from './timer.ts';
 import { type WorkerLimits, Workers } from './workers.ts';
@@ -18,6 +25,8 @@ export interface QueueOptions extends RequeuePolicy, WorkerLimits {
 const MOST_PEEKS = 10;
 /** Milliseconds. */
 const PEEK_DEADLINE = 2_000;
+/** Peeks that may run while reconciles have all workers. */
+const RESERVED_PEEKS = 2;
 
 interface Waiting {
   readonly trigger: string;
@@ -37,17 +46,26 @@ interface Entry {
   callOff: (() => void) | undefined;
 }
 
+/** A requeue that is due, and asks the members alone. */
+interface Peek {
+  readonly entry: Entry;
+  readonly last: LastReconcile;
+  isCalledOff: boolean;
+}
+
 export class Queue {
   readonly #options: QueueOptions;
   readonly #later: Later;
   readonly #entries = new Map<string, Entry>();
   readonly #workers: Workers<Entry>;
+  readonly #peeks: Workers<Peek>;
   #closing = false;
   readonly #idle = Promise.withResolvers<void>();
 
   constructor(options: QueueOptions) {
     this.#options = options;
     this.#workers = new Workers(options);
+    this.#peeks = new Workers(options);
     this.#later = options.later ?? onTheClock;
   }
 
@@ -101,6 +119,13 @@ export class Queue {
 
   #fillPlaces(): void {
     for (let entry = this.#workers.take(); entry; entry = this.#workers.take()) void this.#run(entry);
+    // Each peek has a connection to every member, so they too are limited. No reconcile waits for one
+    while (this.#peeks.busy < Math.max(RESERVED_PEEKS, this.#workers.idle)) {
+      const peek = this.#peeks.take();
+      if (!peek) return;
+      if (peek.isCalledOff) this.#peeks.release(peek.entry.ref.namespace);
+      else void this.#peek(peek);
+    }
   }
 
   async #run(entry: Entry): Promise<void> {
@@ -119,33 +144,49 @@ export class Queue {
     entry.running = false;
     this.#workers.release(entry.ref.namespace);
     if (entry.waiting) this.#workers.add(entry.ref.namespace, entry);
-    else this.#requeue(entry, result);
+    else this.#requeue(entry, result && forRequeue(result));
     this.#fillPlaces();
     this.#settleIdle();
   }
 
-  #requeue(entry: Entry, result: ReconcileResult | undefined): void {
+  #requeue(entry: Entry, result: LastReconcile | undefined): void {
     const next = result && !this.#closing ? nextRequeue(result, entry.requeues, this.#options) : undefined;
     if (!result || !next) {
       this.#entries.delete(refKey(entry.ref));
       return;
     }
     entry.requeues = next;
-    entry.callOff = this.#later(next.after, () => void this.#reconcileOrPeek(entry, result));
+    entry.callOff = this.#later(next.after, () => this.#reconcileOrPeek(entry, result));
   }
 
   /** Asks the members first, when the last reconcile can. A whole reconcile follows on news, and now and then without. */
-  async #reconcileOrPeek(entry: Entry, last: ReconcileResult): Promise<void> {
-    entry.callOff = undefined;
+  #reconcileOrPeek(entry: Entry, last: LastReconcile): void {
     entry.peeks += 1;
-    const isDue = !last.hasNews || entry.peeks >= MOST_PEEKS;
-    const hasNews = isDue || (await last.hasNews(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true));
-    // an event that came meanwhile has its own reconcile
-    if (entry.waiting || entry.running || this.#entries.get(refKey(entry.ref)) !== entry) return;
-    if (!hasNews) {
-      this.#requeue(entry, last);
+    if (!last.hasNews || entry.peeks >= MOST_PEEKS) {
+      this.#reconcileAgain(entry);
       return;
     }
+    const peek: Peek = { entry, last, isCalledOff: false };
+    entry.callOff = () => {
+      peek.isCalledOff = true;
+    };
+    this.#peeks.add(entry.ref.namespace, peek);
+    this.#fillPlaces();
+  }
+
+  async #peek(peek: Peek): Promise<void> {
+    const { entry, last } = peek;
+    const hasNews = await last.hasNews?.(AbortSignal.timeout(PEEK_DEADLINE)).catch(() => true);
+    this.#peeks.release(entry.ref.namespace);
+    // an event that came meanwhile has its own reconcile
+    if (!peek.isCalledOff) {
+      if (hasNews) this.#reconcileAgain(entry);
+      else this.#requeue(entry, last);
+    }
+    this.#fillPlaces();
+  }
+
+  #reconcileAgain(entry: Entry): void {
     // nobody awaits this reconcile, and its failure is in the log
     this.#want(entry, 'look again').catch(() => undefined);
   }

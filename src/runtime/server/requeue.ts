@@ -2,6 +2,7 @@
  * How often the function reconciles a Mysql again without an event. Such requeues only follow a change while the function's pod runs anyway.
  * Their number is limited: when a change takes longer, notifications and the resync wake the function.
  */
+import type { Failure } from '../../errors.ts';
 import type { ReconcileResult } from './result.ts';
 
 export interface RequeuePolicy {
@@ -10,6 +11,27 @@ export interface RequeuePolicy {
   /** The most requeues in a row without an event in between. */
   readonly maxRequeues: number;
 }
+
+/** What a planned requeue keeps of its reconcile. Not the error: its stack holds on to all that was observed. */
+export interface LastReconcile extends Pick<ReconcileResult, 'again' | 'writes'> {
+  readonly failure: Pick<Failure, 'name'> | undefined;
+  readonly isUrgent?: true | undefined;
+  readonly hasNews?: ReconcileResult['hasNews'] | undefined;
+}
+
+export const forRequeue = ({
+  again,
+  writes,
+  failure,
+  isUrgent,
+  hasNews,
+}: ReconcileResult): LastReconcile => ({
+  again,
+  writes,
+  failure: failure && { name: failure.name },
+  isUrgent,
+  hasNews,
+});
 
 /** What happened since the last event. */
 export interface RequeueCounts {
@@ -47,7 +69,7 @@ const URGENT = 50;
 
 /** The next requeue after `result`; undefined when the function can wait for the next event. */
 export function nextRequeue(
-  result: ReconcileResult,
+  result: LastReconcile,
   so: RequeueCounts,
   { requeueAfter, maxRequeues }: RequeuePolicy,
 ): NextRequeue | undefined {

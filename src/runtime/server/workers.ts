@@ -26,6 +26,15 @@ export class Workers<Task> {
     return this.#size;
   }
 
+  get busy(): number {
+    return this.#busy.length;
+  }
+
+  /** Workers without a task, the reserved ones included. */
+  get idle(): number {
+    return this.#all - this.#busy.length;
+  }
+
   add(namespace: string, task: Task): void {
     const tasks = this.#waiting.get(namespace) ?? [];
     tasks.push(task);

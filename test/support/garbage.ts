@@ -1,0 +1,12 @@
+import { setImmediate as turn } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
+
+/** Those of the objects that outlast a garbage collection. */
+export async function stillHeld(objects: readonly WeakRef<object>[]): Promise<object[]> {
+  // a WeakRef keeps its object until the end of the turn in which it was made
+  await turn();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc')();
+  return objects.flatMap((one) => one.deref() ?? []);
+}
