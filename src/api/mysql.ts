@@ -34,3 +34,7 @@ export const specSize = ({ spec }: Mysql): string => `${spec.storage?.size ?? DE
 
 export const conditionOf = (status: MysqlStatus | undefined, type: string): Condition | undefined =>
   status?.conditions?.find((condition) => condition.type === type);
+
+/** The status knows of nothing that a restore would lack. Unknown counts too: that can last, and must not hide the next trouble. */
+export const mayBeProtected = (status: MysqlStatus | undefined): boolean =>
+  (conditionOf(status, 'Protected')?.status ?? 'False') !== 'False';

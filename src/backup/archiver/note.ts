@@ -1,6 +1,6 @@
 /** What a run leaves in the archiver status, and who should hear of it. Pure. */
 
-import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
+import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Failure } from '../../errors.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
@@ -66,7 +66,7 @@ export const concernsStatus = (
 /** The same for a missing backup, and a log that has grown too large. It is told until the status shows the answer. */
 export function concernsRestore(archiverStatus: ArchiverStatus, mysql: Mysql, now: Date): boolean {
   const { recovery, missingBackup } = archiverStatus;
-  const isProtected = conditionOf(mysql.status, 'Protected')?.status === 'True';
+  const isProtected = mayBeProtected(mysql.status);
   if (!recovery) return isProtected && missingBackup !== undefined;
   if (isProtected && recovery.dataBytes + recovery.logBytes > restoreVolume(mysql)) return true;
   return now.getTime() >= (outgrownFrom(mysql, recovery) ?? Number.POSITIVE_INFINITY);
@@ -82,6 +82,6 @@ export function concernsBackup(
   const unsafe = good && unsafeSince(good, after);
   return (
     unsafe !== undefined &&
-    (unsafe.gtid !== before?.unsafe?.gtid || conditionOf(reported, 'Protected')?.status === 'True')
+    (unsafe.gtid !== before?.unsafe?.gtid || mayBeProtected(reported))
   );
 }

@@ -1,6 +1,6 @@
 /** Until when the schedule wants the next good backup. */
 import { Cron } from 'croner';
-import { conditionOf, type Mysql, type MysqlStatus } from '../../api/mysql.ts';
+import { conditionOf, type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import type { SleepNote } from '../../api/sleep.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { startOf } from '../../backup/repository/names.ts';
@@ -43,7 +43,7 @@ export function despiteSleep(
 ): Date | undefined {
   const { spec, status } = mysql;
   if (note?.phase === 'Asleep') return isBackedUp(mysql, good) ? undefined : due;
-  if (!due || !(spec.sleep || note) || conditionOf(status, 'Protected')?.status !== 'True') return due;
+  if (!due || !(spec.sleep || note) || !mayBeProtected(status)) return due;
   const wokeAt = note?.phase === 'Waking' ? note.since : conditionOf(status, 'Available')?.lastTransitionTime;
   return new Date(Math.max(due.getTime(), millisOf(wokeAt) + SLACK));
 }

@@ -79,11 +79,15 @@ test('each backup is followed by one verification, whatever comes of it', () => 
   assert.ok(verificationDue(mysql, after([backedUp('c', 50)], status).status));
 });
 
-test('a comparison that was not made is told, and the time of the last one stays', () => {
-  const { message, status } = after([backedUp('a', 90), holds(80), verified(70, { notCompared: 'why' })]);
-  assert.match(message, /did not compare the rows: why\./i);
+test('a comparison that was not made leaves it unknown, until one holds or the option goes', () => {
+  const unknown = after([backedUp('a', 90), holds(80), verified(70, { notCompared: 'why' })]);
+  const { message, status } = unknown;
+  assert.deepEqual([unknown.holds, unknown.reason], [undefined, 'NotCompared']);
+  assert.match(message, /did not compare .*: why\..*--from=cronjob\/db-verify/i);
   assert.equal(status.lastCompared?.time, secondsAgo(80));
-  assert.equal(after([holds(60)], status).status.notCompared, undefined);
+  assert.equal(after([backedUp('b', 60)], status).holds, undefined);
+  assert.equal(after([holds(60)], status).holds, true);
+  assert.equal(after([], status, { store: COMPARED.store }).holds, true);
 });
 
 test('a difference goes with the option, and with its store', () => {

@@ -1,5 +1,6 @@
 /** What the status tells of the comparisons of a restore with the live data. A difference stays until later checksums are equal. */
 import type { Mysql } from '../../api/mysql.ts';
+import { verifyName } from '../../api/names.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { differenceInWords } from '../../backup/status/comparison.ts';
 import type { Good } from '../desired/backup-due.ts';
@@ -68,6 +69,13 @@ function whyNot({ notCompared, lastFailedVerification: failed }: BackupStatus): 
   return last?.message ?? 'its verification gave no result';
 }
 
-/** To follow the message of a Protected that holds. */
-export const notComparedNote = ({ notCompared }: BackupStatus): string =>
-  notCompared ? ` The last verification did not compare the rows: ${sentence(notCompared.message)}` : '';
+/** The message of Protected. Undefined: the last verification has compared, or none was to. */
+export function notComparedIn({ metadata }: Mysql, { notCompared, lastCompared }: BackupStatus): string | undefined {
+  if (!notCompared) return undefined;
+  const last = lastCompared ? `They were last equal at ${lastCompared.time}.` : 'No comparison has held yet.';
+  const cronJob = verifyName(metadata.name);
+  return (
+    `The last verification did not compare the restored rows with the live ones: ${sentence(notCompared.message)} ${last} ` +
+    `Fix that, and while the members run: kubectl create job ${cronJob}-now --from=cronjob/${cronJob}. Or remove spec.backup.compareRows.`
+  );
+}

@@ -12,7 +12,7 @@ import { NOT_CONFIGURED } from '../desired/owned.ts';
 import type { BackupStatus } from '../desired/restore-differs.ts';
 import type { Observed } from '../observe/observed.ts';
 import { type Archive, archiveStatus, troubleWith } from './archive.ts';
-import { differenceIn, notComparedNote, withComparison, withoutObsolete } from './comparison.ts';
+import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './comparison.ts';
 import { shortfallOf } from './missing-writes.ts';
 import { settingsStatus } from './replay-settings.ts';
 import { obstacleToRestore, withVersion } from './restorable.ts';
@@ -124,7 +124,10 @@ function judged(
         ? ' Later writes reach the bucket with the next scheduled backup.'
         : '';
     const warning = good.warning ? ` ${sentence(good.warning)}` : '';
-    return { holds: true, reason: 'Fresh', message: `${last}${log}${warning}${notComparedNote(status)}` };
+    const message = `${last}${log}${warning}`;
+    const doubt = notComparedIn(observed.mysql, status);
+    if (doubt) return { holds: undefined, reason: 'NotCompared', message: `${doubt} ${message}` };
+    return { holds: true, reason: 'Fresh', message };
   }
   return fails(
     'FirstBackup',

@@ -67,6 +67,14 @@ export const verification: readonly Guard[] = [
     killers: STATUS,
   },
   {
+    name: 'uncompared-is-unknown',
+    against: 'no verification compares the rows, and the Mysql stays Protected',
+    file: 'src/controller/facts/protection.ts',
+    find: 'if (doubt) return',
+    replace: 'if (doubt && !good) return',
+    killers: STATUS,
+  },
+  {
     name: 'difference-outlasts-earlier-checksums',
     against: 'a slow verification clears a difference that arose after its checksums',
     file: 'src/controller/facts/comparison.ts',
