@@ -1038,6 +1038,17 @@ spec:
                       description: Members on which a session has sql_log_bin off.
                       items: { type: string }
                     round: { type: integer, format: int64, description: Goes up with each sign and when such a session ends. An earlier comparison is then void. }
+                    series:
+                      type: object
+                      description: The last signs that have followed each other.
+                      required: [count, lastAt]
+                      properties:
+                        count: { type: integer, format: int64, description: Those within a minute count once. }
+                        lastAt: { type: string, format: date-time, description: When the last one was counted. }
+                        deferredUntil:
+                          type: string
+                          format: date-time
+                          description: They keep coming, so the next comparison and backup wait until then. Each further sign puts it off.
                     request: { type: string, description: The comparison that an agent is asked for. }
                     differences:
                       type: array

@@ -94,3 +94,27 @@ for (const size of [1, 3]) {
     await reaches(stage, 'Healthy');
   });
 }
+
+test('a client that keeps setting sql_log_bin causes a few backups, and one more when it has stopped', async () => {
+  await using stage = await aProtectedStage({ size: 1, backup: { store: STORE, continuous: false } });
+  const backups = new Set<string>();
+  async function minutes(count: number, each = () => {}): Promise<number> {
+    for (let minute = 0; minute < count; minute += 1) {
+      each();
+      for (let reconciles = 0; reconciles < 3; reconciles += 1) {
+        stage.advance(20_000);
+        await stage.cluster.jobs.rested();
+        await stage.reconcile();
+        backups.add(status(stage).backup.lastSuccessfulBackup.name);
+      }
+    }
+    return backups.size;
+  }
+  const set = () => load(stage, 0)();
+  const first = await minutes(7, set);
+  assert.equal(await minutes(3, set), first);
+  assert.match(condition(stage, 'Protected')?.message ?? '', /keep coming/);
+  stage.advance(600_000);
+  assert.equal(await minutes(2), first + 1);
+  assert.equal(condition(stage, 'Protected')?.status, 'True');
+});

@@ -25,7 +25,9 @@ const DIFFERENT = { different: [{ uuid: uuidOf(2), count: 7, tables: ['app.t'] }
 const ACCEPTED = { [ANNOTATION.acceptUnloggedWrites]: 'true' };
 const OLD = { agent: null };
 
-function reconcile(cluster: ClusterBuilder, ...says: readonly Says[]) {
+const reconcile = (cluster: ClusterBuilder, ...says: readonly Says[]) => reconcileAt(0, cluster, ...says);
+
+function reconcileAt(minutes: number, cluster: ClusterBuilder, ...says: readonly Says[]) {
   const observed = cluster.observed();
   const reports = observed.reports.map((one, ordinal) => {
     const { read = { marks: {} }, agent = { marks: {} }, report, skips, blocker } = says[ordinal] ?? {};
@@ -43,7 +45,7 @@ function reconcile(cluster: ClusterBuilder, ...says: readonly Says[]) {
       settings: { running, persisted: {}, binlog: undefined },
     };
   });
-  const facts = factsOf({ ...observed, reports });
+  const facts = factsOf({ ...observed, reports, at: new Date(observed.at.getTime() + 60_000 * minutes) });
   const decision = decide(facts, settings);
   const status = statusOf(facts, decision, []);
   cluster.status({ unloggedWrites: status.unloggedWrites ?? {}, settings: status.settings ?? {} });
@@ -132,6 +134,67 @@ describe('a sign of unlogged writes', () => {
       reconcile(aCluster().online(), { read, agent: { marks: {}, hasOwnSpelling: true } }).state,
       'Comparing',
     );
+  });
+});
+
+describe('a client that keeps setting sql_log_bin', () => {
+  const setAt = (minutes: number) => ({ read: { marks: { set: `${minutes}` } } });
+  /** The reconciles of signs at these minutes. Each comparison that is asked for finds the members equal. */
+  const signsAt = (cluster: ClusterBuilder, minutes: readonly number[]) =>
+    minutes.map((minute) => {
+      const { id } = reconcileAt(minute, cluster, setAt(minute));
+      return { ...reconcileAt(minute, cluster, { ...setAt(minute), report: { id, verdict: EQUAL } }), id };
+    });
+  const every = (minutes: number) => Array.from({ length: 20 }, (_, at) => at * minutes);
+
+  test('causes five comparisons, of which the last does not vouch for later writes', () => {
+    for (const minutes of [1, 15, 60]) {
+      const results = signsAt(switching(), every(minutes));
+      assert.equal(new Set(results.map(({ id }) => id)).size, 5);
+      for (const { state, message, moves, transitional } of results.slice(4)) {
+        assert.deepEqual([state, moves, transitional], ['Unsafe', [], false]);
+        assert.match(message, /keep coming.*write ON.*accept-unlogged-writes/);
+      }
+    }
+  });
+
+  test('is not a load with many threads, nor one every night', () => {
+    for (const minutes of [0.1, 1_440])
+      assert.equal(signsAt(aCluster().online(), every(minutes)).at(-1)?.state, 'Healthy');
+  });
+
+  test('is one that voids each comparison, however rarely', () => {
+    const cluster = aCluster().online();
+    const states = every(180).map((minute) => reconcileAt(minute, cluster, setAt(minute)).state);
+    assert.deepEqual(states.slice(3, 5), ['Comparing', 'Unsafe']);
+  });
+
+  test('changes the status once a minute, and restarts no comparison by its sessions', () => {
+    const cluster = aCluster().online();
+    const last = signsAt(cluster, every(1)).at(-1);
+    const open = { read: { marks: { set: 'later' }, open: 'client' } } as const;
+    const soon = reconcileAt(19.5, cluster, { read: { marks: open.read.marks } });
+    assert.deepEqual(soon.status.unloggedWrites, last?.status.unloggedWrites);
+    assert.equal(reconcileAt(20, cluster, open).id, last?.id);
+  });
+
+  test('hides no difference, and holds nothing while the user accepts it', () => {
+    const cluster = switching();
+    const id = signsAt(cluster, every(1)).at(-1)?.id;
+    const unknown = { report: { id, verdict: { ...EQUAL, unknown: 'locked' } } };
+    const accepted = reconcileAt(19, cluster.annotated(ACCEPTED), unknown);
+    assert.deepEqual([accepted.moves.length, accepted.id], [1, id]);
+    const { status } = reconcileAt(19, cluster, { report: { id, verdict: DIFFERENT } });
+    assert.equal(status.unloggedWrites?.differences?.[0]?.name, 'db-2');
+  });
+
+  test('is followed by a new comparison once it has stopped', () => {
+    const cluster = aCluster().online();
+    const earlier = { report: { id: signsAt(cluster, every(1)).at(-1)?.id, verdict: EQUAL } };
+    assert.equal(reconcileAt(28, cluster, earlier).state, 'Unsafe');
+    const { state, id } = reconcileAt(29, cluster, earlier);
+    assert.equal(state, 'Comparing');
+    assert.equal(reconcileAt(29, cluster, { report: { id, verdict: EQUAL } }).state, 'Healthy');
   });
 });
 

@@ -2,6 +2,7 @@
 import { ANNOTATION } from '../../api/names.ts';
 import type { Facts } from '../facts/facts.ts';
 import { NO_AGENT } from '../facts/unlogged.ts';
+import { deferralInWords } from '../facts/unlogged-series.ts';
 import { type Sign, type Suspicion, signsOn } from '../facts/unlogged-signs.ts';
 import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
@@ -62,7 +63,13 @@ const despiteHold = (other: Conclusion): Conclusion => ({
 });
 
 function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion {
-  const { openOn, obstacle, comparer } = unlogged;
+  const { openOn, obstacle, comparer, deferredUntil } = unlogged;
+  if (deferredUntil)
+    return {
+      state: 'Unsafe',
+      message: `${deferralInWords(deferredUntil)} The members are compared then; to go on without that, ${OVERRIDE}.`,
+      transitional: false,
+    };
   if (obstacle) {
     const remedy =
       obstacle === NO_AGENT ? 'Delete the pod of a secondary, whose new agent can. Or compare' : 'Compare';
@@ -79,7 +86,7 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
   });
   if (openOn.length > 0)
     return comparing(
-      `The members are compared once no session on ${listed(openOn)} has sql_log_bin off.`,
+      `The members are compared once no session on ${listed(openOn)} has sql_log_bin off; to go on without that, ${OVERRIDE}.`,
       true,
     );
   if (members.filter(({ steady }) => steady).length < 2)
@@ -97,7 +104,7 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
 }
 
 function differ(facts: Facts, hold: readonly string[], absent: Conclusion | undefined): Conclusion {
-  const { differences, signs } = facts.unlogged;
+  const { differences, signs, deferredUntil } = facts.unlogged;
   const lists = [...Map.groupBy(differences, ({ from, tables }) => `from ${from} in ${tables}`)].map(
     ([what, members]) => `${names(members)} ${members.length === 1 ? 'differs' : 'differ'} ${what}`,
   );
@@ -105,6 +112,7 @@ function differ(facts: Facts, hold: readonly string[], absent: Conclusion | unde
   const sentences = [
     `The members' rows differ: ${lists.join('; ')}.`,
     ...(signs.length > 0 ? [`Before that, ${inWords(signs)}.`] : []),
+    ...(deferredUntil ? [deferralInWords(deferredUntil)] : []),
     ...hold,
     sentence,
     ...(absent ? [absent.message] : []),

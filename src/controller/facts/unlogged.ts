@@ -19,6 +19,7 @@ import { type Answering, isAnswering, type MemberView } from './member-view.ts';
 import type { Protection } from './protection.ts';
 import { harmOf, type Settings } from './settings.ts';
 import { copyOf, isReplaced, type Tables } from './tables.ts';
+import { deferralInWords, isTooSoon, seriesAfter } from './unlogged-series.ts';
 import { isSameSign, newSigns, type Suspicion, type UnloggedStatus } from './unlogged-signs.ts';
 
 export type Difference = NonNullable<UnloggedStatus['differences']>[number];
@@ -29,6 +30,8 @@ export interface Unlogged {
   readonly isSuspected: boolean;
   readonly signs: readonly Suspicion[];
   readonly openOn: readonly string[];
+  /** Signs keep coming. Until then they void no comparison and no backup, and none disproves them. */
+  readonly deferredUntil: string | undefined;
   /** Of the present members. */
   readonly differences: readonly Difference[];
   /** Members that are known to have other rows than the present primary. */
@@ -59,19 +62,26 @@ export function unloggedOf(input: Input): Unlogged {
   const { observed, members, primary, size, settings } = input;
   const before = observed.mysql.status?.unloggedWrites ?? {};
   const comparer = comparerOf(input, before);
-  const { marks, openOn, ...found } = newSigns(members, before);
+  const found = newSigns(members, before);
+  const { marks = [], openOn = [] } = isTooSoon(before.series, observed.at) ? before : found;
+  const series = seriesAfter(before, found.signs.length > 0, observed.at);
+  const deferredUntil = series?.deferredUntil;
   const { away, returned } = leftOutBefore(input, before);
-  const added = [...found.signs, ...returned, ...(comparer && size > 1 ? endedTroubles(input) : [])];
-  const isNewRound = added.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
+  const others = [...returned, ...(comparer && size > 1 ? endedTroubles(input) : [])];
+  const hasNews = before.series?.deferredUntil
+    ? !deferredUntil
+    : found.signs.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
+  const isNewRound = hasNews || others.length > 0;
   const round = (before.round ?? 0) + Number(isNewRound);
-  const raised = [...(before.signs ?? []), ...added].filter(
+  const raised = [...(before.signs ?? []), ...found.signs, ...others].filter(
     (one, at, all) => all.findIndex((other) => isSameSign(one, other)) === at,
   );
   const known = (before.differences ?? []).filter((entry) => !isReplaced(entry, members));
   const isPresent = ({ name }: Difference): boolean => members.some((member) => member.name === name);
 
   const isWanted = size > 1 && (raised.length > 0 || known.some(isPresent));
-  const compared = isWanted && openOn.length === 0 ? comparedMembers(input) : [];
+  // the one comparison among deferred signs can still find a difference
+  const compared = isWanted && (openOn.length === 0 || deferredUntil) ? comparedMembers(input) : [];
   const request = requestFor(observed, round, comparer, compared);
   const unread = members.filter(
     ({ steady, answer, blocker }) => steady && !blocker && answer?.unlogged === 'late',
@@ -85,7 +95,7 @@ export function unloggedOf(input: Input): Unlogged {
   const recorded = verdict ? differencesAfter(verdict, isEqual, compared, known) : known;
   const differences = recorded.filter(isPresent);
   const isWaived = settings.isAccepted && obstacle !== undefined && differences.length === 0;
-  const signs = isEqual || (isWaived && openOn.length === 0) ? [] : raised;
+  const signs = !deferredUntil && (isEqual || (isWaived && openOn.length === 0)) ? [] : raised;
   const leftOut = isEqual ? volumesBesides(compared, input) : away;
   const isSuspected = size > 1 && (signs.length > 0 || differences.length > 0);
 
@@ -100,6 +110,7 @@ export function unloggedOf(input: Input): Unlogged {
     ...(signs.length > 0 && { signs }),
     ...(openOn.length > 0 && { openOn: [...openOn] }),
     ...(round > 0 && { round }),
+    ...(series && { series }),
     ...(isSuspected && request && { request: comparisonRequest.write(request) }),
     ...(recorded.length > 0 && { differences: recorded }),
     ...(leftOut.length > 0 && { leftOut }),
@@ -110,6 +121,7 @@ export function unloggedOf(input: Input): Unlogged {
     isSuspected,
     signs,
     openOn,
+    deferredUntil,
     differences,
     differing: members.filter((member) =>
       differences.some(({ name, from }) => name === member.name && from === primary?.name),
@@ -195,17 +207,19 @@ const listOf = ({ tables, count }: DifferingMember): string =>
 
 /** The binary log and its archive lack such writes, so only a later backup has them. */
 export function protectionDespite(
-  { status, isSuspected, openOn }: Unlogged,
+  { status, isSuspected, openOn, deferredUntil }: Unlogged,
   protection: Protection,
 ): Protection {
   if (protection.holds === false) return protection;
-  if (isSuspected || openOn.length > 0)
+  if (isSuspected || openOn.length > 0 || deferredUntil)
     return {
       ...protection,
       holds: false,
       reason: 'UnloggedWrites',
-      message:
+      message: [
         'Writes may have bypassed the binary log, so a restore may lack them. A backup follows once they have ended and the members agree.',
+        ...(deferredUntil ? [deferralInWords(deferredUntil)] : []),
+      ].join(' '),
     };
   const good = protection.status?.lastSuccessfulBackup;
   const outdated = good && bypassedBefore(status?.backupAfter, good);

@@ -53,6 +53,8 @@ export function doubtAbout(
     return 'a volume is being expanded';
   // the event of a deleted Job tells its Mysql only by the name
   if (status.pendingJobs) return 'a Job was pending';
+  const deferredUntil = status.unloggedWrites?.series?.deferredUntil;
+  if (deferredUntil && now >= new Date(deferredUntil)) return 'the signs of unlogged writes may have ended';
   const { backup } = status;
   if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
   // silence must be told, and no event comes of it

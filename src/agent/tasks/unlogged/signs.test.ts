@@ -49,6 +49,14 @@ test('a mark is news, and outlasts the server and the agent', async () => {
   assert.deepEqual((await after({ start: 'second' }))?.marks, { set: 'a' });
 });
 
+test('signs that keep coming are news ever more rarely, and the last one is not forgotten', async () => {
+  const { run, after } = aServer();
+  for (let count = 0; count < 15; count += 1) await after({ marks: { set: `${count}` } });
+  assert.equal(run.publisher.news, 10);
+  await run.ticks(700, PRIMARY);
+  assert.equal(run.publisher.news, 11);
+});
+
 test('a statement just before the end of the pod is kept', async () => {
   const { server, after, finish } = aServer();
   await after({});

@@ -4,7 +4,7 @@
  */
 import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
 import { Background } from '../background.ts';
-import type { Context, Task } from '../task.ts';
+import { type Context, LONGEST_BACKOFF, type Task } from '../task.ts';
 
 export interface Scan extends Signs {
   /** Tells one start of the server from the next. */
@@ -35,6 +35,8 @@ export interface WatchingSigns {
 const [PAUSE_FACTOR, LONGEST_PAUSE] = [50, 30_000];
 /** Milliseconds by which the last scan may delay the end of the pod. */
 const FINISH_TIMEOUT = 2_000;
+/** Notifications in quick succession. After those there is one for each LONGEST_BACKOFF: a client that keeps setting sql_log_bin must not keep the function awake. */
+const NOTIFICATION_BURST = 10;
 
 export function watchingSigns(context: Context, port: SignsPort): WatchingSigns {
   const { clock, publish, published, notify } = context;
@@ -44,6 +46,16 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
   let scanned: string | undefined;
   let pausesUntil = 0;
   let saved: string | undefined;
+  let hasNews = false;
+  /** When the whole burst is available again. */
+  let refilledAt = 0;
+
+  function notifyIfDue(): void {
+    const now = clock.now();
+    if (!hasNews || refilledAt - now > (NOTIFICATION_BURST - 1) * LONGEST_BACKOFF) return;
+    [hasNews, refilledAt] = [false, Math.max(refilledAt, now) + LONGEST_BACKOFF];
+    notify();
+  }
 
   /** At most one mark for each start of the server: a monitor may truncate the digests every minute. */
   function uncountedMark({ start, isCounting, reservedAt, hasOwnSpelling }: Scan): string | undefined {
@@ -83,7 +95,8 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
     const signs = signsOf(scan, before);
     const text = JSON.stringify(signs.marks);
     publish('unlogged', signs);
-    if (text !== '{}' && (text !== JSON.stringify(last?.marks) || signs.open !== last?.open)) notify();
+    hasNews ||= text !== '{}' && (text !== JSON.stringify(last?.marks) || signs.open !== last?.open);
+    notifyIfDue();
     if (text !== saved) await port.saveMarks(signs.marks);
     saved = text;
     reservation.set({ start: scan.start, reservedAt: scan.reservedAt });
@@ -91,6 +104,7 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
 
   return {
     task({ state, isFull, connection, now }) {
+      notifyIfDue();
       const result = scanning.take();
       if (result?.ok === false) {
         scanned = undefined;
