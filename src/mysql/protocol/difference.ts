@@ -7,4 +7,6 @@ export interface Difference {
   readonly detail: string;
   /** Of an account: an entry in spec.users settles it at the promotion. */
   readonly isDeclarable?: boolean;
+  /** Of an account: changes with its rights and limits on the source, so that an acceptance covers no later change. It is not published. */
+  readonly version?: string;
 }

@@ -1,5 +1,6 @@
 /** How the accounts of a follower differ from those of its source, by who can log in and what they may do. */
 
+import { hash } from 'node:crypto';
 import type { Difference } from '../protocol/difference.ts';
 import { type Account, type Accounts, ASPECTS, type Aspect, LOGIN_ASPECTS } from './accounts-query.ts';
 
@@ -19,8 +20,8 @@ const WORDS: Readonly<Record<Aspect | 'lock', string>> = {
   defaultRoles: 'default roles',
 };
 
-/** What an entry of spec.users sets (../users.ts). */
-const DECLARABLE: ReadonlySet<Aspect | 'lock'> = new Set(['password', 'secondPassword', 'grants']);
+/** An entry of spec.users sets these (../users.ts). It also adds its grants, but leaves those that the source has revoked. */
+const PASSWORDS: ReadonlySet<Aspect | 'lock'> = new Set(['password', 'secondPassword']);
 
 const DROPPED = {
   detail: 'it was dropped on the source: drop it here after the promotion',
@@ -77,8 +78,17 @@ class Comparison {
     if (aspects.length === 0) return undefined;
     return {
       detail: `it differs in ${aspects.map((aspect) => WORDS[aspect]).join(', ')}: repeat the change here after the promotion`,
-      isDeclarable: aspects.every((aspect) => DECLARABLE.has(aspect)),
+      isDeclarable: aspects.every((aspect) => PASSWORDS.has(aspect)),
     };
+  }
+
+  /** Without the passwords: the id of a comparison derives from it, and whoever reads the status could try guesses against that. */
+  versionOf(name: string): string {
+    const there = this.#theirs.all.get(name);
+    if (!there) return '';
+    const sums = there.checksums.split(',');
+    const others = ASPECTS.map((aspect, index) => (PASSWORDS.has(aspect) ? '' : sums[index]));
+    return hash('sha1', [there.isLocked, ...others, this.#dynamic(there, this.#theirs)].join(), 'base64');
   }
 
   #isShutOut(there: Account): boolean {
@@ -114,6 +124,6 @@ export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesName
   const comparison = new Comparison(theirs, ours, resolvesNames);
   return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
     const difference = comparison.differenceOf(name);
-    return difference ? [{ kind: 'account', name, ...difference }] : [];
+    return difference ? [{ kind: 'account', name, ...difference, version: comparison.versionOf(name) }] : [];
   });
 }

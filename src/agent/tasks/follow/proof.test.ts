@@ -172,6 +172,24 @@ test('the cure of one accepted difference leaves the others accepted', async () 
   assert.ok(await isPromotedByFence(run, 1));
 });
 
+test('an accepted account holds the promotion again when its grants change once more', async () => {
+  const known = ['BACKUP_ADMIN', 'CLONE_ADMIN'];
+  for (const [holds, isPromoted] of [
+    [['BACKUP_ADMIN'], true],
+    [[], false],
+  ] as const) {
+    const { run } = await asked();
+    run.memberHas({ accounts: accountsOf({ app: { holds: known } }, known) });
+    run.sourceHas({ accounts: accountsOf({ app: { holds: ['BACKUP_ADMIN'] } }, known) });
+    await run.seconds(65);
+    run.askForProof({ accepted: run.comparison.id });
+    await run.seconds(3);
+    assert.equal(run.comparison.state, 'accepted');
+    run.sourceHas({ accounts: accountsOf({ app: { holds } }, known) });
+    assert.equal(await isPromotedByFence(run), isPromoted);
+  }
+});
+
 test('accounts that spec.users declares do not hold the promotion', async () => {
   const { run } = await asked();
   run.sourceHas({ accounts: accountsOf({ shop: {} }) });

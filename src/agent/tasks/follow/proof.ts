@@ -20,8 +20,8 @@ const UNREAD_DETAILS: Finding = {
 };
 
 /** Why something is unknown may change with each attempt. What is said of a table does not change with its rows. */
-const keyOf = ({ kind, name, detail, isUnknown }: Finding): string =>
-  JSON.stringify([kind, name, isUnknown, isUnknown ? '' : detail]);
+const keyOf = ({ kind, name, detail, version = '', isUnknown }: Finding): string =>
+  JSON.stringify([kind, name, isUnknown, isUnknown ? '' : detail + version]);
 
 const idOf = (keys: readonly string[]): string =>
   keys.length === 0 ? '' : hash('sha256', keys.toSorted().join(), 'hex').slice(0, ID_LENGTH);

@@ -121,19 +121,20 @@ test('a promotion does not go by an earlier reading when the last one fails', as
   assert.deepEqual([run.isPromoted, run.comparison.state], [false, 'different']);
 });
 
-test('spec.users settles the password and the grants of an account, and not its lock', async () => {
+test('spec.users settles the passwords of an account, and neither its lock nor a revoked grant', async () => {
   const run = await FollowerRun.following();
   run.sourceHas({
     accounts: accountsOf({
-      rotated: { changed: ['password', 'secondPassword', 'grants'] },
+      rotated: { changed: ['password', 'secondPassword'] },
+      revoked: { changed: ['grants'] },
       locked: { isLocked: true },
     }),
   });
-  run.memberHas({ accounts: accountsOf({ rotated: {}, locked: {} }) });
-  run.askForProof({ declaredUsers: ['rotated', 'locked'] });
+  run.memberHas({ accounts: accountsOf({ rotated: {}, revoked: {}, locked: {} }) });
+  run.askForProof({ declaredUsers: ['rotated', 'revoked', 'locked'] });
   await run.seconds(5);
   assert.deepEqual(
     run.comparison.differences.first.map(({ name }) => name),
-    ['locked@%'],
+    ['locked@%', 'revoked@%'],
   );
 });
