@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER } from '../api/accounts.ts';
 import { fieldOf } from '../api/users.ts';
 import { Permanent } from '../errors.ts';
+import { quoteName } from './checksum/query.ts';
 import type { Target } from './connect.ts';
 import { serverError } from './failure.ts';
 import type { Grant, WantedDatabase, WantedUser, WantedUsers } from './members.ts';
@@ -63,7 +64,7 @@ async function setDatabase(
   { server }: Session,
   { name, characterSet, collation, absent }: WantedDatabase,
 ): Promise<void> {
-  const database = quoted(name);
+  const database = quoteName(name);
   if (absent) {
     await server.query(`DROP DATABASE IF EXISTS ${database}`);
     return;
@@ -146,12 +147,10 @@ function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
   const [database = '', table = ''] = on.split('.');
   const where =
     table === '*'
-      ? `${database === '*' ? '*' : quoted(grantSchema(database))}.*`
-      : `${quoted(database)}.${quoted(table)}`;
+      ? `${database === '*' ? '*' : quoteName(grantSchema(database))}.*`
+      : `${quoteName(database)}.${quoteName(table)}`;
   return `${privileges.join(', ')} ON ${where}`;
 }
-
-const quoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
 /** ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT: somebody has revoked it already. ER_NO_SUCH_TABLE: it went with its table. */
 const GONE: ReadonlySet<number> = new Set([1141, 1147, 1146]);

@@ -1,9 +1,9 @@
 /** Rewrites indexes and constraints that MariaDB or MyISAM allow, and InnoDB in MySQL does not. None becomes weaker. */
+import { quoteName } from '../mysql/checksum/query.ts';
 import type { Note } from './dump-definitions.ts';
 import { columnsAt, type Statement, tableOf } from './dump-read.ts';
 import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from './dump-table.ts';
-import { backquoted } from './sql-session.ts';
 
 const IGNORED = pattern`(\)[^()]*?)\b(NOT )?IGNORED\b(?=[^()]*$)`;
 const CHECK = pattern`(?:\bCONSTRAINT\b\s*(?:${NAME}\s*)??)?\bCHECK\s*\(`;
@@ -94,7 +94,7 @@ export class ConstraintNames {
       this.#take({ database, table, name, type });
       if (name === wanted) return all;
       note(`renamed the constraint ${wanted} of ${table} to ${name}: another table has one of that name`);
-      return `${keyword}${backquoted(name)}`;
+      return `${keyword}${quoteName(name)}`;
     });
   }
 

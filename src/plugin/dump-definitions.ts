@@ -1,9 +1,9 @@
 /** Rewrites what MySQL, or a group, refuses in the definitions of tables and stored programs. */
 
+import { quoteName } from '../mysql/checksum/query.ts';
 import { ACCOUNT, columnsAt } from './dump-read.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { COLUMN, columnOf } from './dump-table.ts';
-import { backquoted } from './sql-session.ts';
 
 /** Tells the user of a change. */
 export type Note = (change: string) => void;
@@ -122,6 +122,6 @@ export function withExistingDefiner(
         ? `changed the unknown DEFINER ${accountName(user, host)}`
         : 'set a missing DEFINER';
     note(`${change} to ${chosen}@%${chosen === 'root' ? ', who has all privileges' : ''}`);
-    return `${start}DEFINER=${backquoted(chosen)}@\`%\` `;
+    return `${start}DEFINER=${quoteName(chosen)}@\`%\` `;
   });
 }

@@ -1,9 +1,10 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
 
+import { quoteName } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import type { RowOptions } from './dump-export-options.ts';
 import { Trouble } from './kubectl.ts';
-import { backquoted, type SqlSession, toBinary, toText } from './sql-session.ts';
+import { type SqlSession, toBinary, toText } from './sql-session.ts';
 
 export interface Column {
   readonly name: string;
@@ -24,7 +25,7 @@ export interface Table {
 }
 
 export const quotedTable = ({ database, name }: Table): string =>
-  `${backquoted(database)}.${backquoted(name)}`;
+  `${quoteName(database)}.${quoteName(name)}`;
 const literal = (text: string): string => `CONVERT(X'${Buffer.from(text).toString('hex')}' USING utf8mb3)`;
 
 /** Without a database, those of all but the system schemas. Without names, all of its tables. */
@@ -59,7 +60,7 @@ export const mayLoseBytes = ({ charset, type }: Column): boolean =>
 
 /** SQL: the value is another after a conversion to UTF-8 and back. */
 export const losesBytes = ({ name, charset }: Column): string =>
-  `NOT CAST(CONVERT(CONVERT(${backquoted(name)} USING utf8mb4) USING ${charset}) AS BINARY) <=> CAST(${backquoted(name)} AS BINARY)`;
+  `NOT CAST(CONVERT(CONVERT(${quoteName(name)} USING utf8mb4) USING ${charset}) AS BINARY) <=> CAST(${quoteName(name)} AS BINARY)`;
 
 /** mysqldump prints six digits of a FLOAT, and converts text to UTF-8. */
 export const needsOwnRows = ({ columns }: Table): boolean =>
@@ -74,7 +75,7 @@ interface Loss {
 }
 
 function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly Loss[] {
-  const name = backquoted(column.name);
+  const name = quoteName(column.name);
   const text = `CAST(${name} AS CHAR)`;
   if (column.isGenerated) return [];
   if (column.type === 'json') {
@@ -129,7 +130,7 @@ export async function inexactColumns(
     );
     if (losses.length === 0) continue;
     // a condition may name other tables of the database
-    if (options.where) await session.run(`USE ${backquoted(table.database)}`);
+    if (options.where) await session.run(`USE ${quoteName(table.database)}`);
     const [counts = []] = await session.rows(`SELECT ${losses.map((_, at) => `SUM(c${at})`)} FROM
       (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quotedTable(table)} ${whereOf(options)}) AS found`);
     for (const [at, { name, what, isFatal }] of losses.entries()) {

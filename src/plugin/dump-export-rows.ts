@@ -1,4 +1,5 @@
 /** Writes the rows of an export where mysqldump would change values: it then gives only the statements around them. */
+import { quoteName } from '../mysql/checksum/query.ts';
 import { randomBytes } from 'node:crypto';
 import {
   type Column,
@@ -11,7 +12,7 @@ import {
 import type { RowOptions } from './dump-export-options.ts';
 import { DumpReader, tableOf } from './dump-read.ts';
 import { type Running, Trouble } from './kubectl.ts';
-import { backquoted, LOGIN, toText } from './sql-session.ts';
+import { LOGIN, toText } from './sql-session.ts';
 
 const NO_ROWS = '0 AND 0x726f7773';
 /** For mysqldump. Unlike `--no-data`, it leaves the statements around the rows. */
@@ -50,7 +51,7 @@ const SPECIAL = new RegExp(`[${Object.keys(ESCAPES).join('')}]`, 'g');
 const quoted = (field = ''): string => `'${field.replace(SPECIAL, (char) => ESCAPES[char] ?? char)}'`;
 
 function formOf(column: Column): Form {
-  const name = backquoted(column.name);
+  const name = quoteName(column.name);
   const { type } = column;
   // as a double, a FLOAT is printed with all its digits. Without an exponent, -0 would be an integer
   if (type === 'float' || type === 'double')
@@ -89,13 +90,13 @@ export class RowWriter {
     const stored = table.columns.filter(({ isGenerated }) => !isGenerated);
     const isNamed =
       options.namesColumns || table.columns.some((column) => column.isGenerated || column.isInvisible);
-    const names = isNamed ? ` (${stored.map(({ name }) => backquoted(name)).join(', ')})` : '';
-    this.#head = `${options.verb} INTO ${backquoted(table.name)}${names} VALUES `;
+    const names = isNamed ? ` (${stored.map(({ name }) => quoteName(name)).join(', ')})` : '';
+    this.#head = `${options.verb} INTO ${quoteName(table.name)}${names} VALUES `;
     this.#forms = stored.map(formOf);
     this.#longest = options.isExtended ? STATEMENT : 0;
     const selected = this.#forms.flatMap((form) => form.selected).join() || '0';
     // a condition may name other tables of the database
-    this.select = `USE ${backquoted(table.database)};\nSELECT ${selected} FROM ${quotedTable(table)} ${whereOf(options)}`;
+    this.select = `USE ${quoteName(table.database)};\nSELECT ${selected} FROM ${quotedTable(table)} ${whereOf(options)}`;
   }
 
   row(line: string): string {

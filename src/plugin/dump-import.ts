@@ -1,4 +1,5 @@
 /** `kubectl mysql import`: checks a dump, then loads it into the primary. */
+import { quoteName } from '../mysql/checksum/query.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { KEY_ADVICE } from './dump-advice.ts';
 import { Check } from './dump-check.ts';
@@ -12,7 +13,7 @@ import { describeTarget, type Target } from './dump-server.ts';
 import { asTrouble, openSource, type Source } from './dump-source.ts';
 import { type Kubectl, Trouble } from './kubectl.ts';
 import { counted, size, withProgress } from './progress.ts';
-import { backquoted, primaryOf, SqlSession, toBinary } from './sql-session.ts';
+import { primaryOf, SqlSession, toBinary } from './sql-session.ts';
 
 /** MySQL 8.4 refuses new foreign keys to a part of a key, which it still enforces as older servers do. */
 const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535
@@ -84,7 +85,7 @@ class Import {
     const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
       rewriter.comment(comment),
     );
-    let unselected = database && backquoted(database);
+    let unselected = database && quoteName(database);
     try {
       for await (const statement of statements) {
         const sent = [...rewriter.rewrite(statement)];

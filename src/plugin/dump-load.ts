@@ -1,11 +1,12 @@
 /** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
 
+import { quoteName } from '../mysql/checksum/query.ts';
 import { ADVICE } from './dump-advice.ts';
 import type { Notes } from './dump-notes.ts';
 import type { Statement } from './dump-read.ts';
 import { atLine } from './dump-split.ts';
 import { Trouble } from './kubectl.ts';
-import { backquoted, type SqlSession, toText } from './sql-session.ts';
+import { type SqlSession, toText } from './sql-session.ts';
 
 /**
  * Bytes that may be sent ahead of the server. They fit into the pipe of the client in the pod, so that a slow statement does not block the connection
@@ -95,7 +96,7 @@ export class Loader {
   }
 
   async #isEnum({ database, table }: Statement, column: string): Promise<boolean> {
-    const query = `SHOW COLUMNS FROM ${backquoted(database)}.${backquoted(table)}`;
+    const query = `SHOW COLUMNS FROM ${quoteName(database)}.${quoteName(table)}`;
     const columns = this.#columns.get(query) ?? this.#session.rows(query);
     this.#columns.set(query, columns);
     return (await columns).some(([name, type]) => name === column && type?.startsWith('enum'));

@@ -1,5 +1,6 @@
 /** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
 
+import { quoteName } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './dump-constraints.ts';
 import {
@@ -21,7 +22,7 @@ import { atLine, type Piece, TOOL_WARNING } from './dump-split.ts';
 import { NAME, pattern, type Sql, unquoted } from './dump-sql.ts';
 import { withItems } from './dump-table.ts';
 import { HIDDEN, targetsOf } from './dump-targets.ts';
-import { backquoted, toText } from './sql-session.ts';
+import { toText } from './sql-session.ts';
 
 export interface Destination {
   /** Of --database. */
@@ -85,7 +86,7 @@ function refuseOthers({ kind, sql, line, database }: Statement, chosen: string):
 
 /** mysqldump names the original database around a stored program that was created under another collation. */
 const redirected = (sql: Sql, chosen: string): Sql =>
-  sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + backquoted(chosen));
+  sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + quoteName(chosen));
 
 export class Rewriter {
   readonly #destination: Destination;

@@ -18,7 +18,6 @@ export const LOGIN: readonly string[] = [
 
 export const toBinary = (text: string): string => Buffer.from(text).toString('latin1');
 export const toText = (binary: string): string => Buffer.from(binary, 'latin1').toString();
-export const backquoted = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
 
 export function primaryOf(kubectl: Kubectl, { metadata: { name }, status }: Mysql): string {
   if (status?.primary) return status.primary;

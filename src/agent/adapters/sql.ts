@@ -41,7 +41,7 @@ export interface SessionOptions extends ConnectionOptions {
 }
 
 /** A text as a literal. Sessions have no sql_mode, so a backslash escapes. */
-export const literal = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
+export { quoteText as literal } from '../../mysql/checksum/query.ts';
 
 type Cast = (field: TypeCastField, value: () => unknown) => unknown;
 

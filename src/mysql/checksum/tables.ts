@@ -28,14 +28,11 @@ export interface Table extends TableName {
   readonly bytes: number;
 }
 
+/** MySQL's own. */
+export const SERVER_SCHEMAS: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
+
 /** Servers with the same data may differ in these. */
-export const SYSTEM_SCHEMAS: readonly string[] = [
-  'mysql',
-  'sys',
-  'information_schema',
-  'performance_schema',
-  'mysql_operator',
-];
+export const SYSTEM_SCHEMAS: readonly string[] = [...SERVER_SCHEMAS, 'mysql_operator'];
 
 export interface Selection {
   /** Only this one. */

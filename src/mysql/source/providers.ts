@@ -3,6 +3,7 @@
  * that provider's: elsewhere, `repluser` is somebody's own account.
  */
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { SERVER_SCHEMAS } from '../checksum/tables.ts';
 
 export interface Provider {
   readonly id: 'rds' | 'cloudsql' | 'azure' | 'aiven';
@@ -63,11 +64,9 @@ export const PROVIDER_ID = `CASE ${PROVIDERS.map(({ id, sign }) => `WHEN ${sign}
 export const providerOf = (id: string | null | undefined): Provider | undefined =>
   PROVIDERS.find((provider) => provider.id === id);
 
-export const SYSTEM_SCHEMAS: readonly string[] = ['mysql', 'sys', 'information_schema', 'performance_schema'];
-
 /** The schemas that are neither copied nor compared. */
 export const excludedSchemasOf = (provider: Provider | undefined): readonly string[] => [
-  ...SYSTEM_SCHEMAS,
+  ...SERVER_SCHEMAS,
   ...(provider?.schemas ?? []),
 ];
 

@@ -1,9 +1,8 @@
 /** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
-import { shownTable } from '../../mysql/checksum/tables.ts';
+import { SERVER_SCHEMAS, shownTable } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
-import { SYSTEM_SCHEMAS } from '../../mysql/source/providers.ts';
 import { createObjects } from './create-objects.ts';
 import { hasFullText } from './create-table.ts';
 import { Ddl } from './ddl.ts';
@@ -61,7 +60,7 @@ export async function copyDatabases(request: CopyRequest): Promise<Copied> {
 async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copied> {
   const { say } = request;
   // the operator's own database is copied too, as the source's writes to it replicate
-  const excluded = [...SYSTEM_SCHEMAS, ...request.excludedSchemas];
+  const excluded = [...SERVER_SCHEMAS, ...request.excludedSchemas];
   const { source, target: session, pairs } = await sessions.open(WORKERS);
   if (pairs.length < WORKERS)
     say(

@@ -2,7 +2,8 @@
 import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quoteName } from '../../../mysql/checksum/query.ts';
+import { quoteName, quoteText } from '../../../mysql/checksum/query.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
 import { serverError } from '../../../mysql/failure.ts';
 import { agentSigns } from '../../../mysql/protocol/unlogged.ts';
 import { type Digest, OWN_LOG_OFF, readSigns, type SignsReading } from '../../../mysql/unlogged.ts';
@@ -19,7 +20,7 @@ const SPELLINGS = [MYLOADER, MYSQLDUMP, 'SESSION `SQL_LOG_BIN`', '`sql_log_bin`'
 /** A digest has a row for each default database, and a dump is often loaded with one. */
 const MOST_DATABASES = 20;
 const DATABASES = `SELECT SCHEMA_NAME AS name FROM information_schema.SCHEMATA
-  WHERE SCHEMA_NAME NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'mysql_operator') ORDER BY 1 LIMIT ${MOST_DATABASES}`;
+  WHERE SCHEMA_NAME NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) ORDER BY 1 LIMIT ${MOST_DATABASES}`;
 
 const rowFor = ({ digests }: SignsReading, spelling: string, database?: string): Digest | undefined =>
   digests.find((digest) => digest.text === `SET ${spelling} = ?` && digest.database === database);
