@@ -30,16 +30,16 @@ export interface Comparison {
 
 /** The client ends at its first error, so the statement after one gets a new client. */
 class MemberSession implements Queryable {
-  readonly #open: () => SqlSession;
+  readonly #open: () => Promise<SqlSession>;
   #session: SqlSession | undefined;
 
   constructor(kubectl: Kubectl, pod: string) {
-    this.#open = () => new SqlSession(kubectl, pod);
+    this.#open = () => SqlSession.outOfDigests(kubectl, pod);
   }
 
   async query(sql: string): Promise<Rows> {
     if (!this.#session) {
-      this.#session = this.#open();
+      this.#session = await this.#open();
       await prepareSession(this);
     }
     try {

@@ -7,7 +7,7 @@ import { LateKeys } from './dump-keys.ts';
 import { Loader } from './dump-load.ts';
 import { Notes } from './dump-notes.ts';
 import { Probe } from './dump-probe.ts';
-import { DumpReader } from './dump-read.ts';
+import { DumpReader, type Statement } from './dump-read.ts';
 import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './dump-rewrite.ts';
 import { describeTarget, type Target } from './dump-server.ts';
 import { asTrouble, openSource, type Source } from './dump-source.ts';
@@ -19,10 +19,16 @@ import { primaryOf, SqlSession, toBinary } from './sql-session.ts';
 const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535
   /*!80400 , restrict_fk_on_non_standard_key = OFF */`;
 
+/** These may bypass the binary log, which the operator learns from the statement digests. */
+const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
+  (kind === 'other' || kind === 'alter table') && sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
+
 class Import {
   readonly notes = new Notes();
   bytes = 0;
   statements = 0;
+  /** Known after the survey. */
+  needsDigests = false;
   /** Set once the server may have been changed. */
   loader: Loader | undefined;
   readonly #keys = new LateKeys();
@@ -46,6 +52,7 @@ class Import {
     for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
       refuseUnreadable(statement);
       this.#keys.see(statement);
+      this.needsDigests ||= mayBeUnlogged(statement);
     }
     this.#total = this.bytes;
   }
@@ -132,9 +139,10 @@ export async function importDump(
       async () => {
         source = await openSource(path);
         await run.survey(source);
-        session = new SqlSession(kubectl, pod, ['--show-warnings']);
+        const options = ['--show-warnings'];
+        session = run.needsDigests ? new SqlSession(kubectl, pod, options) : await SqlSession.outOfDigests(kubectl, pod, options);
         const [target, users] = [await describeTarget(session), mysql.spec.users ?? []];
-        const probing = new SqlSession(kubectl, pod, ['--force', '--database=performance_schema']);
+        const probing = await SqlSession.outOfDigests(kubectl, pod, ['--force', '--database=performance_schema']);
         await run.check(source, probing, target, users).finally(() => probing.close());
         await run.load(source, session, target, users);
       },

@@ -5,6 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Mysql } from '../api/mysql.ts';
+import { OUT_OF_DIGESTS } from '../mysql/checksum/query.ts';
 import { type Kubectl, type Running, Trouble } from './kubectl.ts';
 
 /** The server knows this account by the socket, so no password travels. */
@@ -63,6 +64,15 @@ export class SqlSession {
       );
       for (const { reject } of this.#pending.splice(0)) reject(this.#failure);
     });
+  }
+
+  /** For statements on many tables. A refusal ends the client, so then another one goes without. */
+  static async outOfDigests(kubectl: Kubectl, pod: string, options?: readonly string[]): Promise<SqlSession> {
+    const session = new SqlSession(kubectl, pod, options);
+    return session.run(OUT_OF_DIGESTS).then(
+      () => session,
+      () => new SqlSession(kubectl, pod, options),
+    );
   }
 
   /** Resolves when the server has confirmed it. Calls may overlap and run in order. The first error ends the session. */

@@ -65,6 +65,17 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
       assert.deepEqual(await replicated('SELECT COUNT(*), shop.two() FROM shop.named'), [[3, 2]]);
     });
 
+  test('an import and a checksum take no rows of the statement digests, unless the dump may bypass the binary log', async () => {
+    const table = 'CREATE TABLE IF NOT EXISTS undigested (id INT PRIMARY KEY);';
+    const digests = `SELECT DIGEST_TEXT FROM performance_schema.events_statements_summary_by_digest WHERE DIGEST_TEXT LIKE '%undigested%'`;
+    await exits(0, load('quiet', `${table} INSERT INTO undigested VALUES (1);`));
+    await exits(0, group.plugin(['checksum', 'db', '--database=quiet']));
+    for (const member of [group.primary, group.secondary]) assert.deepEqual(await member.sql(digests), []);
+    await exits(0, load('quiet', `${table} PREPARE s FROM 'DO 0'; EXECUTE s;`));
+    assert.notDeepEqual(await group.primary.sql(digests), []);
+    await group.primary.sql('DROP DATABASE quiet');
+  });
+
   test("MariaDB's foreign key to a part of a key reaches the secondary", async () => {
     await exits(0, load('adapted', await readFile(dumpFixture('mariadb-adapted'))));
     const keys =

@@ -36,10 +36,11 @@ export async function prepareSession(db: Queryable): Promise<void> {
  * For a session on a member. The statements for each table would take rows of the statement digests, and full ones may miss a `SET sql_log_bin`.
  * A secondary allows this too, and a refusal does no harm.
  */
+export const OUT_OF_DIGESTS =
+  "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";
+
 export async function keepOutOfDigests(db: Queryable): Promise<void> {
-  const statement =
-    "UPDATE performance_schema.threads SET INSTRUMENTED = 'NO' WHERE PROCESSLIST_ID = CONNECTION_ID()";
-  await db.query(statement, QUERY_TIMEOUT).catch((error: unknown) => {
+  await db.query(OUT_OF_DIGESTS, QUERY_TIMEOUT).catch((error: unknown) => {
     if (serverError(error) === undefined) throw error;
   });
 }
