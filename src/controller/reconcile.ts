@@ -81,6 +81,7 @@ async function followNewPrimary(
     facts.memberViews.flatMap(({ member }) => member ?? []),
     access,
     signal,
+    { withoutSigns: true },
   );
   const after = factsOf({ ...facts.observed, reports });
   if (!after.primary) return 0;

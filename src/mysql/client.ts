@@ -17,7 +17,7 @@ import type {
   Member,
   MemberAnswer,
   MemberReport,
-  Members,
+  Members, ReportOptions,
   ReadOnly,
   StartKind,
   WantedUsers,
@@ -71,17 +71,17 @@ export class MysqlMembers implements Members {
     this.#timeout = timeout;
   }
 
-  report(members: readonly Member[], access: Access, signal: AbortSignal): Promise<MemberReport[]> {
-    return Promise.all(members.map((member) => this.#report(member, access, signal)));
+  report(members: readonly Member[], access: Access, signal: AbortSignal, options: ReportOptions = {}): Promise<MemberReport[]> {
+    return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
   }
 
   /** The signs of unlogged writes come last and may be slow to read, which must not make a member silent, nor delay a failover. */
-  async #report(member: Member, access: Access, signal: AbortSignal): Promise<MemberReport> {
+  async #report(member: Member, access: Access, signal: AbortSignal, { withoutSigns }: ReportOptions): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     try {
       return await inSession(this.#target(member, access), this.#deadline, signal, async (session) => {
         answer = await readAnswer(member.name, session);
-        if (answer.state !== 'ONLINE') return answer;
+        if (withoutSigns || answer.state !== 'ONLINE') return answer;
         // the session may still wait for the status of the binary log
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))

@@ -177,9 +177,14 @@ export interface SetUsers {
 /** `true` lasts across failovers and restarts, and lets a follower of this Mysql be promoted. `untilRestart` does neither. */
 export type ReadOnly = boolean | 'untilRestart';
 
+export interface ReportOptions {
+  /** Leaves out `unlogged`, which takes tenths of a second on a server with many digests or connections. No planned change may rest on such reports. */
+  readonly withoutSigns?: boolean;
+}
+
 export interface Members {
   /** Asks all members in parallel, for at most 1 s each. Returns one report per member, in the given order. Never throws. */
-  report(members: readonly Member[], access: Access, signal: AbortSignal): Promise<MemberReport[]>;
+  report(members: readonly Member[], access: Access, signal: AbortSignal, options?: ReportOptions): Promise<MemberReport[]>;
 
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
   bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;

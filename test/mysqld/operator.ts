@@ -102,7 +102,7 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
   const commands = through('inside');
   const reports = through('outside');
   return {
-    report: (all, _, signal) => reports.report(all.map(real), ACCESS, signal),
+    report: (all, _, ...rest) => reports.report(all.map(real), ACCESS, ...rest),
     bootstrap: (member, _, data, signal) => commands.bootstrap(real(member), ACCESS, data, signal),
     join: (member, _, seeds, signal) => commands.join(real(member), ACCESS, seeds.map(real), signal),
     rebuild: (member, _, donor, signal) => commands.rebuild(real(member), ACCESS, real(donor), signal),

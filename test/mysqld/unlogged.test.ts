@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { ANNOTATION } from '../../src/api/names.ts';
 import { readValue } from '../../src/mysql/protocol/values.ts';
 import { eventually } from '../support/eventually.ts';
-import { Machine } from './group.ts';
+import { ACCESS, Machine, membersOf } from './group.ts';
 import { noMysqld, without } from './installation.ts';
 import type { Operator } from './operator.ts';
 import type { Pod } from './pod.ts';
@@ -103,6 +103,12 @@ describe('the signs on a single member', { skip }, () => {
       return Number(earlier) > 0 && earlier === (await scans());
     });
     assert.deepEqual(await published(pod), { marks: {}, hasOwnSpelling: true });
+  });
+
+  test('nor does a report that needs no signs', async () => {
+    const earlier = await scans();
+    const [report] = await membersOf(pod).report([pod.member], ACCESS, AbortSignal.timeout(30_000), { withoutSigns: true });
+    assert.deepEqual([report?.answered, await scans()], [true, earlier]);
   });
 
   test('each spelling changes the mark, and reading the variable does not', async () => {

@@ -76,7 +76,7 @@ export const definitionOfCommand = <D extends keyof Commands>(
 
 /** The last check before a group is started: somebody else may have started it since. */
 async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {
-  const reports = await members.report(all, access, signal);
+  const reports = await members.report(all, access, signal, { withoutSigns: true });
   const grouped = reports.find((report) => report.answered && inSomeGroup(report));
   if (grouped) throw new Retryable(`${grouped.name} is in a group by now: not starting another one`);
 }

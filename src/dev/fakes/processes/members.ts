@@ -25,8 +25,8 @@ export function membersHere(book: PortBook): Members {
         }
       : report;
   return {
-    async report(all, access, signal) {
-      const reports = await members.report(all.map(here), access, signal);
+    async report(all, ...rest) {
+      const reports = await members.report(all.map(here), ...rest);
       for (const [index, report] of reports.entries())
         if (report.answered) names.set(report.uuid, all[index]?.host ?? '');
       return reports.map(named);
