@@ -196,6 +196,9 @@ describe('a Mysql needs a reconcile when', () => {
     });
   cases['a backup is late'] = due('01');
   test('but not before that', () => assert.equal(doubt(due('03')), undefined));
+  cases['signs of unlogged writes may have ended'] = withStatus(cluster, {
+    unloggedWrites: { series: { count: 5, lastAt: READY_AT, deferredUntil: '2026-01-01T00:10:00Z' } },
+  });
   cases['the binary log has not been archived for long'] = withStatus(due('03'), {
     backup: { behindSince: '2026-01-01T00:00:00Z' },
   });

@@ -67,6 +67,14 @@ export const promotionProof: readonly Guard[] = [
     killers: ['src/agent/tasks/follow/proof.test.ts'],
   },
   {
+    name: 'accepted-grants',
+    against: "an acceptance covers a later change of an account's grants",
+    file: 'src/agent/tasks/follow/proof.ts',
+    find: 'detail + version',
+    replace: 'detail',
+    killers: ['src/agent/tasks/follow/proof.test.ts'],
+  },
+  {
     name: 'accepted-set',
     against: 'an acceptance covers a later, other difference',
     file: 'src/agent/tasks/follow/proof.ts',
