@@ -189,6 +189,23 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
     assert.match(`${notes}`, /they differ in app\.j\.price, app\.j\.day, /);
   });
 
+  test('names the column of a JSON value that is not valid UTF-8', async () => {
+    await onSource(
+      'CREATE TABLE t (id INT PRIMARY KEY, good JSON, bad JSON, s TEXT)',
+      "INSERT INTO t VALUES (1, '1', NULL, _ucs2 x'0061d83dde00')",
+      'UPDATE t SET bad = JSON_ARRAY(s), s = NULL',
+    );
+    await assert.rejects(copy(source, target), /copying app\.t has failed at a JSON value in bad: correct it/);
+  });
+
+  test('names the column whose default MySQL cannot print, with the statement that cures it', async () => {
+    await onSource("CREATE TABLE t (id INT PRIMARY KEY, mood ENUM('a', '😀') DEFAULT '😀')");
+    const { message } = await copy(source, target).then(() => assert.fail('it is copied'), (error: Error) => error);
+    await onSource(/Run (ALTER .*`mood` DROP DEFAULT) on the source/.exec(message)?.[1] ?? assert.fail(message));
+    await dropDatabases(target);
+    await copy(source, target);
+  });
+
   test('fails when the target holds another value, and does not quote it', async () => {
     await onSource(
       'CREATE TABLE t (id INT PRIMARY KEY, s TEXT, j JSON)',
@@ -278,7 +295,7 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
           assert.notDeepEqual(await Promise.race([running?.then(() => 'done'), waiting]), []);
         });
       });
-      await assert.rejects(copying, /during the copy: run no DDL/);
+      await assert.rejects(copying, /during the copy.*: run no DDL/);
       await running;
     });
 

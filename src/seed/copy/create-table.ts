@@ -7,6 +7,7 @@ const LINE = new RegExp(String.raw`(?:${NAME}|'(?:[^'\\]|\\.)*'|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
+const UNNAMED_DEFAULT = new RegExp(String.raw`^(${NAME}) (?:enum|set)\(.*\?.*\).* DEFAULT 0x`, 's');
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
 const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
 
@@ -33,6 +34,10 @@ export const hasFullText = (statement: Bytes): boolean =>
 /** Their quoted names. */
 export const floatsWithDefault = (statement: Bytes): Bytes[] =>
   itemsOf(statement).flatMap((item) => FLOAT_WITH_DEFAULT.exec(item)?.[1] ?? []);
+
+/** The quoted names of ENUM and SET columns whose default is printed in hexadecimal, while the member itself is printed as `?`. */
+export const withUnnamedDefault = (statement: Bytes): Bytes[] =>
+  itemsOf(statement).flatMap((item) => UNNAMED_DEFAULT.exec(item)?.[1] ?? []);
 
 export interface Item {
   /** Quoted. */

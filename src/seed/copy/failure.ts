@@ -1,6 +1,8 @@
 /** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
 import { Unreadable } from '../../mysql/checksum/sum.ts';
+import { shownTable, type Table } from '../../mysql/checksum/tables.ts';
 import { serverError } from '../../mysql/failure.ts';
+import { shownName } from '../../mysql/identifier.ts';
 
 export type Side = 'source' | 'target';
 
@@ -33,13 +35,19 @@ export const changedDuringCopy = (what: string): CopyFailed =>
 const SIGNS_OF_DDL = [1049, 1054, 1146, 1176, 1305, 1360, 1539, 1412];
 const ER_INVALID_JSON_TEXT = 3140;
 
+/** The source sends a value that is too long as an empty text, and the target cuts one at an invalid byte. Other errors pass. */
+export function ofJsonValue(error: unknown, table: Table): unknown {
+  if (!(error instanceof Unreadable) && serverError(error) !== ER_INVALID_JSON_TEXT) return error;
+  const all = table.columns.filter(({ type }) => type === 'json').map(({ name }) => name);
+  const named = all.filter((name) => `${error}`.endsWith(`.${name}'.`));
+  return new CopyFailed(
+    `copying ${shownTable(table)} has failed at a JSON value in ${(named.length > 0 ? named : all).map(shownName).join(' or ')}: ` +
+      'correct it on the source if it is not valid UTF-8, or raise max_allowed_packet there above the length of its text. A clone would keep it',
+  );
+}
+
 /** `what` is the step that has failed, as in "copying shop.orders". */
 export function explained(error: unknown, what: string): unknown {
-  // the source sends a value that is too long as an empty text, and the target cuts one at an invalid byte
-  if (error instanceof Unreadable || serverError(error) === ER_INVALID_JSON_TEXT)
-    return new CopyFailed(
-      `${what} has failed at a JSON value: raise max_allowed_packet on the source above the length of its text, or correct it there if it is not valid UTF-8`,
-    );
   if (!isSessionError(error)) return error;
   const { side, code } = error;
   const number = serverError(error);

@@ -2,7 +2,7 @@
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
-import { CopyFailed, during, explained } from './failure.ts';
+import { CopyFailed, during, explained, ofJsonValue } from './failure.ts';
 import type { Prove, Verdict } from './proof.ts';
 import type { Session, Warning } from './session.ts';
 import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
@@ -49,7 +49,8 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   async function copy(pair: Pair, chunk: Chunk): Promise<void> {
     const { table } = chunk;
     const proof = () => request.prove(pair, table, chunk.range, inexact.get(table));
-    const result = await during(`copying ${shownTable(table)}`, copyChunk(pair, chunk, proof));
+    const copying = copyChunk(pair, chunk, proof).catch((error: unknown) => Promise.reject(ofJsonValue(error, table)));
+    const result = await during(`copying ${shownTable(table)}`, copying);
     rowsOf.set(table, (rowsOf.get(table) ?? 0) + result.rows);
     done.rows += result.rows;
     done.bytes += result.bytes;

@@ -30,6 +30,6 @@ test('a counter may move during the copy, but a definition may not, and no table
   });
   const before = definitions(statement());
   assertUnchanged(before, definitions(statement(8)));
-  for (const after of [definitions(statement(7, 'bigint')), definitions(statement(), '1')])
-    assert.throws(() => assertUnchanged(before, after), /run no DDL/);
+  assert.throws(() => assertUnchanged(before, definitions(statement(7, 'bigint'))), /altered.*run no DDL/);
+  assert.throws(() => assertUnchanged(before, definitions(statement(), '1')), /RENAME TABLE.*pause jobs/);
 });

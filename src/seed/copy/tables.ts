@@ -10,7 +10,7 @@ import {
   type TableName,
 } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
-import { counterOf, floatsWithDefault, tablespaceOf, withoutCounter } from './create-table.ts';
+import { counterOf, floatsWithDefault, tablespaceOf, withoutCounter, withUnnamedDefault } from './create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy } from './failure.ts';
 import { type Bytes, bytesOf, type Session, textOf } from './session.ts';
@@ -64,9 +64,14 @@ export function assertUnchanged(before: Definitions, after: Definitions): void {
   // table by table, as thousands of definitions must fit in memory
   const digestOf = (table: TableDefinition): string =>
     hash('sha256', JSON.stringify({ ...table, statement: withoutCounter(table.statement) }));
-  const comparable = ({ tables, ...rest }: Definitions): string =>
-    JSON.stringify([rest, tables.map(digestOf)]);
+  const comparable = ({ databases, tables }: Definitions): string =>
+    JSON.stringify([databases, tables.map(digestOf)]);
   if (comparable(before) !== comparable(after)) throw changedDuringCopy('tables were');
+  if (before.renames !== after.renames)
+    throw new CopyFailed(
+      'RENAME TABLE has run on the source during the copy, in any database, and may have swapped two tables: ' +
+        'run no DDL until the state is Following, and pause jobs that rotate tables, also those of mysql.slow_log and mysql.general_log',
+    );
 }
 
 /** A table that exists only around the snapshot is in neither reading of the definitions, and replication would stop at its next statement. */
@@ -94,7 +99,14 @@ export async function createTables(target: Ddl, { databases, tables }: Definitio
 
 export async function createTable(target: Ddl, table: TableDefinition): Promise<void> {
   await target.use(table.schema);
-  await target.create(`the table ${shownTable(table)}`, table.statement);
+  await target.create(`the table ${shownTable(table)}`, table.statement).catch((error: unknown) => {
+    const [column] = withUnnamedDefault(table.statement).map(textOf);
+    if (!column || !(error instanceof CopyFailed) || error.targetLost) throw error;
+    throw new CopyFailed(
+      `${error.message}: MySQL cannot print the default of ${column}, a member beyond U+FFFF. ` +
+        `Run ALTER TABLE ${quoteTable(table)} ALTER ${column} DROP DEFAULT on the source, or have it cloned`,
+    );
+  });
 }
 
 /** Row replication goes by the position and the type of a column, and outside strict mode a server may change a type silently. */
