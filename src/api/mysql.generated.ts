@@ -1194,6 +1194,23 @@ openOn?: string[]
  */
 round?: number
 /**
+ * The last signs that have followed each other.
+ */
+series?: {
+/**
+ * Those within a minute count once.
+ */
+count: number
+/**
+ * When the last one was counted.
+ */
+lastAt: string
+/**
+ * They keep coming, so the next comparison and backup wait until then. Each further sign puts it off.
+ */
+deferredUntil?: string
+}
+/**
  * The comparison that an agent is asked for.
  */
 request?: string

@@ -93,7 +93,8 @@ export const CONDITIONS = {
       ArchiveFailed: 'the binary log cannot be archived',
       ArchiveLate: 'writes have been waiting for the archive for minutes',
       WritesMissing: 'the bucket lacks writes, and neither a schedule nor the archive will bring them',
-      NotCompared: 'with the status `Unknown`: nobody can tell whether the bucket has the last writes, or with `compareRows` whether a restore has the live rows',
+      NotCompared:
+        'with the status `Unknown`: nobody can tell whether the bucket has the last writes, or with `compareRows` whether a restore has the live rows',
       Gap: 'the binlog archive has a gap: point-in-time recovery beyond it needs the next backup',
       BackupMissing: 'the last backup is missing from the bucket, or damaged',
       BackupOutdated: 'a replay of the binary log would not reproduce a change since the last backup',

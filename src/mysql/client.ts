@@ -17,8 +17,9 @@ import type {
   Member,
   MemberAnswer,
   MemberReport,
-  Members, ReportOptions,
+  Members,
   ReadOnly,
+  ReportOptions,
   StartKind,
   WantedUsers,
 } from './members.ts';
@@ -71,12 +72,22 @@ export class MysqlMembers implements Members {
     this.#timeout = timeout;
   }
 
-  report(members: readonly Member[], access: Access, signal: AbortSignal, options: ReportOptions = {}): Promise<MemberReport[]> {
+  report(
+    members: readonly Member[],
+    access: Access,
+    signal: AbortSignal,
+    options: ReportOptions = {},
+  ): Promise<MemberReport[]> {
     return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
   }
 
   /** The signs of unlogged writes come last and may be slow to read, which must not make a member silent, nor delay a failover. */
-  async #report(member: Member, access: Access, signal: AbortSignal, { withoutSigns }: ReportOptions): Promise<MemberReport> {
+  async #report(
+    member: Member,
+    access: Access,
+    signal: AbortSignal,
+    { withoutSigns }: ReportOptions,
+  ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     try {
       return await inSession(this.#target(member, access), this.#deadline, signal, async (session) => {

@@ -184,7 +184,12 @@ export interface ReportOptions {
 
 export interface Members {
   /** Asks all members in parallel, for at most 1 s each. Returns one report per member, in the given order. Never throws. */
-  report(members: readonly Member[], access: Access, signal: AbortSignal, options?: ReportOptions): Promise<MemberReport[]>;
+  report(
+    members: readonly Member[],
+    access: Access,
+    signal: AbortSignal,
+    options?: ReportOptions,
+  ): Promise<MemberReport[]>;
 
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
   bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;

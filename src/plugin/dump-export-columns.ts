@@ -24,8 +24,7 @@ export interface Table {
   readonly columns: readonly Column[];
 }
 
-export const quotedTable = ({ database, name }: Table): string =>
-  `${quoteName(database)}.${quoteName(name)}`;
+export const quotedTable = ({ database, name }: Table): string => `${quoteName(database)}.${quoteName(name)}`;
 const literal = (text: string): string => `CONVERT(X'${Buffer.from(text).toString('hex')}' USING utf8mb3)`;
 
 /** Without a database, those of all but the system schemas. Without names, all of its tables. */

@@ -1,6 +1,7 @@
 /** Writes the rows of an export where mysqldump would change values: it then gives only the statements around them. */
-import { quoteName } from '../mysql/checksum/query.ts';
+
 import { randomBytes } from 'node:crypto';
+import { quoteName } from '../mysql/checksum/query.ts';
 import {
   type Column,
   losesBytes,

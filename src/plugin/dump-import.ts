@@ -1,6 +1,7 @@
 /** `kubectl mysql import`: checks a dump, then loads it into the primary. */
-import { quoteName } from '../mysql/checksum/query.ts';
+
 import type { Mysql } from '../api/mysql.ts';
+import { quoteName } from '../mysql/checksum/query.ts';
 import { KEY_ADVICE } from './dump-advice.ts';
 import { Check } from './dump-check.ts';
 import { LateKeys } from './dump-keys.ts';
@@ -21,7 +22,8 @@ const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', '')
 
 /** These may bypass the binary log, which the operator learns from the statement digests. */
 const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
-  (kind === 'other' || kind === 'alter table') && sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
+  (kind === 'other' || kind === 'alter table') &&
+  sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
 
 class Import {
   readonly notes = new Notes();
@@ -140,9 +142,14 @@ export async function importDump(
         source = await openSource(path);
         await run.survey(source);
         const options = ['--show-warnings'];
-        session = run.needsDigests ? new SqlSession(kubectl, pod, options) : await SqlSession.outOfDigests(kubectl, pod, options);
+        session = run.needsDigests
+          ? new SqlSession(kubectl, pod, options)
+          : await SqlSession.outOfDigests(kubectl, pod, options);
         const [target, users] = [await describeTarget(session), mysql.spec.users ?? []];
-        const probing = await SqlSession.outOfDigests(kubectl, pod, ['--force', '--database=performance_schema']);
+        const probing = await SqlSession.outOfDigests(kubectl, pod, [
+          '--force',
+          '--database=performance_schema',
+        ]);
         await run.check(source, probing, target, users).finally(() => probing.close());
         await run.load(source, session, target, users);
       },

@@ -195,13 +195,21 @@ describe('the copy of a seed', { skip: noMysqld }, () => {
       "INSERT INTO t VALUES (1, '1', NULL, _ucs2 x'0061d83dde00')",
       'UPDATE t SET bad = JSON_ARRAY(s), s = NULL',
     );
-    await assert.rejects(copy(source, target), /copying app\.t has failed at a JSON value in bad: correct it/);
+    await assert.rejects(
+      copy(source, target),
+      /copying app\.t has failed at a JSON value in bad: correct it/,
+    );
   });
 
   test('names the column whose default MySQL cannot print, with the statement that cures it', async () => {
     await onSource("CREATE TABLE t (id INT PRIMARY KEY, mood ENUM('a', '😀') DEFAULT '😀')");
-    const { message } = await copy(source, target).then(() => assert.fail('it is copied'), (error: Error) => error);
-    await onSource(/Run (ALTER .*`mood` DROP DEFAULT) on the source/.exec(message)?.[1] ?? assert.fail(message));
+    const { message } = await copy(source, target).then(
+      () => assert.fail('it is copied'),
+      (error: Error) => error,
+    );
+    await onSource(
+      /Run (ALTER .*`mood` DROP DEFAULT) on the source/.exec(message)?.[1] ?? assert.fail(message),
+    );
     await dropDatabases(target);
     await copy(source, target);
   });

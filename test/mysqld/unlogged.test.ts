@@ -107,7 +107,9 @@ describe('the signs on a single member', { skip }, () => {
 
   test('nor does a report that needs no signs', async () => {
     const earlier = await scans();
-    const [report] = await membersOf(pod).report([pod.member], ACCESS, AbortSignal.timeout(30_000), { withoutSigns: true });
+    const [report] = await membersOf(pod).report([pod.member], ACCESS, AbortSignal.timeout(30_000), {
+      withoutSigns: true,
+    });
     assert.deepEqual([report?.answered, await scans()], [true, earlier]);
   });
 

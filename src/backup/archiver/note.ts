@@ -80,8 +80,5 @@ export function concernsBackup(
 ): boolean {
   const good = reported?.backup?.lastSuccessfulBackup;
   const unsafe = good && unsafeSince(good, after);
-  return (
-    unsafe !== undefined &&
-    (unsafe.gtid !== before?.unsafe?.gtid || mayBeProtected(reported))
-  );
+  return unsafe !== undefined && (unsafe.gtid !== before?.unsafe?.gtid || mayBeProtected(reported));
 }

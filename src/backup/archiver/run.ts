@@ -49,7 +49,8 @@ export async function archive(ref: MysqlRef, ports: Ports, signal: AbortSignal):
   const { uid } = mysql.metadata;
   if ((mysql.spec.size === 0 || isAsleep(mysql)) && members.length === 0)
     return runArchiver({ uid, state: 'Hibernated', message: 'there are no members' });
-  const ask = async () => access && sourcesIn(members, await ports.members.report(members, access, signal, { withoutSigns: true }));
+  const ask = async () =>
+    access && sourcesIn(members, await ports.members.report(members, access, signal, { withoutSigns: true }));
   const sources = await ask();
   if (!access || !sources) {
     const failure = new Retryable('no group is available to read the binary log from');

@@ -70,7 +70,10 @@ function whyNot({ notCompared, lastFailedVerification: failed }: BackupStatus): 
 }
 
 /** The message of Protected. Undefined: the last verification has compared, or none was to. */
-export function notComparedIn({ metadata }: Mysql, { notCompared, lastCompared }: BackupStatus): string | undefined {
+export function notComparedIn(
+  { metadata }: Mysql,
+  { notCompared, lastCompared }: BackupStatus,
+): string | undefined {
   if (!notCompared) return undefined;
   const last = lastCompared ? `They were last equal at ${lastCompared.time}.` : 'No comparison has held yet.';
   const cronJob = verifyName(metadata.name);

@@ -22,9 +22,12 @@ test('an account that is new, gone, locked or changed is named with what differs
 });
 
 test('a difference has another version when the rights or limits on the source change, but not the passwords', () => {
-  const versionWith = (there: Described) => differingAccounts(accountsOf({ a: there }), accountsOf({}), true)[0]?.version;
+  const versionWith = (there: Described) =>
+    differingAccounts(accountsOf({ a: there }), accountsOf({}), true)[0]?.version;
   assert.equal(versionWith({ changed: ['password', 'secondPassword'] }), versionWith({}));
-  const changes = (['grants', 'revokes', 'roles', 'defaultRoles', 'limits'] as const).map((aspect) => ({ changed: [aspect] }));
+  const changes = (['grants', 'revokes', 'roles', 'defaultRoles', 'limits'] as const).map((aspect) => ({
+    changed: [aspect],
+  }));
   assert.equal(new Set([{}, { isLocked: true }, ...changes].map(versionWith)).size, 7);
 });
 

@@ -49,7 +49,9 @@ export async function copyRows(request: RowsRequest): Promise<InexactColumn[]> {
   async function copy(pair: Pair, chunk: Chunk): Promise<void> {
     const { table } = chunk;
     const proof = () => request.prove(pair, table, chunk.range, inexact.get(table));
-    const copying = copyChunk(pair, chunk, proof).catch((error: unknown) => Promise.reject(ofJsonValue(error, table)));
+    const copying = copyChunk(pair, chunk, proof).catch((error: unknown) =>
+      Promise.reject(ofJsonValue(error, table)),
+    );
     const result = await during(`copying ${shownTable(table)}`, copying);
     rowsOf.set(table, (rowsOf.get(table) ?? 0) + result.rows);
     done.rows += result.rows;

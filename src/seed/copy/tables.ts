@@ -10,7 +10,13 @@ import {
   type TableName,
 } from '../../mysql/checksum/tables.ts';
 import { shownName } from '../../mysql/identifier.ts';
-import { counterOf, floatsWithDefault, tablespaceOf, withoutCounter, withUnnamedDefault } from './create-table.ts';
+import {
+  counterOf,
+  floatsWithDefault,
+  tablespaceOf,
+  withoutCounter,
+  withUnnamedDefault,
+} from './create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy } from './failure.ts';
 import { type Bytes, bytesOf, type Session, textOf } from './session.ts';
