@@ -219,6 +219,27 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       assert.deepEqual(total, await sumOf(original, own));
     });
 
+  test('covers a CHAR full of surrogates to its end, also in the first row of a range', async () => {
+    await run(
+      original,
+      'CREATE TABLE surrogates (id INT PRIMARY KEY, c CHAR(4) CHARSET utf8mb4)',
+      // the binary log would cut them too
+      'SET sql_log_bin = OFF',
+      `INSERT INTO surrogates VALUES ${[1, 2, 3].map((id) => `(${id}, _ucs2 x'd83dde00d83dde00')`)}`,
+    );
+    try {
+      const own = await table('surrogates');
+      let total = NO_ROWS;
+      for await (const range of ranges(original, own, 1))
+        total = addSums(total, await sumOf(original, own, range, true));
+      assert.deepEqual(await sumOf(original, own), total);
+      await run(original, "UPDATE surrogates SET c = _ucs2 x'd83dde00d83dde01' WHERE id = 1");
+      assert.notDeepEqual(await sumOf(original, own), total);
+    } finally {
+      await run(original, 'DELETE FROM surrogates', 'SET sql_log_bin = ON');
+    }
+  });
+
   test('is taken at the transactions that a snapshot tells, under writes', async () => {
     await run(original, 'CREATE TABLE counted (id INT AUTO_INCREMENT PRIMARY KEY)');
     const start = parseGtidSet(await catchUp(pair(), 60));

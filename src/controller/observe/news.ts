@@ -16,7 +16,9 @@ export function newsSince(
   const all = membersOf(mysql, pods);
   const before = gistOf(reports);
   return async (signal) =>
-    !access || all.length === 0 || gistOf(await members.report(all, access, signal, { withoutSigns: true })) !== before;
+    !access ||
+    all.length === 0 ||
+    gistOf(await members.report(all, access, signal, { withoutSigns: true })) !== before;
 }
 
 /** Apart, because all closures of a function share what any of them captures. */

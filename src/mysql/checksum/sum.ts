@@ -60,16 +60,21 @@ function rowHash({ columns }: Table): string {
   return `CAST(CONV(LEFT(SHA2(CONCAT_WS(${SEPARATOR}, '', ${values.join(', ') || "''"}), 256), 15), 16, 10) AS UNSIGNED)`;
 }
 
-/** Counts the JSON values whose text exceeds max_allowed_packet, which the server takes for empty. Text is at most six times as long. */
+/** Counts a row's JSON values whose text exceeds max_allowed_packet, which the server takes for empty. Text is at most six times as long. */
 const tooLong = ({ columns }: Table): string =>
   columns
     .filter(({ type }) => type === 'json')
     .map(({ name }) => quoteName(name))
-    .map(
-      (json) =>
-        `IFNULL(SUM(6 * JSON_STORAGE_SIZE(${json}) > @@max_allowed_packet AND LENGTH(${json}) = 0), 0)`,
-    )
+    .map((json) => `IFNULL(6 * JSON_STORAGE_SIZE(${json}) > @@max_allowed_packet AND LENGTH(${json}) = 0, 0)`)
     .join(' + ') || '0';
+
+/**
+ * An aggregate keeps a copy of its first row, in which a CHAR has its declared length at most, and each byte of a surrogate counts as a character.
+ * So the rows of such a table are hashed before they reach it, which takes 8 % more time.
+ */
+const mayBeCut = ({ type, charset = '' }: Column): boolean => type === 'char' && charset.startsWith('utf8');
+/** Keeps the server from merging a derived table into its query. */
+const UNMERGED = 'LIMIT 18446744073709551615';
 
 /** The table has values of which the server makes no checksum. */
 export class Unreadable extends Error {
@@ -80,9 +85,14 @@ export class Unreadable extends Error {
 export async function sumOf(db: Queryable, table: Table, range: Range = WHOLE, lock = false): Promise<Sum> {
   // a scan of another index would lock all rows
   const index = lock && table.key ? `FORCE INDEX (${quoteName(table.key.index)})` : '';
+  const from = `FROM ${quoteTable(table)} ${index} WHERE ${range.condition}`;
+  const locking = lock ? ' LOCK IN SHARE MODE' : '';
+  const totals = (hash: string, long: string): string =>
+    `SELECT COUNT(*), IFNULL(SUM(${hash}), 0), IFNULL(SUM(${long}), 0)`;
   const [[rows, sum, unread] = []] = await db.query(
-    `SELECT COUNT(*), IFNULL(SUM(${rowHash(table)}), 0), ${tooLong(table)} FROM ${quoteTable(table)} ${index}
-      WHERE ${range.condition}${lock ? ' LOCK IN SHARE MODE' : ''}`,
+    table.columns.some(mayBeCut)
+      ? `${totals('hash', 'too_long')} FROM (SELECT ${rowHash(table)} AS hash, ${tooLong(table)} AS too_long ${from} ${UNMERGED}${locking}) AS hashes`
+      : `${totals(rowHash(table), tooLong(table))} ${from}${locking}`,
     table.key ? TIMEOUT.range : TIMEOUT.table,
   );
   if (Number(unread) > 0) throw new Unreadable('a JSON value in it is longer than max_allowed_packet');
