@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
+import tls from 'node:tls';
 import { CERTIFICATES } from '../../test/support/pair.ts';
 import { scriptedServer } from '../../test/support/scripted-server.ts';
 import { issue } from '../controller/issuer.ts';
@@ -51,4 +52,20 @@ test('a connection has no room for prepared statements', async () => {
   const server = await connect(targetAt(member.port, CERTIFICATES));
   server.destroy();
   assert.equal(server.config.maxPreparedStatements, 1);
+});
+
+test('connections share one TLS context, and none resumes a session', async (context) => {
+  await using member = await scriptedServer('9.7.4');
+  const { mock } = context.mock.method(tls, 'connect');
+  for (let count = 0; count < 3; count += 1) {
+    const server = await connect(targetAt(member.port, CERTIFICATES));
+    await server.query('SELECT 1');
+    server.destroy();
+  }
+  const options = mock.calls.map(({ arguments: [first] }) => first as unknown as tls.ConnectionOptions);
+  assert.equal(new Set(options.map(({ secureContext }) => secureContext ?? assert.fail())).size, 1);
+  assert.deepEqual(
+    options.map(({ session }) => session),
+    [undefined, undefined, undefined],
+  );
 });

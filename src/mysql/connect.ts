@@ -2,6 +2,7 @@
  * A TLS connection to one member that has proven who it is. Over TLS, the password goes in clear to whoever answers, and that may be a stranger: a pod
  * that got the address of one that is gone. So the certificate is looked at before anything else is said.
  */
+import type { Duplex } from 'node:stream';
 import { TLSSocket } from 'node:tls';
 import type { Connection as Driver } from 'mysql2';
 import type { Connection } from 'mysql2/promise';
@@ -42,6 +43,12 @@ export class Unproven extends Error {
   }
 }
 
+/**
+ * Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members. Connections that
+ * share this object share one TLS context.
+ */
+const SSL = { rejectUnauthorized: false, minVersion: 'TLSv1.2' };
+
 export async function connect({ name: _, certificates, replyLimit, ...target }: Target): Promise<Connection> {
   // Loaded on demand: a reconcile without members does not need the driver, and every millisecond counts in a cold start
   const { createConnection } = await import('mysql2');
@@ -52,14 +59,13 @@ export async function connect({ name: _, certificates, replyLimit, ...target }: 
     maxPreparedStatements: 1,
     // or it captures a stack for each query
     trace: false,
-    // Node would judge names and dates. An expired certificate proves as much as before, and must not cost the operator its members.
-    // Without `ca`, it would also load all public authorities
-    ssl: { rejectUnauthorized: false, ca: [], minVersion: 'TLSv1.2' },
+    ssl: SSL,
   };
   const server = bounded(
     (bounds) => ignoringServerCharset(createConnection({ ...options, ...bounds })),
     replyLimit,
   );
+  neverResume(server);
   if (certificates) demandProof(server, certificates);
   const { promise, resolve, reject } = Promise.withResolvers<Connection>();
   server.once('connect', () => resolve(server.promise()));
@@ -73,15 +79,25 @@ export async function connect({ name: _, certificates, replyLimit, ...target }: 
 
 /** The driver has these two, and its types do not tell. */
 interface Inside {
-  readonly stream: unknown;
+  readonly stream: Duplex;
   startTLS(done: (error?: Error) => void): void;
+}
+
+/** The driver would keep TLS sessions beside the shared context. In a resumed one, a server shows no certificate. */
+function neverResume(server: Driver): void {
+  const inside = server as unknown as Inside;
+  const start = inside.startTLS;
+  if (typeof start !== 'function') throw new Error('this version of mysql2 starts TLS elsewhere');
+  inside.startTLS = (done) => {
+    start.call(inside, done);
+    inside.stream.removeAllListeners('session');
+  };
 }
 
 /** The driver goes on with the password only when TLS has started without an error. */
 function demandProof(server: Driver, certificates: readonly string[]): void {
   const inside = server as unknown as Inside;
   const start = inside.startTLS;
-  if (typeof start !== 'function') throw new Error('this version of mysql2 starts TLS elsewhere');
   inside.startTLS = (done) =>
     start.call(inside, (error) => {
       const { stream } = inside;
