@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { noCgroup } from '../mysqld/cgroup.ts';
 import { noFollower } from '../mysqld/follower.ts';
 import { noMysqld } from '../mysqld/installation.ts';
+import { noSite } from '../mysqld/site.ts';
 import { noTmpfs } from '../mysqld/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
 import { noSysbench } from '../support/sysbench.ts';
@@ -69,6 +70,11 @@ test('npm run bench:follow has the peak memory of a seed', { skip: noFollower ||
 test('npm run bench:follow compares the copy of a seed with a dump', { skip: noFollower }, async () => {
   const { ratio, withProof } = JSON.parse(await lastLineOf('bench:follow', '--only copy --megabytes 1'));
   assert.ok(ratio > 0 && withProof.clientMiB > 0);
+});
+
+test('npm run bench:failover times the steps of each part', { skip: noSite }, async () => {
+  const { floor, restart, operator } = JSON.parse(await lastLineOf('bench:failover', '--rounds 1'));
+  for (const step of [floor.writable, restart.writable, operator.served]) assert.ok(step.median > 0);
 });
 
 test('npm run image and npm run plugin name what they wrote', async () => {

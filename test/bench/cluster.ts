@@ -15,10 +15,11 @@ import { commitOf, RELEASED } from '../support/release.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
+import { costOfKill } from './kill.ts';
 import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { costOfRest } from './rest.ts';
-import { costOfSleep } from './sleep.ts';
+import { costOfSleep, costOfWake } from './sleep.ts';
 
 const HELP = `npm run bench:cluster -- [options]
 
@@ -31,6 +32,8 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only rest         only what members at rest cost the node, in percent of a core; needs CLUSTER_NODE
   --only backup       only what a backup costs: its containers, the writers beside it, and the restore; needs CLUSTER_NODE
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
+  --only wake         only that wait, for three members
+  --only kill         only how long writes are away when the primary's mysqld is killed
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
   --from REF          for that (${RELEASED})
   --only pairs        only how long writes wait after two faults that overlap: the named pairs, then --rounds drawn ones; needs four
@@ -69,6 +72,14 @@ interface Numbers {
   readonly memory: Readonly<Record<string, Memory>>;
 }
 
+/** The parts that time a client of real members. */
+const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promise<object>>([
+  ['sleep', costOfSleep],
+  ['wake', costOfWake],
+  ['kill', costOfKill],
+]);
+const PARTS = ['rest', 'backup', ...WAITS.keys(), 'agent', 'pairs'];
+
 const OPTIONS = {
   kubeconfig: { type: 'string' },
   image: { type: 'string' },
@@ -84,8 +95,8 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  if (values.only !== undefined && !['rest', 'backup', 'sleep', 'agent', 'pairs'].includes(values.only))
-    throw new Misused(`--only knows rest, backup, sleep, agent and pairs, not ${values.only}`);
+  if (values.only !== undefined && !PARTS.includes(values.only))
+    throw new Misused(`--only knows ${PARTS.join(', ')}, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const rounds = wholeNumber('rounds', values.rounds ?? (values.pair ? '1' : '20'));
   const gigabytes = wholeNumber('gb', values.gb);
@@ -119,14 +130,13 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     if (failures.length > 0) throw new Error(failures.join('\n'));
     return;
   }
-  if (values.only === 'backup' || values.only === 'sleep') {
+  const waits = WAITS.get(values.only ?? '');
+  if (values.only === 'backup' || waits) {
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image });
     const at = await freshNamespace();
     try {
-      if (values.only === 'sleep')
-        return console.log(
-          JSON.stringify(await costOfSleep(at, rounds, tell), undefined, values.json ? 0 : 2),
-        );
+      if (waits)
+        return console.log(JSON.stringify(await waits(at, rounds, tell), undefined, values.json ? 0 : 2));
       const cost = await costOfBackup(at, gigabytes, tell);
       console.log(values.json ? JSON.stringify(cost) : backupTable(cost));
     } finally {

@@ -9,12 +9,36 @@ import { spreadOf } from '../support/spread.ts';
 
 const SIZES = { one: 1, three: 3 };
 
+type Sizes = Readonly<Record<string, number>>;
+type Visit = Awaited<ReturnType<typeof sleepersOn>>;
+
 /** Seconds from the connect until: the first pod exists, all have an address, one is labelled primary, and the client has its row. */
 type Way = Record<'created' | 'running' | 'labelled' | 'row', number>;
 
 export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: string) => void) {
   await setWindow('6s');
   const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
+  const awake = await workingSets(at);
+  const seconds = await wakesFromZero(at, visit, SIZES, rounds, tell);
+  await stopAll(at, SIZES);
+  await asleep();
+  await staysAsleep(30);
+  return { seconds, workingSetMiB: { awake, asleep: await workingSets(at) } };
+}
+
+export async function costOfWake(at: E2eTest, rounds: number, tell: (text: string) => void) {
+  await setWindow('6s');
+  const sizes = { three: SIZES.three };
+  return wakesFromZero(at, await sleepersOn(at, sizes, { afterIdle: '24h' }), sizes, rounds, tell);
+}
+
+async function wakesFromZero(
+  at: E2eTest,
+  visit: Visit,
+  sizes: Sizes,
+  rounds: number,
+  tell: (text: string) => void,
+) {
   const ways = new Map<string, Way[]>();
   const seen: { at: number; name: string; address: string; role: string }[] = [];
   const template = '{.metadata.name},{.status.podIP},{.metadata.labels.mysql\\.example\\.com/role}{"\\n"}';
@@ -26,10 +50,9 @@ export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: stri
     },
   );
   try {
-    const awake = await workingSets(at);
     for (let round = 1; round <= rounds; round += 1) {
-      await stopAll(at);
-      for (const [name, size] of Object.entries(SIZES)) {
+      await stopAll(at, sizes);
+      for (const [name, size] of Object.entries(sizes)) {
         await atZero();
         seen.length = 0;
         const [{ began = 0, seconds: row = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
@@ -51,9 +74,6 @@ export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: stri
         await untilState(at, name, 'Healthy');
       }
     }
-    await stopAll(at);
-    await asleep();
-    await staysAsleep(30);
     const spreads = (all: Way[]) =>
       Object.fromEntries(
         (['created', 'running', 'labelled', 'row'] as const).map((step) => [
@@ -61,10 +81,7 @@ export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: stri
           spreadOf(all.map((way) => way[step])),
         ]),
       );
-    return {
-      seconds: Object.fromEntries([...ways].map(([name, all]) => [name, spreads(all)])),
-      workingSetMiB: { awake, asleep: await workingSets(at) },
-    };
+    return Object.fromEntries([...ways].map(([name, all]) => [name, spreads(all)]));
   } finally {
     watch.stop();
   }
@@ -75,7 +92,7 @@ export async function timesToWake(at: E2eTest, rounds: number, tell: (text: stri
   const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
   const times: Record<string, number[]> = {};
   for (let round = 1; round <= rounds; round += 1) {
-    await stopAll(at);
+    await stopAll(at, SIZES);
     for (const name of Object.keys(SIZES)) {
       const [{ seconds = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
       times[name] = [...(times[name] ?? []), seconds];
@@ -105,9 +122,9 @@ async function setWindow(window: string): Promise<void> {
 }
 
 /** The operator's own last write of falling asleep. It spares each round the idle time. */
-async function stopAll(at: E2eTest): Promise<void> {
+async function stopAll(at: E2eTest, sizes: Sizes): Promise<void> {
   await Promise.all(
-    Object.entries(SIZES).map(async ([name, members]) => {
+    Object.entries(sizes).map(async ([name, members]) => {
       const note = { phase: 'Asleep', since: new Date().toISOString(), generation: 1, members };
       const patch = {
         metadata: { annotations: { [ANNOTATION.sleep]: JSON.stringify(note) } },

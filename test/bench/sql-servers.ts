@@ -25,7 +25,7 @@ const VOLUME_BYTES = 20 * 2 ** 30;
 
 export const sqlOn = (port: number, ...statements: string[]) => sqlAs(USER, '', port, statements);
 
-async function start(data: string, port: number, settings: readonly string[]): Promise<Container> {
+export async function start(data: string, port: number, settings: readonly string[]): Promise<Container> {
   const { mysqld, options } = INSTALLED ?? assert.fail();
   const own = [
     `datadir=${data}`,

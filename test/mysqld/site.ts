@@ -149,11 +149,16 @@ export class Site implements AsyncDisposable {
     return members.map(({ port }) => Number(port));
   }
 
+  /** Of the server at this port. */
+  async pidAt(name: string, port: number): Promise<number> {
+    const [row] = await this.sql(name, ['SELECT @@pid_file AS file'], port);
+    return Number(await readFile(String(row?.file), 'utf8'));
+  }
+
   /** SIGKILL for the servers at these ports. Returns once the status has noticed. */
   async kill(name: string, ports: readonly number[]): Promise<void> {
-    const files = await Promise.all(ports.map((port) => this.sql(name, ['SELECT @@pid_file AS file'], port)));
-    const pids = await Promise.all(files.map(([row]) => readFile(String(row?.file), 'utf8')));
-    for (const pid of pids) process.kill(Number(pid), 'SIGKILL');
+    const pids = await Promise.all(ports.map((port) => this.pidAt(name, port)));
+    for (const pid of pids) process.kill(pid, 'SIGKILL');
     await eventually('the loss is noticed', 60, async () => {
       const { spec, status } = await this.mysql(name);
       return (status?.nodes?.length ?? 0) < spec.size;
