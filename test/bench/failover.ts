@@ -71,7 +71,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const figures: Record<string, unknown> = { mysql: INSTALLED?.version };
   for (const [name, failovers] of parts) {
     const all: Record<string, number>[] = [];
-    for await (const times of failovers()) console.error(`${name} ${all.push({ ...times })}: ${inWords(times)}`);
+    for await (const times of failovers())
+      console.error(`${name} ${all.push({ ...times })}: ${inWords(times)}`);
     figures[name] = summaryOf(all);
   }
   console.log(JSON.stringify(figures));
