@@ -6,9 +6,9 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER } from '../api/accounts.ts';
 import { fieldOf } from '../api/users.ts';
 import { Permanent } from '../errors.ts';
-import { quoteName } from './checksum/query.ts';
 import type { Target } from './connect.ts';
 import { serverError } from './failure.ts';
+import { quoteName } from './identifier.ts';
 import type { Grant, WantedDatabase, WantedUser, WantedUsers } from './members.ts';
 import { inSession, jsonIn, rows, type Session } from './session.ts';
 

@@ -12,7 +12,7 @@ export interface Queryable {
 /** Milliseconds. information_schema is slow with many tables. */
 export const QUERY_TIMEOUT = 120_000;
 
-export const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``;
+export { quoteName } from '../identifier.ts';
 
 /** For a session without NO_BACKSLASH_ESCAPES, as `prepareSession` leaves it. */
 export const quoteText = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
