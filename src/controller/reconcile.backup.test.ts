@@ -336,6 +336,19 @@ describe('a Mysql that is to be restored', () => {
     cluster.settle();
     return stage;
   }
+  test('clones its members one at a time, and no clone is refused', async () => {
+    await using stage = await afterTheLoss();
+    stage.apply({ restore: { store } });
+    const cloning = new Set<string>();
+    await until(stage, () => {
+      const servers = stage.cluster.model.clusterOf(REF.namespace, REF.name);
+      for (const { trouble } of servers) assert.doesNotMatch(trouble, /concurrent clone/);
+      cloning.add(servers.flatMap((server) => (server.cloning ? server.pod : [])).join());
+      return stage.live('Mysql').status?.conditions?.[0].reason === 'Healthy';
+    });
+    assert.deepEqual([...cloning], ['', 'db-1', 'db-2']);
+  });
+
   test('has one volume and one Job, no member before the Job has ended, and then the data on all members', async () => {
     await using stage = await afterTheLoss();
     stage.apply({ restore: { store } });

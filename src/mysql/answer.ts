@@ -21,7 +21,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
         .catch(() => undefined),
     rows(
       server,
-      `SELECT @@global.gtid_executed AS executed, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked`,
+      `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked`,
     ),
     peersOf(session),
     rows(server, dialect.view),
@@ -40,6 +40,7 @@ export async function readAnswer(name: string, session: Session): Promise<Member
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
   const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
+  const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
   // the rest of the answer matters more
@@ -57,10 +58,12 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     peers: up ? peers : [],
     ...standalone,
     executed: compact(self?.executed),
+    ...(self?.purged ? { purged: compact(self.purged) } : {}),
     received: compact(channel?.received),
     superReadOnly: Number(self?.readonly) === 1,
     ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
     fenced,
+    ...(starting && { starting }),
     cloning: clone.running,
     halfCloned: clone.half,
     clonedAt: clone.completedAt,
@@ -72,6 +75,17 @@ export async function readAnswer(name: string, session: Session): Promise<Member
     users: jsonIn<SetUsers>(attribute?.users),
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
   };
+}
+
+export const START = 'START GROUP_REPLICATION';
+
+/** Another process of the function may have given the command. The server goes on with it when that process is gone. */
+export async function isStarting({ server }: Session): Promise<boolean> {
+  const running = await rows(
+    server,
+    `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
+  );
+  return running.length > 0;
 }
 
 /** OFFLINE when the server knows of no group. */

@@ -3,7 +3,7 @@
 import { isIPv6 } from 'node:net';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
-import { compact, ownState, readAnswer } from './answer.ts';
+import { compact, isStarting, ownState, readAnswer, START } from './answer.ts';
 import { holdChannel } from './channel.ts';
 import { cloneThreshold, lastClone } from './clone.ts';
 import { placeOf, type Target } from './connect.ts';
@@ -46,7 +46,6 @@ const TIMEOUT = 1_500;
 const LONGEST = 180_000;
 /** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
 const LOCK_TIMEOUT = 5;
-const START = 'START GROUP_REPLICATION';
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 const ACCOUNTS_LIMIT = 8 * 1024 * 1024;
 
@@ -321,15 +320,6 @@ export class MysqlMembers implements Members {
 /** In this order: a start that ends between the two questions is not missed. */
 const hasStarted = async (session: Session): Promise<boolean> =>
   (await isStarting(session)) || isInGroup(session);
-
-/** Another process of the function may have given the command. The server goes on with it when that process is gone. */
-async function isStarting({ server }: Session): Promise<boolean> {
-  const running = await rows(
-    server,
-    `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
-  );
-  return running.length > 0;
-}
 
 async function isInGroup(session: Session): Promise<boolean> {
   const state = await ownState(session);

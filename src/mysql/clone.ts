@@ -1,7 +1,7 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
 
 import { isFollowerGroup } from './follower.ts';
-import { parseGtidSet, subtract } from './gtid.ts';
+import { contains, count, parseGtidSet, subtract } from './gtid.ts';
 import { rows, type Session } from './session.ts';
 import { withoutMarkers } from './timeline.ts';
 
@@ -46,4 +46,17 @@ export function cloneThreshold(joiner: string, group: string, groupName: string)
   // a follower never was standalone, and its transactions have the GTIDs of its source
   const isOfGroup = (source: string) => isFollowerGroup(groupName) || source.startsWith(groupName);
   return [...missing.keys()].every(isOfGroup) ? 100_000 : 1;
+}
+
+interface Donor {
+  readonly executed: string;
+  readonly purged?: string;
+}
+
+/** Group Replication's own choice: a joiner clones when no donor has all that it lacks in the binary log, or when it lacks too much. */
+export function clonesToJoin(joiner: string, donors: readonly Donor[], groupName: string): boolean {
+  const own = parseGtidSet(joiner);
+  const isFarAhead = ({ executed }: Donor) =>
+    count(subtract(parseGtidSet(executed), own)) >= cloneThreshold(joiner, executed, groupName);
+  return donors.every(({ purged = '' }) => !contains(own, parseGtidSet(purged))) || donors.some(isFarAhead);
 }

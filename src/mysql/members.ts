@@ -74,6 +74,8 @@ export interface MemberAnswer {
   readonly standalone?: true;
   /** gtid_executed, as MySQL prints it without line breaks. */
   readonly executed: string;
+  /** gtid_purged: executed, and not in its binary log. Undefined: none. */
+  readonly purged?: string;
   /** RECEIVED_TRANSACTION_SET of channel group_replication_applier: certified, but perhaps not applied yet. '' when none. */
   readonly received: string;
   readonly superReadOnly: boolean;
@@ -81,6 +83,8 @@ export interface MemberAnswer {
   readonly becomingReadOnly?: boolean;
   /** As the primary it stays read-only (fence.ts). Undefined: its server cannot. */
   readonly fenced?: boolean | undefined;
+  /** START GROUP_REPLICATION runs. It is OFFLINE until a group has admitted it. */
+  readonly starting?: true;
   /** True while a clone into this member runs. */
   readonly cloning: boolean;
   /** The last clone into it dropped its data and did not complete. Its data is worthless, whatever its GTID sets say. */

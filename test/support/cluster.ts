@@ -164,10 +164,11 @@ export class ClusterBuilder {
     view: {
       readonly primary?: number;
       readonly executed?: string;
+      readonly purged?: string;
       readonly sees?: Readonly<Record<number, Peer['state']>>;
     } = {},
   ): this {
-    const { primary, executed = gtids('1-10'), sees = {} } = view;
+    const { primary, executed = gtids('1-10'), purged, sees = {} } = view;
     const role = (ordinal: number) => (ordinal === primary ? 'PRIMARY' : 'SECONDARY');
     const listed = [...new Set([...ordinals, ...Object.keys(sees).map(Number)])];
     const peers = listed.map(
@@ -185,6 +186,7 @@ export class ClusterBuilder {
         state: sees[ordinal] ?? 'ONLINE',
         role: role(ordinal),
         executed,
+        ...(purged && { purged }),
         superReadOnly: ordinal !== primary,
       };
     }

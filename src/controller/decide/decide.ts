@@ -44,6 +44,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     allowedWork = 'all',
   } = conclusion;
   const { membership = facts.membership, transitional: isUnderWay } = conclusion;
+  const isRebuilding = actions.some((action) => action.do === 'rebuild');
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
   const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
@@ -60,7 +61,7 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     requeue: requeueOf(facts, { state, transitional, agentProgress, ...(shutdown && { shutdown }) }),
     unsure,
     actions: [
-      ...nonDisruptiveActions(facts, { membership, settings, isUnderWay }, allowedWork),
+      ...nonDisruptiveActions(facts, { membership, settings, isUnderWay, isRebuilding }, allowedWork),
       ...agents.actions,
       ...resumed,
       ...actions,

@@ -1,6 +1,7 @@
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { canClone } from '../../mysql/dialect.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
+import { isCloneUnderWay } from '../facts/clones.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
@@ -21,9 +22,7 @@ export const errant: Rule = (facts) => {
       state: 'Errant',
       message: `Rebuilding ${rebuilt.name} as a clone of ${donor.name}.`,
       transitional: true,
-      actions: rebuilt.answer?.cloning
-        ? []
-        : [{ do: 'rebuild', member: rebuilt.member, donor: donor.member }],
+      actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: donor.member }],
     };
   }
   return {

@@ -1,4 +1,5 @@
 import { isLaterView } from '../../mysql/group.ts';
+import { isCloneUnderWay } from '../facts/clones.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
@@ -54,12 +55,11 @@ export const cloningAnew: Rule = (facts) => {
   );
   const donor = (alike ?? facts.donor)?.member;
   if (!member || !donor) return undefined;
-  const busy = facts.memberViews.some((view) => view.answer?.cloning);
   return {
     state: 'Joining',
     message: `${member.name} lost its data to an interrupted clone: cloning it again.`,
     transitional: true,
-    actions: busy ? [] : [{ do: 'rebuild', member, donor }],
+    actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member, donor }],
   };
 };
 

@@ -26,6 +26,7 @@ import { verificationDue } from '../desired/restore-differs.ts';
 import { isTooEarly } from '../desired/revisions.ts';
 import type { DesiredSettings, Membership } from '../desired/settings.ts';
 import { markedNames } from '../facts/claims.ts';
+import { isCloneUnderWay, joinsByClone } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
@@ -40,13 +41,14 @@ import { keepMetadata } from './metadata.ts';
 import { memberToRebuild } from './rebuilding.ts';
 import { dropNote, isHeldBack } from './sleep-note.ts';
 import { route } from './sleep-routes.ts';
-import { isOnlyDonor } from './standalone.ts';
 import { dropAcceptance } from './unsafe.ts';
 
 interface Plan {
   readonly membership: Membership;
   /** The state may change within seconds. */
   readonly isUnderWay: boolean;
+  /** The rule of this state clones a member. */
+  readonly isRebuilding: boolean;
   readonly settings: DesiredSettings;
 }
 type Step = (facts: Facts, plan: Plan) => readonly Action[];
@@ -168,14 +170,15 @@ const tidy: Step = ({ observed: { mysql, jobs } }) => {
 /**
  * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
  * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
+ * Those that need a clone take turns.
  */
-const join: Step = (facts) => {
+const join: Step = (facts, { isRebuilding }) => {
   const { online, staying } = facts;
   const seeds = online.flatMap((view) => view.member ?? []);
   if (seeds.length === 0) return [];
-  const commands = staying.flatMap((view): Action[] => {
-    const { answer, member } = view;
-    const mayJoin =
+  const joiners = staying.filter((view) => {
+    const { answer } = view;
+    return (
       answer &&
       !view.listed &&
       !view.deleting &&
@@ -185,11 +188,14 @@ const join: Step = (facts) => {
       view !== memberToRebuild(facts) &&
       !mustWait(answer) &&
       !markedNames(facts.claims).includes(view.name) &&
-      !isErrant(view);
-    return mayJoin && member ? [{ do: 'join', member, seeds }] : [];
+      !isErrant(view)
+    );
   });
-  if (!isOnlyDonor(facts)) return commands;
-  return staying.some(({ state }) => state === 'RECOVERING') ? [] : commands.slice(0, 1);
+  const cloners = joiners.filter((view) => joinsByClone(view, facts));
+  const waiting = cloners.slice(isRebuilding || isCloneUnderWay(facts) ? 0 : 1);
+  return joiners
+    .filter((view) => !waiting.includes(view))
+    .flatMap(({ member }): Action[] => (member ? [{ do: 'join', member, seeds }] : []));
 };
 
 /** Databases and users go to the primary when the spec or a password has changed. */

@@ -1,5 +1,6 @@
 /** The annotation `rebuild`, for a member that is not errant and still lacks the data of the primary. */
 import { canClone, compareVersions } from '../../mysql/dialect.ts';
+import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Answering, isAnswering, type MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
@@ -35,7 +36,7 @@ export const rebuilding: Rule = (facts) => {
   if (!rebuilt || !primary?.member) return undefined;
   const others = memberViews.filter((view) => view !== rebuilt);
   const isNeeded = rebuilt.listed && others.some(({ listed, steady }) => listed && !steady);
-  const isBusy = memberViews.some(({ answer }) => answer?.cloning);
+  const isBusy = isCloneUnderWay(facts);
   return {
     state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
     message: `Rebuilding ${rebuilt.name} as a clone of ${primary.name}${isNeeded ? ' once the other members are ONLINE' : ''}.`,

@@ -6,7 +6,7 @@ import { isFollowerGroup } from '../../mysql/follower.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Answering, holdsData } from '../facts/member-view.ts';
+import type { Answering } from '../facts/member-view.ts';
 import { failingAgents } from './agent-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
@@ -29,12 +29,6 @@ export const isStartingReplication = ({ record, size, replicas, observed }: Fact
   record !== undefined &&
   (record.growth !== undefined || (replicas === 1 && size > 1 !== (record.standalone === true))) &&
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
-
-/** Empty members clone what it wrote while it was standalone, or a follower's seed, and a server serves one clone at a time. */
-export const isOnlyDonor = ({ online, primary, staying, follow }: Facts): boolean =>
-  online.length === 1 &&
-  (follow !== undefined || primary?.transactions.has(primary.answer?.uuid ?? '') === true) &&
-  !staying.every(holdsData);
 
 /**
  * More members are wanted. The status first records that the next start is that of a group. Then the member stops serving, and the rules of the full

@@ -19,8 +19,12 @@ export interface JoiningOptions {
   readonly restart: (server: Server) => void;
 }
 
+const DONOR_IS_BUSY = 'clone failed: Too many concurrent clone operations. Maximum allowed - 1.';
+
 export class Joining {
   readonly #options: JoiningOptions;
+  /** The last server that each donor has begun to clone, and its life then. */
+  readonly #recipients = new WeakMap<Server, { readonly server: Server; readonly life: number }>();
 
   constructor(options: JoiningOptions) {
     this.#options = options;
@@ -30,12 +34,13 @@ export class Joining {
   recover(server: Server, donor: Server): void {
     const missing = subtract(donor.transactions, server.transactions);
     const purged = subtract(donor.volume.purged, server.transactions);
-    const source = [donor, ...(donor.view?.members ?? [])].find(
+    const sources = [donor, ...(donor.view?.members ?? [])].filter(
       (one) =>
         isDonor(one) &&
         dialectFor(server.version).clone &&
         seriesOf(one.version) === seriesOf(server.version),
     );
+    const source = sources.find((one) => !this.#isBusy(one)) ?? sources[0];
     if (isEmpty(purged) && (!source || count(missing) <= this.#options.cloneThreshold))
       this.#recoverFromLogs(server);
     else if (source) this.clone(server, source);
@@ -46,6 +51,8 @@ export class Joining {
   /** Drops the data of the server first. After the clone, the server restarts in place and waits, OFFLINE, for the command to join. */
   clone(server: Server, donor: Server): void {
     const { time, times, views, changed, restart } = this.#options;
+    if (this.#isBusy(donor)) return views.fail(server, DONOR_IS_BUSY);
+    this.#recipients.set(donor, { server, life: server.life });
     server.cloning = true;
     server.volume.halfCloned = true;
     server.volume.executed = EMPTY;
@@ -66,6 +73,11 @@ export class Joining {
       server.forget();
       restart(server);
     });
+  }
+
+  #isBusy(donor: Server): boolean {
+    const recipient = this.#recipients.get(donor);
+    return recipient?.server.cloning === true && recipient.server.life === recipient.life;
   }
 
   #recoverFromLogs(server: Server): void {

@@ -1,7 +1,7 @@
 /** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client.ts. */
 import { Permanent, Retryable } from '../../../errors.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
-import { formatGtidSet } from '../../../mysql/gtid.ts';
+import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
   Access,
   BeginningData,
@@ -126,6 +126,7 @@ export class ModelMembers implements Members {
       peers: server.peersAt(this.#model.now, this.#model.times.unreachable),
       ...(server.view?.standalone ? { standalone: true } : {}),
       executed: formatGtidSet(server.volume.executed),
+      ...(!isEmpty(server.volume.purged) && { purged: formatGtidSet(server.volume.purged) }),
       received: formatGtidSet(server.volume.received),
       superReadOnly: !server.believesWritable || server.isReadOnly,
       fenced: dialectFor(server.version).hasMemberActions ? server.volume.fenced === true : undefined,

@@ -209,6 +209,16 @@ describe('a clone', () => {
     assert.deepEqual([server(1).cloning, server(2).cloning], [false, true]);
   });
 
+  test('is refused by a donor that serves another one', () => {
+    const { model, server, seeds, reconcile } = aCloner();
+    model.join(server(2), seeds);
+    assert.deepEqual([server(1).cloning, server(2).cloning], [true, false]);
+    assert.match(server(2).trouble, /Too many concurrent clone operations/);
+    reconcile(model.times.clone);
+    model.join(server(2), seeds);
+    assert.equal(server(2).cloning, true);
+  });
+
   test('is unknown to MySQL 5.7: the joiner is in ERROR', () => {
     const { server } = aCloner({ image: 'mysql:5.7' });
     assert.equal(server(1).state, 'ERROR');

@@ -6,8 +6,8 @@ export const memberChanges: readonly Guard[] = [
     name: 'errant-kept-out',
     against: 'a member with transactions of its own joins',
     file: 'src/controller/decide/non-disruptive.ts',
-    find: '!isErrant(view);',
-    replace: 'true;',
+    find: '!isErrant(view)',
+    replace: 'true',
     killers: ['src/controller/decide/errant.test.ts', 'src/controller/decide/non-disruptive.test.ts'],
   },
   {
@@ -26,6 +26,14 @@ export const memberChanges: readonly Guard[] = [
     find: '      !view.listed &&\n',
     replace: '',
     killers: ['src/controller/decide/non-disruptive.test.ts', 'src/controller/decide/joining.test.ts'],
+  },
+  {
+    name: 'one-clone-at-a-time',
+    against: 'a member is told to join by a clone while another one clones, and the donor refuses it',
+    file: 'src/controller/decide/non-disruptive.ts',
+    find: ' || isCloneUnderWay(facts)',
+    replace: '',
+    killers: ['src/controller/decide/clones.test.ts'],
   },
   {
     name: 'leave-first',

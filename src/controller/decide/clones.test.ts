@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, ownGtids, steps } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
+
+/** Under another name, they would count as written without a group, and always be cloned. */
+const group = aCluster().online().observed().access?.groupName;
+const gtids = (intervals: string) => `${group}:${intervals}`;
+
+/** db-0 is alone, and its binary log lacks the first five transactions, as after a restore. */
+const restored = (spec = {}) =>
+  aCluster(spec)
+    .inView('v', [0], { primary: 0, executed: gtids('1-9'), purged: gtids('1-5') })
+    .offline(1, '')
+    .offline(2, '');
+const stepsOf = (cluster: ReturnType<typeof restored>) => steps(cluster.decide().decision);
+
+describe('members that need a clone', () => {
+  test('join one at a time, whether they are empty or too far behind', () => {
+    assert.deepEqual(stepsOf(restored()), ['join db-1 to db-0']);
+    const behind = restored().offline(1, gtids('1-2')).offline(2, gtids('1-4'));
+    assert.deepEqual(stepsOf(behind), ['join db-1 to db-0']);
+  });
+
+  test('also when the logs have all that they lack, but it is too much', () => {
+    const large = restored().inView('v', [0], { primary: 0, executed: gtids('1-100000') });
+    assert.deepEqual(stepsOf(large), ['join db-1 to db-0']);
+  });
+
+  test('also when it was written by a standalone member', () => {
+    const grown = restored().inView('v', [0], { primary: 0, executed: ownGtids(0, '1-2') });
+    assert.deepEqual(stepsOf(grown), ['join db-1 to db-0']);
+  });
+
+  test('do not hold up a member that needs only the logs', () => {
+    const mixed = restored().offline(2, gtids('1-5'));
+    assert.deepEqual(stepsOf(mixed), ['join db-1 to db-0', 'join db-2 to db-0']);
+    assert.deepEqual(stepsOf(mixed.offline(1, '', { cloning: true })), ['join db-2 to db-0']);
+    assert.deepEqual(stepsOf(mixed.offline(1, '').offline(2, gtids('1-5'), { starting: true })).slice(0, 1), [
+      'join db-1 to db-0',
+    ]);
+  });
+
+  test('wait for a later one that came first, from its start on', () => {
+    assert.deepEqual(stepsOf(restored().offline(2, '', { starting: true })), []);
+    assert.deepEqual(stepsOf(restored().offline(2, '', { cloning: true })), []);
+  });
+
+  test('wait for a member that is RECOVERING, unless it is known to need no clone', () => {
+    const recovering = (executed: string) =>
+      restored({ size: 4 })
+        .inView('v', [2], { primary: 0, executed, sees: { 0: 'ONLINE', 2: 'RECOVERING', 3: 'ONLINE' } })
+        .inView('v', [0, 3], {
+          primary: 0,
+          executed: gtids('1-9'),
+          purged: gtids('1-5'),
+          sees: { 2: 'RECOVERING' },
+        });
+    assert.deepEqual(stepsOf(recovering('')), []);
+    assert.deepEqual(stepsOf(recovering('').silent(2)), []);
+    assert.deepEqual(stepsOf(recovering(gtids('1-5'))), ['join db-1 to db-0, db-3']);
+  });
+
+  test('pass one that is refused again and again', () => {
+    const refused = restored().offline(1, '', { refused: { times: 9, secondsAgo: 1 } });
+    assert.deepEqual(stepsOf(refused), ['join db-2 to db-0']);
+  });
+
+  test('take turns with a member that is cloned anew', () => {
+    const half = restored().offline(2, '', { halfCloned: true });
+    assert.deepEqual(stepsOf(half), ['rebuild db-2 from db-0']);
+    assert.deepEqual(stepsOf(half.offline(1, '', { starting: true })), []);
+  });
+
+  test('take turns with the rebuild of an errant member', () => {
+    const errant = restored()
+      .offline(2, ownGtids(2, '1'))
+      .annotated({ [ANNOTATION.rebuild]: 'db-2' });
+    assert.deepEqual(stepsOf(errant), ['rebuild db-2 from db-0']);
+    assert.deepEqual(stepsOf(errant.offline(1, '', { cloning: true })), []);
+  });
+});
