@@ -1,6 +1,8 @@
 /** Entry point of the agent in each member's pod. */
+import { clock } from '../../src/agent/adapters/clock.ts';
+import { firstStartPort } from '../../src/agent/adapters/first-start.ts';
 import { settingsFrom } from '../../src/agent/adapters/settings.ts';
-import { runAgent } from '../../src/agent/agent.ts';
+import { afterFirstStart } from '../../src/agent/tasks/first-start.ts';
 
 const HELP = `The member agent of mysql-operator: runs beside mysqld, reports on it, and does what must not wait for the function.
 The operator runs it in the pod of each member, and sets POD_NAME, POD_NAMESPACE and CLUSTER.`;
@@ -13,7 +15,11 @@ async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);
   const ending = new AbortController();
   for (const signal of ['SIGTERM', 'SIGINT']) process.on(signal, () => ending.abort());
-  await runAgent(settingsFrom(process.env), log, ending.signal);
+  const settings = settingsFrom(process.env);
+  await afterFirstStart(clock, firstStartPort(settings), ending.signal);
+  const { runAgent } = await import('../../src/agent/agent.ts');
+  // no server has served yet, so there is nothing to hand over
+  if (!ending.signal.aborted) await runAgent(settings, log, ending.signal);
   // work in the background may still wait for a server
   process.exit(0);
 }

@@ -1,6 +1,6 @@
 /** Runs the agent of a member. */
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { clock } from './adapters/clock.ts';
 import { rememberedIn } from './adapters/files.ts';
 import type { Pod } from './adapters/pod.ts';
 import { Server } from './adapters/server.ts';
@@ -10,13 +10,7 @@ import { checkUid } from './adapters/uid.ts';
 import { memberOf } from './member.ts';
 import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
-import type { Clock, Context } from './tasks/task.ts';
-
-const clock: Clock = {
-  now: () => performance.now(),
-  date: () => Date.now(),
-  sleep: (duration, signal) => sleep(duration, undefined, { signal }),
-};
+import type { Context } from './tasks/task.ts';
 
 export async function runAgent(settings: Settings, log: Context['log'], ending: AbortSignal): Promise<void> {
   const { folders, socket, duration } = settings;

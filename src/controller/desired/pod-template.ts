@@ -54,6 +54,8 @@ const PROBE: Probe = {
 };
 /** The kubelet restarts a container after so many failures of its startup probe. But a member may wait for days, for a clone or for a person. */
 const NEVER = 2 ** 31 - 1;
+/** A waking client needs no probe, and the first ones would only take CPU from the server that it waits for. */
+const WAKE_SECONDS = 3;
 
 export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefaults = {}): PodTemplateSpec {
   const { name } = mysql.metadata;
@@ -234,7 +236,12 @@ function container(mysql: Mysql): Container {
       { name: 'group', containerPort: GROUP_PORT_57, protocol: 'TCP' },
     ],
     ...(resources && { resources }),
-    startupProbe: { ...PROBE, periodSeconds: 1, failureThreshold: NEVER },
+    startupProbe: {
+      ...PROBE,
+      ...(mysql.spec.sleep && { initialDelaySeconds: WAKE_SECONDS }),
+      periodSeconds: 1,
+      failureThreshold: NEVER,
+    },
     readinessProbe: { ...PROBE, periodSeconds: 30, failureThreshold: 1 },
     lifecycle: { preStop: { exec: { command: ownCopyCommand('stop.sh') } } },
     securityContext: restricted,

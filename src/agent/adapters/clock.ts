@@ -1,0 +1,9 @@
+/** The time of this process. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Clock } from '../tasks/task.ts';
+
+export const clock: Clock = {
+  now: () => performance.now(),
+  date: () => Date.now(),
+  sleep: (duration, signal) => sleep(duration, undefined, { signal }),
+};
