@@ -11,6 +11,8 @@ export interface BellOptions {
 
 /** Milliseconds. One loop dials for all clients. */
 const DIAL_EVERY = 50;
+/** A node rejects only one connection a second to a Service without endpoints, and drops the others. So a dial does not wait for the last one. */
+const MOST_DIALS = 5;
 /** Milliseconds between notifications, doubled each time: any of them may be lost. */
 const [FIRST_PAUSE, LONGEST_PAUSE] = [1_000, 15_000];
 
@@ -44,12 +46,21 @@ export class Bell {
     const { greets, notify, log } = this.#options;
     const began = performance.now();
     log('a client waits: asking the operator to wake the database');
-    for (let [notifyAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; await pause(DIAL_EVERY)) {
+    const greeted = Promise.withResolvers<true>();
+    let dials = 0;
+    const dial = async (): Promise<void> => {
+      dials += 1;
+      if (await greets()) greeted.resolve(true);
+      dials -= 1;
+    };
+    for (let [notifyAt, wait] = [0, FIRST_PAUSE]; performance.now() < this.#until; ) {
       if (performance.now() >= notifyAt) {
         void notify();
         [notifyAt, wait] = [performance.now() + wait, Math.min(2 * wait, LONGEST_PAUSE)];
       }
-      if (await greets()) return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
+      if (dials < MOST_DIALS) void dial();
+      if (await Promise.race([greeted.promise, pause(DIAL_EVERY, false)]))
+        return log(`the primary answers after ${Math.round(performance.now() - began)} ms`);
     }
     log('the primary did not answer');
   }
