@@ -12,12 +12,13 @@ const KILL = 'date +%s.%N; kill -KILL "$(</var/run/mysqld/mysqld.pid)"';
 const WRITABLE_AT =
   "SELECT UNIX_TIMESTAMP(MAX(LOGGED)) FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-011566'";
 
+/** Seconds until the new primary is writable, and until each client (faults/pools.ts) writes again. `added` lies between the first and the eager client. */
 export async function costOfKill(at: E2eTest, rounds: number, tell: (text: string) => void) {
   await at.apply(realMysql('m', APP));
   await at.until('m', 'Healthy', 300);
   await routesItself(at, 'm');
-  using clients = await clientsOf(at, ['plain']);
-  const all: Record<'writable' | 'served' | 'added', number>[] = [];
+  using clients = await clientsOf(at, ['plain', 'eager']);
+  const all: Record<'writable' | 'plain' | 'eager' | 'added', number>[] = [];
   for (let round = 0; round < rounds; round += 1) {
     const primary = await primaryOf(at, 'm');
     let killedAt = 0;
@@ -28,8 +29,13 @@ export async function costOfKill(at: E2eTest, rounds: number, tell: (text: strin
     });
     await untilState(at, 'm', 'Healthy');
     const writable = Number(await local(at, await primaryOf(at, 'm'), WRITABLE_AT)) - killedAt;
-    const served = clients.gaps.get('kill, plain')?.at(-1) ?? Number.NaN;
-    const times = { writable, served, added: served - writable };
+    const gapOf = (client: string) => clients.gaps.get(`kill, ${client}`)?.at(-1) ?? Number.NaN;
+    const times = {
+      writable,
+      plain: gapOf('plain'),
+      eager: gapOf('eager'),
+      added: gapOf('eager') - writable,
+    };
     tell(`round ${all.push(times)}: ${inWords(times)}`);
   }
   await clients.conclude();

@@ -224,5 +224,8 @@ describe('the pod template', () => {
 
 test('the members of a Mysql that sleeps are not probed in their first seconds', () => {
   const { spec } = podTemplate(aMysql({ sleep: { afterIdle: '1h' } }), 'operator:1');
-  assert.partialDeepStrictEqual(spec?.containers[0]?.startupProbe, { initialDelaySeconds: 3, periodSeconds: 1 });
+  assert.partialDeepStrictEqual(spec?.containers[0]?.startupProbe, {
+    initialDelaySeconds: 3,
+    periodSeconds: 1,
+  });
 });

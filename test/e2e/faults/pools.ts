@@ -1,6 +1,6 @@
 /**
  * Runs in a pod with a user's Secret, and prints `CLIENT ID MILLISECONDS` for each acknowledged row. The arguments name the clients: pools with their
- * default settings, and `plain`, which has timeouts of a second and reconnects after any error.
+ * default settings, `plain`, which has timeouts of a second and reconnects after any error, and `eager`, which gives a connect only 100 ms.
  */
 import { setTimeout as pause } from 'node:timers/promises';
 import knex from 'knex';
@@ -12,16 +12,18 @@ const END = Date.now() + 7_200_000;
 const ofKnex = knex({ client: 'mysql2', connection: uri });
 const ofSequelize = new Sequelize(uri, { dialectModule: mysql2, logging: false });
 
-let connection: mysql2.Connection | undefined;
-async function plain(sql: string): Promise<void> {
-  connection ??= mysql2.createConnection({ uri, connectTimeout: 1_000 }).on('error', () => undefined);
-  try {
-    await connection.promise().query({ sql, timeout: 1_000 });
-  } catch (error) {
-    connection.destroy();
-    connection = undefined;
-    throw error;
-  }
+function reconnecting(connectTimeout: number): (sql: string) => Promise<void> {
+  let connection: mysql2.Connection | undefined;
+  return async (sql) => {
+    connection ??= mysql2.createConnection({ uri, connectTimeout }).on('error', () => undefined);
+    try {
+      await connection.promise().query({ sql, timeout: 1_000 });
+    } catch (error) {
+      connection.destroy();
+      connection = undefined;
+      throw error;
+    }
+  };
 }
 
 let last = 0;
@@ -39,7 +41,8 @@ async function write(
     );
   }
 }
-void write('plain', 25, plain);
+void write('plain', 25, reconnecting(1_000));
+void write('eager', 25, reconnecting(100));
 // two writers each, so that a pool has several connections
 for (let writer = 0; writer < 2; writer += 1) {
   void write('knex', 200, (statement) => ofKnex.raw(statement));
