@@ -321,6 +321,14 @@ spec:
                   minimum: 0
                   maximum: 8
                   description: Ordinal of the member that should be the primary. A change is a planned switchover.
+                transactionGracePeriodSeconds:
+                  type: integer
+                  format: int32
+                  minimum: 0
+                  maximum: 86400
+                  description: >-
+                    The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on
+                    writing. Then its session is ended. DDL is always waited for. A terminating pod waits 30 s at most. Default: 30.
                 databases:
                   type: array
                   maxItems: 500
@@ -880,6 +888,10 @@ spec:
                     since: { type: string, format: date-time, description: When it began. }
                     generation: { type: integer, format: int64, description: Of the Mysql at that time. }
                     executed: { type: string, description: The GTID set with which the members stop. Absent if it is not known. }
+                awaitingSessionsSince:
+                  type: string
+                  format: date-time
+                  description: Since when a planned change waits for sessions. The message of Ready names them.
                 pendingJobs:
                   type: array
                   description: Backup, verification and restore Jobs that cannot run; at most three.

@@ -279,6 +279,10 @@ paused?: boolean
  */
 primary?: number
 /**
+ * The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on writing. Then its session is ended. DDL is always waited for. A terminating pod waits 30 s at most. Default: 30.
+ */
+transactionGracePeriodSeconds?: number
+/**
  * Databases to create. Removing an entry does not drop the database.
  * 
  * @maxItems 500
@@ -901,6 +905,10 @@ generation: number
  */
 executed?: string
 }
+/**
+ * Since when a planned change waits for sessions. The message of Ready names them.
+ */
+awaitingSessionsSince?: string
 /**
  * Backup, verification and restore Jobs that cannot run; at most three.
  */

@@ -125,6 +125,7 @@ export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
 /** Reasons that only Events have. */
 export const EVENTS = {
   PrimaryChanged: 'another member is the primary now',
+  SessionsEnded: 'a planned change has ended sessions whose grace period was over; the message names them',
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',

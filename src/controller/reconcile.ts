@@ -14,6 +14,7 @@ import { type Facts, factsOf } from './facts/facts.ts';
 import { newsSince } from './observe/news.ts';
 import { observe, type Sources } from './observe/observe.ts';
 import { type Pause, untilPrimary } from './observe/until-primary.ts';
+import { announceEnded } from './report/ended-sessions.ts';
 import { type ReportResult, report } from './report/report.ts';
 import type { ReconcileResult } from './result.ts';
 
@@ -49,6 +50,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     applying,
     followNewPrimary(seen, applying, ports, signal),
   ]);
+  const unannounced = await announceEnded(facts, applied.ended ?? [], ports.cluster, signal);
   const reported = await report(facts, decision, applied.failures, ports.cluster, signal);
   const isUnderWay = decision.transitional || applied.writes > 0;
   remember(seen, reported, isUnderWay || reported.writes > 0, ports);
@@ -66,7 +68,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
       applied.writes > 0 ||
       // the last reconcile must have read everything
       facts.observed.isPartlyRemembered,
-    failure: worst([...applied.failures, ...reported.failures]),
+    failure: worst([...applied.failures, ...unannounced, ...reported.failures]),
     // while a pod is awaited, its event comes sooner than a reconcile
     ...(isClientWaiting && (canPeek || applied.writes + reported.writes > 0) ? { isUrgent: true } : {}),
     ...(hasTimeout ? { hasTimeout } : {}),

@@ -1,8 +1,10 @@
 /** The adapter of the `Members` port, built on mysql2. A reconcile opens one short-lived TLS connection to each member. */
 
 import { isIPv6 } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { GROUP_PORT_57, SQL_PORT } from '../api/names.ts';
 import { Permanent, Retryable } from '../errors.ts';
+import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from './activity/ending.ts';
 import { compact, isStarting, ownState, readAnswer, START } from './answer.ts';
 import { holdChannel } from './channel.ts';
 import { cloneThreshold, lastClone } from './clone.ts';
@@ -20,9 +22,11 @@ import type {
   Members,
   ReadOnly,
   ReportOptions,
+  SessionsToEnd,
   StartKind,
   WantedUsers,
 } from './members.ts';
+import { readActivities, serverSessions } from './server-sessions.ts';
 import { inSession, rows, type Session } from './session.ts';
 import { currentStack, newestStack, type Stack } from './stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
@@ -49,7 +53,7 @@ const LOCK_TIMEOUT = 5;
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 const ACCOUNTS_LIMIT = 8 * 1024 * 1024;
 
-type Command = Exclude<keyof Members, 'report'>;
+type Command = Exclude<keyof Members, 'report' | 'endSessions'>;
 
 export class MysqlMembers implements Members {
   readonly #portOf: (member: Member) => number;
@@ -80,7 +84,7 @@ export class MysqlMembers implements Members {
     return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
   }
 
-  /** The signs of unlogged writes come last and may be slow to read, which must not make a member silent, nor delay a failover. */
+  /** The signs of unlogged writes and the activities come last and may be slow to read, which must not make a member silent, nor delay a failover. */
   async #report(
     member: Member,
     access: Access,
@@ -96,11 +100,13 @@ export class MysqlMembers implements Members {
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
-        return { ...answer, unlogged: (await readSigns((query) => rows(session.server, query))).signs };
+        const ask = (query: string) => rows(session.server, query);
+        answer = { ...answer, unlogged: (await readSigns(ask)).signs };
+        return { ...answer, activities: await readActivities(ask) };
       });
     } catch (error) {
       if (!answer) return silenceOf(member.name, error);
-      return serverError(error) === undefined ? { ...answer, unlogged: 'late' } : answer;
+      return serverError(error) === undefined ? { unlogged: 'late', ...answer } : answer;
     }
   }
 
@@ -195,6 +201,17 @@ export class MysqlMembers implements Members {
     });
   }
 
+  endSessions({ on, wait }: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending> {
+    const servers = on.map(({ member, change }) => ({
+      name: member.name,
+      change,
+      sessions: this.#sessionsOf(member, access, signal),
+    }));
+    return endOverdue(servers, wait, sleep).catch((error: unknown) => {
+      throw toFailure(servers.map(({ name }) => name).join(' or '), error);
+    });
+  }
+
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void> {
     return this.#command('setPrimary', via, access, signal, async (session) => {
       const { server, dialect } = session;
@@ -204,13 +221,18 @@ export class MysqlMembers implements Members {
         );
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
-      await server.query(dialect.setPrimary(server.escape(target)));
+      // given through the successor, it must not end the readers there
+      const isOnPrimary = await serverSessions((work) => work((query) => rows(server, query))).isPrimary();
+      const election = server.query(dialect.setPrimary(server.escape(target)));
+      await (isOnPrimary ? endingLatecomers(election, 'demotion', this.#sessionsOf(via, access)) : election);
     });
   }
 
   setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void> {
     return this.#command('setReadOnly', primary, access, signal, (session) =>
-      fencePrimary(session, readOnly),
+      readOnly
+        ? endingLatecomers(fencePrimary(session, readOnly), 'readOnly', this.#sessionsOf(primary, access))
+        : fencePrimary(session, readOnly),
     );
   }
 
@@ -218,6 +240,14 @@ export class MysqlMembers implements Members {
     return this.#command('setUsers', primary, access, signal, (session) =>
       setUsers(session, wanted, (user, password) =>
         admits({ ...this.#target(primary, access), user, password }),
+      ),
+    );
+  }
+
+  #sessionsOf(member: Member, access: Access, signal?: AbortSignal): ServerSessions {
+    return serverSessions((work) =>
+      inSession(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
+        work((query) => rows(server, query)),
       ),
     );
   }

@@ -63,7 +63,7 @@ const USERS =
 
 const NEW = {
   recoveryAccount: SOURCE,
-  setPrimary: "SELECT group_replication_set_as_primary('uuid', 10)",
+  setPrimary: "SELECT group_replication_set_as_primary('uuid', 1)",
   roleFrom: 'column',
   view: VIEW,
   clone: CLONE,

@@ -3,6 +3,7 @@
  * manual, Configuring Member Actions). The setting takes no GTID, is stored with the data, and reaches every member that joins.
  */
 import { Permanent } from '../errors.ts';
+import { SHORT } from './activity/grace-period.ts';
 import { serverError } from './failure.ts';
 import type { ReadOnly } from './members.ts';
 import { rows, type Session } from './session.ts';
@@ -61,8 +62,8 @@ export async function fencePrimary(session: Session, readOnly: ReadOnly): Promis
   }
   if (readOnly === true && !dialect.hasMemberActions)
     throw new Permanent(`spec.readOnly needs MySQL 8.0.26 or later, and this is ${version}: remove it`);
-  // while this waits for a long statement, all other writers wait behind it
-  await server.query('SET SESSION lock_wait_timeout = 10');
+  // all other writers wait behind this, so long statements were waited for before (activity/grace-period.ts)
+  await server.query(`SET SESSION lock_wait_timeout = ${SHORT + 1}`);
   try {
     if (readOnly === 'untilRestart' || (await isFenced(session))) return;
     await server.query(`SET GLOBAL super_read_only = NOT ${IS_PRIMARY}`);

@@ -6,6 +6,9 @@
  * is under way; then the next report shows the result. Commands throw `Retryable` or `Permanent` (src/errors.ts).
  */
 
+import type { Activity } from './activity/activity.ts';
+import type { Ending } from './activity/ending.ts';
+import type { Change, Wait } from './activity/grace-period.ts';
 import type { Blocker } from './protocol/blocker.ts';
 import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
@@ -101,6 +104,8 @@ export interface MemberAnswer {
   readonly settings?: ServerSettings | undefined;
   /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is not ONLINE, or does not tell. */
   readonly unlogged?: Signs | 'late' | undefined;
+  /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
+  readonly activities?: readonly Activity[];
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
   readonly blocker?: Blocker;
   /** Only of a primary: a digest of the settings that its binary log does not carry (replay-settings.ts). */
@@ -182,8 +187,14 @@ export interface SetUsers {
 export type ReadOnly = boolean | 'untilRestart';
 
 export interface ReportOptions {
-  /** Leaves out `unlogged`, which takes tenths of a second on a server with many digests or connections. No planned change may rest on such reports. */
+  /** Leaves out `activities`, and `unlogged`, which takes tenths of a second on a server with many digests or connections. No planned change may rest on such reports. */
   readonly withoutSigns?: boolean;
+}
+
+/** The members that a command is about to change, a successor first. */
+export interface SessionsToEnd {
+  readonly on: readonly { readonly member: Member; readonly change: Change }[];
+  readonly wait: Wait;
 }
 
 export interface Members {
@@ -206,6 +217,9 @@ export interface Members {
 
   /** Stops replication on this member, or its standalone service. Its server keeps running, super_read_only. */
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void>;
+
+  /** Ends the sessions whose grace period is over, unless others are still to be waited for. */
+  endSessions(which: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending>;
 
   /** Asks the group to make `target` (a server_uuid) its primary. The order goes to `via`, an ONLINE member. */
   setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void>;

@@ -24,6 +24,8 @@ export interface Group extends AsyncDisposable {
   write(member: Member): Promise<boolean>;
   /** Writes a transaction outside the group, as somebody with too many rights. */
   writeErrant(member: Member): Promise<void>;
+  /** The user root leaves a transaction open on the primary, and begins an ALTER TABLE that waits for it. */
+  blockDdl(primary: Member): Promise<void>;
   /** Asks until the answer is not false; throws with `what` after `seconds`. */
   until<T>(what: string, seconds: number, ask: () => Promise<T | false>): Promise<T>;
 }
@@ -76,6 +78,10 @@ export async function modelGroup(): Promise<Group> {
     resume: async (member) => model.resume(server(member)),
     write: async (member) => model.write(server(member), GROUP_NAME),
     writeErrant: async (member) => model.writeErrant(server(member)),
+    blockDdl: async (primary) => {
+      server(primary).sessions.begin('root', { kind: 'transaction' }, model.now);
+      server(primary).sessions.begin('root', { kind: 'ddl', statement: 'ALTER TABLE' }, model.now);
+    },
     until: async (what, seconds, ask) => {
       for (const end = model.now + seconds * 1_000; ; model.advance(model.now + 100)) {
         agents.advance();

@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
+import type { Change } from '../../src/mysql/activity/grace-period.ts';
 import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
 import type { Member, MemberAnswer, MemberReport, WantedUsers } from '../../src/mysql/members.ts';
 import { newTimeline, timelineOf } from '../../src/mysql/timeline.ts';
@@ -374,6 +375,36 @@ export function membersKeepTheContract(
     ]);
     const stranger = '11111111-2222-4333-8444-555555555555';
     await assert.rejects(group.members.setPrimary(a, group.access, stranger, signal), Retryable);
+  });
+
+  test('endSessions waits for DDL, and ends sessions only on a member that has the expected role', {
+    skip: lacks('order for a switchover', '8.0.13'),
+  }, async () => {
+    await using group = await makeGroup();
+    const [member] = group.all;
+    await bootstrap(group);
+    await group.blockDdl(member);
+    const activities = await group.until('both are old enough', 30, async () => {
+      const { activities: all = [] } = await answer(group, member);
+      return all.length === 2 && all.toSorted((one, other) => one.kind.localeCompare(other.kind));
+    });
+    assert.deepEqual(
+      activities.map(({ id: _, seconds: __, ...rest }) => rest),
+      [
+        { user: 'root', kind: 'ddl', statement: 'ALTER TABLE', isOwn: false, blocksReadOnly: true },
+        { user: 'root', kind: 'transaction', isOwn: false, blocksReadOnly: false },
+      ],
+    );
+    const end = async (change: Change, isFinal: boolean) => {
+      const which = { on: [{ member, change }], wait: { gracePeriod: 0, waited: 0, isFinal } };
+      const { ended, isClear } = await group.members.endSessions(which, group.access, signal);
+      return [ended[0]?.activities.length ?? 0, isClear];
+    };
+    assert.deepEqual(await end('demotion', false), [0, false]);
+    assert.deepEqual(await end('promotion', true), [0, false]);
+    assert.deepEqual(await end('demotion', true), [2, true]);
+    assert.deepEqual((await answer(group, member)).activities, []);
+    assert.equal(await group.write(member), true);
   });
 
   test('leave makes a member OFFLINE and read-only, and the others elect a primary at once', async () => {

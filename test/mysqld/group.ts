@@ -223,6 +223,13 @@ export async function realGroup(machine: Machine): Promise<Group> {
         'SET GLOBAL super_read_only = ON',
       );
     },
+    blockDdl: async (primary) => {
+      const pod = podOf(primary);
+      await pod.sql('CREATE DATABASE held', 'CREATE TABLE held.t (id INT PRIMARY KEY)');
+      const holder = await pod.connect();
+      for (const statement of ['BEGIN', 'INSERT INTO held.t VALUES (1)']) await holder.query(statement);
+      pod.sql('ALTER TABLE held.t ADD COLUMN added INT').catch(() => undefined);
+    },
     until: eventually,
     [Symbol.asyncDispose]: () => machine.remove(pods),
   };

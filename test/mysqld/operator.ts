@@ -107,6 +107,12 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
     join: (member, _, seeds, signal) => commands.join(real(member), ACCESS, seeds.map(real), signal),
     rebuild: (member, _, donor, signal) => commands.rebuild(real(member), ACCESS, real(donor), signal),
     leave: (member, _, signal) => commands.leave(real(member), ACCESS, signal),
+    endSessions: ({ on, wait }, _, signal) =>
+      commands.endSessions(
+        { on: on.map((one) => ({ ...one, member: real(one.member) })), wait },
+        ACCESS,
+        signal,
+      ),
     setPrimary: (via, _, target, signal) => commands.setPrimary(real(via), ACCESS, target, signal),
     setReadOnly: (primary, _, readOnly, signal) =>
       commands.setReadOnly(real(primary), ACCESS, readOnly, signal),

@@ -1,21 +1,40 @@
 /** The statements of a handover, and the file by which stop.sh asks for it. */
 import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { endingLatecomers } from '../../mysql/activity/ending.ts';
+import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
 import { holdChannel } from '../../mysql/channel.ts';
+import { serverSessions } from '../../mysql/server-sessions.ts';
 import type { HandoverPort } from '../tasks/handover.ts';
 import { readLine } from './files.ts';
+import { peerLogin } from './peer.ts';
 import type { Pod } from './pod.ts';
-import { literal, type Sql } from './sql.ts';
+import { inSession, literal, type Sql } from './sql.ts';
 
 /** Milliseconds. Waiting for a server that hangs must leave time for its shutdown. */
-const [TIMEOUT, SCHEDULER_TIMEOUT] = [15_000, 2_000];
+const [TIMEOUT, SCHEDULER_TIMEOUT, SESSIONS_TIMEOUT] = [15_000, 2_000, 2_000];
 
-export function handoverPort({ server, folders }: Pod): HandoverPort {
+const MEMBERS =
+  'SELECT MEMBER_ID AS id, MEMBER_ID = @@server_uuid AS own, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_STATE AS state, MEMBER_ROLE AS role' +
+  ' FROM performance_schema.replication_group_members ORDER BY MEMBER_ID';
+
+export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
   const request = join(folders.run, 'stopping');
   const within = <Value>(timeout: number, work: (sql: Sql) => Promise<Value>): Promise<Value> =>
     server.inSession(AbortSignal.timeout(timeout), work, timeout);
+  const sessions = serverSessions((work) =>
+    within(SESSIONS_TIMEOUT, (sql) => work((query) => sql.rows(query))),
+  );
+  const sessionsOf = (host: string, port: number) =>
+    serverSessions(async (work) =>
+      inSession({ ...peerLogin(folders, { host, port }), timeout: SESSIONS_TIMEOUT }, (sql) =>
+        work((query) => sql.rows(query)),
+      ),
+    );
 
   return {
+    self: { name: pod, sessions },
+    gracePeriod: () => Number(readLine(folders.config, GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD),
     isStopRequested: () => existsSync(request),
     confirmStop: () => rmSync(request, { force: true }),
     async stopEventScheduler() {
@@ -25,13 +44,16 @@ export function handoverPort({ server, folders }: Pod): HandoverPort {
       await within(TIMEOUT, (sql) => sql.results('STOP GROUP_REPLICATION'));
     },
     async view() {
-      const [own = [], peers = []] = await within(TIMEOUT, (sql) =>
-        sql.results(`SELECT @@server_uuid AS id; ${server.dialect.peers}`),
-      );
-      const secondaries = peers.filter(({ state, role }) => state === 'ONLINE' && role === 'SECONDARY');
+      const members = await within(TIMEOUT, (sql) => sql.rows(MEMBERS));
       return {
-        isPrimary: peers.some(({ id, role }) => id === own[0]?.id && role === 'PRIMARY'),
-        successor: secondaries.flatMap(({ id }) => id ?? []).sort()[0],
+        isPrimary: members.some(({ own, role }) => own === '1' && role === 'PRIMARY'),
+        secondaries: members
+          .filter(({ state, role }) => state === 'ONLINE' && role === 'SECONDARY')
+          .map(({ id, host, port }) => ({
+            uuid: id ?? '',
+            name: host?.split('.')[0] ?? '',
+            sessions: sessionsOf(host ?? '', Number(port)),
+          })),
       };
     },
     handOver: (successor) =>
@@ -39,7 +61,9 @@ export function handoverPort({ server, folders }: Pod): HandoverPort {
         const { setPrimary } = server.dialect;
         if (!setPrimary) throw new Error(`MySQL ${server.version} cannot switch its primary`);
         if (readLine(folders.config, 'follow')) await holdChannel((statement) => sql.results(statement));
-        return (await sql.value(setPrimary(literal(successor)))) ?? '';
+        return (
+          (await endingLatecomers(sql.value(setPrimary(literal(successor))), 'demotion', sessions)) ?? ''
+        );
       }),
   };
 }

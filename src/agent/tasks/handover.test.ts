@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DOWN, PRIMARY, SECONDARY, STANDALONE, TaskRun } from '../../../test/support/agent.ts';
+import { Sessions, type Work } from '../../dev/fakes/mysql/sessions.ts';
+import type { ServerSessions } from '../../mysql/activity/ending.ts';
 import { type Handover, handingOver } from './handover.ts';
 import type { Status } from './task.ts';
 
@@ -8,13 +10,17 @@ interface Ending {
   /** Milliseconds from SIGTERM until the hook asks. Undefined: only the agent is replaced. */
   readonly hookAfter?: number | undefined;
   readonly demotedFor?: number;
-  readonly view?: { isPrimary: boolean; successor: string | undefined };
+  readonly view?: { isPrimary: boolean; secondaries: readonly string[] };
+  /** What a session does from the SIGTERM on, by member. This one is `a`. */
+  readonly work?: Readonly<Record<string, Work>>;
+  readonly gracePeriod?: number;
   readonly fails?: boolean;
 }
 
 /** What the agent does between SIGTERM and its end. */
 async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 }): Promise<string> {
-  const { hookAfter, demotedFor, view = { isPrimary: true, successor: 'b' }, fails } = ending;
+  const { hookAfter, demotedFor, view = { isPrimary: true, secondaries: ['b'] }, fails } = ending;
+  const { work = {}, gracePeriod = 30 } = ending;
   const done: string[] = [];
   const does = (what: string) => async () => {
     if (done.at(-1) !== what) done.push(what);
@@ -23,7 +29,24 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
   let isRequested = false;
   let handover: Handover | undefined;
   const run = new TaskRun((context) => {
+    const began = context.clock.now() + 1_000;
+    const memberOf = (name: string) => {
+      const modelled = new Sessions();
+      if (work[name]) modelled.begin('app', work[name], began);
+      const sessions: ServerSessions = {
+        activities: async () => modelled.activitiesAt(context.clock.now()),
+        isPrimary: async () => name === 'a',
+        async kill(all) {
+          done.push(`kill on ${name} after ${Math.floor((context.clock.now() - began) / 1_000)} s`);
+          return all.filter(({ id }) => modelled.kill(id));
+        },
+      };
+      return { uuid: name, name, sessions };
+    };
+    const secondaries = view.secondaries.map(memberOf);
     const port = {
+      self: memberOf('a'),
+      gracePeriod: () => gracePeriod,
       isStopRequested: () => isRequested,
       confirmStop() {
         isRequested = false;
@@ -31,7 +54,7 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
       },
       stopEventScheduler: does('events'),
       leaveGroup: does('leave'),
-      view: async () => view,
+      view: async () => ({ ...view, secondaries }),
       handOver: (to: string) => does(`to ${to}`)().then(() => 'done'),
     };
     handover = handingOver(context, port, { demotedFor: () => demotedFor, closeAll: does('drain') });
@@ -43,7 +66,7 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
       isRequested = true;
     });
   void handover?.finish().then(() => done.push('end'));
-  await run.ticks(12, status);
+  await run.ticks(ending.work ? 44 : 12, status);
   return done.join();
 }
 
@@ -52,15 +75,32 @@ test('when its pod ends, a primary stays until it has handed over and drained, a
     assert.equal(await afterSigterm(PRIMARY, ending), 'events,to b,drain,confirm,end');
 });
 
+test('a transaction gets its grace period, but nothing gets so long that the hook gives up', async () => {
+  const after = (work: Work, gracePeriod: number) =>
+    afterSigterm(PRIMARY, { hookAfter: 0, work: { a: work }, gracePeriod });
+  const handover = (seconds: number) => `events,kill on a after ${seconds} s,to b,drain,confirm,end`;
+  assert.equal(await after({ kind: 'transaction' }, 5), handover(5));
+  assert.equal(await after({ kind: 'transaction' }, 3_600), handover(30));
+  assert.equal(await after({ kind: 'ddl' }, 5), handover(30));
+  assert.equal(await after({ kind: 'ddl', isOwn: true }, 5), 'events,to b,drain,confirm,end');
+});
+
+test('the successor is one that can take writes at once, or else its locks are ended', async () => {
+  const ending = { hookAfter: 0, work: { b: { kind: 'lock' } }, gracePeriod: 5 } as const;
+  const view = { isPrimary: true, secondaries: ['b', 'c'] };
+  assert.equal(await afterSigterm(PRIMARY, { ...ending, view }), 'events,to c,drain,confirm,end');
+  assert.equal(await afterSigterm(PRIMARY, ending), 'events,kill on b after 5 s,to b,drain,confirm,end');
+});
+
 test('an agent that is replaced leaves its server alone', async () => {
   assert.equal(await afterSigterm(PRIMARY, { hookAfter: undefined }), 'end');
   assert.equal(await afterSigterm(DOWN, { hookAfter: undefined }), 'end');
 });
 
 test('nothing is handed over when the others have left, or a switchover came first', async () => {
-  const left = { isPrimary: true, successor: undefined };
+  const left = { isPrimary: true, secondaries: [] };
   assert.equal(await afterSigterm(PRIMARY, { hookAfter: 0, view: left }), 'events,confirm,end');
-  const switched = { isPrimary: false, successor: 'b' };
+  const switched = { isPrimary: false, secondaries: ['b'] };
   assert.equal(await afterSigterm(PRIMARY, { hookAfter: 0, view: switched }), 'events,drain,confirm,end');
   assert.equal(await afterSigterm(STANDALONE), 'events,confirm,end');
 });

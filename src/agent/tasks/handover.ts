@@ -2,9 +2,18 @@
  * Before its pod ends, a primary hands over to another ONLINE member, so that clients see a switchover instead of a failover. The server's preStop
  * hook asks for this and waits. It takes a bounded time, and no failure keeps the pod from ending.
  */
+import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/ending.ts';
+import { inTheWayOf, LONGEST_BEFORE_STOP } from '../../mysql/activity/grace-period.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
 import type { Sessions } from './sessions.ts';
 import { type Context, messageOf, type Status, type Task } from './task.ts';
+
+export interface Secondary {
+  readonly uuid: string;
+  /** Of its pod. */
+  readonly name: string;
+  readonly sessions: ServerSessions;
+}
 
 export interface HandoverPort {
   isStopRequested(): boolean;
@@ -12,8 +21,11 @@ export interface HandoverPort {
   confirmStop(): void;
   stopEventScheduler(): Promise<void>;
   leaveGroup(): Promise<void>;
-  /** `successor`: the server_uuid of an ONLINE secondary. */
-  view(): Promise<{ readonly isPrimary: boolean; readonly successor: string | undefined }>;
+  /** `secondaries`: the ONLINE ones. */
+  view(): Promise<{ readonly isPrimary: boolean; readonly secondaries: readonly Secondary[] }>;
+  /** Seconds. */
+  gracePeriod(): number;
+  readonly self: Omit<Secondary, 'uuid'>;
   /** Resolves with the server's answer. */
   handOver(successor: string): Promise<string>;
 }
@@ -28,6 +40,10 @@ export interface Handover {
 const OTHERS_LEAVE = 2_000;
 /** Milliseconds. A rollout deletes the old primary right after its switchover. */
 const JUST_DEMOTED = 10_000;
+/** Seconds after the longest wait in which killed sessions may roll back. */
+const ROLLBACK = 4;
+/** Milliseconds. */
+const SESSIONS_POLL = 500;
 const [DRAINS, DRAIN_EVERY] = [6, 500];
 /**
  * Milliseconds. The kubelet sends the same SIGTERM when it replaces the agent alone. When the pod ends, it starts the hook in the same moment, but
@@ -36,7 +52,7 @@ const [DRAINS, DRAIN_EVERY] = [6, 500];
 const [HOOK_TIMEOUT, HOOK_POLL] = [5_000, 25];
 
 export function handingOver(
-  { clock, log }: Context,
+  { clock, log, publish }: Context,
   port: HandoverPort,
   sessions: Pick<Sessions, 'demotedFor' | 'closeAll'>,
   beforeStop?: () => Promise<void>,
@@ -58,6 +74,48 @@ export function handingOver(
     await Promise.race([closed, clock.sleep(DRAIN_EVERY)]);
   }
 
+  /** Never rejects. The first one that could take writes at once, if there is one. One that cannot be asked is not waited for. */
+  async function choose(
+    secondaries: readonly Secondary[],
+  ): Promise<{ uuid: string; busy?: Secondary } | undefined> {
+    for (const { uuid, sessions: theirs } of secondaries) {
+      const activities = await theirs.activities().catch(() => []);
+      if (inTheWayOf('promotion', activities).length === 0) return { uuid };
+    }
+    const [busy] = secondaries;
+    return busy && { uuid: busy.uuid, busy };
+  }
+
+  /** Clients go on writing until the sessions in its way have ended. False: no other member is left to take them. */
+  async function handOver(began: number): Promise<boolean> {
+    const ended: string[] = [];
+    for (; ; await clock.sleep(SESSIONS_POLL)) {
+      const { isPrimary, secondaries } = await port.view();
+      if (!isPrimary) return secondaries.length > 0;
+      const successor = await choose(secondaries);
+      if (!successor) return false;
+      const waited = (clock.now() - began) / 1_000;
+      const ending = await endOverdue(
+        [
+          ...(successor.busy ? [{ ...successor.busy, change: 'promotion' } as const] : []),
+          { ...port.self, change: 'demotion' },
+        ],
+        { gracePeriod: port.gracePeriod(), waited, isFinal: waited >= LONGEST_BEFORE_STOP },
+        (pause) => clock.sleep(pause),
+      ).catch((error: unknown) => void log(`the sessions cannot be waited for: ${messageOf(error)}`));
+      for (const note of ending?.ended.map(describeEnded) ?? []) {
+        log(note);
+        ended.push(note);
+        publish('ended_sessions', ended.join(' '), true);
+      }
+      // a successor that has stopped answering is left out in the next round
+      const isClear = ending?.isClear ?? !successor.busy;
+      if (!isClear && waited < LONGEST_BEFORE_STOP + ROLLBACK) continue;
+      log(`handing over to ${successor.uuid}: ${await port.handOver(successor.uuid).catch(messageOf)}`);
+      return true;
+    }
+  }
+
   async function prepareStop({ state, role, total, version }: Status): Promise<void> {
     if (state !== 'ONLINE') return;
     if (role !== 'PRIMARY')
@@ -68,16 +126,14 @@ export function handingOver(
       log('leaving the group, so that another member becomes the primary');
       return port.leaveGroup();
     }
+    const began = clock.now();
     // the commit of a scheduled event would hold up the shutdown for a minute
     await port.stopEventScheduler().catch(() => undefined);
     if (total <= 1) return;
     // A Mysql that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
     // each member then waits 30 s for it. Clients are served meanwhile
     await clock.sleep(OTHERS_LEAVE);
-    const { isPrimary, successor } = await port.view();
-    if (successor === undefined) return;
-    if (isPrimary) log(`handing over to ${successor}: ${await port.handOver(successor).catch(messageOf)}`);
-    await drain();
+    if (await handOver(began)) await drain();
   }
 
   function begin(): void {

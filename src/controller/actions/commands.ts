@@ -1,7 +1,15 @@
 /** Commands to members. Each kind of command is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
 import { Retryable } from '../../errors.ts';
 import { inSomeGroup } from '../../mysql/group.ts';
-import type { Access, BeginningData, Member, Members, ReadOnly, WantedUsers } from '../../mysql/members.ts';
+import type {
+  Access,
+  BeginningData,
+  Member,
+  Members,
+  ReadOnly,
+  SessionsToEnd,
+  WantedUsers,
+} from '../../mysql/members.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Commands {
@@ -15,7 +23,10 @@ interface Commands {
   readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
 }
 type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
-export type Command = CommandOf<keyof Commands>;
+export type Command = CommandOf<keyof Commands> & {
+  /** That comes first, and the command is given only if nothing is left to wait for. */
+  readonly endsSessions?: SessionsToEnd;
+};
 
 /** Who takes commands, and by what accounts. */
 export interface Connections {

@@ -5,6 +5,7 @@
 
 import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import type { EndedSessions } from '../../mysql/activity/ending.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Action } from '../actions/action.ts';
 import { type Connections, definitionOfCommand, isCommand } from '../actions/commands.ts';
@@ -18,6 +19,7 @@ export interface Applied {
   /** Actions that changed something. An apply that changed nothing does not count. */
   readonly writes: number;
   readonly failures: readonly Failure[];
+  readonly ended?: readonly EndedSessions[];
 }
 
 /** Milliseconds after which a disruptive action no longer rests on what was observed: a process that was frozen must observe again. */
@@ -55,12 +57,20 @@ export async function apply(
     if (isOptional && result instanceof Error) skipsOptional = true;
     if (!(isOptional && result instanceof Permanent)) done.push(result);
   }
+  const ended: EndedSessions[] = [];
   // side by side, as each may take a second
   const commands = actions.filter(isCommand).map(async (command) => {
     const definition = definitionOfCommand(command);
     if (definition.byRevision && changed.has(set)) return false;
     return attempt(definition, async () => {
-      await definition.carryOut(command, connectionsOf(observed, sources), signal);
+      const connections = connectionsOf(observed, sources);
+      if (command.endsSessions) {
+        const ending = await sources.members.endSessions(command.endsSessions, connections.access, signal);
+        ended.push(...ending.ended);
+        if (!ending.isClear) return ending.ended.length > 0;
+        refuseWhenStale(observed, sources);
+      }
+      await definition.carryOut(command, connections, signal);
       return true;
     });
   });
@@ -68,6 +78,7 @@ export async function apply(
   return {
     writes: done.filter((one) => one === true).length,
     failures: done.filter((one) => typeof one !== 'boolean'),
+    ...(ended.length > 0 && { ended }),
   };
 }
 

@@ -7,6 +7,7 @@ import type { Facts } from '../facts/facts.ts';
 import { agentSentences } from './agent-failing.ts';
 import { agentRollout } from './agent-rollout.ts';
 import { agentWarnings } from './agent-warnings.ts';
+import { afterSessions } from './awaiting-sessions.ts';
 import { digestWarnings } from './comparing.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
@@ -48,24 +49,30 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
   const shutdown = conclusion.shutdown ?? keptShutdown(facts);
   const resumed = conclusion.shutdown || allowedWork === 'none' ? [] : resumeWrites(facts);
   const transitional = isUnderWay || facts.awaitsController || hasCompletedAnnotations(facts, allowedWork);
-  // a rule may repeat the message of the status
-  const notes = [...notesOn(state, facts), ...agentSentences(facts)].filter(
-    (note) => !message.includes(note),
-  );
   const agents = agentRollout(facts, conclusion);
   const agentProgress = agents.progress;
+  const sessions = afterSessions(facts, state, [
+    ...nonDisruptiveActions(facts, { membership, settings, isUnderWay, isRebuilding }, allowedWork),
+    ...agents.actions,
+    ...resumed,
+    ...actions,
+  ]);
+  // a rule may repeat the message of the status
+  const notes = [...sessions.notes, ...notesOn(state, facts), ...agentSentences(facts)].filter(
+    (note) => !message.includes(note),
+  );
   return {
     state,
     message: [message, ...notes].join(' '),
     transitional,
-    requeue: requeueOf(facts, { state, transitional, agentProgress, ...(shutdown && { shutdown }) }),
+    requeue: requeueOf(
+      facts,
+      { state, transitional, agentProgress, ...(shutdown && { shutdown }) },
+      sessions.awaits,
+    ),
     unsure,
-    actions: [
-      ...nonDisruptiveActions(facts, { membership, settings, isUnderWay, isRebuilding }, allowedWork),
-      ...agents.actions,
-      ...resumed,
-      ...actions,
-    ],
+    actions: sessions.actions,
+    ...(sessions.since ? { awaitingSessionsSince: sessions.since } : {}),
     ...(agentProgress ? { agentProgress } : {}),
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),

@@ -32,6 +32,8 @@ export interface Decision {
   readonly bootstrap?: BootstrapRecord;
   /** What the status is to keep of a hibernation or sleep. */
   readonly shutdown?: ShutdownRecord;
+  /** When the planned change first had to wait for sessions. */
+  readonly awaitingSessionsSince?: string;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
 }

@@ -5,24 +5,26 @@ import { isPremature } from '../desired/backup-now.ts';
 import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
 import { isClientWaiting } from '../facts/sleep.ts';
+import type { AfterSessions } from './awaiting-sessions.ts';
 import type { Decision, Requeue } from './decision.ts';
 
 type Decided = Pick<Decision, 'state' | 'transitional' | 'shutdown' | 'agentProgress'>;
 
-export function requeueOf(facts: Facts, decided: Decided): Requeue {
+export function requeueOf(facts: Facts, decided: Decided, sessions?: AfterSessions['awaits']): Requeue {
   const hasTimeout =
+    sessions === 'timeout' ||
     (decided.shutdown !== undefined && TRAITS[decided.state].stopsMembers === true) ||
     hasRecoveringAgent(facts);
   return {
     when:
-      awaitsChange(facts, decided) || hasRecoveringAgent(facts)
+      sessions !== undefined || awaitsChange(facts, decided) || hasRecoveringAgent(facts)
         ? 'always'
         : makesBackupDue(facts) || changesUnlogged(facts)
           ? 'afterStatusWrite'
           : 'never',
     hasTimeout,
-    // members tell nothing of a timeout, nor of the archive
-    awaitsOnlyMembers: decided.transitional && !hasTimeout && arePodsInPlace(facts),
+    // members tell nothing of a timeout, nor of the archive; and such requeues do not ask for their sessions
+    awaitsOnlyMembers: decided.transitional && !hasTimeout && !sessions && arePodsInPlace(facts),
     isClientWaiting: isClientWaiting(facts),
   };
 }

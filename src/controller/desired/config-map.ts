@@ -6,6 +6,7 @@ import type { ConfigMap } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
 import { isArchived, type Mysql, specSize } from '../../api/mysql.ts';
 import { configMapName } from '../../api/names.ts';
+import { GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config.ts';
 import { configStamp } from './config-digest.ts';
 import { followKeys } from './follow.ts';
@@ -26,6 +27,7 @@ export function configMap(
 ): Named<ConfigMap> {
   const { name } = mysql.metadata;
   const comparison = mysql.status?.unloggedWrites?.request;
+  const gracePeriod = mysql.spec.transactionGracePeriodSeconds;
   const volume = bytesOf(largest(specSize(mysql), mysql.status?.storage?.size));
   return {
     apiVersion: 'v1',
@@ -42,6 +44,7 @@ export function configMap(
       ...(mysql.spec.sleep && { sleep: idleSettings(mysql.spec) }),
       ...followKeys(mysql),
       ...(comparison && { 'member-comparison': comparison }),
+      ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),
       'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

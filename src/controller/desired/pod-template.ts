@@ -40,7 +40,7 @@ import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-
 import { ownCopyCommand, startCommand } from './script-keys.ts';
 import type { PodDefaults } from './settings.ts';
 
-/** Seconds. First stop.sh hands the primary over (it waits up to 15 s for each of two answers), then mysqld shuts down cleanly. */
+/** Seconds. First stop.sh hands the primary over (it waits up to 45 s for that), then mysqld shuts down cleanly. */
 const GRACE_SECONDS = 120;
 
 /**

@@ -36,6 +36,7 @@ const gistOf = (reports: readonly MemberReport[]): string =>
         report.agent?.blocker,
         report.agent?.follow,
         report.blocker,
+        report.agent?.ended_sessions,
       ];
       return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble, writes];
     }),

@@ -10,6 +10,7 @@ import { isBeingAccepted, whyHeld } from '../decide/promotion-proof.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from './backup-announcements.ts';
+import { ofAgents } from './ended-sessions.ts';
 
 export function announcements(
   facts: Facts,
@@ -82,7 +83,7 @@ export function announcements(
     if (mysql.status?.pendingJobs?.some((reported) => reported.name === name)) continue;
     all.push({ regarding: mysql, type: 'Warning', reason: 'JobPending', action: 'Reconcile', note: message });
   }
-  all.push(...ofBackups(facts), ...ofRestore(facts, decision.state));
+  all.push(...ofAgents(facts), ...ofBackups(facts), ...ofRestore(facts, decision.state));
   return all;
 }
 

@@ -34,6 +34,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(bootstrap ? { bootstrap } : {}),
     ...(isPlannedStart(facts) && decision.state !== 'FullOutage' ? { starting: true } : {}),
     ...(decision.shutdown ? { shutdown: decision.shutdown } : {}),
+    ...(decision.awaitingSessionsSince ? { awaitingSessionsSince: decision.awaitingSessionsSince } : {}),
     ...(decision.rebuildCandidate ? { rebuildCandidate: decision.rebuildCandidate } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),

@@ -1,4 +1,5 @@
 import { OPERATOR_USER } from '../../api/accounts.ts';
+import { SHORT } from '../activity/grace-period.ts';
 import type { Dialect } from './dialect.ts';
 
 const LOG = 'performance_schema.error_log';
@@ -51,7 +52,7 @@ export const v84: Dialect = {
   hasDataDictionary: true,
   showGeneratedKeys: 'SET show_gipk_in_create_table_and_information_schema = ON',
   countsRefusedLogins: false,
-  setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, 10)`,
+  setPrimary: (uuid) => `SELECT group_replication_set_as_primary(${uuid}, ${SHORT})`,
   // it repeats the message every ten minutes
   waitsForRoom:
     "EXISTS (SELECT 1 FROM performance_schema.error_log WHERE ERROR_CODE = 'MY-000035' AND LOGGED > NOW() - INTERVAL 11 MINUTE)",

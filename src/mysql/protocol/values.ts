@@ -43,6 +43,8 @@ const CODECS = {
   /** An agent that publishes this can also compare the members. */
   unlogged: agentSigns,
   member_comparison: comparisonReport,
+  /** For a person: the sessions that it has ended for its handover. */
+  ended_sessions: plainText,
 } as const;
 
 export type ValueName = keyof typeof CODECS;

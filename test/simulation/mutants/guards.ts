@@ -22,6 +22,7 @@ import { preflight } from './areas/preflight.ts';
 import { promotionProof } from './areas/promotion-proof.ts';
 import { purge } from './areas/purge.ts';
 import { routing } from './areas/routing.ts';
+import { sessions } from './areas/sessions.ts';
 import { settings } from './areas/settings.ts';
 import { shutdown } from './areas/shutdown.ts';
 import { sleep } from './areas/sleep.ts';
@@ -41,6 +42,7 @@ export const guards: readonly Guard[] = [
   ...cutover,
   ...preflight,
   ...sleep,
+  ...sessions,
   ...settings,
   ...shutdown,
   ...cloudRole,

@@ -90,6 +90,11 @@ export function interceptMembers(members: Members, around: Around): Members {
       around(call('rebuild', member), () => members.rebuild(member, access, donor, signal)),
     leave: (member, access, signal) =>
       around(call('leave', member), () => members.leave(member, access, signal)),
+    endSessions: (which, access, signal) => {
+      const last = which.on.at(-1);
+      const end = () => members.endSessions(which, access, signal);
+      return last ? around(call('endSessions', last.member), end) : end();
+    },
     setPrimary: (via, access, target, signal) =>
       around(call('setPrimary', via), () => members.setPrimary(via, access, target, signal)),
     setReadOnly: (primary, access, readOnly, signal) =>

@@ -1,6 +1,7 @@
 /** The `Members` port over a pipe: the function in one process calls the modelled servers in another. */
 import type { ChildProcess } from 'node:child_process';
 import { Permanent, Retryable } from '../../../src/errors.ts';
+import type { Ending } from '../../../src/mysql/activity/ending.ts';
 import type { MemberReport, Members } from '../../../src/mysql/members.ts';
 
 type Verb = keyof Members;
@@ -42,6 +43,7 @@ export class DistantMembers implements Members {
   join: Members['join'] = async (...args) => void (await this.#ask('join', args));
   rebuild: Members['rebuild'] = async (...args) => void (await this.#ask('rebuild', args));
   leave: Members['leave'] = async (...args) => void (await this.#ask('leave', args));
+  endSessions: Members['endSessions'] = (...args) => this.#ask('endSessions', args) as Promise<Ending>;
   setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
   setReadOnly: Members['setReadOnly'] = async (...args) => void (await this.#ask('setReadOnly', args));
   setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));

@@ -6,3 +6,5 @@ export { ModelMembers } from './members.ts';
 export { GroupModel, type ModelOptions, versionOf } from './model.ts';
 export type { OutsideServer } from './outside.ts';
 export type { Rows, SavedVolume, Server } from './server.ts';
+export { modelledSessions } from './server-sessions.ts';
+export type { Work } from './sessions.ts';

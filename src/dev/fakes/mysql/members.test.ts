@@ -71,6 +71,7 @@ test('reports come in the order of the members; a member that does not answer is
     agent: {},
     trouble: '',
     unlogged: { marks: {} },
+    activities: [],
   });
   assert.deepEqual(second, {
     answered: true,

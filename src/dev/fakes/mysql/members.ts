@@ -1,5 +1,6 @@
 /** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client.ts. */
 import { Permanent, Retryable } from '../../../errors.ts';
+import { type Ending, endOverdue } from '../../../mysql/activity/ending.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
 import { formatGtidSet, isEmpty } from '../../../mysql/gtid.ts';
 import type {
@@ -9,11 +10,13 @@ import type {
   MemberReport,
   Members,
   ReadOnly,
+  SessionsToEnd,
   WantedUsers,
 } from '../../../mysql/members.ts';
 import { readValue, type Texts } from '../../../mysql/protocol/values.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
+import { modelledSessions } from './server-sessions.ts';
 
 export class ModelMembers implements Members {
   readonly #model: GroupModel;
@@ -66,6 +69,15 @@ export class ModelMembers implements Members {
 
   async leave(member: Member): Promise<void> {
     this.#model.leave(this.#connect(member));
+  }
+
+  endSessions({ on, wait }: SessionsToEnd): Promise<Ending> {
+    const servers = on.map(({ member, change }) => ({
+      name: member.name,
+      change,
+      sessions: modelledSessions(this.#model, () => this.#connect(member)),
+    }));
+    return endOverdue(servers, wait, async () => undefined);
   }
 
   async setPrimary(via: Member, _access: Access, target: string): Promise<void> {
@@ -143,7 +155,10 @@ export class ModelMembers implements Members {
           : undefined,
       users: this.#model.usersOf(server),
       agent: publishedBy(server),
-      ...(server.state === 'ONLINE' && { unlogged: server.signs }),
+      ...(server.state === 'ONLINE' && {
+        unlogged: server.signs,
+        activities: server.sessions.activitiesAt(this.#model.now),
+      }),
       trouble: server.trouble,
     };
   }

@@ -1,17 +1,49 @@
 /** The sessions of applications on one modelled server, as performance_schema counts them. */
+import type { Activity } from '../../../mysql/activity/activity.ts';
+import { SHORT } from '../../../mysql/activity/grace-period.ts';
+
 export interface Session {
   readonly user: string;
 }
+
+/** What a session keeps doing until it ends. */
+export type Work = Pick<Activity, 'kind'> & Partial<Pick<Activity, 'statement' | 'isOwn' | 'blocksReadOnly'>>;
 
 export class Sessions {
   readonly open = new Set<Session>();
   /** By user, since the server's start. */
   readonly logins = new Map<string, number>();
+  readonly #work = new WeakMap<Session, Work & { readonly id: number; readonly since: number }>();
+  #lastId = 0;
 
   login(user: string): Session {
     const session = { user };
     this.open.add(session);
     this.logins.set(user, (this.logins.get(user) ?? 0) + 1);
     return session;
+  }
+
+  /** `now`: milliseconds. */
+  begin(user: string, work: Work, now: number): Session {
+    const session = this.login(user);
+    this.#lastId += 1;
+    this.#work.set(session, { ...work, id: this.#lastId, since: now });
+    return session;
+  }
+
+  activitiesAt(now: number): Activity[] {
+    return [...this.open].flatMap((session) => {
+      const work = this.#work.get(session);
+      if (!work) return [];
+      const { since, ...rest } = work;
+      const seconds = (now - since) / 1_000;
+      if (seconds < SHORT && work.kind !== 'ddl' && work.kind !== 'lock') return [];
+      return [{ user: session.user, seconds, isOwn: false, blocksReadOnly: work.kind === 'ddl', ...rest }];
+    });
+  }
+
+  kill(id: number): boolean {
+    const session = [...this.open].find((one) => this.#work.get(one)?.id === id);
+    return session !== undefined && this.open.delete(session);
   }
 }

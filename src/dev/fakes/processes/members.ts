@@ -35,6 +35,8 @@ export function membersHere(book: PortBook): Members {
     join: (member, access, seeds, signal) => members.join(here(member), access, seeds.map(here), signal),
     rebuild: (member, access, donor, signal) => members.rebuild(here(member), access, here(donor), signal),
     leave: (member, ...rest) => members.leave(here(member), ...rest),
+    endSessions: ({ on, wait }, ...rest) =>
+      members.endSessions({ on: on.map((one) => ({ ...one, member: here(one.member) })), wait }, ...rest),
     setPrimary: (via, ...rest) => members.setPrimary(here(via), ...rest),
     setReadOnly: (primary, ...rest) => members.setReadOnly(here(primary), ...rest),
     setUsers: (primary, ...rest) => members.setUsers(here(primary), ...rest),

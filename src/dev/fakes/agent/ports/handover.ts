@@ -1,8 +1,17 @@
 import type { HandoverPort } from '../../../../agent/tasks/handover.ts';
+import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../../../mysql/activity/grace-period.ts';
+import { modelledSessions, type Server } from '../../mysql/index.ts';
 import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
+function reached(peer: Server): Server {
+  if (!peer.answers) throw new Error(`${peer.pod} does not answer`);
+  return peer;
+}
+
 export const handoverPort = (pod: Pod): HandoverPort => ({
+  self: { name: pod.server.pod, sessions: modelledSessions(pod.model, () => connected(pod)) },
+  gracePeriod: () => Number(pod.config(GRACE_PERIOD_KEY) || DEFAULT_GRACE_PERIOD),
   isStopRequested: () => pod.isStopRequested,
   confirmStop: () => pod.confirmStop(),
   stopEventScheduler: async () => void connected(pod),
@@ -14,8 +23,16 @@ export const handoverPort = (pod: Pod): HandoverPort => ({
     const server = connected(pod);
     const secondaries = server
       .peersAt(pod.model.now, pod.model.times.unreachable)
-      .filter(({ state, role }) => state === 'ONLINE' && role === 'SECONDARY');
-    return { isPrimary: server.role === 'PRIMARY', successor: secondaries.map(({ uuid }) => uuid).sort()[0] };
+      .filter(({ state, role }) => state === 'ONLINE' && role === 'SECONDARY')
+      .map(({ uuid }) => uuid)
+      .sort()
+      .flatMap((uuid) => server.view?.members.filter(({ volume }) => volume.uuid === uuid) ?? [])
+      .map((peer) => ({
+        uuid: peer.volume.uuid,
+        name: peer.pod,
+        sessions: modelledSessions(pod.model, () => reached(peer)),
+      }));
+    return { isPrimary: server.role === 'PRIMARY', secondaries };
   },
   async handOver(successor) {
     pod.acted();
