@@ -32,6 +32,7 @@ import { currentStack, newestStack, type Stack } from './stack.ts';
 import { isStandalone, startStandalone, stopStandalone } from './standalone.ts';
 import { OWN_LOG_OFF, readSigns } from './unlogged.ts';
 import { admits, setUsers } from './users.ts';
+import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
 
 export interface MysqlMembersOptions {
   /** The TCP port of a member's SQL. Tests with several servers on one host give each its own. */
@@ -93,7 +94,7 @@ export class MysqlMembers implements Members {
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     try {
-      return await inSession(this.#target(member, access), this.#deadline, signal, async (session) => {
+      return await this.#ask(member, access, signal, async (session) => {
         answer = await readAnswer(member.name, session);
         if (withoutSigns || answer.state !== 'ONLINE') return answer;
         // the session may still wait for the status of the binary log
@@ -265,7 +266,7 @@ export class MysqlMembers implements Members {
   /** What the group of these members speaks and holds. One answer is enough. */
   #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string }> {
     const answers = seeds.map((seed) =>
-      inSession(this.#target(seed, access), this.#deadline, undefined, async (session) => ({
+      this.#ask(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
         executed: await executedOn(session),
       })),
@@ -281,6 +282,26 @@ export class MysqlMembers implements Members {
     await server.query(`SET GLOBAL group_replication_communication_stack = ${server.escape(stack)}`);
     const address = server.escape(this.#addresses([member], stack));
     await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
+  }
+
+  /** A short session, in which the member has `deadline` to answer. */
+  async #ask<T>(
+    member: Member,
+    access: Access,
+    signal: AbortSignal | undefined,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    // loading the driver is not part of the time limit
+    await import('mysql2');
+    using limit = waitLimit(this.#deadline);
+    const longest = MOST_STRETCH * this.#deadline;
+    const target = { ...this.#target(member, access), connectTimeout: longest };
+    return await inSession(
+      target,
+      longest,
+      AbortSignal.any([limit.signal, ...(signal ? [signal] : [])]),
+      work,
+    );
   }
 
   #target(member: Member, access: Access): Target {

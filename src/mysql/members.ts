@@ -198,7 +198,7 @@ export interface SessionsToEnd {
 }
 
 export interface Members {
-  /** Asks all members in parallel, for at most 1 s each. Returns one report per member, in the given order. Never throws. */
+  /** Asks all members in parallel, for 1 s each, or longer while this process is busy. Returns one report per member, in the given order. Never throws. */
   report(
     members: readonly Member[],
     access: Access,
