@@ -103,14 +103,12 @@ async function serveMembers(
   child.once('exit', failed);
   cleanup.defer(() => ended(child.off('exit', failed)));
   const groups = refs.map(({ namespace, name }) =>
-    cluster.model
-      .clusterOf(namespace, name)
-      .map(({ pod, address, host }) => ({
-        name: pod,
-        ordinal: parsePodName(pod)?.ordinal ?? 0,
-        address,
-        host,
-      })),
+    cluster.model.clusterOf(namespace, name).map(({ pod, address, host }) => ({
+      name: pod,
+      ordinal: parsePodName(pod)?.ordinal ?? 0,
+      address,
+      host,
+    })),
   );
   child.send({ groups, certificate: PAIR.certificate, key: PAIR.key } satisfies Groups);
   await once(child, 'message');
