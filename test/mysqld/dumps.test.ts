@@ -70,7 +70,9 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     const digests = `SELECT DIGEST_TEXT FROM performance_schema.events_statements_summary_by_digest WHERE DIGEST_TEXT LIKE '%undigested%'`;
     await exits(0, load('quiet', `${table} INSERT INTO undigested VALUES (1);`));
     await exits(0, group.plugin(['checksum', 'db', '--database=quiet']));
-    for (const member of [group.primary, group.secondary]) assert.deepEqual(await member.sql(digests), []);
+    assert.deepEqual(await group.primary.sql(digests), []);
+    // its applier runs the DDL as a statement
+    assert.deepEqual(await group.secondary.sql(`${digests} AND DIGEST_TEXT NOT LIKE 'CREATE TABLE%'`), []);
     await exits(0, load('quiet', `${table} PREPARE s FROM 'DO 0'; EXECUTE s;`));
     assert.notDeepEqual(await group.primary.sql(digests), []);
     await group.primary.sql('DROP DATABASE quiet');
