@@ -96,7 +96,7 @@ describe('each server gets the statements of its version', () => {
   for (const [version, expected] of Object.entries({
     '9.7.4': { ...NEW, versions: '9.x' },
     '8.4.3': { ...NEW, versions: '8.1 to 8.4' },
-    '8.0.40': { ...OLD, versions: '8.0.40' },
+    '8.0.40': { ...OLD, versions: '8.0.40', setPrimary: UNTIMED },
     '8.0.28': { ...OLD, versions: '8.0.28', setPrimary: UNTIMED },
     '8.0.26': { ...OLD, versions: '8.0.26', setPrimary: UNTIMED, groupPort: 33061 },
     '8.0.22': {

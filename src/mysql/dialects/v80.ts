@@ -5,7 +5,7 @@ import { v84 } from './v84.ts';
 
 /**
  * 8.0 became 8.4 by patch releases: the order for a switchover came with .13, clone with .17, attributes of accounts with .21, the error log as a table with .22, SOURCE
- * instead of MASTER with .23, member actions with .26, the communication stack MYSQL with .27, a timeout for the switchover with .29.
+ * instead of MASTER with .23, member actions with .26, the communication stack MYSQL with .27.
  */
 export const v80 = (patch: number): Dialect => ({
   ...v84,
@@ -23,6 +23,6 @@ export const v80 = (patch: number): Dialect => ({
   ...(patch < 16 ? { showPair: undefined } : {}),
   ...(patch < 27 ? { groupPort: GROUP_PORT_57 } : {}),
   ...(patch < 30 ? { showGeneratedKeys: undefined } : {}),
-  ...(patch < 29 ? { setPrimary: (uuid: string) => `SELECT group_replication_set_as_primary(${uuid})` } : {}),
-  ...(patch < 13 ? { setPrimary: undefined } : {}),
+  // without the timeout of .29: while it runs, 8.0.33 does not let us end a session that holds up the election
+  setPrimary: patch < 13 ? undefined : (uuid) => `SELECT group_replication_set_as_primary(${uuid})`,
 });
