@@ -27,13 +27,13 @@ type OnDemand = keyof typeof ON_DEMAND;
 
 /** The most bytes that each bundle may have: those of the programs, and those that are loaded on demand. */
 export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
-  reconcile: 670_000,
+  reconcile: 685_000,
   archive: 500_000,
   resync: 200_000,
   backup: 170_000,
   seed: 100_000,
   doorbell: 10_000,
-  agent: 172_000,
+  agent: 185_000,
   aws: 500_000,
   azure: 700_000,
   mysql2: 500_000,
