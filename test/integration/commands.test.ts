@@ -4,7 +4,7 @@
  */
 
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -14,7 +14,8 @@ import { type Embedded, startEmbedded } from '../../src/dev/local/embedded.ts';
 import { parseOptions } from '../../src/dev/local/options.ts';
 import { Show } from '../../src/dev/local/show/show.ts';
 import { applyMysql, deleteObject, editObject } from '../support/hands.ts';
-import { pages, ROOT, type Section, sectionsOf } from '../support/pages.ts';
+import { pages, type Section, sectionsOf } from '../support/pages.ts';
+import { installPlugin } from '../support/plugin.ts';
 import { requiresKubectl } from '../support/requires.ts';
 import { aReader, SHOP, type Trouble, type World } from './reader.ts';
 
@@ -86,8 +87,7 @@ describe('the commands of', { skip: withoutKubectl }, () => {
     const options = ['--model', '--no-sample', '--speed', '20', '--port', '0', '--page-port', '0'];
     embedded = await startEmbedded(parseOptions(options), new Show(false, (line) => shown.push(line)));
     embedded.cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: mysql-operator } }');
-    const plugin = `#!/bin/sh\nexec '${process.execPath}' '${join(ROOT, 'src/plugin/main.ts')}' "$@"\n`;
-    writeFileSync(join(folder, 'kubectl-mysql'), plugin, { mode: 0o755 });
+    installPlugin(folder);
   });
   after(async () => {
     await embedded?.[Symbol.asyncDispose]();

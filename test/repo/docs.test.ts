@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { parseAllDocuments } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import type { Mysql } from '../../src/api/mysql.ts';
 import { anEndpoint, type Endpoint } from '../support/endpoint.ts';
 import { pages, ROOT } from '../support/pages.ts';
@@ -40,6 +40,8 @@ describe('the API server takes', () => {
       parseAllDocuments(block).map((document) => ({ page, object: document.toJS() as Mysql })),
     ),
   );
+  for (const page of ['mysql', 'database'].map((name) => `docs/example/deploy/${name}.yaml`))
+    blocks.push({ page, object: parse(readFileSync(join(ROOT, page), 'utf8')) });
   for (const [index, { page, object }] of blocks.entries()) {
     test(`example ${index + 1}, the ${object.kind} ${object.metadata.name} of ${page}`, async () => {
       await api.send({

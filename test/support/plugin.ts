@@ -2,10 +2,18 @@
 import assert from 'node:assert/strict';
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { buffer, text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 
 const MAIN = fileURLToPath(new URL('../../src/plugin/main.ts', import.meta.url));
+
+/** For kubectl to find, with `folder` on its PATH. */
+export const installPlugin = (folder: string): void =>
+  writeFileSync(join(folder, 'kubectl-mysql'), `#!/bin/sh\nexec '${process.execPath}' '${MAIN}' "$@"\n`, {
+    mode: 0o755,
+  });
 
 export const dumpFixture = (name: string): string =>
   fileURLToPath(new URL(`fixtures/dumps/${name}.sql`, import.meta.url));

@@ -26,8 +26,13 @@ export function appLayer(dist: string, hasCaches = true): Promise<Layer> {
 
 /** `node`: path of the Node binary, the same one that made the code caches in `dist`. */
 export async function localImage(node: string, dist: string): Promise<Image> {
+  return imageOf(OWN_ARCHITECTURE, await Promise.all([localSystemLayer(node), appLayer(dist)]), PROCESS);
+}
+
+/** This Node binary, and what it needs to run. */
+export function localSystemLayer(node: string): Promise<Layer> {
   const program = (path: string, from: string) => file(path, readFileSync(realpathSync(from)), 0o755);
-  const system = layerOf([
+  return layerOf([
     program(NODE_PATH, node),
     ...librariesOf(node).map((path) => program(path.slice(1), path)),
     { path: 'tmp', mode: 0o1777, type: 'directory' },
@@ -36,7 +41,6 @@ export async function localImage(node: string, dist: string): Promise<Image> {
       Buffer.from('root:x:0:0:root:/root:/sbin/nologin\nnonroot:x:65532:65532:nonroot:/app:/sbin/nologin\n'),
     ),
   ]);
-  return imageOf(OWN_ARCHITECTURE, await Promise.all([system, appLayer(dist)]), PROCESS);
 }
 
 /** The loader and the shared libraries that the binary needs, at the places where it looks for them. */

@@ -35,3 +35,5 @@ export const heal = tool('CLUSTER_HEAL');
 export const onNode = tool('CLUSTER_NODE');
 /** Takes `off`, `on`, `cut` or `heal`, and a node: its power, or its network cable. */
 export const power = tool('CLUSTER_POWER');
+/** Takes an image archive, and loads it onto the nodes. */
+export const load = tool('CLUSTER_LOAD');

@@ -1,0 +1,27 @@
+/** A reader's shell, whose variables and functions last from one command to the next. */
+import { execFile } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { promisify } from 'node:util';
+import { installPlugin } from '../../../support/plugin.ts';
+import { kubectl } from '../../support/kubectl.ts';
+
+/** Above the longest wait of the page. */
+const DEADLINE = 660_000;
+
+/** Returns a way to type a command in `folder`. That resolves with its output, and throws if it fails. */
+export async function shellIn(folder: string, namespace: string) {
+  const KUBECONFIG = join(folder, 'kubeconfig');
+  writeFileSync(KUBECONFIG, await kubectl('config', 'view', '--minify', '--flatten'), { mode: 0o600 });
+  writeFileSync(join(folder, 'shell'), '');
+  installPlugin(folder);
+  const env = { ...process.env, KUBECONFIG, PATH: [folder, process.env.PATH].join(delimiter) };
+  const type = async (command: string): Promise<string> => {
+    const script = `set -aeo pipefail; . ./shell\n${command}\n{ export -p; declare -f; } >shell`;
+    const run = promisify(execFile)('bash', ['-c', script], { cwd: folder, env, timeout: DEADLINE });
+    run.child.stdin?.end();
+    return (await run).stdout.trim();
+  };
+  await type(`kubectl config set-context --current --namespace ${namespace}`);
+  return type;
+}
