@@ -32,6 +32,10 @@ export const isPromoted = ({ status }: Mysql): boolean => status?.follow?.promot
 export const DEFAULT_STORAGE = '10Gi';
 export const specSize = ({ spec }: Mysql): string => `${spec.storage?.size ?? DEFAULT_STORAGE}`;
 
+/** Of the volumes of backups and verifications. Undefined or empty: the default class. */
+export const scratchClassOf = ({ backup, storage }: MysqlSpec): string | undefined =>
+  backup?.storage?.storageClassName ?? storage?.storageClassName;
+
 export const conditionOf = (status: MysqlStatus | undefined, type: string): Condition | undefined =>
   status?.conditions?.find((condition) => condition.type === type);
 

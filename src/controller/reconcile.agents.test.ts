@@ -1,15 +1,14 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { doubtOf } from '../../test/support/doubt.ts';
 import { deleteObject } from '../../test/support/hands.ts';
 import { aProtectedStage, condition, STORE, until, write } from '../../test/support/protected.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 import { agentContainerOf } from '../api/agent-container.ts';
 import { agentStatusOf } from '../api/agent-image.ts';
-import { ANNOTATION, refKey } from '../api/names.ts';
+import { ANNOTATION } from '../api/names.ts';
 import { endpointsOf } from '../dev/fakes/kubernetes/index.ts';
 import type { Texts } from '../mysql/protocol/values.ts';
-import { doubtAbout } from './resync/converged.ts';
-import { Summaries } from './resync/summary.ts';
 
 const MINUTE = 60_000;
 const [OLD, NEW, UNPULLABLE, CRASHING] = ['operator:1', 'operator:2', 'operator:missing', 'operator:crash'];
@@ -51,13 +50,6 @@ function watch(stage: Stage) {
       : Number.POSITIVE_INFINITY;
   });
   return seen;
-}
-
-function doubtOf(stage: Stage, build: string) {
-  const summaries = new Summaries();
-  summaries.addStatefulSet(stage.live('StatefulSet'));
-  for (const pod of podsOf(stage)) summaries.addPod(pod as never);
-  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock(), build);
 }
 
 /** Reconciles less often than the function does, until it asks for no more. Resolves with the states on the way. */

@@ -1,19 +1,17 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
+import { doubtOf } from '../../test/support/doubt.ts';
 import { applyMysql, editObject } from '../../test/support/hands.ts';
 import { condition } from '../../test/support/protected.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { refKey } from '../api/names.ts';
 import { serverConnectionsOfPod } from '../api/pooler.ts';
 import { textIn } from '../api/secrets.ts';
 import type { PoolerLogin } from '../mysql/pooler-login.ts';
 import { details } from '../plugin/status.ts';
 import { issue } from './issuer.ts';
 import { reconcile } from './reconcile.ts';
-import { doubtAbout } from './resync/converged.ts';
-import { Summaries } from './resync/summary.ts';
 
 const APP = { size: 1, databases: [{ name: 'shop' }], users: [{ name: 'app', owner: ['shop'] }] };
 
@@ -36,13 +34,6 @@ const certificateOf = (stage: Stage) =>
   new X509Certificate(textIn(stage.live('Secret', 'db-certificate'), 'tls.crt'));
 const answers = (stage: Stage, login: () => PoolerLogin) =>
   Object.assign(stage.ports, { pooler: async () => login() });
-function doubtOf(stage: Stage) {
-  const { api } = stage.cluster;
-  const summaries = new Summaries();
-  summaries.addStatefulSet(stage.live('StatefulSet'));
-  for (const pod of api.list(api.kindOf('v1', 'Pod'))) summaries.addPod(pod as never);
-  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock());
-}
 
 test('a pooler comes and goes without a change of the members or of existing keys', async () => {
   await using stage = await pooled({});

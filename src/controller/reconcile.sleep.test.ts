@@ -1,18 +1,17 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { describe, test } from 'node:test';
+import { doubtOf } from '../../test/support/doubt.ts';
 import { deleteObject, editObject } from '../../test/support/hands.ts';
 import { condition, until, write } from '../../test/support/protected.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { ANNOTATION, API_VERSION, KIND, LABEL, refKey } from '../api/names.ts';
+import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/names.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 import { issue } from './issuer.ts';
-import { doubtAbout } from './resync/converged.ts';
-import { Summaries } from './resync/summary.ts';
 
 const sleep = { afterIdle: '1m', ignoreUsers: ['monitor'] };
 const [MINUTE, DAY] = [60_000, 86_400_000];
@@ -45,14 +44,6 @@ async function asleep(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
   write(stage);
   assert.equal(await rest(stage), 'Asleep');
   return stage;
-}
-
-function doubtOf(stage: Stage) {
-  const { api } = stage.cluster;
-  const summaries = new Summaries();
-  summaries.addStatefulSet(stage.live('StatefulSet'));
-  for (const pod of api.list(api.kindOf('v1', 'Pod'))) summaries.addPod(pod as never);
-  return doubtAbout(stage.live('Mysql'), summaries.get(refKey(REF)), stage.ports.clock());
 }
 
 for (const size of [1, 3])

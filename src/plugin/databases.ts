@@ -2,7 +2,7 @@
 import { type MysqlDatabase, mysqlOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/names.ts';
-import { Forbidden, type Kubectl, Missing, Trouble } from './kubectl.ts';
+import { Forbidden, type Kubectl, lacksKind, Trouble } from './kubectl.ts';
 
 /** With the group: other operators have a kind of the same name. */
 export const DATABASE_RESOURCE: string = `${DATABASE_PLURAL}.${GROUP}`;
@@ -19,9 +19,7 @@ export async function databasesOf(kubectl: Kubectl, mysqls: readonly Mysql[]): P
   const keys = new Set(mysqls.map((mysql) => refKey(refOf(mysql))));
   const found = await visible(kubectl).catch((error: unknown): Databases => {
     if (!(error instanceof Trouble)) throw error;
-    // Missing: kubectl's cache still has the kind
-    const lacksCrd = error instanceof Missing || error.message.includes("doesn't have a resource type");
-    return { items: [], incomplete: lacksCrd ? NO_DATABASE_CRD : error.message };
+    return { items: [], incomplete: lacksKind(error) ? NO_DATABASE_CRD : error.message };
   });
   return { ...found, items: found.items.filter((one) => keys.has(refKey(mysqlOf(one)))) };
 }

@@ -18,6 +18,10 @@ export class Missing extends Trouble {
   override readonly name = 'Missing';
 }
 
+/** Whether a list has failed because its kind is not installed. Missing: kubectl's cache still has the kind. */
+export const lacksKind = (trouble: Trouble): boolean =>
+  trouble instanceof Missing || trouble.message.includes("doesn't have a resource type");
+
 /** Milliseconds that an answer may take. One thing that hangs must not hide all others. */
 const DEADLINE = 8_000;
 

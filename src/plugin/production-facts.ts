@@ -3,7 +3,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL, podName } from '../api/names.ts';
-import { Forbidden, type Kubectl, Missing, Trouble } from './kubectl.ts';
+import { Forbidden, type Kubectl, lacksKind, Trouble } from './kubectl.ts';
 
 /** The objects, or why they could not be read. */
 export type Listed<T> = readonly T[] | { readonly unreadable: string };
@@ -48,9 +48,7 @@ async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
     return await reading;
   } catch (error) {
     if (!(error instanceof Trouble)) throw error;
-    // Missing: kubectl's cache still has the kind
-    const lacksKind = error instanceof Missing || error.message.includes("doesn't have a resource type");
-    return lacksKind ? [] : { unreadable: error.message };
+    return lacksKind(error) ? [] : { unreadable: error.message };
   }
 }
 

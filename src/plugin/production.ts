@@ -1,6 +1,6 @@
 /** Judges what stands between a Mysql and production. docs/user/production.md lists the same checks. */
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
-import { conditionOf } from '../api/mysql.ts';
+import { conditionOf, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/names.ts';
 import type { ProductionFacts } from './production-facts.ts';
 
@@ -136,7 +136,7 @@ function restore({ mysql: { metadata, spec, status } }: ProductionFacts, typed: 
 function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {
   if (!spec.backup) return ok('none is used without backups');
   if ('unreadable' in classes) return unread(classes, 'storageclasses');
-  const name = spec.backup.storage?.storageClassName ?? spec.storage?.storageClassName;
+  const name = scratchClassOf(spec);
   const used = name ? classes.find(({ metadata }) => metadata?.name === name) : defaultOf(classes);
   const remedy = 'Set spec.backup.storage.storageClassName to a class with reclaimPolicy: Delete';
   if (!used) return no(`there is no ${name ? `StorageClass ${name}` : 'default StorageClass'}`, remedy);

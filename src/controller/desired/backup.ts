@@ -5,7 +5,7 @@
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../api/live.ts';
-import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { type Mysql, type MysqlSpec, scratchClassOf } from '../../api/mysql.ts';
 import { backupName, verifyName } from '../../api/names.ts';
 import { jobTemplate } from './job.ts';
 import type { JobKind, Step } from './job-step.ts';
@@ -124,7 +124,7 @@ function cronJob(
 /** A volume that comes and goes with the run's pod. */
 function scratch(mysql: Mysql, { storage }: Backup): Volume {
   const { spec, status } = mysql;
-  const storageClassName = storage?.storageClassName ?? spec.storage?.storageClassName;
+  const storageClassName = scratchClassOf(spec);
   return {
     name: 'data',
     ephemeral: {
