@@ -30,3 +30,9 @@ export class Permanent extends Error {
 }
 
 export type Failure = Retryable | Permanent;
+
+/** Throws any other error again: that is a bug. */
+export function asFailure(error: unknown): Failure {
+  if (error instanceof Retryable || error instanceof Permanent) return error;
+  throw error;
+}

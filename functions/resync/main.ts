@@ -1,4 +1,4 @@
-/** Entry point of the CronJob: one run over all Mysqls, and one log line about it. The exit code says whether every event was delivered. */
+/** Entry point of the CronJob: one run over all Mysqls, and one log line about it. The exit code says whether every list was read and every event was delivered. */
 
 import { refKey } from '../../src/api/names.ts';
 import { resync } from '../../src/controller/resync/resync.ts';
@@ -66,9 +66,9 @@ async function main(): Promise<void> {
   );
   const seconds = Math.round(performance.now() - started) / 1_000;
   const peakMiB = Math.round(process.resourceUsage().maxRSS / 1_024);
-  log.info({ ...result, seconds, peakMiB }, 'resync ended');
+  log[result.failure ? 'error' : 'info']({ ...result, seconds, peakMiB }, 'resync ended');
   // open connections would keep the process alive
-  process.exit(result.undelivered > 0 ? 1 : 0);
+  process.exit(result.undelivered > 0 || result.failure ? 1 : 0);
 }
 
 run(main);

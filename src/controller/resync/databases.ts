@@ -2,14 +2,16 @@
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
+import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
 
 export class DatabaseSurvey {
   readonly #cluster: Cluster;
   /** By the Mysql that they name. */
-  readonly #asking: ReadonlyMap<string, readonly MysqlDatabase[]>;
+  readonly #asking: Map<string, readonly MysqlDatabase[]>;
   readonly #admitted = new Set<MysqlDatabase>();
+  #failure: Failure | undefined;
 
   private constructor(cluster: Cluster, all: readonly MysqlDatabase[]) {
     this.#cluster = cluster;
@@ -22,15 +24,32 @@ export class DatabaseSurvey {
     return all && new DatabaseSurvey(cluster, all);
   }
 
-  /** `waiting`: for a Secret, of which no event tells. */
-  async check(mysql: Mysql, signal: AbortSignal): Promise<'changed' | 'waiting' | undefined> {
+  /** Why the namespaces could not be listed. */
+  get failure(): Failure | undefined {
+    return this.#failure;
+  }
+
+  async #admittedBy(mysql: Mysql, signal: AbortSignal): Promise<readonly MysqlDatabase[] | undefined> {
+    // each further try could take a timeout
+    if (this.#failure && mysql.spec.sharing?.namespaceSelector) return undefined;
+    try {
+      const asking = this.#asking.get(refKey(refOf(mysql))) ?? [];
+      return (await byConsent(mysql, asking, this.#cluster, signal)).admitted;
+    } catch (error) {
+      this.#failure = asFailure(error);
+      return undefined;
+    }
+  }
+
+  /** `waiting`: for a Secret, of which no event tells. `unknown`: see `failure`. */
+  async check(mysql: Mysql, signal: AbortSignal): Promise<'changed' | 'waiting' | 'unknown' | undefined> {
     if (mysql.metadata.deletionTimestamp) return undefined;
-    const { admitted } = await byConsent(
-      mysql,
-      this.#asking.get(refKey(refOf(mysql))) ?? [],
-      this.#cluster,
-      signal,
-    );
+    const admitted = await this.#admittedBy(mysql, signal);
+    if (!admitted) {
+      // they must not pass for refused
+      this.#asking.delete(refKey(refOf(mysql)));
+      return 'unknown';
+    }
     for (const one of admitted) this.#admitted.add(one);
     const { sharing } = mysql.status ?? {};
     if (!sharing && admitted.length === 0) return undefined;

@@ -1,9 +1,12 @@
-/** For whom a resync calls for the archive. For whom it posts events to the function: test/integration/function/resync.test.ts. */
+/** For whom a resync calls for the archive, and which failed lists it outlives. For whom it posts events to the function: test/integration/function/resync.test.ts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
 import { applyMysql } from '../../../test/support/hands.ts';
+import { aStage, signal } from '../../../test/support/stage.ts';
 import { API_VERSION, KIND } from '../../api/names.ts';
 import { serveCluster } from '../../dev/fakes/served.ts';
+import { dispatchDatabases } from '../sharing/dispatch.ts';
 import { resync } from './resync.ts';
 
 test('the resync calls for the archive of each Mysql whose binary log is late, and of no other', async () => {
@@ -31,4 +34,44 @@ test('the resync calls for the archive of each Mysql whose binary log is late, a
   );
   assert.deepEqual(called, ['a']);
   assert.deepEqual([result.late, result.undelivered], [1, 0]);
+});
+
+/** Only `db` needs the namespaces, and `next` is listed after it. */
+async function unableToList(plural: string) {
+  const stage = await aStage();
+  stage.apply({ sharing: { namespaceSelector: {} } });
+  const next = { namespace: 'default', name: 'next' };
+  applyMysql(stage.cluster, next, { size: 1, image: 'mysql:8.4' });
+  for (const object of [
+    aNamespace('team'),
+    aDatabase('team/shop'),
+    aDatabase('default/own', { mysql: next }),
+  ])
+    stage.cluster.applyYaml(JSON.stringify(object));
+  stage.intercept = ({ path }) => (path.split('?')[0]?.endsWith(`/${plural}`) ? { status: 500 } : undefined);
+  return stage;
+}
+
+for (const plural of ['mysqldatabases', 'namespaces'])
+  test(`a failed list of ${plural} is reported, and all Mysqls are resynced`, async () => {
+    await using stage = await unableToList(plural);
+    const posted: string[] = [];
+    const options = { ...stage.ports, period: 5, concurrency: 1, all: false, onUndelivered: () => {} };
+    const { failure } = await resync(
+      { ...options, post: async ({ name }) => void posted.push(name) },
+      signal(),
+    );
+    assert.deepEqual(posted, ['db', 'next']);
+    assert.match(failure ?? '', /^MysqlDatabases were not checked: ./);
+  });
+
+test('without the namespaces, an event refuses no MysqlDatabase, and the other Mysqls get their work', async () => {
+  await using stage = await unableToList('namespaces');
+  const queued: string[] = [];
+  const { writes, failure } = await dispatchDatabases(
+    stage.ports,
+    ({ metadata }) => queued.push(metadata.name),
+    signal(),
+  );
+  assert.deepEqual([queued, writes, failure?.name], [['next'], 0, 'Retryable']);
 });

@@ -7,6 +7,7 @@
 import { conditionOf, type Mysql } from '../../api/mysql.ts';
 import { LABEL, type MysqlRef, refKey, refOf } from '../../api/names.ts';
 import { isAsleep } from '../../api/sleep.ts';
+import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { DATABASES } from '../../runtime/event/concern.ts';
 import type { Post } from '../../runtime/event/post.ts';
@@ -40,20 +41,25 @@ export interface ResyncResult {
   readonly undelivered: number;
   /** Mysqls whose binary log is archived late. */
   readonly late: number;
+  /** What the run had to leave out, and why. */
+  readonly failure?: string;
 }
 
 /** The default of Kubernetes' own clients. A page of so many pods is about a megabyte. */
 const PAGE = 500;
 const OURS = { [LABEL.app]: 'mysql', [LABEL.managedBy]: 'mysql-operator' };
 
-/** Throws Retryable or Permanent when it cannot read a list. Events that it has posted by then stay posted. */
+/** Throws Retryable or Permanent when it cannot list Mysqls, StatefulSets or pods. Events that it has posted by then stay posted. */
 export async function resync(options: ResyncOptions, signal: AbortSignal): Promise<ResyncResult> {
   const { cluster, post, postToArchive, clock, period, concurrency, all, onUndelivered } = options;
   const now = clock();
   const summaries = new Summaries();
   const tally = { mysqls: 0, settled: 0, delivered: 0, undelivered: 0 };
+  let failure: Failure | undefined;
   const [survey] = await Promise.all([
-    DatabaseSurvey.begin(cluster, signal),
+    DatabaseSurvey.begin(cluster, signal).catch((error: unknown): undefined => {
+      failure = asFailure(error);
+    }),
     each(cluster.pages('StatefulSet', { labels: OURS, limit: PAGE }, signal), (set) =>
       summaries.addStatefulSet(set),
     ),
@@ -93,7 +99,12 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   // last, because the archive function answers when it has done its work. Whether it could do it says nothing about this run
   if (postToArchive) for (const ref of late) await begin(postToArchive(ref, signal));
   await Promise.all(underWay);
-  return { ...tally, late: late.length };
+  failure ??= survey?.failure;
+  return {
+    ...tally,
+    late: late.length,
+    ...(failure && { failure: `MysqlDatabases were not checked: ${failure.message}` }),
+  };
 }
 
 /** The archiver has nobody to ask. */

@@ -1,6 +1,6 @@
 /** After an event about a MysqlDatabase: queues the Mysqls that have work, and answers the objects that no Mysql admits. */
 import type { Mysql } from '../../api/mysql.ts';
-import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { asFailure } from '../../errors.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
 import { eachAtOnce } from '../observe/at-once.ts';
 import type { Sources } from '../observe/observe.ts';
@@ -16,20 +16,19 @@ export async function dispatchDatabases(
 ): Promise<ReconcileResult> {
   const survey = await DatabaseSurvey.begin(sources.cluster, signal);
   let [changed, writes] = [0, 0];
-  let failure: Failure | undefined;
   for await (const page of survey ? sources.cluster.pages('Mysql', { limit: PAGE }, signal) : [])
     for (const mysql of page) {
       if ((await survey?.check(mysql, signal)) !== 'changed') continue;
       changed += 1;
       enqueue(mysql);
     }
+  let failure = survey?.failure;
   await eachAtOnce(survey?.unanswered ?? [], async (object) => {
     try {
       await writeStatus(object, notShared(object), sources, signal);
       writes += 1;
     } catch (error) {
-      if (!(error instanceof Retryable || error instanceof Permanent)) throw error;
-      failure = error;
+      failure = asFailure(error);
     }
   });
   const message = `${changed} Mysqls have MysqlDatabases that are not reconciled`;
