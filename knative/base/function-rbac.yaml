@@ -52,7 +52,7 @@ rules:
     verbs: [get, list, create, patch, delete] # delete: when spec.backup is removed
   - apiGroups: [batch]
     resources: [jobs]
-    verbs: [get, list, create, delete] # list: to report those that cannot run. delete: when spec.restore changes
+    verbs: [get, list, create, delete] # list: to report those that cannot run. delete: when spec.restore changes, or a node is lost
   - apiGroups: ['']
     resources: [events]
     verbs: [list]

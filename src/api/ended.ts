@@ -17,3 +17,9 @@ export function endOf(pod: Pod): number {
   const changes = (status.conditions ?? []).flatMap(({ lastTransitionTime }) => lastTransitionTime ?? []);
   return Math.max(1, ...(ends.length > 0 ? ends : changes).map((time) => Date.parse(time) || 0));
 }
+
+/** When a deleted pod that has not ended should have, in milliseconds since 1970. On a lost node it never does. */
+export function dueToEnd(pod: Pod): number | undefined {
+  const time = pod.metadata?.deletionTimestamp;
+  return time && endOf(pod) === 0 ? Date.parse(time) : undefined;
+}

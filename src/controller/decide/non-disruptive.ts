@@ -30,6 +30,7 @@ import { isCloneUnderWay, joinsByClone } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
+import { stuckPodOf } from '../facts/pending-jobs.ts';
 import { mustWait } from '../facts/refusals.ts';
 import { runningPods } from '../facts/runs.ts';
 import { isWakeUnrecorded } from '../facts/sleep.ts';
@@ -167,6 +168,20 @@ const tidy: Step = ({ observed: { mysql, jobs } }) => {
     .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));
 };
 
+/** Milliseconds that a Job waits for a lost node, after Kubernetes has given its pod up. */
+const NODE_RETURNS_WITHIN = 300_000;
+
+/**
+ * A Job whose pod never ends neither replaces it nor fails, and its CronJob starts no other. That of a restore stays: its pod may still write to
+ * the member's volume.
+ */
+const abandonLostJobs: Step = ({ observed }) =>
+  observed.jobs.idle.flatMap(({ job, pod }): Action[] => {
+    if (pod) return [];
+    const kind = stuckPodOf(job, observed, NODE_RETURNS_WITHIN)?.metadata.labels?.[LABEL.job];
+    return kind === 'backup' || kind === 'verify' ? [{ do: 'delete', target: identityOf('Job', job) }] : [];
+  });
+
 /**
  * Members that answer and are in no group join the group that is there, when they are to stay and hold neither errant transactions nor half a
  * clone. The group would refuse a member while it still lists an earlier incarnation. A member that it refuses again and again waits longer and longer between its tries.
@@ -285,6 +300,7 @@ const steps: readonly Step[] = [
   backUp,
   verifyAgain,
   tidy,
+  abandonLostJobs,
   unmarkRebuilt,
   join,
   setFence,

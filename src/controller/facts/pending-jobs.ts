@@ -1,7 +1,7 @@
 /** Why backup, verification and restore Jobs do not run. The words stay while Kubernetes retries, or each retry would write the status. */
-import type { ContainerStatus } from 'kubernetes-types/core/v1.d.ts';
-import { containersOf, endOf } from '../../api/ended.ts';
-import { controllerOf } from '../../api/live.ts';
+import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
+import { containersOf, dueToEnd } from '../../api/ended.ts';
+import { controllerOf, type Live } from '../../api/live.ts';
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { hasNode, type IdleJob, stepsOf, USUAL_WAIT } from '../observe/idle-jobs.ts';
 import type { Observed } from '../observe/observed.ts';
@@ -43,18 +43,21 @@ function obstacleOf({ job, pod, since, cause }: IdleJob, observed: Observed): st
   return warning && `cannot start: ${warning}`;
 }
 
-function whyNoPod(
-  { metadata, spec, status = {} }: IdleJob['job'],
+/** The Job's pod that has outlived its grace period by so many milliseconds. */
+export const stuckPodOf = (
+  { metadata }: IdleJob['job'],
   { at, jobs }: Observed,
-): string | undefined {
+  by: number,
+): Live<Pod> | undefined =>
+  jobs.pods.find(
+    (pod) => controllerOf(pod)?.uid === metadata.uid && at.getTime() - by > (dueToEnd(pod) ?? Infinity),
+  );
+
+function whyNoPod(job: IdleJob['job'], observed: Observed): string | undefined {
+  const { spec, status = {} } = job;
   // such a Job does not count an evicted pod, and replaces only one that has ended
   if (spec?.podFailurePolicy && status.startTime) {
-    const stuck = jobs.pods.find(
-      (pod) =>
-        controllerOf(pod)?.uid === metadata.uid &&
-        endOf(pod) === 0 &&
-        at.getTime() - Date.parse(pod.metadata.deletionTimestamp ?? '') > USUAL_WAIT,
-    );
+    const stuck = stuckPodOf(job, observed, USUAL_WAIT);
     return (
       stuck &&
       `cannot replace its pod: ${stuck.metadata.name} does not end. If its node is off, delete the Node or taint it node.kubernetes.io/out-of-service:NoExecute`

@@ -73,8 +73,10 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   return failure(message);
 }
 
-/** A pod on a lost node may never end, and must not hold up the next backup. */
+/** A deleted pod on a lost node may never end, and must not hold up the next backup. */
 export const runningPods = (pods: readonly Live<Pod>[], job: keyof typeof REASONS): readonly Live<Pod>[] =>
-  pods.filter((pod) => pod.metadata.labels?.[LABEL.job] === job && endOf(pod) === 0 && !isDisplaced(pod));
+  pods.filter(
+    (pod) => pod.metadata.labels?.[LABEL.job] === job && endOf(pod) === 0 && !pod.metadata.deletionTimestamp,
+  );
 
 const isJob = (job: string): job is keyof typeof REASONS => job in REASONS;

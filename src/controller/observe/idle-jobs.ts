@@ -1,7 +1,7 @@
 /** The Jobs that have not ended and run no step, with what only Events tell about them. Any other Job costs no request. */
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { ContainerStatus, Event, Pod } from 'kubernetes-types/core/v1.d.ts';
-import { containersOf, endOf } from '../../api/ended.ts';
+import { containersOf, dueToEnd, endOf } from '../../api/ended.ts';
 import { controllerOf } from '../../api/live.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Cluster, Kind, Live } from '../../kubernetes/cluster.ts';
@@ -20,7 +20,7 @@ export interface IdleJob {
 export const USUAL_WAIT = 20_000;
 /** More Jobs than these most likely wait for the same. */
 const MOST = 3;
-const ENDS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet', 'FailureTarget']);
+const ENDS: ReadonlySet<string> = new Set(['Complete', 'Failed', 'SuccessCriteriaMet']);
 
 export function readIdleJobs(
   jobs: readonly Live<Job>[],
@@ -45,8 +45,11 @@ export const hasNode = ({ spec, status }: Pod): boolean => Boolean(spec?.nodeNam
 function idleOf(job: Live<Job>, pods: readonly Live<Pod>[]): IdleJob | undefined {
   const { metadata, status } = job;
   const own = pods.filter((pod) => controllerOf(pod)?.uid === metadata.uid);
+  // past its deadline, a Job fails only once its pods have ended
+  const isEnd = (type: string): boolean =>
+    ENDS.has(type) || (type === 'FailureTarget' && !own.some(dueToEnd));
   const hasEnded =
-    status?.conditions?.some((one) => ENDS.has(one.type) && one.status === 'True') ||
+    status?.conditions?.some((one) => isEnd(one.type) && one.status === 'True') ||
     own.some((pod) => pod.status?.phase === 'Succeeded');
   if (hasEnded || metadata.deletionTimestamp) return undefined;
   const pod = own.find((one) => endOf(one) === 0 && !one.metadata.deletionTimestamp);

@@ -57,6 +57,8 @@ export function doubtAbout(
     return 'a volume is being expanded';
   // the event of a deleted Job tells its Mysql only by the name
   if (status.pendingJobs) return 'a Job was pending';
+  if (summary.runDueToEnd && now.getTime() - summary.runDueToEnd < STUCK_POD_MS)
+    return 'the pod of a Job does not end';
   const deferredUntil = status.unloggedWrites?.series?.deferredUntil;
   if (deferredUntil && now >= new Date(deferredUntil)) return 'the signs of unlogged writes may have ended';
   const { backup } = status;
@@ -74,6 +76,9 @@ const SLACK_MS = 60_000;
 
 /** Milliseconds. Claims send no events. By then a stuck expansion is reported, and it must not wake the function for ever. */
 const EXPANSION_MS = 1_800_000;
+
+/** Milliseconds. A pod on a lost node sends no events. By then its Job is reported or deleted, while the pod may stay. */
+const STUCK_POD_MS = 1_800_000;
 
 const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
 

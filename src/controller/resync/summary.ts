@@ -7,7 +7,7 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentImageOn } from '../../api/agent-image.ts';
-import { endOf } from '../../api/ended.ts';
+import { dueToEnd, endOf } from '../../api/ended.ts';
 import { controllerOf, type Live } from '../../api/live.ts';
 import { LABEL, parsePodName, refKey, refOf } from '../../api/names.ts';
 import { isReady } from '../../api/ready.ts';
@@ -34,6 +34,8 @@ export interface Summary {
   changedAt: number;
   /** When a pod of its backup Jobs ended last, in milliseconds since 1970. */
   runEndedAt: number;
+  /** When the last of them that is deleted and still runs should have ended. */
+  runDueToEnd?: number;
   /** A pod of its doorbell is Ready. */
   hasDoorbell?: true;
   /** Pods of its pooler that are Ready. */
@@ -66,6 +68,8 @@ export class Summaries {
       if (metadata.labels?.[LABEL.job] === 'restore') return;
       const summary = this.#summary(refKey({ namespace: metadata.namespace, name: worksFor }));
       summary.runEndedAt = Math.max(summary.runEndedAt, endOf(pod));
+      const due = dueToEnd(pod);
+      if (due) summary.runDueToEnd = Math.max(summary.runDueToEnd ?? 0, due);
       return;
     }
     const ringsFor = metadata.labels?.[LABEL.doorbell] && metadata.labels[LABEL.cluster];

@@ -1,0 +1,87 @@
+/** A Job whose pod is deleted and never ends. The embedded cluster has no node to lose, so the lists are made up. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, NOW, secondsAgo, settings } from '../../test/support/cluster.ts';
+import { doubtOf } from '../../test/support/doubt.ts';
+import { aRun } from '../../test/support/jobs.ts';
+import { aConvergedStage, REF, signal } from '../../test/support/stage.ts';
+import type { MysqlSpec } from '../api/mysql.ts';
+import { jobSelector, LABEL } from '../api/names.ts';
+import type { Cluster } from '../kubernetes/cluster.ts';
+import { decide } from './decide/decide.ts';
+import type { JobKind } from './desired/job-step.ts';
+import { restoreJob } from './desired/restore.ts';
+import { factsOf } from './facts/facts.ts';
+import { runningPods } from './facts/runs.ts';
+import { readIdleJobs } from './observe/idle-jobs.ts';
+
+const backup = { store: { bucket: 'backups' } };
+const withoutEvents = { events: async () => [] } as unknown as Cluster;
+const PAST_DEADLINE = [{ type: 'FailureTarget', status: 'True' }];
+
+/** `seconds`: since its grace period ended. */
+function lostPod(job: JobKind, seconds: number) {
+  const { metadata } = aRun({ job, ended: 1, owner: 'job' });
+  return { metadata: { ...metadata, deletionTimestamp: secondsAgo(seconds) }, status: { phase: 'Running' } };
+}
+
+async function outcome(
+  kind: JobKind,
+  seconds: number,
+  conditions: typeof PAST_DEADLINE = [],
+  spec: Partial<MysqlSpec> = {},
+) {
+  const observed = aCluster({ backup, ...spec })
+    .online()
+    .observed();
+  const job = {
+    ...restoreJob(observed.mysql, {}, 'operator:1'),
+    metadata: { namespace: 'shop', name: 'run', uid: 'job', resourceVersion: '1' },
+    status: { startTime: secondsAgo(9_000), conditions },
+  };
+  const pods = [lostPod(kind, seconds)];
+  const idle = await readIdleJobs([job], pods, withoutEvents, NOW, signal());
+  const facts = factsOf({ ...observed, jobs: { ...observed.jobs, pods, idle } });
+  return {
+    message: facts.pendingJobs[0]?.message ?? '',
+    isDeleted: decide(facts, settings).actions.some(
+      (one) => one.do === 'delete' && one.target.name === 'run',
+    ),
+  };
+}
+
+for (const kind of ['backup', 'verify'] as const)
+  test(`a ${kind} Job on a lost node makes way for the next after five minutes`, async () => {
+    assert.equal((await outcome(kind, 290)).isDeleted, false);
+    assert.equal((await outcome(kind, 310)).isDeleted, true);
+    assert.equal((await outcome(kind, 310, PAST_DEADLINE)).isDeleted, true);
+    assert.equal((await outcome(kind, 310, [], { paused: true })).isDeleted, false);
+  });
+
+test('a restore on a lost node keeps its Job, and is reported also past its deadline', async () => {
+  for (const conditions of [[], PAST_DEADLINE]) {
+    const { message, isDeleted } = await outcome('restore', 8_000, conditions);
+    assert.match(message, /cannot replace its pod/);
+    assert.equal(isDeleted, false);
+  }
+});
+
+test('a pod that a person or the deadline has deleted holds up no backup and no sleep', () => {
+  assert.deepEqual(runningPods([lostPod('backup', 60)], 'backup'), []);
+});
+
+test('the resync notices a pod that does not end, but not for ever', async () => {
+  await using stage = await aConvergedStage({ size: 1 });
+  const pod = lostPod('verify', 0);
+  const metadata = {
+    ...pod.metadata,
+    namespace: REF.namespace,
+    labels: { ...jobSelector(REF.name), [LABEL.job]: 'verify' },
+    deletionTimestamp: stage.ports.clock().toISOString(),
+  };
+  const doubtAfter = (minutes: number) => {
+    stage.advance(minutes * 60_000);
+    return doubtOf(stage, undefined, [{ ...pod, metadata }]);
+  };
+  assert.deepEqual([doubtAfter(5), doubtAfter(60)], ['the pod of a Job does not end', undefined]);
+});
