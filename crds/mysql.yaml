@@ -1290,6 +1290,7 @@ spec:
                       properties:
                         name: { type: string, description: Its name in the bucket. }
                         time: { type: string, format: date-time, description: Time of the verification. }
+                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
                     lastFailedVerification:
                       <<: *failure
                       description: The last failed backup verification.

@@ -1845,6 +1845,10 @@ name: string
  * Time of the verification.
  */
 time: string
+/**
+ * A digest of the store and the key that spec.backup named for it.
+ */
+place?: string
 }
 /**
  * The last failed backup verification.

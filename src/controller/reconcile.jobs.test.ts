@@ -74,6 +74,18 @@ async function restoring(spec: Partial<MysqlSpec>): Promise<Stage> {
   return stage;
 }
 
+test('a verification records the store and the key that it has proven', async () => {
+  await using stage = await backedUp();
+  run(stage, 'verify', 'mine');
+  for (let seconds = 0; seconds < 60 && !statusOf(stage).backup?.lastVerified; seconds += 1) {
+    stage.advance(1_000);
+    await stage.reconcile();
+  }
+  const { lastVerified, lastSuccessfulBackup } = statusOf(stage).backup ?? {};
+  assert.ok(lastVerified?.place);
+  assert.equal(lastVerified.place, lastSuccessfulBackup?.place);
+});
+
 describe('a Job that cannot run', () => {
   for (const kind of ['backup', 'verify']) {
     test(`says once that a quota refuses the pod of a ${kind}, until there is room`, async () => {

@@ -20,6 +20,7 @@ interface PolicyBinding {
 
 export interface ProductionFacts {
   readonly mysql: Mysql;
+  readonly now: Date;
   readonly members: Listed<Pod>;
   readonly nodes: Listed<Node>;
   readonly classes: Listed<StorageClass>;
@@ -40,7 +41,7 @@ export async function productionFacts(kubectl: Kubectl, name: string): Promise<P
     listed(kubectl.list<object>('validatingadmissionpolicies')),
     listed(kubectl.list<PolicyBinding>('validatingadmissionpolicybindings')),
   ]);
-  return { mysql, members, nodes, classes, rules, policies, bindings };
+  return { mysql, now: new Date(), members, nodes, classes, rules, policies, bindings };
 }
 
 async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {

@@ -13,7 +13,11 @@ const shipped = (path: string) => parseAllDocuments(read(`knative/${path}`)).map
 const [policy, binding] = shipped('policy/member-agent.yaml');
 const day = (number: number): string => `2026-12-0${number}T00:00:00Z`;
 const backup = { store: { bucket: 'backups' }, verify: '0 5 * * 0' };
-const lastVerified = { name: 'first', time: day(2) };
+const lastVerified = { name: 'first', time: day(2), place: 'here' };
+const resources = { limits: { cpu: '1', memory: '2Gi' } };
+const sleep = { afterIdle: '30m' };
+/** The next verification was due on Sunday the 6th. */
+const late = { now: new Date(day(8)) };
 const protection = (status: string) => ({ conditions: [{ type: 'Protected', status }] });
 const shop = (spec: object = {}, status: object = {}) => ({
   mysql: {
@@ -24,8 +28,12 @@ const shop = (spec: object = {}, status: object = {}) => ({
 });
 const failedOn = (number: number): Change =>
   shop({}, { backup: { lastVerified, lastFailedVerification: { time: day(number) } } });
+const afterBackup = (good: object, spec: object = {}): Change =>
+  shop(spec, { backup: { lastVerified, lastSuccessfulBackup: good } });
 const onNodes = (...nodes: number[]) => ({
-  members: nodes.map((node) => ({ spec: { nodeName: `n${node}`, containers: [] } })),
+  members: nodes.map((node) => ({
+    spec: { nodeName: `n${node}`, containers: [{ name: 'mysqld', resources }] },
+  })),
 });
 const inZones = (...zones: string[]) => ({
   nodes: zones.map((zone, node) => ({
@@ -44,6 +52,7 @@ const aDefaultClass = (name: string, reclaimPolicy: string, created: number) => 
 
 const READY: ProductionFacts = {
   ...shop(),
+  now: new Date(day(4)),
   ...onNodes(0, 1, 2),
   ...inZones('a', 'b', 'c'),
   classes: [aDefaultClass('kept', 'Retain', 1), aDefaultClass('plain', 'Delete', 2)],
@@ -78,6 +87,24 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   ['never verified', shop({}, { backup: {} }), 'no restore'],
   ['a failure since the verification', failedOn(3), 'no restore'],
   ['a failure before it', failedOn(1), ''],
+  ['a verification that may still run', { now: new Date(day(7)) }, ''],
+  ['a missed verification', { ...late, ...afterBackup({ name: 'first' }) }, 'no restore'],
+  ['one missed in sleep', { ...late, ...afterBackup({ name: 'first' }, { sleep }) }, ''],
+  ['the same with a newer backup', { ...late, ...afterBackup({ name: 'second' }, { sleep }) }, 'no restore'],
+  [
+    'one missed in hibernation',
+    { ...late, ...afterBackup({ name: 'first' }, { size: 0 }) },
+    'no nodes, no zones',
+  ],
+  ['an unreadable schedule', shop({ backup: { ...backup, verify: '99 * * * *' } }), 'unknown restore'],
+  ['a verification in this store', afterBackup({ name: 'second', place: 'here' }), ''],
+  ['one in an earlier store', afterBackup({ name: 'second', place: 'there' }), 'no restore'],
+  ['Protected past its due time', shop({}, { backup: { lastVerified, due: day(3) } }), 'unknown backup'],
+  [
+    'a member from before the resources',
+    { members: [...onNodes(0, 1).members, { spec: { nodeName: 'n2', containers: [{ name: 'mysqld' }] } }] },
+    'no memory-limit, no requests',
+  ],
   ['a restore that differs', shop({}, { backup: { lastVerified, difference: {} } }), 'no restore'],
   ["the members' retaining class", shop({ storage }), 'no scratch-class'],
   [
@@ -93,7 +120,11 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     { bindings: [{ spec: { ...binding.spec, validationActions: ['Warn'] } }] },
     'no admission-policy',
   ],
-  ['forbidden pods', { members: forbidden }, 'unknown nodes, unknown zones'],
+  [
+    'forbidden pods',
+    { members: forbidden },
+    'unknown memory-limit, unknown requests, unknown nodes, unknown zones',
+  ],
   ['forbidden bindings', { bindings: forbidden }, 'unknown admission-policy'],
   [
     'rights in one namespace',

@@ -1,7 +1,9 @@
 /** Judges what stands between a Mysql and production. docs/user/production.md lists the same checks. */
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
-import { conditionOf, scratchClassOf } from '../api/mysql.ts';
+import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/names.ts';
+import { timestamp } from '../api/timestamp.ts';
+import { nextRun } from '../backup/status/schedule.ts';
 import type { ProductionFacts } from './production-facts.ts';
 
 interface Verdict {
@@ -21,6 +23,8 @@ type Typed = (command: string) => string;
 const POLICY = 'mysql-operator-member-agent';
 const ZONE = 'topology.kubernetes.io/zone';
 const SMALLEST_GROUP = 3;
+/** Milliseconds. A verification may start an hour late, and run for a day. */
+const VERIFIED_WITHIN = 25 * 3_600_000;
 
 const ok = (message: string): Verdict => ({ result: 'ok', message });
 const no = (message: string, remedy: string): Verdict => ({ result: 'no', message, remedy });
@@ -29,8 +33,8 @@ const unread = ({ unreadable }: { readonly unreadable: string }, kind: string): 
   unknown(unreadable, `Check again as someone who can list ${kind}`);
 
 const CHECKS: Readonly<Record<string, (facts: ProductionFacts, typed: Typed) => Verdict>> = {
-  'memory-limit': memoryLimit,
-  requests,
+  'memory-limit': (facts, typed) => onMembers(facts, typed, memoryLimit),
+  requests: (facts, typed) => onMembers(facts, typed, requests),
   nodes: (facts) => placement(facts, (hosts) => spread(hosts, 'node', 'kubernetes.io/hostname')),
   zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
   backup,
@@ -51,16 +55,37 @@ export function exitStatusOf(findings: readonly Finding[]): number {
 
 const isPositive = (quantity: string | number | undefined): boolean => Number.parseFloat(`${quantity}`) > 0;
 
-function memoryLimit({ mysql }: ProductionFacts): Verdict {
-  const limit = mysql.spec.resources?.limits?.memory;
+type Resources = MysqlSpec['resources'];
+
+/** A pause or a rolling update that waits keeps spec.resources from the pods. */
+function onMembers(
+  { mysql, members }: ProductionFacts,
+  typed: Typed,
+  judge: (resources: Resources) => Verdict,
+): Verdict {
+  const asked = judge(mysql.spec.resources);
+  if (asked.result !== 'ok') return asked;
+  if ('unreadable' in members) return unread(members, 'pods');
+  const behind = members.find(
+    ({ spec }) => judge(spec?.containers.find(({ name }) => name === 'mysqld')?.resources).result !== 'ok',
+  );
+  if (!behind) return asked;
+  return no(
+    `${behind.metadata?.name} does not have spec.resources yet`,
+    `Follow the rolling update with: ${typed(`kubectl mysql status ${mysql.metadata.name}`)}`,
+  );
+}
+
+function memoryLimit(resources: Resources): Verdict {
+  const limit = resources?.limits?.memory;
   return isPositive(limit)
     ? ok(`${limit}`)
     : no("none, so MySQL's buffers are not sized", 'Set spec.resources.limits.memory, for example to 2Gi');
 }
 
-function requests({ mysql: { spec } }: ProductionFacts): Verdict {
+function requests(resources: Resources): Verdict {
   // Kubernetes takes the limit for a missing request
-  const amounts = { ...spec.resources?.limits, ...spec.resources?.requests };
+  const amounts = { ...resources?.limits, ...resources?.requests };
   const missing = ['cpu', 'memory'].filter((resource) => !isPositive(amounts[resource]));
   if (missing.length === 0) return ok(`cpu ${amounts.cpu}, memory ${amounts.memory}`);
   return no(
@@ -106,11 +131,15 @@ function spread(places: readonly string[], kind: string, topologyKey: string): V
   );
 }
 
-function backup({ mysql: { metadata, spec, status } }: ProductionFacts, typed: Typed): Verdict {
+function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typed: Typed): Verdict {
   if (!spec.backup) return no('there are no backups', 'Set spec.backup, with a store and a schedule');
   const condition = conditionOf(status, 'Protected');
+  const wait = `Wait, or run: ${typed('kubectl mysql check')}`;
   if (!condition || status?.observedGeneration !== metadata.generation)
-    return unknown('the status is not of this spec yet', `Wait, or run: ${typed('kubectl mysql check')}`);
+    return unknown('the status is not of this spec yet', wait);
+  const due = status.backup?.due;
+  if (condition.status === 'True' && due && now > new Date(due))
+    return unknown(`the status tells nothing of the backup that was due by ${due}`, wait);
   if (condition.status === 'True') return ok('Protected is True');
   return (condition.status === 'False' ? no : unknown)(
     `${condition.reason}: ${condition.message}`,
@@ -118,7 +147,7 @@ function backup({ mysql: { metadata, spec, status } }: ProductionFacts, typed: T
   );
 }
 
-function restore({ mysql: { metadata, spec, status } }: ProductionFacts, typed: Typed): Verdict {
+function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, typed: Typed): Verdict {
   const { lastVerified: passed, lastFailedVerification: failed, difference } = status?.backup ?? {};
   if (!spec.backup?.verify)
     return no(
@@ -126,11 +155,30 @@ function restore({ mysql: { metadata, spec, status } }: ProductionFacts, typed: 
       'Set spec.backup.verify, for example to "0 5 * * 0"',
     );
   const cronJob = verifyName(metadata.name);
-  const verify = typed(`kubectl create job ${cronJob}-now --from=cronjob/${cronJob}`);
+  // the Job of the last time may still be there
+  const verify = typed(
+    `kubectl create job ${cronJob}-${now.getTime().toString(36)} --from=cronjob/${cronJob}`,
+  );
   if (difference) return no('a restore differed from the live data', `Take a backup, then run: ${verify}`);
   if (failed && (!passed || Date.parse(failed.time) > Date.parse(passed.time)))
     return no(`the last verification failed: ${failed.message}`, `Remove that cause, then run: ${verify}`);
-  return passed ? ok(`verified at ${passed.time}`) : no('no backup has been verified yet', `Run: ${verify}`);
+  if (!passed) return no('no backup has been verified yet', `Run: ${verify}`);
+  const newest = status?.backup?.lastSuccessfulBackup;
+  if (passed.place && newest?.place && passed.place !== newest.place)
+    return no('no backup with this store and key has been verified yet', `Run: ${verify}`);
+  const verified = `verified at ${passed.time}`;
+  const next = nextRun(spec.backup.verify, new Date(passed.time));
+  if (!next) return unknown(`${verified}, and the schedule has no next run`, 'Correct spec.backup.verify');
+  if (now.getTime() <= next.getTime() + VERIFIED_WITHIN) return ok(verified);
+  if (!spec.sleep && spec.size > 0)
+    return no(
+      `${verified}, but not at ${timestamp(next)} or since`,
+      `Look at the CronJob ${cronJob}, and run: ${verify}`,
+    );
+  // the schedule is suspended while the members are stopped
+  return passed.name === newest?.name
+    ? ok(`the newest backup was ${verified}`)
+    : no(`only an older backup was ${verified}: none is while the members are stopped`, `Run: ${verify}`);
 }
 
 function scratchClass({ mysql: { spec }, classes }: ProductionFacts): Verdict {

@@ -1,9 +1,9 @@
 /** Until when the schedule wants the next good backup. */
-import { Cron } from 'croner';
 import { conditionOf, type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import type { SleepNote } from '../../api/sleep.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { startOf } from '../../backup/repository/names.ts';
+import { nextRun } from '../../backup/status/schedule.ts';
 import { contains, isGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
 
 export type Good = NonNullable<MysqlStatus['backup']>['lastSuccessfulBackup'];
@@ -17,14 +17,8 @@ export const SLACK = 3_600_000;
 /** The run after the last good backup, or after the CronJob was made (`since`), and the time that such a run may take. */
 export function dueBy(schedule: string | undefined, good: Good, since: number): Date | undefined {
   if (!schedule) return undefined;
-  try {
-    const from = new Date(Math.max(since, millisOf(good?.time)));
-    const next = new Cron(schedule, { timezone: 'UTC' }).nextRun(from);
-    return next ? new Date(next.getTime() + SLACK + 2_000 * (good?.seconds ?? 0)) : undefined;
-  } catch {
-    // the API server refuses a CronJob with such a schedule, and the condition Degraded says so
-    return undefined;
-  }
+  const next = nextRun(schedule, new Date(Math.max(since, millisOf(good?.time))));
+  return next && new Date(next.getTime() + SLACK + 2_000 * (good?.seconds ?? 0));
 }
 
 /** Whether the last backup is known to hold all that the stopped members have. */

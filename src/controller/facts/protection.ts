@@ -167,7 +167,8 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
       },
     };
   }
-  if ('verified' in outcome) return { ...seen, lastVerified: { name: outcome.verified.name, time } };
+  if ('verified' in outcome)
+    return { ...seen, lastVerified: { name: outcome.verified.name, time, ...(place && { place }) } };
   if ('restored' in outcome) return status;
   const { reason, message } = outcome.failed;
   const failure = { time, reason, message: message.slice(0, LONGEST), ...(place && { place }) };
