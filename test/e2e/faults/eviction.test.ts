@@ -1,0 +1,65 @@
+/** Evictions use up no attempt of a Job. */
+import assert from 'node:assert/strict';
+import { missing } from '../../support/requires.ts';
+import { type E2eTest, e2eTest } from '../support/e2e.ts';
+import { eventually, kubectlWith } from '../support/kubectl.ts';
+import { local } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { s3In, signalStore } from '../support/s3.ts';
+import { realMysql } from '../support/samples.ts';
+
+const JOB = 'evicted';
+
+e2eTest(
+  'eviction: a backup outlives more evictions than its backoffLimit, and restores',
+  async (at) => {
+    const store = await s3In(at, { canHang: true });
+    // without an archive, only the evicted Job can bring the rows to the bucket
+    await at.apply(realMysql('shop', { size: 1, backup: { store, continuous: false } }));
+    await at.until('shop', 'Healthy', 240);
+    const first = await backupAfter(at, undefined);
+    await local(
+      at,
+      'shop-0',
+      'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY); INSERT INTO app.t VALUES (7), (8)',
+    );
+
+    // each pod waits in its first step
+    await signalStore(at, 'STOP');
+    await at.kubectl('create', 'job', JOB, '--from=cronjob/shop-backup');
+    const { backoffLimit } = (await at.get('job', JOB)).spec;
+    for (let evictions = 0; evictions <= backoffLimit; evictions += 1) await evict(at, await runningPod(at));
+    await signalStore(at, 'CONT');
+
+    await at.kubectl('wait', `job/${JOB}`, '--for=condition=Complete', '--timeout=240s');
+    assert.equal((await at.get('job', JOB)).status.failed ?? 0, 0);
+    const backup = await backupAfter(at, first);
+    assert.equal((await at.get('mysql', 'shop')).status.backup.lastFailedBackup, undefined);
+
+    await at.apply(realMysql('copy', { size: 1, restore: { store, name: 'shop', backup } }));
+    await at.until('copy', 'Healthy', 300);
+    assert.equal((await local(at, 'copy-0', 'SELECT id FROM app.t ORDER BY id')).trim(), '7\n8');
+  },
+  { skip: suite().s3Image ? undefined : missing('--s3-image') },
+);
+
+const backupAfter = (at: E2eTest, earlier: string | undefined): Promise<string> =>
+  eventually('the status has a new backup', 240, async () => {
+    const name = (await at.get('mysql', 'shop')).status.backup?.lastSuccessfulBackup?.name;
+    return name !== earlier && name;
+  });
+
+const runningPod = (at: E2eTest): Promise<string> =>
+  eventually('a new pod of the Job runs', 120, async () => {
+    const pods = await at.list('pod', `batch.kubernetes.io/job-name=${JOB}`);
+    return pods.find(
+      ({ metadata, status }) =>
+        !metadata.deletionTimestamp && status.initContainerStatuses?.[0]?.state.running,
+    )?.metadata.name;
+  });
+
+const evict = ({ namespace }: E2eTest, name: string): Promise<string> =>
+  kubectlWith(
+    JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { namespace, name } }),
+    ...['create', '--raw', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, '-f', '-'],
+  );
