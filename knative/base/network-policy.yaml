@@ -18,4 +18,4 @@ spec:
             matchExpressions:
               - key: kubernetes.io/metadata.name
                 operator: In
-                values: [knative-serving, kourier-system, istio-system, contour-internal]
+                values: [knative-serving, knative-serving-ingress, kourier-system, istio-system, contour-internal]

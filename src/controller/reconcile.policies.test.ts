@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
 import { aConvergedStage, isWrite, REF } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
@@ -64,4 +66,12 @@ test('the status names a policy only when no member answers', async () => {
     stage.cluster.model.pause(stage.server(ordinal));
     assert.equal((await stage.reconcile()).message.includes('set spec.networkPolicy'), ordinal === 2);
   }
+});
+
+test("the operator's own policy admits each gateway through which members may call it", () => {
+  const { spec } = parse(
+    readFileSync(new URL('../../knative/base/network-policy.yaml', import.meta.url), 'utf8'),
+  );
+  const gateways = rulesOf('members', {}).egress?.find(({ to }) => to?.[0]?.namespaceSelector);
+  assert.deepEqual(spec.ingress[0].from, gateways?.to);
 });
