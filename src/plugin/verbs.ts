@@ -173,7 +173,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   if (!spec.backup)
     throw new Trouble(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
-  const { image, config, resources, podTemplate, jobPodTemplate } = spec;
+  const { image, config, resources, podTemplate, jobPodTemplate, networkPolicy } = spec;
   // The data may need all that the volumes have grown to. A provider may have rounded that up beyond maxSize
   const grown = spec.storage?.maxSize && source.status?.storage?.size;
   const storage = grown ? { ...spec.storage, size: grown, maxSize: undefined } : spec.storage;
@@ -183,7 +183,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     metadata: { name: copy, namespace: metadata.namespace },
     spec: {
       size: 1,
-      ...{ image, storage, config, resources, podTemplate, jobPodTemplate },
+      ...{ image, storage, config, resources, podTemplate, jobPodTemplate, networkPolicy },
       restore: { name, store, encryptionSecret, ...(at && { targetTime: at }) },
     },
   };

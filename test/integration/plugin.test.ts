@@ -251,7 +251,8 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     cluster.applyYaml(
       JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
     );
-    stage.apply({ backup: { store: { bucket: 'backups', credentialsSecret: 's3' } } });
+    const networkPolicy = { clients: [{ podSelector: { matchLabels: { app: 'shop' } } }] };
+    stage.apply({ backup: { store: { bucket: 'backups', credentialsSecret: 's3' } }, networkPolicy });
     await stage.converged();
     await archive(REF, { ...archiveOn(cluster), ...ports, notify: async () => undefined }, signal());
     const conditionsOf = (name: string): Readonly<Record<string, string>> =>
@@ -287,6 +288,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     await until('copy', 'Ready', 'True Healthy');
     const { code, output } = await restored;
     assert.deepEqual([code, output], [0, 'copy has the data. Look at them: kubectl mysql connect copy\n']);
+    assert.deepEqual(stage.live('Mysql', 'copy').spec.networkPolicy, networkPolicy);
   });
 
   test('says a cause once, and leads to the log of the member that does not answer', async () => {
