@@ -141,11 +141,12 @@ spec:
             description: For ten minutes, less than a tenth of a member's volume has been free, or it would be full within a day if it went on as in the last six hours
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlvolumefilling
         - alert: MysqlMetricsAbsent
-          # there may be no Mysql at all: then nothing but the CronJob is missed. Pods with these containers alone are members
+          # there may be no Mysql at all: then nothing but the CronJob is missed. A member has our agent, or an older one these containers alone
           expr: |
             absent(kube_cronjob_info{namespace="mysql-operator", cronjob="mysql-operator-resync"})
             or absent(mysql_cluster_size) and on () count(
-              kube_pod_container_info{container="mysqld"} unless on (namespace, pod) kube_pod_container_info{container!~"mysqld|exporter"}
+              kube_pod_container_info{container="mysqld-agent"}
+              or kube_pod_container_info{container="mysqld"} unless on (namespace, pod) kube_pod_container_info{container!~"mysqld|exporter"}
             ) > 0
           for: 15m
           labels: { severity: warning }

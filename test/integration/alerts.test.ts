@@ -66,6 +66,7 @@ const HEALTHY: Series = {
   // five minutes ago, at each moment
   [`kube_cronjob_status_last_successful_time{${RESYNC}}`]: `-300+60x${MINUTES}`,
   'kube_pod_container_info{namespace="web", pod="shop-0", container="mysqld"}': always(1),
+  'kube_pod_container_info{namespace="web", pod="shop-0", container="mysqld-agent"}': always(1),
   ...volume('data-shop-0', always(50)),
 };
 /** HEALTHY with other series; undefined takes one away. */
@@ -225,6 +226,13 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   [
     'members without metrics of their Mysql: kube-state-metrics lacks our configuration',
     Object.fromEntries(Object.entries(HEALTHY).filter(([series]) => !series.startsWith('mysql_cluster_'))),
+    ['MysqlMetricsAbsent'],
+  ],
+  [
+    'the same for members without the container of the agent',
+    Object.fromEntries(
+      Object.entries(HEALTHY).filter(([series]) => !/^mysql_cluster_|mysqld-agent/.test(series)),
+    ),
     ['MysqlMetricsAbsent'],
   ],
   [
