@@ -147,6 +147,7 @@ describe('changes', () => {
       "DROP USER IF EXISTS x, 'mysql_operator'@'%'; ALTER USER app IDENTIFIED BY 'x'; REVOKE ALL ON *.* FROM root; SET PASSWORD FOR `mysql`@localhost = 'x'",
       '',
     ],
+    ['DROP USER mysql_metrics@localhost; DROP USER mysql_replication', ''],
   ] as const)
     test(JSON.stringify(from), async () => assert.equal(await rewritten(from), to));
 });

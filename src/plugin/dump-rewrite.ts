@@ -1,5 +1,6 @@
 /** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
 
+import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../api/accounts.ts';
 import { quoteName } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './dump-constraints.ts';
@@ -35,7 +36,9 @@ export interface Destination {
   readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
 }
 
-const RESERVED_USER = /^(root|mysql|mysql_operator|mysql_replication|(mysql|mariadb)\..*)$/;
+const RESERVED_USER = new RegExp(
+  `^(root|mysql|${OPERATOR_USER}|${REPLICATION_USER}|${METRICS_USER}|(mysql|mariadb)\\..*)$`,
+);
 const ABOUT_ACCOUNTS = pattern`^\s*(?:(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)|SET (?:PASSWORD|DEFAULT ROLE)|(?:GRANT|REVOKE)\b[^]*?(?=\b(?:TO|FROM)\b))`;
 const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXISTS )?(?!(?:TO|FROM|FOR)\b)${ACCOUNT}`;
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
