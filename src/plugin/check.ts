@@ -2,6 +2,7 @@
 
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
+import { nextRun } from '../backup/status/schedule.ts';
 import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './databases.ts';
 import { type Kubectl, Missing, Trouble } from './kubectl.ts';
 import type { Paint } from './text.ts';
@@ -11,6 +12,8 @@ const RESYNC = 'mysql-operator-resync';
 const RESTART_ADAPTER = 'kubectl delete pod -l eventing.knative.dev/sourceName=mysql-operator';
 /** Seconds: an image may have to be pulled first. */
 const TIMEOUT = 120;
+/** Milliseconds after its time in the schedule. With the default one, that allows for one failed run. */
+const RESYNC_ENDS_WITHIN = 600_000;
 
 interface Conditioned {
   readonly status?: {
@@ -23,7 +26,7 @@ interface Conditioned {
 }
 
 /** Worth saying, but the operator acts all the same. */
-class Note extends Trouble {}
+export class Note extends Trouble {}
 
 /** Prints a line for each thing that is needed. Resolves with whether all are there. */
 export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
@@ -59,23 +62,31 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   });
   await look('the event source', () => isReady('apiserversource'));
   await look('the function', () => isReady('ksvc'));
-  await look('the last resync', () => lastResync(kubectl));
+  await look('the last resync', async () => lastResync(await resyncOf(kubectl), kubectl, new Date()));
   await look('an event to the function', () => wake(kubectl));
   return isGood;
 }
 
-async function lastResync(kubectl: Kubectl): Promise<string> {
-  const { spec, status } = await kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
+const resyncOf = (kubectl: Kubectl): Promise<CronJob> =>
+  kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
+
+/** Throws Trouble when a run is overdue, and a Note before the first one is. */
+export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl, now: Date): string {
   if (spec?.suspend) throw new Trouble('it is suspended: lost events are never recovered');
-  if (!status?.lastSuccessfulTime)
-    throw new Trouble(`none has succeeded yet: ${kubectl.typed('kubectl get job', NAMESPACE)}`);
-  return `${status.lastSuccessfulTime}`;
+  const last = status?.lastSuccessfulTime;
+  const next = spec && nextRun(spec.schedule, new Date(last ?? metadata?.creationTimestamp ?? 0));
+  if (next && now.getTime() > next.getTime() + RESYNC_ENDS_WITHIN)
+    throw new Trouble(
+      `none has succeeded ${last ? `since ${last}` : 'yet'}: ${kubectl.typed('kubectl get job', NAMESPACE)}`,
+    );
+  if (!last) throw new Note('none has succeeded yet, as is usual in the first minutes');
+  return last;
 }
 
 /** A Job of the resync posts one event about nothing. */
 async function wake(kubectl: Kubectl): Promise<string> {
   const there = `--namespace=${NAMESPACE}`;
-  const { spec } = await kubectl.json<CronJob>('get', 'cronjob', RESYNC, there);
+  const { spec } = await resyncOf(kubectl);
   const template = spec?.jobTemplate;
   const [container, ...others] = template?.spec?.template.spec?.containers ?? [];
   if (!template?.spec || !container) throw new Trouble(`the CronJob ${RESYNC} has no container`);
