@@ -1,6 +1,6 @@
 /** What the pages tell people to click and to apply. */
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
@@ -18,7 +18,10 @@ const anchorsIn = (file: string): readonly string[] =>
   [...readFileSync(file, 'utf8').matchAll(/^#+ (.+)$/gm)].map(([, heading = '']) => anchorOf(heading));
 
 test('every link between the pages leads to a file and to a section that is there', () => {
-  const broken = pages.flatMap(({ page, text }) =>
+  const others = globSync(['CHANGELOG.md', 'CONTRIBUTING.md', '{src,test,knative}/**/*.md'], {
+    cwd: ROOT,
+  }).map((page) => ({ page, text: readFileSync(join(ROOT, page), 'utf8') }));
+  const broken = [...pages, ...others].flatMap(({ page, text }) =>
     [...text.matchAll(/\]\((?!\w+:)([^)#]*)(?:#([^)]+))?\)/g)].flatMap(([link, path = '', anchor]) => {
       const file = path === '' ? join(ROOT, page) : join(ROOT, dirname(page), path);
       const leads = existsSync(file) && (anchor === undefined || anchorsIn(file).includes(anchor));

@@ -81,7 +81,7 @@ const ENDPOINTS = {
 /** What a user may set: its default, and as JSON Schema what it can be. The image has the release's own as its default. */
 export const VALUES = {
   image: {
-    about: 'Both functions, the resync and the Jobs of backups run this image',
+    about: 'Both functions, the resync, member agents, doorbells and Jobs run this image',
     schema: { type: 'string', pattern: '^\\S+$' },
   },
   imagePullSecrets: {
