@@ -1,12 +1,16 @@
-/** Evictions use up no attempt of a Job. */
+/** Evictions use up no attempt of a Job, and a lost node does not block its schedule. */
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import { missing } from '../../support/requires.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually, kubectlWith } from '../support/kubectl.ts';
 import { local } from '../support/members.ts';
 import { suite } from '../support/names.ts';
+import { nodeNames } from '../support/nodes.ts';
+import { resyncNow } from '../support/operator.ts';
 import { s3In, signalStore } from '../support/s3.ts';
 import { realMysql } from '../support/samples.ts';
+import { power } from '../support/tools.ts';
 
 const JOB = 'evicted';
 
@@ -42,6 +46,54 @@ e2eTest(
   },
   { skip: suite().s3Image ? undefined : missing('--s3-image') },
 );
+
+e2eTest(
+  'job-node-lost: a backup whose pod cannot end is reported, and then deleted',
+  async (at) => {
+    const store = await s3In(at, { canHang: true });
+    // otherwise Kubernetes waits five minutes before the eviction
+    const tolerations = [
+      {
+        key: 'node.kubernetes.io/unreachable',
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: 1,
+      },
+    ];
+    const backup = { store, continuous: false };
+    await at.apply(realMysql('shop', { size: 1, backup, jobPodTemplate: { tolerations } }));
+    const first = await backupAfter(at, undefined);
+    const victim = (await nodeNames())[1] ?? assert.fail('the cluster needs a second node');
+    await signalStore(at, 'STOP');
+    // not by a cordon, which would send the reconciler there too
+    const job = JSON.parse(
+      await at.kubectl('create', 'job', JOB, '--from=cronjob/shop-backup', '--dry-run=client', '-ojson'),
+    );
+    job.spec.template.spec.nodeSelector = { 'kubernetes.io/hostname': victim };
+    job.spec.template.spec.tolerations.push({ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' });
+    await at.apply(job);
+    await runningPod(at);
+    await using undo = new AsyncDisposableStack();
+    undo.defer(async () => void (await power.run('on', victim)));
+    await power.run('off', victim);
+    await signalStore(at, 'CONT');
+
+    await afterResyncs('the Job is reported', async () =>
+      /cannot replace its pod/.test((await at.get('mysql', 'shop')).status.pendingJobs?.[0].message),
+    );
+    await afterResyncs('the Job is deleted', async () => !(await at.get('job', JOB)));
+    await at.kubectl('create', 'job', 'next', '--from=cronjob/shop-backup');
+    await backupAfter(at, first);
+  },
+  { minutes: 20, skip: suite().s3Image ? power.missing : missing('--s3-image') },
+);
+
+const afterResyncs = (what: string, holds: () => Promise<boolean>) =>
+  eventually(what, 420, async () => {
+    await resyncNow();
+    await pause(15_000);
+    return holds();
+  });
 
 const backupAfter = (at: E2eTest, earlier: string | undefined): Promise<string> =>
   eventually('the status has a new backup', 240, async () => {

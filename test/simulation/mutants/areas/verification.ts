@@ -106,4 +106,12 @@ export const verification: readonly Guard[] = [
     replace: '',
     killers: ['src/controller/desired/job-cleanup.test.ts'],
   },
+  {
+    name: 'lost-restore-waits',
+    against: 'a second restore writes to a volume that a pod on a lost node may still have',
+    file: 'src/controller/decide/non-disruptive.ts',
+    find: "kind === 'backup' || kind === 'verify'",
+    replace: 'kind',
+    killers: ['src/controller/reconcile.lost-node.test.ts'],
+  },
 ];
