@@ -132,6 +132,7 @@ describe('the defaults', { skip: noMysqld || without('clone', '8.0.17') }, () =>
     await writeFile(join(job, 'donors'), `127.0.0.1:${source.port}\n`);
     await copy.finish('clone.sh');
     await source.sql('UPDATE shop.cache SET id = 2', 'INSERT INTO shop.cache VALUES (3)');
+    source.variables = {};
     await source.configure({});
     await source.stop();
     await restart(source);
