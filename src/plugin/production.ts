@@ -143,7 +143,7 @@ function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typ
   if (condition.status === 'True') return ok('Protected is True');
   return (condition.status === 'False' ? no : unknown)(
     `${condition.reason}: ${condition.message}`,
-    `Remove that cause, and follow it with: ${typed(`kubectl mysql backups ${metadata.name}`)}`,
+    `${condition.reason === 'FirstBackup' ? 'Follow' : 'Remove that cause, and follow'} it with: ${typed(`kubectl mysql backups ${metadata.name}`)}`,
   );
 }
 

@@ -120,7 +120,7 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
     ...sleepLines(mysql, now),
     ...followLines(mysql),
     ...(databases ? databaseLines(databases, paint) : []),
-    `An application connects with the Secret ${status?.binding?.name ?? 'of a user in spec.users: there is none yet'}.`,
+    `An application connects with the Secret ${status?.binding?.name ?? 'of a user in spec.users or in a MysqlDatabase'}.`,
     '',
     typeof events === 'string'
       ? events

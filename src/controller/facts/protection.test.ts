@@ -72,7 +72,7 @@ describe('a Mysql is not protected', () => {
     const { reason, message } = protection({ store });
     assert.deepEqual(
       [reason, message],
-      ['FirstBackup', 'The first backup is made as soon as all members are ONLINE.'],
+      ['FirstBackup', 'The first backup has not finished. It starts once all members are ONLINE.'],
     );
   });
 

@@ -132,7 +132,7 @@ function judged(
   return fails(
     'FirstBackup',
     children.backupJob || jobs.image
-      ? 'The first backup is made as soon as all members are ONLINE.'
+      ? 'The first backup has not finished. It starts once all members are ONLINE.'
       : 'The operator does not know its own image, which the Jobs run: set OPERATOR_IMAGE on it.',
   );
 }

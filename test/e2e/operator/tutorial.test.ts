@@ -1,6 +1,6 @@
 /** The tutorial's blocks `console on a cluster`, and with them the example. Only the images and the namespace differ from the page. */
 import assert from 'node:assert/strict';
-import { cpSync, globSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { temporaryFolder } from '../../support/folder.ts';
 import { ROOT, tutorialCommands } from '../../support/pages.ts';
@@ -31,6 +31,8 @@ e2eTest(
       writeFileSync(file, fit(readFileSync(file, 'utf8')));
     await load.run(await exampleImage(example, image));
 
+    // the reader has it from building the plugin
+    mkdirSync(join(folder.path, 'dist'));
     const type = await shellIn(folder.path, at.namespace);
     for (const { command, output } of tutorialCommands()) {
       console.log(`$ ${command}`);

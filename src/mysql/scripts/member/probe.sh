@@ -4,7 +4,7 @@
 set -u
 STATE=${RUN:-/var/run/mysqld}/state
 FRESH=5 # seconds
-read -r written state role unreachable total 2>/dev/null <"$STATE" || { echo "not looked at yet"; exit 1; }
+read -r written state role unreachable total 2>/dev/null <"$STATE" || { echo "starting"; exit 1; }
 printf -v now '%(%s)T' -1
 [ $((now - written)) -le "$FRESH" ] || { echo "last seen $((now - written)) s ago"; exit 1; }
 echo "$state $role, $unreachable of $total unreachable"
