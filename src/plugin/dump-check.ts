@@ -110,9 +110,11 @@ export class Check {
 
   async #drain(left: number): Promise<void> {
     while (this.#outstanding.length > left) {
-      const late = Promise.withResolvers<Trouble>();
-      const timer = setTimeout(late.resolve, TIMEOUT, new Trouble('the server has stopped answering'));
-      const outcome = await Promise.race([this.#outstanding.shift(), late.promise]);
+      let timer: NodeJS.Timeout | undefined;
+      const late = new Promise<Trouble>((resolve) => {
+        timer = setTimeout(resolve, TIMEOUT, new Trouble('the server has stopped answering'));
+      });
+      const outcome = await Promise.race([this.#outstanding.shift(), late]);
       clearTimeout(timer);
       if (outcome instanceof Error) throw outcome;
     }

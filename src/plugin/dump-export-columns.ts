@@ -1,5 +1,6 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
 
+import { groupBy } from '../api/group-by.ts';
 import { quoteName } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
 import type { RowOptions } from './dump-export-options.ts';
@@ -38,7 +39,7 @@ export async function tablesOf(
     FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
     WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${database ? `= ${literal(database)}` : `NOT IN (${SYSTEM_SCHEMAS.map(literal)})`}
     ${names.length > 0 ? `AND TABLE_NAME IN (${names.map(literal)})` : ''} ORDER BY 1, 2, ORDINAL_POSITION`);
-  return [...Map.groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
+  return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
     database: own[0]?.[0] ?? '',
     name: own[0]?.[1] ?? '',
     columns: own.map(([, , name = '', type = '', definition = '', charset = '', extra = '']) => ({

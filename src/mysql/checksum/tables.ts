@@ -1,4 +1,5 @@
 /** The tables of a server, and what a checksum needs to know of each. */
+import { groupBy } from '../../api/group-by.ts';
 import { shownName } from '../identifier.ts';
 import { QUERY_TIMEOUT, type Queryable, quoteName, quoteText } from './query.ts';
 
@@ -119,7 +120,7 @@ const isUnfitAsBound = ({ type, collation }: Column): boolean =>
   type === 'enum' || type === 'set' || collation === 'tis620_thai_ci';
 
 function keyOf(parts: readonly Fields[], columns: readonly Column[]): Table['key'] {
-  for (const [index, own] of Map.groupBy(parts, ([name]) => name ?? '')) {
+  for (const [index, own] of groupBy(parts, ([name]) => name ?? '')) {
     const fit: Column[] = [];
     for (const [, name, prefix, order, nullable] of own) {
       const column = columns.find((one) => one.name === name);

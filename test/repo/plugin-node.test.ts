@@ -1,0 +1,31 @@
+/** The plugin runs on the user's Node 20, and the tests on 24. esbuild lowers syntax, but adds no missing function. */
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { pluginPackage } from '../../src/tools/build/plugin-package.ts';
+import { temporaryFolder } from '../support/folder.ts';
+import { ROOT } from '../support/pages.ts';
+
+test('the plugin calls only what the JavaScript of Node 20 has', async () => {
+  using folder = temporaryFolder();
+  const project = {
+    extends: join(ROOT, 'tsconfig.json'),
+    compilerOptions: { lib: ['es2023', 'es2024.string'], typeRoots: [join(ROOT, 'node_modules/@types')] },
+    include: [join(ROOT, 'src/plugin/main.ts'), 'newer.mts'],
+  };
+  writeFileSync(join(folder.path, 'tsconfig.json'), JSON.stringify(project));
+  writeFileSync(join(folder.path, 'newer.mts'), 'Map.groupBy([], String);');
+  const { stdout } = spawnSync(join(ROOT, 'node_modules/.bin/tsc'), ['-p', folder.path], {
+    cwd: ROOT,
+    encoding: 'utf8',
+  });
+  assert.match(stdout, /newer\.mts.*groupBy/);
+  // other files only lend their types
+  const { inputs } = await pluginPackage(ROOT, '0.0.0');
+  assert.deepEqual(
+    stdout.split('\n').filter((line) => inputs.includes(line.split('(')[0] ?? '')),
+    [],
+  );
+});
