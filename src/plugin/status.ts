@@ -177,7 +177,7 @@ const timeOf = ({ lastTimestamp, eventTime, metadata }: Event): number =>
 
 /** What may not be read, or takes too long, is named, and the rest is shown. */
 export async function eventsOf(kubectl: Kubectl, { metadata }: Mysql): Promise<readonly Event[] | string> {
-  const wanted = `involvedObject.kind=Mysql,involvedObject.name=${metadata.name}`;
+  const wanted = `involvedObject.uid=${metadata.uid}`;
   try {
     return await kubectl.list<Event>('events', '-n', metadata.namespace, `--field-selector=${wanted}`);
   } catch (error) {

@@ -192,7 +192,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   // nobody should wait for the log, and hear only then that the name is taken
   await create('--dry-run=server');
   await untilArchived(kubectl, source, at);
-  await create();
+  const uid = await create('-o', 'jsonpath={.metadata.uid}');
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', copy),
     seconds: LONGEST_RUN,
@@ -207,7 +207,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     says: stateMessageOf,
   });
   const events = await kubectl
-    .list<Event>('events', `--field-selector=involvedObject.name=${copy},reason=Restored`)
+    .list<Event>('events', `--field-selector=involvedObject.uid=${uid},reason=Restored`)
     .catch((error: unknown) => {
       if (error instanceof Trouble) return [];
       throw error;

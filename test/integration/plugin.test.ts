@@ -109,6 +109,17 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     );
   });
 
+  test('leaves out the Events of an earlier Mysql of that name', async () => {
+    const involvedObject = { kind: 'Mysql', namespace: 'default', name: 'db', uid: 'earlier' };
+    const event = { apiVersion: 'v1', kind: 'Event', metadata: { name: 'earlier' }, involvedObject };
+    stage.cluster.applyYaml(
+      JSON.stringify({ ...event, reason: 'QuorumLost', lastTimestamp: '2100-01-01T00:00:00Z' }),
+    );
+    const { output } = await mysql('status', 'db');
+    assert.match(output, / PrimaryChanged /);
+    assert.doesNotMatch(output, /QuorumLost/);
+  });
+
   test('tells how a Mysql is, and what to type now', async () => {
     const { output } = await mysql('status', 'db');
     assert.match(output, /^db {2}Healthy\n3 members are ONLINE/);
