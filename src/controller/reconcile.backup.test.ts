@@ -371,7 +371,7 @@ describe('a Mysql that is to be restored', () => {
     const reported = events.filter(({ reason }) => reason === 'Restored').map(({ message }) => message);
     assert.match(
       reported.join('\n'),
-      /^Restored backup .*, and the binary log up to its last commit, of 2026-.*Z\.$/,
+      /^Restored backup .*, and the binary log up to the commit of 2026-.*Z\.$/,
     );
     for (const ordinal of [0, 1, 2])
       assert.equal(formatGtidSet(withoutMarkers(stage.server(ordinal).volume.executed)), `${GROUP}:1-2`);

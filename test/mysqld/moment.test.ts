@@ -153,7 +153,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   test('has what was committed by then, and begins a timeline of its own', async () => {
     const [, moment = assert.fail()] = moments;
     const { pod, message } = await bucket.restore({ targetTime: new Date(moment).toISOString() });
-    assert.match(message, /^Restored backup .* its last commit, of \S+Z\.$/);
+    assert.match(message, /^Restored backup .* the commit of \S+Z\.$/);
     await serving(pod);
     await assertAsOf(pod, moment);
     assert.deepEqual(await pod.sql('SELECT id FROM app.gone'), [{ id: 7 }]);

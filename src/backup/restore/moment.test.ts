@@ -136,7 +136,7 @@ describe('a restore to a moment', () => {
       assert.equal(table, 'data of 03:00:41');
       assert.equal(log.at(-1), last);
       assert.equal(promised, `${SOURCE}:1-${last}`);
-      const end = `the binary log up to its last commit, of 2026-12-17T14:0${last - 10}:00.000500Z.`;
+      const end = `the binary log up to the commit of 2026-12-17T14:0${last - 10}:00.000500Z.`;
       assert.match(message, /^Restored backup \w+-\w+, of 2026-12-17T03:00:41Z, and /);
       assert.ok(message.endsWith(end), message);
     }

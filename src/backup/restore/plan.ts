@@ -218,8 +218,7 @@ export function inWords(
   { backup, isShort, changedBefore }: Pick<RestorePlan, 'backup' | 'isShort' | 'changedBefore'>,
   { last, isOver, isDoubtful }: Selection,
 ): string {
-  const log =
-    last === undefined ? '' : `, and the binary log up to its last commit, of ${microTimestamp(last)}`;
+  const log = last === undefined ? '' : `, and the binary log up to the commit of ${microTimestamp(last)}`;
   const short = isShort && !isOver ? ' The bucket has nothing later.' : '';
   const doubt = isDoubtful
     ? ' Later transactions in the binary log have earlier timestamps: spec.restore.beforeGtid can reach them.'

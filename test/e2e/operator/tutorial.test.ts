@@ -39,7 +39,7 @@ e2eTest(
       const printed = await type(fit(command));
       if (output) assert.equal(printed, output, `${command} printed ${printed}`);
     }
-    await at.kubectl('delete', 'mysql', 'shop-restored');
+    assert.doesNotMatch(await at.kubectl('get', 'pvc,secret'), /shop-restored/);
     await writeThroughFaults(at);
     await at.kubectl('delete', 'ksvc,mysqldatabase', 'notes');
   },

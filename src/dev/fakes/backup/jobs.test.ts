@@ -283,7 +283,7 @@ test('a restore to a moment takes the backup before it and the log up to there, 
   remove('v1', 'PersistentVolumeClaim', 'data-db-0');
 
   const [words, data] = await restored('between', new Date(Date.parse(third) - 1).toISOString());
-  assert.ok(words.includes(`its last commit, of ${second.replace('Z', '000Z')}.`), words);
+  assert.ok(words.includes(`the commit of ${second.replace('Z', '000Z')}.`), words);
   assert.equal(data, `${GROUP}:1-3`);
   const [early] = await restored('early', '2025-12-31T00:00:00Z');
   assert.match(early, /none is as old as spec\.restore\.targetTime/);
