@@ -47,6 +47,8 @@ async function violatedByOutage(makeCluster: typeof realCluster): Promise<number
   await operator.labelled()?.sql(...create(1));
   operator.apply({}, { primary: 1 });
   await eventually('the second member is the primary', 60, async () => operator.labelled() === pods[1]);
+  // a preferred primary would bootstrap the group, with the guard or without
+  operator.apply();
 
   await using clients = new Clients(1, () => cluster.connect());
   const { operations } = clients.diary;
