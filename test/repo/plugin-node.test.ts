@@ -21,11 +21,12 @@ test('the plugin calls only what the JavaScript of Node 20 has', async () => {
     cwd: ROOT,
     encoding: 'utf8',
   });
-  assert.match(stdout, /newer\.mts.*groupBy/);
-  // other files only lend their types
-  const { inputs } = await pluginPackage(ROOT, '0.0.0');
+  const newer = Array.from(stdout.matchAll(/error TS\d+: .*?'(\w+)'/g), ([, name = '']) => name);
+  assert.ok(newer.includes('groupBy'), stdout);
+  // the type checker also sees code that the bundle leaves out
+  const { program } = await pluginPackage(ROOT, '0.0.0');
   assert.deepEqual(
-    stdout.split('\n').filter((line) => inputs.includes(line.split('(')[0] ?? '')),
+    newer.filter((name) => program.includes(name)),
     [],
   );
 });
