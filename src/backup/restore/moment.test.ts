@@ -162,10 +162,7 @@ describe('a restore to a moment', () => {
     await aDay(bench);
     const all = await fetched(bench, to('23:00:00'));
     assert.deepEqual(all.log, [10, 11, 12, 13, 14, 15, 16, 17]);
-    assert.match(
-      all.message,
-      /last commit, of 2026-12-17T14:07:00\.000500Z\. The bucket has nothing later\.$/,
-    );
+    assert.match(all.message, /the commit of 2026-12-17T14:07:00\.000500Z\. The bucket has nothing later\.$/);
     const newest = await fetched(bench);
     assert.deepEqual(newest.log, all.log);
     assert.match(newest.message, /14:07:00\.000500Z\.$/);

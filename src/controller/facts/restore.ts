@@ -74,6 +74,7 @@ export function restoreOf(
   const trouble = running ? undefined : why;
   // a seed does all of its work in its last step
   const isCopied =
-    !mysql.spec.follow && (running?.status?.containerStatuses?.some(({ state }) => state?.running) ?? false);
+    !mysql.spec.follow &&
+    (running?.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) ?? false);
   return { is: 'running', percent: jobs.percent, isCopied, trouble };
 }
