@@ -68,8 +68,8 @@ test('npm run bench:follow has the peak memory of a seed', { skip: noFollower ||
 });
 
 test('npm run bench:follow compares the copy of a seed with a dump', { skip: noFollower }, async () => {
-  const { ratio, withProof } = JSON.parse(await lastLineOf('bench:follow', '--only copy --megabytes 1'));
-  assert.ok(ratio > 0 && withProof.clientMiB > 0);
+  const { ratio, copy } = JSON.parse(await lastLineOf('bench:follow', '--only copy --megabytes 1'));
+  assert.ok(ratio > 0 && copy.clientMiB > 0);
 });
 
 test('npm run bench:failover times the steps of each part', { skip: noSite }, async () => {
