@@ -51,17 +51,7 @@ e2eTest(
   'job-node-lost: a backup whose pod cannot end is reported, and then deleted',
   async (at) => {
     const store = await s3In(at, { canHang: true });
-    // otherwise Kubernetes waits five minutes before the eviction
-    const tolerations = [
-      {
-        key: 'node.kubernetes.io/unreachable',
-        operator: 'Exists',
-        effect: 'NoExecute',
-        tolerationSeconds: 1,
-      },
-    ];
-    const backup = { store, continuous: false };
-    await at.apply(realMysql('shop', { size: 1, backup, jobPodTemplate: { tolerations } }));
+    await at.apply(realMysql('shop', { size: 1, backup: { store, continuous: false } }));
     const first = await backupAfter(at, undefined);
     const victim = (await nodeNames())[1] ?? assert.fail('the cluster needs a second node');
     await signalStore(at, 'STOP');
@@ -70,7 +60,16 @@ e2eTest(
       await at.kubectl('create', 'job', JOB, '--from=cronjob/shop-backup', '--dry-run=client', '-ojson'),
     );
     job.spec.template.spec.nodeSelector = { 'kubernetes.io/hostname': victim };
-    job.spec.template.spec.tolerations.push({ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' });
+    job.spec.template.spec.tolerations = [
+      { key: 'node.kubernetes.io/unschedulable', operator: 'Exists' },
+      // otherwise Kubernetes waits five minutes before the eviction
+      {
+        key: 'node.kubernetes.io/unreachable',
+        operator: 'Exists',
+        effect: 'NoExecute',
+        tolerationSeconds: 1,
+      },
+    ];
     await at.apply(job);
     await runningPod(at);
     await using undo = new AsyncDisposableStack();
