@@ -2,7 +2,7 @@
 
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
-import { Permanent, Retryable } from '../../errors.ts';
+import { asFailure, Retryable } from '../../errors.ts';
 import { Purged } from '../../mysql/binlog/dump.ts';
 import { contains, formatGtidSet, union } from '../../mysql/gtid.ts';
 import { Meter, toStored } from '../repository/chunk.ts';
@@ -78,9 +78,8 @@ async function shipFrom(start: Point, shipment: Shipment, signal: AbortSignal): 
       }
     } catch (error) {
       signal.throwIfAborted();
-      if (!(error instanceof Purged || error instanceof Retryable || error instanceof Permanent)) throw error;
       // another member may do better
-      failures.push(error);
+      failures.push(error instanceof Purged ? error : asFailure(error));
     }
     if (isDone()) return { point, isDone: true, segments, bytes };
   }

@@ -1,6 +1,6 @@
 /** Events about sessions that were ended for a planned change. */
 import { conditionOf } from '../../api/mysql.ts';
-import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { asFailure, type Failure } from '../../errors.ts';
 import type { Announcement, Cluster } from '../../kubernetes/cluster.ts';
 import { describeEnded, type EndedSessions } from '../../mysql/activity/ending.ts';
 import { endedByAgents } from '../decide/awaiting-sessions.ts';
@@ -25,8 +25,7 @@ export async function announceEnded(
     for (const one of ended) await cluster.announce(announcement(facts, describeEnded(one)), signal);
     return [];
   } catch (error) {
-    if (error instanceof Retryable || error instanceof Permanent) return [error];
-    throw error;
+    return [asFailure(error)];
   }
 }
 

@@ -1,7 +1,7 @@
 /** Writes the status when it differs, by compare-and-swap, and then posts Events about the change. */
 
 import type { Mysql } from '../../api/mysql.ts';
-import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { asFailure, type Failure } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -39,7 +39,6 @@ export async function report(
     }
     return { writes, failures: [], mysql };
   } catch (error) {
-    if (error instanceof Retryable || error instanceof Permanent) return { writes, failures: [error], mysql };
-    throw error;
+    return { writes, failures: [asFailure(error)], mysql };
   }
 }
