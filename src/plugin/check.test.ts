@@ -25,3 +25,11 @@ test('a resync that succeeded counts only until the next one is overdue', () => 
   assert.throws(() => said('11:16', '11:00'), /none has succeeded since 2026-12-17T11:00/);
   assert.equal(said('11:59', '11:00', '0 * * * *'), at('11:00'));
 });
+
+test('a schedule that only Kubernetes can read does not vouch for an old resync', () => {
+  assert.throws(
+    () => said('23:00', '11:00', '@every 5m'),
+    (error) =>
+      error instanceof Note && /T11:00.* unknown whether one is overdue .*"@every 5m"/.test(error.message),
+  );
+});

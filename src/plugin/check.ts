@@ -62,20 +62,22 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   });
   await look('the event source', () => isReady('apiserversource'));
   await look('the function', () => isReady('ksvc'));
-  await look('the last resync', async () => lastResync(await resyncOf(kubectl), kubectl, new Date()));
-  await look('an event to the function', () => wake(kubectl));
+  const resync = kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
+  await look('the last resync', async () => lastResync(await resync, kubectl, new Date()));
+  await look('an event to the function', async () => wake(await resync, kubectl));
   return isGood;
 }
 
-const resyncOf = (kubectl: Kubectl): Promise<CronJob> =>
-  kubectl.json<CronJob>('get', 'cronjob', RESYNC, `--namespace=${NAMESPACE}`);
-
-/** Throws Trouble when a run is overdue, and a Note before the first one is. */
+/** Throws Trouble when a run is overdue, and a Note before the first one is, or when that is unknown. */
 export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl, now: Date): string {
   if (spec?.suspend) throw new Trouble('it is suspended: lost events are never recovered');
   const last = status?.lastSuccessfulTime;
   const next = spec && nextRun(spec.schedule, new Date(last ?? metadata?.creationTimestamp ?? 0));
-  if (next && now.getTime() > next.getTime() + RESYNC_ENDS_WITHIN)
+  if (!next)
+    throw new Note(
+      `${last ?? 'none has succeeded yet'}; it is unknown whether one is overdue by the schedule "${spec?.schedule}"`,
+    );
+  if (now.getTime() > next.getTime() + RESYNC_ENDS_WITHIN)
     throw new Trouble(
       `none has succeeded ${last ? `since ${last}` : 'yet'}: ${kubectl.typed('kubectl get job', NAMESPACE)}`,
     );
@@ -84,9 +86,8 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
 }
 
 /** A Job of the resync posts one event about nothing. */
-async function wake(kubectl: Kubectl): Promise<string> {
+async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
   const there = `--namespace=${NAMESPACE}`;
-  const { spec } = await resyncOf(kubectl);
   const template = spec?.jobTemplate;
   const [container, ...others] = template?.spec?.template.spec?.containers ?? [];
   if (!template?.spec || !container) throw new Trouble(`the CronJob ${RESYNC} has no container`);

@@ -30,6 +30,17 @@ const failedOn = (number: number): Change =>
   shop({}, { backup: { lastVerified, lastFailedVerification: { time: day(number) } } });
 const afterBackup = (good: object, spec: object = {}): Change =>
   shop(spec, { backup: { lastVerified, lastSuccessfulBackup: good } });
+/** As earlier releases record it. */
+const withoutStore = (newest: string): Change =>
+  shop(
+    {},
+    {
+      backup: {
+        lastVerified: { name: 'first', time: day(2) },
+        lastSuccessfulBackup: { name: newest, place: 'here' },
+      },
+    },
+  );
 const onNodes = (...nodes: number[]) => ({
   members: nodes.map((node) => ({
     spec: { nodeName: `n${node}`, containers: [{ name: 'mysqld', resources }] },
@@ -99,6 +110,8 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   ['an unreadable schedule', shop({ backup: { ...backup, verify: '99 * * * *' } }), 'unknown restore'],
   ['a verification in this store', afterBackup({ name: 'second', place: 'here' }), ''],
   ['one in an earlier store', afterBackup({ name: 'second', place: 'there' }), 'no restore'],
+  ['one that names no store', withoutStore('second'), 'unknown restore'],
+  ['the same of the newest backup', withoutStore('first'), ''],
   ['Protected past its due time', shop({}, { backup: { lastVerified, due: day(3) } }), 'unknown backup'],
   [
     'a member from before the resources',

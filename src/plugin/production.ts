@@ -167,6 +167,8 @@ function restore({ mysql: { metadata, spec, status }, now }: ProductionFacts, ty
   if (passed.place && newest?.place && passed.place !== newest.place)
     return no('no backup with this store and key has been verified yet', `Run: ${verify}`);
   const verified = `verified at ${passed.time}`;
+  if (!passed.place && passed.name !== newest?.name)
+    return unknown(`${verified}, but the status does not say with which store and key`, `Run: ${verify}`);
   const next = nextRun(spec.backup.verify, new Date(passed.time));
   if (!next) return unknown(`${verified}, and the schedule has no next run`, 'Correct spec.backup.verify');
   if (now.getTime() <= next.getTime() + VERIFIED_WITHIN) return ok(verified);
