@@ -74,7 +74,7 @@ interface Loss {
   readonly isFatal?: boolean;
 }
 
-function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly Loss[] {
+function lossesOf(column: Column, { foreign, charset }: RowOptions): readonly Loss[] {
   const name = quoteName(column.name);
   const text = `CAST(${name} AS CHAR)`;
   if (column.isGenerated) return [];
@@ -104,7 +104,7 @@ function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly L
         what: `mysqldump rounds FLOAT values to six digits${remedy}`,
       },
     ];
-  if (mayLoseBytes(column) && !isBinary)
+  if (mayLoseBytes(column) && charset !== 'binary')
     return [
       {
         condition: losesBytes(column),
@@ -112,6 +112,19 @@ function lossesOf(column: Column, { foreign, isBinary }: RowOptions): readonly L
       },
     ];
   return [];
+}
+
+/** The server converts text to the character set of the dump, without a warning. */
+function missingCharacters(column: Column, { charset }: RowOptions): readonly Loss[] {
+  const isText = column.charset !== '' || column.type === 'json';
+  if (!isText || column.isGenerated || ['utf8mb4', 'binary', 'auto'].includes(charset)) return [];
+  const text = `CONVERT(${quoteName(column.name)} USING utf8mb4)`;
+  return [
+    {
+      condition: `CAST(CONVERT(CONVERT(${text} USING ${charset}) USING utf8mb4) AS BINARY) <> CAST(${text} AS BINARY)`,
+      what: `characters that ${charset} lacks become '?'. To keep them, export without --default-character-set`,
+    },
+  ];
 }
 
 /** A line for each column that has such a value. It reads the tables that may have one. Throws Trouble for a value that would be missing. */
@@ -123,7 +136,7 @@ export async function inexactColumns(
   const lines: string[] = [];
   for (const table of tables) {
     const losses = table.columns.flatMap((column) =>
-      lossesOf(column, options).map((loss) => ({
+      [...lossesOf(column, options), ...missingCharacters(column, options)].map((loss) => ({
         ...loss,
         name: toText(`${table.database}.${table.name}.${column.name}`),
       })),

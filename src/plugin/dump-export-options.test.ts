@@ -9,6 +9,11 @@ test('a condition is read in each spelling of mysqldump', () => {
   }
 });
 
+test('the last character set counts, in each spelling', () => {
+  for (const words of [['--default_character_set=LATIN1'], ['--default-character-set', 'latin1']])
+    assert.equal(rowOptionsOf(['--default-character-set=binary', ...words]).charset, 'latin1');
+});
+
 test('an option that may change the rows, or the statements around them, is left to mysqldump', () => {
   const foreign = ['--xml', '--skip-disable-keys', '--source-data=2', '--skip-tz-utc', '--no-data=0', '-dt'];
   const known = ['--skip_triggers', '--routines=0', '-t', '--ignore-table', 'a.b', '--replace'];

@@ -9,7 +9,8 @@ export interface RowOptions {
   where: string | undefined;
   /** As database.table. */
   readonly ignored: string[];
-  isBinary: boolean;
+  /** Of the dump. */
+  charset: string;
   /** Those that only mysqldump can carry out. */
   readonly foreign: string[];
 }
@@ -31,7 +32,7 @@ export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
     isExtended: true,
     where: undefined,
     ignored: [],
-    isBinary: false,
+    charset: 'utf8mb4',
     foreign: [],
   };
   const rest = [...words];
@@ -47,7 +48,8 @@ export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
     else if (option === '--complete-insert') options.namesColumns = true;
     else if (/^--(skip-)?extended-insert$/.test(option)) options.isExtended = !option.includes('skip');
     else if (!OF_DEFINITIONS.test(option)) options.foreign.push(word);
-    if (option === '--default-character-set=binary') options.isBinary = true;
+    const charset = option === '--default-character-set' ? `${option}=${rest[0]}` : option;
+    options.charset = /^--default-character-set=(\w+)$/.exec(charset)?.[1]?.toLowerCase() ?? options.charset;
   }
   return options;
 }

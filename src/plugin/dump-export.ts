@@ -83,7 +83,7 @@ class Export {
     const trouble = await dump.ended;
     if (trouble) throw trouble;
     // kubectl can end with 0 when its connection is closed
-    if (!/\n-- Dump completed.*\n$/.test(tail))
+    if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
       throw new Trouble(`the output of mysqldump on ${this.#session.pod} ended early`);
   }
 

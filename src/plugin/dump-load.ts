@@ -20,8 +20,10 @@ const OVERHEAD = 140;
 const ALTERED = /^Warning \(Code (1048|1263|1264|1366|1406)\)/;
 /** Also how the error value of an ENUM is reported, which is stored as it is. */
 const TRUNCATED = /^Warning \(Code 1265\).*?'(.*)'/;
-/** Warnings of a duplicate that was ignored, and of a substituted engine. */
-const NOTABLE = /^Warning \(Code (1062|1266)\)/;
+/** Warnings of a row that IGNORE has left out (a duplicate, an orphan, without a partition, against a CHECK), and of a substituted engine. */
+const NOTABLE = /^Warning \(Code (1062|1452|1526|3819|1266)\)/;
+/** It would make a note of each row. */
+const VALUE = / '.*'(?= for key)|(?<=no partition) for value.*/;
 const NON_STANDARD_KEY = /^Warning \(Code 6124\).*?'(.*?)'/;
 
 export class Loader {
@@ -89,7 +91,7 @@ export class Loader {
         `kept the foreign key ${key}, which refers to no whole unique key: MySQL deprecates that`,
         statement.line,
       );
-    else if (NOTABLE.test(warning)) this.#notes.add(warning.replace(/ '.*'(?= for key)/, ''), statement.line);
+    else if (NOTABLE.test(warning)) this.#notes.add(warning.replace(VALUE, ''), statement.line);
     else if (column && statement.table && (await this.#isEnum(statement, column)))
       this.#notes.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
     else throw new Trouble(`the server did not store a value as it is in the dump. ${toText(warning)}`);

@@ -1,4 +1,4 @@
-/** What MariaDB and other engines have, and MySQL has nothing equal to. The server would refuse most of it too, but without a remedy. */
+/** What MariaDB and other engines have, and MySQL has nothing equal to, and what needs a file of the client. The server would refuse most of it too, but without a remedy. */
 import type { Statement } from './dump-read.ts';
 import { NAME, pattern, unquoted } from './dump-sql.ts';
 
@@ -44,6 +44,11 @@ const REFUSALS: readonly Refusal[] = [
     kind: 'other',
     what: pattern`^\s*(?:CREATE (?:OR REPLACE )?(?:DEFINER\s*=\s*\S+ )?|DROP )PACKAGE\b`,
     why: () => 'MySQL has no packages: remove them from the dump, and write their routines as plain ones',
+  },
+  {
+    kind: 'other',
+    what: pattern`^\s*LOAD (?:DATA|XML) (?:(?:LOW_PRIORITY|CONCURRENT) )?LOCAL\b`,
+    why: () => 'import reads no other files: remove this statement, and load the file with your own client',
   },
 ];
 

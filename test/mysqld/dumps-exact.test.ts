@@ -104,6 +104,26 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     assert.match(said, /2 obstacles:\nline 3: t: .*error 1075.*\nline 4: .*query_cache_type/);
   });
 
+  test('LOAD DATA LOCAL, which PREPARE does not judge, is an obstacle', async () => {
+    const said = await refused(`CREATE TABLE t (a INT PRIMARY KEY);
+      LOAD DATA LOCAL INFILE 't.csv' INTO TABLE t;
+      load xml concurrent local infile 't.xml' into table t;`);
+    assert.match(said, /line 2: .*your own client \(2 times\)/);
+  });
+
+  test('rows that INSERT IGNORE leaves out are listed', async () => {
+    const { said } = await exits(
+      0,
+      load(
+        'ignored',
+        `CREATE TABLE t (a INT PRIMARY KEY CHECK (a > 0)); INSERT IGNORE INTO t VALUES (1), (-1);
+        CREATE TABLE c (a INT PRIMARY KEY, FOREIGN KEY (a) REFERENCES t (a)); INSERT IGNORE INTO c VALUES (2);
+        CREATE TABLE p (a INT PRIMARY KEY) PARTITION BY LIST (a) (PARTITION one VALUES IN (1)); INSERT IGNORE INTO p VALUES (2), (3);`,
+      ),
+    );
+    assert.match(said, /line 1: .*Code 3819.*\nline 2: .*Code 1452.*\nline 3: .*Code 1526.*\(2 times\)/);
+  });
+
   test('what a temporary table or PREPARE cannot take is no obstacle', async () => {
     await exits(
       0,
@@ -178,6 +198,15 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     test('names the columns that change under an option that only mysqldump knows', async () => {
       const { said } = await exits(0, exported('--order-by-primary'), /export without --order-by-primary/);
       assert.deepEqual(said.match(/(?<=rows of odd\.a b\.)\w+/g), ['ru', 'jp', 'wide', 'f']);
+    });
+
+    test('names the columns with characters that the chosen character set lacks', async () => {
+      const { said } = await exits(0, exported('--default-character-set=utf8'));
+      assert.match(said, /in 1 of the rows of odd\.a b\.t: .*utf8 lacks/);
+    });
+
+    test('as XML is complete with its closing tag', async () => {
+      await exits(0, exported('--xml', '--no-data'), /Exported/);
     });
 
     test('fails where the server would print nothing for a document', async (t) => {
