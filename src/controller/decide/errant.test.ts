@@ -74,6 +74,19 @@ describe('an errant member', () => {
     );
   });
 
+  test('of another series than the group gets a new volume too', () => {
+    const upgraded = strayed().version(2, '9.7.4');
+    const { decision } = upgraded.annotated({ [ANNOTATION.rebuild]: 'db-2' }).decide();
+    assert.deepEqual(
+      [decision.transitional, steps(decision), decision.rebuildCandidate],
+      [false, [], undefined],
+    );
+    assert.match(
+      decision.message,
+      /delete the volume claim data-db-2 .*: MySQL 9\.7\.4 cannot clone from 8\.4\./,
+    );
+  });
+
   test('does not hold up a scale-down that removes it anyway', () => {
     assert.equal(strayed().spec({ size: 2 }).decide().decision.state, 'ScalingDown');
   });

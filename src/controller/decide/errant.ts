@@ -4,6 +4,7 @@ import { formatGtidSet } from '../../mysql/gtid.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
+import { canCloneFrom } from './rebuilding.ts';
 import { names } from './sentences.ts';
 
 /**
@@ -17,7 +18,7 @@ export const errant: Rule = (facts) => {
   const [first] = errants;
   if (!group || !first) return undefined;
   const rebuilt = errants.find((view) => view.name === rebuildRequest);
-  if (rebuilt?.member && donor?.member && hasClone(rebuilt)) {
+  if (rebuilt?.member && donor?.member && canCloneFrom(donor, rebuilt)) {
     return {
       state: 'Errant',
       message: `Rebuilding ${rebuilt.name} as a clone of ${donor.name}.`,
@@ -25,23 +26,29 @@ export const errant: Rule = (facts) => {
       actions: isCloneUnderWay(facts) ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: donor.member }],
     };
   }
+  const obstacle = whyNoClone(first, donor);
   return {
     state: 'Errant',
-    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first)}.`,
+    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first, obstacle)}.`,
     transitional: false,
-    ...(hasClone(first) && { rebuildCandidate: first.name }),
+    ...(!obstacle && { rebuildCandidate: first.name }),
   };
 };
 
-const hasClone = ({ answer }: MemberView): boolean => canClone(answer?.version ?? '');
-
-/** A server that cannot clone gets the data of the group from its binary logs, on a new volume. */
-function wayOut(cluster: string, view: MemberView): string {
-  const { name, ordinal, answer } = view;
-  return hasClone(view)
-    ? `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`
-    : `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: MySQL ${answer?.version} has no clone`;
+/** A new image replaces the pod of an errant member first, so it may run another series than the group. */
+function whyNoClone(view: MemberView, donor: MemberView | undefined): string | undefined {
+  const { version = '' } = view;
+  if (!canClone(version)) return `MySQL ${version} has no clone`;
+  return donor && !canCloneFrom(donor, view)
+    ? `MySQL ${version} cannot clone from ${donor.version}`
+    : undefined;
 }
+
+/** A server that cannot clone gets the data of the group as a new member does, on a new volume. */
+const wayOut = (cluster: string, { name, ordinal }: MemberView, obstacle: string | undefined): string =>
+  obstacle
+    ? `to replace all its data, delete the volume claim ${claimName(cluster, ordinal)} and the pod ${name}: ${obstacle}`
+    : `to replace all its data by a clone, annotate with ${ANNOTATION.rebuild}: ${name}`;
 
 const held = ({ name, errantTransactions, declaredLost }: MemberView): string =>
   declaredLost
