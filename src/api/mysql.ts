@@ -42,3 +42,7 @@ export const conditionOf = (status: MysqlStatus | undefined, type: string): Cond
 /** The status knows of nothing that a restore would lack. Unknown counts too: that can last, and must not hide the next trouble. */
 export const mayBeProtected = (status: MysqlStatus | undefined): boolean =>
   (conditionOf(status, 'Protected')?.status ?? 'False') !== 'False';
+
+/** Members that `spec.size` leaves out count until they are gone. */
+export const hasSeveralMembers = ({ spec, status }: Mysql): boolean =>
+  Math.max(spec.size, status?.members?.length ?? 0) > 1;

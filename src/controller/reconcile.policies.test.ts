@@ -60,11 +60,24 @@ test('the ports to the outside are those of the store, its proxy, the source and
   );
 });
 
+test('members can move the labels until the group has shrunk to one', () => {
+  const reachesApi = (...names: string[]) => {
+    const members = names.map((name) => ({ name, state: 'ONLINE' }));
+    const mysql = { ...aMysql({ size: 1, networkPolicy: {} }), status: { members } };
+    const { spec } = networkPolicy('members', mysql, { ...someSettings(), memberRouting: true });
+    return spec?.egress?.some(({ ports }) => ports?.some(({ port }) => port === 6_443));
+  };
+  assert.deepEqual([reachesApi('db-0', 'db-1', 'db-2'), reachesApi('db-0')], [true, false]);
+});
+
 test('the status names a policy only when no member answers', async () => {
   await using stage = await aConvergedStage();
   for (const ordinal of [0, 1, 2]) {
     stage.cluster.model.pause(stage.server(ordinal));
-    assert.equal((await stage.reconcile()).message.includes('set spec.networkPolicy'), ordinal === 2);
+    assert.equal(
+      (await stage.reconcile()).message.includes('set spec.networkPolicy with your clients'),
+      ordinal === 2,
+    );
   }
 });
 

@@ -6,6 +6,6 @@ export function policyHint({ spec, observed: { reports } }: Facts): readonly str
     return [];
   const remedy = spec.networkPolicy
     ? "check the policies of the operator's namespace"
-    : 'set spec.networkPolicy';
+    : 'if this namespace has policies, set spec.networkPolicy with your clients';
   return [`A NetworkPolicy may keep the operator from the members: ${remedy}.`];
 }

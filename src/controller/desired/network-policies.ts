@@ -7,7 +7,7 @@ import type {
   NetworkPolicyPort,
 } from 'kubernetes-types/networking/v1.d.ts';
 import type { Named } from '../../api/live.ts';
-import type { Mysql, MysqlSpec } from '../../api/mysql.ts';
+import { hasSeveralMembers, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
   DOORBELL_PORT,
   GROUP_PORT_57,
@@ -122,7 +122,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
         toMembers(SQL_PORT, GROUP_PORT_57),
         GATEWAY,
         ...toAnyHost([
-          ...(settings.memberRouting && spec.size > 1 ? API_SERVER_PORTS : []),
+          ...(settings.memberRouting && hasSeveralMembers(mysql) ? API_SERVER_PORTS : []),
           ...sqlPorts(spec.follow),
         ]),
       ],

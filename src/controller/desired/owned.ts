@@ -6,7 +6,7 @@
 
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Secret, Service } from 'kubernetes-types/core/v1.d.ts';
-import type { Mysql } from '../../api/mysql.ts';
+import { hasSeveralMembers, type Mysql } from '../../api/mysql.ts';
 import {
   agentName,
   awakeServiceName,
@@ -210,8 +210,7 @@ const OWNED = {
   agentRole: {
     ...ofAgent('Role', agentRole),
     // members that spec.size leaves out keep their token until they are gone
-    mayExist: ({ spec, status }: Mysql, memberRouting: boolean) =>
-      memberRouting && Math.max(spec.size, status?.members?.length ?? 0) > 1,
+    mayExist: (mysql: Mysql, memberRouting: boolean) => memberRouting && hasSeveralMembers(mysql),
   },
   agentRoleBinding: ofAgent('RoleBinding', agentRoleBinding),
   agentToken: ofAgent('Secret', agentToken),
