@@ -20,12 +20,14 @@ export interface Traits {
   readonly stopsMembers?: true;
   /** The message names unsafe settings too: one may be the cause, or the state can last and would hide it. */
   readonly namesUnsafe?: true;
+  /** The spec is not applied, although `observedGeneration` follows it. */
+  readonly holdsSpec?: true;
 }
 
 export const TRAITS: Readonly<Record<State, Traits>> = {
-  Paused: { health: 'pending', mayLast: true, isSuspended: true },
-  Invalid: { health: 'degraded', namesUnsafe: true },
-  NameConflict: { health: 'degraded' },
+  Paused: { health: 'pending', mayLast: true, isSuspended: true, holdsSpec: true },
+  Invalid: { health: 'degraded', namesUnsafe: true, holdsSpec: true },
+  NameConflict: { health: 'degraded', holdsSpec: true },
   Hibernated: { health: 'ready', mayLast: true, isSuspended: true, namesUnsafe: true },
   Hibernating: { health: 'pending', stopsMembers: true },
   FallingAsleep: { health: 'ready', isOfSleep: true, stopsMembers: true },

@@ -75,6 +75,11 @@ const judged = (change: Change) => judgeProduction({ ...READY, ...change }, (com
 const forbidden = { unreadable: 'you may not' };
 const storage = { storageClassName: 'kept' };
 
+const inState = (reason: string): Change =>
+  shop({}, { conditions: [...protection('True').conditions, { type: 'Ready', status: 'False', reason }] });
+const UNAPPLIED =
+  'unknown memory-limit, unknown requests, unknown backup, unknown restore, unknown scratch-class';
+
 const CASES: readonly (readonly [string, Change, string])[] = [
   ['all in place', {}, ''],
   ['no resources', shop({ resources: undefined }), 'no memory-limit, no requests'],
@@ -94,7 +99,9 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   ['no backups', shop({ backup: undefined }), 'no backup, no restore'],
   ['not Protected', shop({}, protection('False')), 'no backup'],
   ['perhaps Protected', shop({}, protection('Unknown')), 'unknown backup'],
-  ['a stale status', shop({}, { observedGeneration: 1 }), 'unknown backup'],
+  ['a stale status', shop({}, { observedGeneration: 1 }), UNAPPLIED],
+  ...['Paused', 'Invalid', 'NameConflict'].map((state) => [state, inState(state), UNAPPLIED] as const),
+  ['another state that is not ready', inState('Joining'), ''],
   ['never verified', shop({}, { backup: {} }), 'no restore'],
   ['a failure since the verification', failedOn(3), 'no restore'],
   ['a failure before it', failedOn(1), ''],

@@ -2,6 +2,7 @@
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/names.ts';
+import { traitsOf } from '../api/state-traits.ts';
 import { timestamp } from '../api/timestamp.ts';
 import { nextRun } from '../backup/status/schedule.ts';
 import type { ProductionFacts } from './production-facts.ts';
@@ -32,14 +33,36 @@ const unknown = (message: string, remedy: string): Verdict => ({ result: 'unknow
 const unread = ({ unreadable }: { readonly unreadable: string }, kind: string): Verdict =>
   unknown(unreadable, `Check again as someone who can list ${kind}`);
 
-const CHECKS: Readonly<Record<string, (facts: ProductionFacts, typed: Typed) => Verdict>> = {
-  'memory-limit': (facts, typed) => onMembers(facts, typed, memoryLimit),
-  requests: (facts, typed) => onMembers(facts, typed, requests),
+type Judge = (facts: ProductionFacts, typed: Typed) => Verdict;
+
+/** For a check that reads the spec, which vouches for nothing until the operator has applied it. */
+const onceApplied =
+  (judge: Judge): Judge =>
+  (facts, typed) => {
+    const verdict = judge(facts, typed);
+    if (verdict.result !== 'ok') return verdict;
+    const { metadata, status } = facts.mysql;
+    if (status?.observedGeneration !== metadata.generation) return lagging(typed);
+    const state = conditionOf(status, 'Ready')?.reason ?? '';
+    return traitsOf(state)?.holdsSpec
+      ? unknown(
+          `the spec is not applied in the state ${state}`,
+          `See: ${typed(`kubectl mysql status ${metadata.name}`)}`,
+        )
+      : verdict;
+  };
+
+const wait = (typed: Typed): string => `Wait, or run: ${typed('kubectl mysql check')}`;
+const lagging = (typed: Typed): Verdict => unknown('the status is not of this spec yet', wait(typed));
+
+const CHECKS: Readonly<Record<string, Judge>> = {
+  'memory-limit': onceApplied((facts, typed) => onMembers(facts, typed, memoryLimit)),
+  requests: onceApplied((facts, typed) => onMembers(facts, typed, requests)),
   nodes: (facts) => placement(facts, (hosts) => spread(hosts, 'node', 'kubernetes.io/hostname')),
   zones: (facts) => placement(facts, (hosts) => zones(facts, hosts)),
-  backup,
-  restore,
-  'scratch-class': scratchClass,
+  backup: onceApplied(backup),
+  restore: onceApplied(restore),
+  'scratch-class': onceApplied(scratchClass),
   alerts,
   'admission-policy': admissionPolicy,
 };
@@ -134,12 +157,10 @@ function spread(places: readonly string[], kind: string, topologyKey: string): V
 function backup({ mysql: { metadata, spec, status }, now }: ProductionFacts, typed: Typed): Verdict {
   if (!spec.backup) return no('there are no backups', 'Set spec.backup, with a store and a schedule');
   const condition = conditionOf(status, 'Protected');
-  const wait = `Wait, or run: ${typed('kubectl mysql check')}`;
-  if (!condition || status?.observedGeneration !== metadata.generation)
-    return unknown('the status is not of this spec yet', wait);
+  if (!condition || status?.observedGeneration !== metadata.generation) return lagging(typed);
   const due = status.backup?.due;
   if (condition.status === 'True' && due && now > new Date(due))
-    return unknown(`the status tells nothing of the backup that was due by ${due}`, wait);
+    return unknown(`the status tells nothing of the backup that was due by ${due}`, wait(typed));
   if (condition.status === 'True') return ok('Protected is True');
   return (condition.status === 'False' ? no : unknown)(
     `${condition.reason}: ${condition.message}`,
