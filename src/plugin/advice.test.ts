@@ -51,3 +51,11 @@ test('the log is advised for a member that has crashed, and the description of i
   );
   assert.equal(adviceIn('WaitingForPods', { members: [member] }), 'kubectl describe pod db-1');
 });
+
+test('resuming keeps a standalone member alone, and a large group whole', () => {
+  const bootstrap = { member: 'db-0', executed: '', at: '' };
+  const volumes = Object.fromEntries([0, 1, 2, 3, 4].map((ordinal) => [`db-${ordinal}`, 'uid']));
+  assert.match(adviceIn('Hibernated', { bootstrap: { ...bootstrap, standalone: true } }), /--replicas 1$/);
+  assert.match(adviceIn('Hibernated', { bootstrap, volumes }), /--replicas 5$/);
+  assert.match(adviceIn('Hibernated', { bootstrap }), /--replicas 3$/);
+});

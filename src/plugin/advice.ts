@@ -40,7 +40,9 @@ const ADVICE: Readonly<Record<string, Advice>> = {
       ? `kubectl edit mysql ${name}`
       : `kubectl mysql connect ${name}`,
   Paused: (_, name) => `kubectl patch mysql ${name} --type merge -p '{"spec":{"paused":false}}'`,
-  Hibernated: (_, name) => `kubectl scale mysql ${name} --replicas 3`,
+  // more members would turn a standalone one into a group for good
+  Hibernated: ({ status }, name) =>
+    `kubectl scale mysql ${name} --replicas ${status?.bootstrap?.standalone ? 1 : Math.max(3, Object.keys(status?.volumes ?? {}).length)}`,
   Asleep: (_, name) => `kubectl mysql connect ${name}`,
   Invalid: (_, name) => `kubectl edit mysql ${name}`,
   InitSqlFailed: ({ spec: { initSql } }) =>

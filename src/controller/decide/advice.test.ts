@@ -65,6 +65,24 @@ const ADVICE: Readonly<Record<string, readonly [message: () => string, harmless:
   'a transaction that fails': [() => broken('applier', '1062'), /remove the cause/, /discards/],
 };
 
+test('a follower without data is sent to its source, and after its promotion to the bucket', () => {
+  const emptied = (status = {}) =>
+    said(
+      aCluster({ follow, backup: { store: { bucket: 'b' } } })
+        .bootstrapped()
+        .offline(0, '')
+        .offline(1, '')
+        .offline(2, '')
+        .unavailable(60)
+        .status({ volumes: { 'db-0': 'gone', 'db-1': 'gone', 'db-2': 'gone' }, ...status }),
+    );
+  assert.match(emptied(), /To copy them from old once more/);
+  assert.match(
+    emptied({ follow: { promotedAt: '2026-01-01T00:00:00Z' } }),
+    /restore: \{\} in place of spec\.follow/,
+  );
+});
+
 for (const [name, [message, harmless, loss]] of Object.entries(ADVICE)) {
   test(`the advice for ${name} begins with the harmless way, and states the loss`, () => {
     const text = message();

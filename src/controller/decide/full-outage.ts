@@ -4,6 +4,7 @@
  * (docs/adr/0003). These rules also start the group of a new cluster (NotBootstrapped), where all sets are empty.
  */
 
+import { isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members.ts';
@@ -65,10 +66,14 @@ export const lostWrites: Rule = (facts) => {
   return { state: 'FullOutage', message, transitional: false };
 };
 
-const wayBack = ({ spec }: Facts): string =>
-  spec.backup
-    ? `To restore them from the bucket, delete the Mysql and its empty volume claims, and apply it again with spec.restore: {} (${AFTER_TOTAL_LOSS}).`
+function wayBack({ spec, observed }: Facts): string {
+  const again = 'delete the Mysql and its empty volume claims, and apply it again';
+  if (spec.follow && !isPromoted(observed.mysql))
+    return `To copy them from ${spec.follow.host} once more, ${again} (${AFTER_TOTAL_LOSS}).`;
+  return spec.backup
+    ? `To restore them from the bucket, ${again} with spec.restore: {}${spec.follow ? ' in place of spec.follow' : ''} (${AFTER_TOTAL_LOSS}).`
     : 'Without spec.backup, there is nothing to restore from.';
+}
 
 /** No member answers with any data of its own. */
 export const nothingLeft: Rule = (facts) => {

@@ -38,5 +38,5 @@ const counts = ({ record = [] }: Tables): string =>
 
 export const wayOut = (primary: MemberView, member: MemberView): string =>
   canCloneFrom(primary, member)
-    ? `Save what only ${member.name} has; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
+    ? `Save what only ${member.name} has, which kubectl mysql checksum helps to find; then, to replace all its data by a clone of the primary ${primary.name}, annotate with ${ANNOTATION.rebuild}: ${member.name}.`
     : `MySQL ${member.version} cannot clone from ${primary.version}: dump the tables, drop them on ${primary.name} with DROP TABLE IF EXISTS, and import them.`;
