@@ -31,6 +31,31 @@ test('every link between the pages leads to a file and to a section that is ther
   assert.deepEqual(broken, []);
 });
 
+const blocks = pages.flatMap(({ page, text }) =>
+  [...text.matchAll(/^```yaml\n(apiVersion: .*?)^```$/gms)].flatMap(([, block = '']) =>
+    parseAllDocuments(block).map((document) => ({ page, object: document.toJS() as Mysql })),
+  ),
+);
+for (const page of ['mysql', 'database'].map((name) => `docs/example/deploy/${name}.yaml`))
+  blocks.push({ page, object: parse(readFileSync(join(ROOT, page), 'utf8')) });
+
+test('every Mysql to copy has a memory limit, except one with only a size and an image', () => {
+  const samples = globSync('crds/samples/*.yaml', { cwd: ROOT }).flatMap((page) =>
+    parseAllDocuments(readFileSync(join(ROOT, page), 'utf8')).map((document) => ({
+      page,
+      object: document.toJS() as Mysql,
+    })),
+  );
+  const unsized = [...blocks, ...samples].filter(
+    ({ object: { kind, spec } }) =>
+      kind === 'Mysql' && Object.keys(spec).length > 2 && !spec.resources?.limits?.memory,
+  );
+  assert.deepEqual(
+    unsized.map(({ page, object }) => `${page}: ${object.metadata.name}`),
+    [],
+  );
+});
+
 describe('the API server takes', () => {
   let api: Endpoint;
   before(async () => {
@@ -38,13 +63,6 @@ describe('the API server takes', () => {
   });
   after(() => api?.[Symbol.asyncDispose]());
 
-  const blocks = pages.flatMap(({ page, text }) =>
-    [...text.matchAll(/^```yaml\n(apiVersion: .*?)^```$/gms)].flatMap(([, block = '']) =>
-      parseAllDocuments(block).map((document) => ({ page, object: document.toJS() as Mysql })),
-    ),
-  );
-  for (const page of ['mysql', 'database'].map((name) => `docs/example/deploy/${name}.yaml`))
-    blocks.push({ page, object: parse(readFileSync(join(ROOT, page), 'utf8')) });
   for (const [index, { page, object }] of blocks.entries()) {
     test(`example ${index + 1}, the ${object.kind} ${object.metadata.name} of ${page}`, async () => {
       await api.send({
