@@ -154,6 +154,31 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
     assert.match(said, /stop whatever writes percona.heartbeat/);
   });
 
+  test("notes the accounts, and the objects in MySQL's schemas, that a copy leaves out", async (t) => {
+    const objects = [
+      'TABLE mysql.mine',
+      'TABLE sys.mine',
+      'VIEW sys.seen',
+      'PROCEDURE mysql.p',
+      'PROCEDURE sys.p',
+    ];
+    t.after(() => source.sql("DROP USER root@'10.%', root@'%'", ...objects.map((one) => `DROP ${one}`)));
+    await source.sql(
+      "CREATE USER ''@'10.%', root@'10.%', root@'%'",
+      'CREATE TABLE mysql.mine (id INT PRIMARY KEY)',
+      'CREATE TABLE sys.mine (id INT PRIMARY KEY)',
+      'CREATE VIEW sys.seen AS SELECT 1',
+      'CREATE PROCEDURE mysql.p() DO 0',
+      'CREATE PROCEDURE sys.p() DO 0',
+    );
+    const { refusal, said } = await check();
+    assert.equal(refusal, undefined);
+    assert.match(
+      said,
+      /leaves out ''@'10.%', 'root'@'10.%', mysql.mine, mysql.p, sys.mine, sys.p, sys.seen: /,
+    );
+  });
+
   test('notes settings that change results, but not another name for the same time zone', async () => {
     await source.sql("SET GLOBAL time_zone = '+02:17', GLOBAL sql_mode = '', GLOBAL event_scheduler = OFF");
     const { refusal, said } = await check();

@@ -59,6 +59,7 @@ function check(source: Partial<SourceFacts> = {}, own: Partial<OwnServer> = {}, 
       shutOut: { value: [] },
       settings: { value: new Map() },
       providerAccounts: { value: [] },
+      leftOut: { value: [] },
       hasClonePlugin: { value: false },
       ...source,
     },
@@ -261,6 +262,12 @@ test("a provider's own are named, and so is the cutover without read_only", () =
   assert.ok(!check().excludedSchemas.includes('metrics_user_telegraf'));
 });
 
+test('what a copy by SQL leaves out is a note, also where a clone is tried first', () => {
+  const leftOut = { value: ["'root'@'10.%'", 'mysql.mine'] };
+  notes(check({ leftOut }), /^The copy leaves out 'root'@'10.%', mysql.mine: /);
+  notes(check({ ...CLONABLE, leftOut }), /^If the clone fails, the copy leaves out 'root'/);
+});
+
 test('only a heartbeat that is replicated must be stopped', () => {
   const result = check({ heartbeats: tables('mysql.heartbeat', 'percona.heartbeat') });
   notes(result, /stop whatever writes percona.heartbeat\./);
@@ -281,6 +288,7 @@ describe('a check that could not run', () => {
       'providerTables',
       'dataBytes',
       'shutOut',
+      'leftOut',
       'settings',
     ])
       notes(check({ [fact]: FAILED }), /The check of .* has failed: error 3024/);

@@ -14,6 +14,7 @@ import {
 import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
 import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
+import { readLeftOut } from './read-left-out.ts';
 import { hasPlugin, hasRows, readClocks, readSettings, textRows } from './read-server.ts';
 import {
   readDataBytes,
@@ -106,6 +107,7 @@ export async function readSource(db: Queryable, variables: Variables): Promise<S
     staleViews: await attempt(readStaleViews(db, excluded)),
     heartbeats: await attempt(readHeartbeats(db)),
     providerTables: await attempt(readTablesIn(db, known?.schemas ?? [])),
+    leftOut: await attempt(readLeftOut(db, known)),
     // last, as it may open every table, and a timeout ends the session
     dataBytes: await attempt(readDataBytes(db, excluded)),
   };

@@ -3,6 +3,7 @@
 import { checkAccounts, checkLogins } from './accounts.ts';
 import type { Facts } from './facts.ts';
 import type { Check, Finding } from './finding.ts';
+import { checkLeftOut } from './left-out.ts';
 import { checkLog, checkLogFilters, checkReplica } from './log.ts';
 import { checkPassword, checkPrivileges, checkRevokes } from './privileges.ts';
 import { checkHeartbeats, checkProvider, checkProviderTables, checkReadOnly } from './provider.ts';
@@ -38,6 +39,7 @@ const CHECKS: readonly Check[] = [
   checkViews,
   checkAccounts,
   checkLogins,
+  checkLeftOut,
   checkProviderTables,
   checkHeartbeats,
   checkClonePlugin,

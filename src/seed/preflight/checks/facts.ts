@@ -44,6 +44,8 @@ export interface SourceFacts {
   readonly shutOut: Reading<readonly Difference[]>;
   readonly settings: Reading<Settings>;
   readonly providerAccounts: Reading<readonly string[]>;
+  /** The user's accounts, and objects in `mysql` and `sys`, that only a clone would carry. */
+  readonly leftOut: Reading<readonly string[]>;
   readonly hasClonePlugin: Reading<boolean>;
 }
 
