@@ -140,10 +140,9 @@ describe('a follower', () => {
       skip_replica_start: false,
       sort_buffer_size: 1,
     };
-    assert.equal(
-      judged(aFollower({ config }), 'running 0 - - -').message.match(/miss transactions/g)?.length,
-      3,
-    );
+    const { message } = judged(aFollower({ config }), 'running 0 - - -');
+    // most are refused afterwards too, as unsafe
+    assert.equal(message.match(/miss transactions: remove it[;.]/g)?.length, 3);
     assert.notEqual(judged(aFollower({ config }, PROMOTED), '').state, 'Invalid');
   });
 
@@ -198,6 +197,33 @@ describe('a promotion', () => {
     const { status } = judged(asked(), '', published({ state: 'equal' }));
     assert.deepEqual(judged(asked().status(status), '').status.follow?.comparison, { state: 'Pending' });
     assert.equal(judged(aFollower().status(status), '', held).status.follow?.comparison, undefined);
+  });
+
+  test('is being called off until the agent has dropped its comparison', () => {
+    const says = (state: Comparison['state']) => judged(aFollower(), '', published({ state }, '-'));
+    for (const state of ['comparing', 'different', 'equal', 'accepted'] as const)
+      assert.equal(says(state).message, 'Calling off the promotion.');
+    assert.equal(says('idle').state, 'Following');
+  });
+
+  test('lets a source that is a replica catch up before its replication is stopped', () =>
+    assert.match(
+      judged(asked(), '', published({ state: 'equal' }, 'replica')).message,
+      /wait until old has applied everything.*STOP REPLICA/,
+    ));
+
+  test('by force says what it discards, when it is offered and when it is under way', () => {
+    const forced = () => aFollower().annotated({ [ANNOTATION.acceptDataLoss]: 'source' });
+    for (const follower of [aFollower, forced]) {
+      const says = (trouble: string) => judged(follower(), `${trouble} 0 - - -`).message;
+      for (const trouble of ['applier:3100', 'source:2003']) {
+        assert.match(says(`${trouble}:${gtids('11')}`), /discards \S+:11 and all that was received after it/);
+        assert.doesNotMatch(says(`${trouble}:${gtids('11')}`), /Applying/);
+      }
+      assert.match(says('applier:13121:'), /discards all that was received and is not applied/);
+      // an agent of an earlier release tells only of the source
+      assert.match(says('source:2003:'), /discards any received transaction that fails/);
+    }
   });
 
   test('says that an agent of an earlier release compares nothing', () => {

@@ -6,6 +6,7 @@ import { identityOf } from '../../kubernetes/cluster.ts';
 import { REPLICAS_KEY } from '../../mysql/follow-settings.ts';
 import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import type { Channel } from '../../mysql/protocol/follow.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import type { Action } from '../actions/action.ts';
 import { digest } from '../desired/digest.ts';
 import { followKeys } from '../desired/follow.ts';
@@ -22,7 +23,7 @@ export const following: Rule = (facts) => {
   const { channel, comparison } = follow;
   const { host } = spec.follow;
   if (isSourceDeclaredLost(observed.mysql) && !spec.readOnly)
-    return promoting(`Applying what was received from ${host}; anything later is given up.`, true);
+    return promoting(`Promoting without what has not arrived from ${host}.${discarded(channel)}`, true);
   const isAsked = isToBePromoted(observed.mysql);
   if (!channel || channel.state === 'starting')
     return (
@@ -33,7 +34,7 @@ export const following: Rule = (facts) => {
       }
     );
   if (channel.state !== 'running') {
-    const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.`;
+    const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.${discarded(channel)}`;
     return {
       state: 'FollowBroken',
       message: `${whyBroken(channel, spec.follow)}.${without}`,
@@ -43,14 +44,16 @@ export const following: Rule = (facts) => {
   // the comparison names the accounts that count
   const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
   const remarks = remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
-  if (!isAsked && !channel.awaited)
+  // beside a read-only source nothing is awaited, and only the comparison shows that the agent may still promote
+  const isComparing = (readValue(primary.answer?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
+  if (!isAsked && !channel.awaited && !isComparing)
     return {
       state: 'Following',
       message: `${primary.name} replicates from ${host} and is read-only.${remarks}`,
       transitional: false,
     };
-  if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
   if (!comparison) return promoting(`Calling off the promotion.${remarks}`, true);
+  if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
   const unproven = awaitedProof(facts, comparison, channel, host);
   if (unproven) return promoting(`${unproven[0]}${remarks}`, unproven[1]);
   if (spec.follow.writersStoppedSeconds && channel.awaited === 'writable' && cannotCompare(primary))
@@ -78,6 +81,15 @@ const promoting = (message: string, transitional: boolean): Conclusion => ({
   transitional,
 });
 
+/** What a forced promotion drops with the relay log. The applier may have stopped without that being known here. */
+function discarded(channel: Channel | undefined): string {
+  if (channel?.gtid)
+    return ` That discards ${channel.gtid} and all that was received after it, as the applier has stopped there.`;
+  return channel?.state === 'applier'
+    ? ' That discards all that was received and is not applied, as the applier has stopped.'
+    : ' That applies what was received, but discards any received transaction that fails, and all later ones.';
+}
+
 function awaitedOf(
   { awaited }: Channel,
   { host, writersStoppedSeconds: seconds }: NonNullable<MysqlSpec['follow']>,
@@ -90,7 +102,7 @@ function awaitedOf(
       ];
     case 'replica':
       return [
-        `${host} is read-only, but replicates from another server: fence that one, then run STOP REPLICA`,
+        `${host} replicates from another server, or has unapplied transactions of one: fence that one, wait until ${host} has applied everything from it, and only then run STOP REPLICA`,
         false,
       ];
     case 'follower':

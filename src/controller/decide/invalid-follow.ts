@@ -28,7 +28,6 @@ export function refusedFollow({ spec, follow, record, observed }: Facts): readon
   return follow?.isPromoted
     ? []
     : optionLines(spec.config, LOSSY).map(
-        (line) =>
-          `spec.config.${line.split(' ')[0]} could make a follower miss transactions: remove it until the promotion`,
+        (line) => `spec.config.${line.split(' ')[0]} could make a follower miss transactions: remove it`,
       );
 }

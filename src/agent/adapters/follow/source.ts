@@ -27,6 +27,10 @@ const IS_REPLICA =
   ' JOIN performance_schema.replication_connection_status AS receiver USING (CHANNEL_NAME)' +
   " WHERE (applier.SERVICE_STATE <> 'OFF' OR receiver.SERVICE_STATE <> 'OFF') AND CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
 
+const HAS_UNAPPLIED =
+  "EXISTS (SELECT 1 FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME NOT LIKE 'group\\_replication\\_%'" +
+  ' AND NOT GTID_SUBSET(RECEIVED_TRANSACTION_SET, @@global.gtid_executed))';
+
 const HAS_CHANNEL =
   "EXISTS (SELECT 1 FROM performance_schema.replication_connection_configuration WHERE CHANNEL_NAME NOT LIKE 'group\\_replication\\_%')";
 
@@ -38,7 +42,7 @@ const IS_GROUP_FENCED =
 async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
   const [row] = await sql.rows(
     `SELECT @@server_uuid AS uuid, @@server_id AS id, ${variable('group_replication_group_name')} AS groupName,` +
-      ` @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${isGroupFenced} AS fenced,` +
+      ` @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${HAS_UNAPPLIED} AS unapplied, ${isGroupFenced} AS fenced,` +
       ' @@global.gtid_executed AS executed, @@global.gtid_purged AS purged',
   );
   // an empty set would count as applied
@@ -49,6 +53,7 @@ async function readStatus(sql: Sql, isGroupFenced: string): Promise<Source> {
     groupName: row.groupName ?? '',
     isReadOnly: row.readOnly === '1',
     isReplica: row.isReplica !== '0',
+    hasUnapplied: row.unapplied !== '0',
     isGroupFenced: row.fenced === '1',
     executed: parseGtidSet(row.executed),
     purged: parseGtidSet(row.purged ?? ''),

@@ -186,7 +186,8 @@ export class Follower {
     }
     const isStranger = found.state === 'identity' || found.state === 'timeline';
     if ((isStranger || isFull) && isReceiving(member)) await this.#port.channel.stopReceiver();
-    return found;
+    // a forced promotion would discard it, and the user decides on one while the source is away
+    return { ...found, gtid: member.channel?.applierError?.gtid ?? '' };
   }
 }
 

@@ -60,6 +60,8 @@ export interface Source {
   readonly isReadOnly: boolean;
   /** A thread of a channel from yet another server runs. */
   readonly isReplica: boolean;
+  /** Such a channel, also a stopped one, has received transactions that are not executed. */
+  readonly hasUnapplied?: boolean;
   /** It is a primary without a backlog, and no election or restart makes its group writable. */
   readonly isGroupFenced: boolean;
   readonly executed: GtidSet;

@@ -32,6 +32,7 @@ test('a promotion waits until the source is read-only and all of it is applied',
 test('a source that is read-only for another reason than a fence sets off no promotion', async () => {
   const cases = [
     ['replica', { isReplica: true }],
+    ['replica', { hasUnapplied: true }],
     ['follower', { groupName: followerGroupName('other'), isGroupFenced: true }],
     ['member', { groupName: '3e11fa47-71ca-11e1-9e33-c80aa9429562' }],
     ['channel', { executed: EMPTY }],
@@ -66,12 +67,23 @@ test('a forced promotion applies what was received, and takes no more', async ()
   assert.deepEqual([run.isPromoted, run.server.rows], [true, ['received']]);
 });
 
-test('a forced promotion gives up a transaction that fails', async () => {
+test('a forced promotion gives up a transaction that fails and all later ones, and logs them', async () => {
   const run = await asked('force');
   run.channels.setFaults({ tooLarge: `${run.source.uuid}:2` });
   run.source.write('large');
+  run.source.write('next');
   await run.seconds(1);
   assert.deepEqual([run.isPromoted, run.server.rows], [true, []]);
+  assert.match(run.logged.join('\n'), /discarding .*: [\w-]+:2-3$/m);
+});
+
+test('a source that is lost does not hide the transaction that a forced promotion would discard', async () => {
+  const run = await FollowerRun.following();
+  run.channels.setFaults({ tooLarge: `${run.source.uuid}:2` });
+  run.source.write('large');
+  run.source.set({ isAway: true });
+  await run.seconds(30);
+  assert.match(run.line, /^source:2003:[\w-]+:2 /);
 });
 
 test('a new primary neither follows nor promotes before it has applied its backlog', async () => {

@@ -2,6 +2,7 @@
  * The promotion of a follower. One transaction decides it (src/mysql/follower.ts). Before that, whoever is the primary goes on following. After it
  * nobody does, and the reconciler completes what the agent could not.
  */
+import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
 import { type Connection, type FollowPort, type Source, SourceError } from './port.ts';
@@ -11,15 +12,17 @@ import { Stillness } from './stillness.ts';
 import type { Workers } from './workers.ts';
 
 export class Promotion {
+  readonly #context: Context;
   readonly #port: FollowPort;
   readonly #workers: Workers;
   readonly #stillness: Stillness;
   #sourceState = '';
 
-  constructor({ clock }: Context, port: FollowPort, workers: Workers) {
+  constructor(context: Context, port: FollowPort, workers: Workers) {
+    this.#context = context;
     this.#port = port;
     this.#workers = workers;
-    this.#stillness = new Stillness(clock, port.member);
+    this.#stillness = new Stillness(context.clock, port.member);
   }
 
   /**
@@ -53,10 +56,15 @@ export class Promotion {
     if (isReceiving) await port.stopReceiver();
     // only now is it certain what was received
     const status = await member.status();
-    if (status.channel?.applierError || !hasUnapplied(status)) return undefined;
-    if (status.channel?.isApplying) return 'applying';
-    const start = await this.#workers.startWithOne(() => port.startApplier());
-    return start === 'started' || start === 'held' ? 'applying' : undefined;
+    if (!status.channel || !hasUnapplied(status)) return undefined;
+    if (!status.channel.applierError) {
+      if (status.channel.isApplying) return 'applying';
+      const start = await this.#workers.startWithOne(() => port.startApplier());
+      if (start === 'started' || start === 'held') return 'applying';
+    }
+    const lost = formatGtidSet(subtract(status.channel.received, status.executed));
+    this.#context.log(`discarding what was received and cannot be applied: ${lost}`);
+    return undefined;
   }
 
   /** False: the primary is being handed over. */

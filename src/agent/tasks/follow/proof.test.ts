@@ -266,6 +266,18 @@ for (const [what, happen] of Object.entries(ENDS_OF_A_PROOF))
     assert.deepEqual([await isPromotedByFence(run, 20), namesIn(run)], [false, ['app.t']]);
   });
 
+test('only the comparison shows that a held promotion beside a read-only source has been called off', async () => {
+  const { run, rows } = await asked([differing('t')]);
+  assert.equal(await isPromotedByFence(run, 20), false);
+  assert.deepEqual([run.line, run.comparison.state], ['running 0 - - -', 'different']);
+  run.ask('follow');
+  await run.seconds(3);
+  assert.deepEqual([run.line, run.comparison.state], ['running 0 - - -', 'idle']);
+  rows.found = [differing('u')];
+  run.askForProof();
+  assert.deepEqual([await isPromotedByFence(run, 20), namesIn(run)], [false, ['app.u']]);
+});
+
 test('a proof outlasts a source that is away, and a check that fails', async () => {
   const { run, rows } = await asked();
   run.source.set({ isAway: true });

@@ -34,6 +34,6 @@ export function writeStateOf(
   const { groupName, executed, isReadOnly } = source;
   if (!isReadOnly && !areWritersStopped) return 'writable';
   if (isFollowerGroup(groupName) && !hasPromotion(executed, groupName)) return 'follower';
-  if (source.isReplica) return 'replica';
+  if (source.isReplica || source.hasUnapplied) return 'replica';
   return groupName === '' || source.isGroupFenced || !isReadOnly ? 'fenced' : 'member';
 }
