@@ -3,10 +3,11 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Connection, createConnection } from 'mysql2';
+import { verdictOf } from '../../src/agent/adapters/unlogged/comparing.ts';
 import { compareServers } from '../../src/mysql/checksum/compare.ts';
 import { catchUp } from '../../src/mysql/checksum/compare-range.ts';
 import { queryable } from '../../src/mysql/checksum/driver.ts';
-import { prepareSession, type Queryable, quoteName } from '../../src/mysql/checksum/query.ts';
+import { executedOf, prepareSession, type Queryable, quoteName } from '../../src/mysql/checksum/query.ts';
 import { ranges } from '../../src/mysql/checksum/ranges.ts';
 import { startSnapshot } from '../../src/mysql/checksum/snapshot.ts';
 import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../src/mysql/checksum/sum.ts';
@@ -318,5 +319,96 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       { table: { name: 'gone' }, result: 'different', in: 'existence' },
       { table: { name: 'held' }, result: 'unknown', reason: 'a long transaction holds a lock on it' },
     ]);
+  });
+
+  describe('of three servers', () => {
+    let third: Outside;
+    let control: Queryable;
+    before(async () => {
+      third = servers.use(await Outside.create(INSTALLED, 'sync_binlog=0', 'server_id=3'));
+      // it skips what the other tests have written
+      await third.sql(
+        `SET GLOBAL gtid_purged = '+${await executedOf(original)}'`,
+        `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1`,
+        'START REPLICA',
+      );
+      control = await open(third);
+      for (const db of [copy, control]) await run(db, 'SET sql_log_bin = 0');
+    });
+
+    async function create(schema: string): Promise<void> {
+      await run(
+        original,
+        `CREATE DATABASE ${schema}`,
+        `CREATE TABLE ${schema}.t (id INT PRIMARY KEY, n INT)`,
+        `INSERT INTO ${schema}.t SELECT i, 0 FROM ${numbers(25_000)}`,
+      );
+      await catchUp({ ...pair(), copies: [...pair().copies, { name: 'third', db: control }] }, 60);
+    }
+    const preceded = (db: Queryable, first: (sql: string) => Promise<void>): Queryable => ({
+      query: (sql, timeout) => first(sql).then(() => db.query(sql, timeout)),
+    });
+    /** `afterLock` runs once, when the first locked rows are free again. The third server applies whenever it is waited for. */
+    async function compareThree(schema: string, completesSums: boolean, afterLock?: () => Promise<void>) {
+      const pending = [afterLock];
+      const own = preceded(await open(source), async (sql) => {
+        if (sql === 'SET wait_timeout = 86400') await pending.pop()?.();
+      });
+      const lagging = preceded(await open(third), async (sql) => {
+        if (sql.includes('WAIT_FOR_EXECUTED')) await run(control, 'START REPLICA SQL_THREAD');
+      });
+      const comparison = await compare(schema, {
+        original: { name: 'source', db: own },
+        copies: [
+          { name: 'replica', db: await open(replica) },
+          { name: 'third', db: lagging },
+        ],
+        completesSums,
+        clock: { now: Date.now, sleep: async () => undefined },
+      });
+      await run(control, 'START REPLICA SQL_THREAD');
+      const verdict = verdictOf(comparison, new Map(['replica', 'third'].map((name) => [name, name])));
+      return { ...comparison, named: verdict.different.map(({ uuid }) => uuid), unknown: verdict.unknown };
+    }
+
+    test('does not name one that lags behind later rows, and gives it the sum of the original', async () => {
+      await create('lagging');
+      await run(copy, 'UPDATE lagging.t SET n = -1 WHERE id = 1');
+      for (const completesSums of [false, true]) {
+        const { named, unknown, others } = await compareThree('lagging', completesSums, async () => {
+          await run(control, 'STOP REPLICA SQL_THREAD');
+          await run(original, 'UPDATE lagging.t SET n = n + 1 WHERE id IN (900, 24000)');
+        });
+        assert.deepEqual([named, unknown], [['replica'], undefined]);
+        const sums = others[0]?.result === 'different' ? others[0].sums : assert.fail();
+        assert.deepEqual(sums[2], sums[0]);
+        assert.equal(sums[1]?.rows, completesSums ? 25_000 : undefined);
+      }
+    });
+
+    for (const [schema, change] of Object.entries({
+      later_rows: 'UPDATE later_rows.t SET n = -1',
+      later_columns: 'ALTER TABLE later_columns.t ADD more INT',
+    }))
+      test(`names one whose difference lies behind that of another: ${schema}`, async () => {
+        await create(schema);
+        await run(copy, change);
+        await run(control, `UPDATE ${schema}.t SET n = -1 WHERE id = 24000`);
+        const { named, unknown } = await compareThree(schema, false);
+        assert.deepEqual([named, unknown], [['replica', 'third'], undefined]);
+      });
+
+    test('keeps a proven difference, and says that the rest is unknown', async (t) => {
+      await create('partly');
+      await run(copy, 'UPDATE partly.t SET n = -1 WHERE id = 1');
+      await run(control, 'UPDATE partly.t SET n = -1 WHERE id = 900');
+      t.after(() => run(original, 'ROLLBACK'));
+      await run(original, 'BEGIN', 'SELECT * FROM partly.t WHERE id = 900 FOR UPDATE');
+      for (const completesSums of [false, true]) {
+        const { equal, named, unknown } = await compareThree('partly', completesSums);
+        assert.deepEqual([equal, named], [0, ['replica']]);
+        assert.match(unknown ?? '', /a long transaction holds a lock on it.*third/);
+      }
+    });
   });
 });

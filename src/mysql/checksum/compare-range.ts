@@ -31,7 +31,7 @@ const [MOST_LOCKED, PARTS] = [100, 16];
 /** Rows that are locked at once where the key allows no smaller range. */
 const MOST_UNCUT = 100_000;
 
-export const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
+const agree = (sums: readonly Sum[]): boolean => sums.every((sum) => sameSum(sum, sums[0] ?? sum));
 export const addEach = (a: readonly Sum[], b: readonly Sum[]): Sum[] =>
   b.map((sum, at) => addSums(a[at] ?? NO_ROWS, sum));
 
@@ -56,23 +56,41 @@ export async function catchUp({ original, copies }: Servers, seconds: number): P
   return executed;
 }
 
-/** A sum for each server, the original first. Sums that differ were taken at the same transactions. */
-export async function compareRange(servers: Servers, table: Table, range: Range): Promise<Sum[]> {
+/**
+ * A sum for each server, the original first. Adds to `differing` the copies that differ at the same transactions, and the others get the sum of
+ * the original. One proof is enough for a copy, so that a table that differs throughout is not locked throughout: its later sums prove nothing.
+ */
+export async function compareRange(
+  servers: Servers,
+  table: Table,
+  range: Range,
+  differing: Set<Server>,
+): Promise<Sum[]> {
+  const { original, copies } = servers;
   const sums = await sumsOf(servers, table, range);
-  if (agree(sums)) return sums;
-  await catchUp(servers, WAIT.unlocked);
+  const open = { original, copies: copies.filter((copy) => !differing.has(copy)) };
+  const everyone = [original, ...copies];
+  if (agree(sums.filter((_, at) => !differing.has(everyone[at] ?? original)))) return sums;
+  await catchUp(open, WAIT.unlocked);
   const rows = sums[0]?.rows ?? 0;
-  const exactly = table.engine === 'InnoDB' && rows <= MOST_UNCUT ? compareLocked : compareStill;
-  if (rows <= MOST_LOCKED || !table.key) return exactly(servers, table, range);
+  const prove = async (): Promise<Sum[]> => {
+    const exactly = table.engine === 'InnoDB' && rows <= MOST_UNCUT ? compareLocked : compareStill;
+    const [own = NO_ROWS, ...theirs] = await exactly(open, table, range);
+    for (const [at, copy] of open.copies.entries()) {
+      const sum = theirs[at] ?? NO_ROWS;
+      sums[everyone.indexOf(copy)] = sum;
+      if (!sameSum(sum, own)) differing.add(copy);
+    }
+    return sums.with(0, own);
+  };
+  if (rows <= MOST_LOCKED || !table.key) return prove();
 
   let total: Sum[] = [];
   const size = Math.max(MOST_LOCKED, Math.ceil(rows / PARTS));
-  for await (const part of ranges(servers.original.db, table, size, range)) {
+  for await (const part of ranges(original.db, table, size, range)) {
     // rows with one value in the usable columns of the key cannot be cut
-    const isSmaller = part.condition !== range.condition;
-    // one proven difference is enough, and a table that differs throughout is not locked throughout
-    const compare = !agree(total) ? sumsOf : isSmaller ? compareRange : exactly;
-    total = addEach(total, await compare(servers, table, part));
+    if (part.condition === range.condition) return prove();
+    total = addEach(total, await compareRange(servers, table, part, differing));
   }
   return total;
 }

@@ -2,7 +2,6 @@
 import { serverError } from '../failure.ts';
 import {
   addEach,
-  agree,
   all,
   catchUp,
   compareRange,
@@ -12,7 +11,7 @@ import {
   WAIT,
 } from './compare-range.ts';
 import { prepareSession } from './query.ts';
-import { ranges } from './ranges.ts';
+import { type Range, ranges } from './ranges.ts';
 import { type Sum, sumOfTable, Unreadable } from './sum.ts';
 import {
   describeTable,
@@ -31,9 +30,9 @@ export type Outcome =
   | {
       readonly result: 'different';
       readonly in: 'existence' | 'columns' | 'rows';
-      /** For each server, the original first. Undefined: it lacks the table, or its rows were not all read. */
+      /** For each server, the original first. Undefined: it lacks the table, or its rows were not all read. Only `servers` is proof. */
       readonly sums: readonly (Sum | undefined)[];
-      /** The copies that are known to differ from the original. */
+      /** The copies that are proven to differ from the original. The others are equal, unless the table is also unknown. */
       readonly servers: readonly string[];
     }
   | { readonly result: 'unknown'; readonly reason: string };
@@ -62,7 +61,7 @@ export interface CompareRequest extends Servers, Selection {
 
 export interface Comparison {
   readonly equal: number;
-  /** The tables that are different or unknown. */
+  /** The tables that are different or unknown. One is both if some copies differ and the others could not be compared. */
   readonly others: readonly TableOutcome[];
 }
 
@@ -80,7 +79,7 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
   const tables = [...new Map(listed.map((table) => [quoteTable(table), table])).values()];
 
   const others: TableOutcome[] = [];
-  let [done, rows] = [0, 0];
+  let [done, equal, rows] = [0, 0, 0];
   const pace = pacer(request);
   const advance = async (more: number): Promise<void> => {
     rows += more;
@@ -89,12 +88,13 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
   };
   for (const table of tables) {
     await advance(0);
-    const outcome = await compareTable(request, table, advance);
-    if (outcome.result !== 'equal') others.push({ ...outcome, table });
+    const outcomes = await compareTable(request, table, advance);
+    others.push(...outcomes.map((outcome) => ({ ...outcome, table })));
+    if (outcomes.length === 0) equal += 1;
     done += 1;
   }
   request.onProgress?.({ done, tables: tables.length, rows });
-  return { equal: tables.length - others.length, others };
+  return { equal, others };
 }
 
 /** Milliseconds. Shorter pauses are put together, and waiting for a copy is no load that earns a longer one. */
@@ -112,7 +112,8 @@ function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
 
 type Advance = (rows: number) => Promise<void>;
 
-async function compareTable(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome> {
+/** None: it is equal on all. */
+async function compareTable(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome[]> {
   try {
     // DDL fails a statement, and then the table is begun again
     return await retried(
@@ -122,11 +123,7 @@ async function compareTable(request: CompareRequest, name: TableName, advance: A
     );
   } catch (error) {
     if (!isOfTable(error)) throw error;
-    const isLocked = LOCKED.includes(serverError(error));
-    return {
-      result: 'unknown',
-      reason: isLocked ? 'a long transaction holds a lock on it' : reasonOf(error),
-    };
+    return [{ result: 'unknown', reason: reasonOf(error) }];
   }
 }
 
@@ -136,8 +133,11 @@ const isOfTable = (error: unknown): error is Error =>
   error instanceof Undecided || error instanceof Unreadable || serverError(error) !== undefined;
 
 /** The text of a server's error may quote a key. */
-const reasonOf = (error: Error): string =>
-  serverError(error) === undefined ? error.message : `reading it fails with error ${serverError(error)}`;
+function reasonOf(error: Error): string {
+  const number = serverError(error);
+  if (LOCKED.includes(number)) return 'a long transaction holds a lock on it';
+  return number === undefined ? error.message : `reading it fails with error ${number}`;
+}
 
 async function retried<Value>(
   { clock }: CompareRequest,
@@ -154,33 +154,55 @@ async function retried<Value>(
   }
 }
 
-async function compareOnce(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome> {
+async function compareOnce(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome[]> {
+  const { original, copies, completesSums } = request;
   const tables = await retried(request, isPassing, () => definitionsOf(request, name));
   const [table] = tables;
-  if (!areAlike(tables)) return differentDefinitions(request, tables);
-  if (!table) return { result: 'equal' };
-
+  const unlike = copies.filter((_, at) => !areAlike([table, tables[at + 1]]));
+  const alike = { original, copies: copies.filter((copy) => !unlike.includes(copy)) };
+  const differing = new Set(unlike);
   let total: Sum[] = [];
-  for await (const range of ranges(request.original.db, table)) {
-    const compare = agree(total) ? compareRange : sumsOf;
-    const sums = await retried(request, isPassing, () => compare(request, table, range));
-    total = addEach(total, sums);
-    await advance(sums[0]?.rows ?? 0);
-    if (!agree(total) && !request.completesSums) break;
-  }
-  if (agree(total)) return { result: 'equal' };
-  // DDL changes rows without their locks, and at another time on each server
-  const afterwards = await retried(request, isPassing, () => definitionsOf(request, name));
-  if (!areAlike([table, ...afterwards])) throw new Undecided('it is being altered');
-  return {
-    result: 'different',
-    in: 'rows',
-    sums: request.completesSums ? total : total.map(() => undefined),
-    servers: unlike(
-      request,
-      total.map(({ rows, checksum }) => `${rows} ${checksum}`),
-    ),
+  /** Why the copies that are not known to differ get no result. */
+  let doubt: string | undefined;
+  const isOpen = (): boolean => !doubt && differing.size < copies.length;
+  const read = async (table: Table, range: Range): Promise<Sum[]> => {
+    try {
+      if (isOpen())
+        return await retried(request, isPassing, () => compareRange(alike, table, range, differing));
+    } catch (error) {
+      if (differing.size === 0 || !isOfTable(error)) throw error;
+      doubt = reasonOf(error);
+    }
+    return completesSums ? sumsOf(alike, table, range) : [];
   };
+  if (table && (completesSums || isOpen()))
+    for await (const range of ranges(original.db, table)) {
+      const sums = await read(table, range);
+      total = addEach(total, sums);
+      await advance(sums[0]?.rows ?? 0);
+      if (!completesSums && !isOpen()) break;
+    }
+  if (differing.size === 0) return [];
+  if (differing.size > unlike.length) {
+    // DDL changes rows without their locks, and at another time on each server
+    const afterwards = await retried(request, isPassing, () => definitionsOf(alike, name));
+    if (!areAlike([table, ...afterwards])) throw new Undecided('it is being altered');
+  }
+  const sums = [original, ...copies].map(async (server, at) => {
+    const own = tables[at];
+    if (!own || !completesSums) return undefined;
+    return total[[original, ...alike.copies].indexOf(server)] ?? sumOfTable(server.db, own);
+  });
+  const different: Outcome = {
+    result: 'different',
+    in: unlike.length === 0 ? 'rows' : tables.includes(undefined) ? 'existence' : 'columns',
+    sums: await all(sums),
+    servers: copies.filter((copy) => differing.has(copy)).map(({ name }) => name),
+  };
+  const rest = copies.filter((copy) => !differing.has(copy)).map(({ name }) => name);
+  return doubt && rest.length > 0
+    ? [different, { result: 'unknown', reason: `${doubt}, so there is no result for ${rest.join(', ')}` }]
+    : [different];
 }
 
 type Definitions = readonly (Table | undefined)[];
@@ -188,8 +210,6 @@ type Definitions = readonly (Table | undefined)[];
 const layouts = (tables: Definitions): (string | undefined)[] =>
   tables.map((table) => table && layoutOf(table));
 const areAlike = (tables: Definitions): boolean => new Set(layouts(tables)).size === 1;
-const unlike = ({ copies }: Servers, [own, ...others]: readonly (string | undefined)[]): string[] =>
-  copies.filter((_, at) => others[at] !== own).map(({ name }) => name);
 
 /** Definitions that differ did so twice, each time with the copies caught up, and with the original's the same before and after. */
 async function definitionsOf(servers: Servers, name: TableName): Promise<Definitions> {
@@ -203,17 +223,4 @@ async function definitionsOf(servers: Servers, name: TableName): Promise<Definit
       throw new Undecided('it is being altered');
   }
   return tables;
-}
-
-async function differentDefinitions(request: CompareRequest, tables: Definitions): Promise<Outcome> {
-  const sums = [request.original, ...request.copies].map(async ({ db }, at) => {
-    const table = tables[at];
-    return table && request.completesSums ? sumOfTable(db, table) : undefined;
-  });
-  return {
-    result: 'different',
-    in: tables.includes(undefined) ? 'existence' : 'columns',
-    sums: await all(sums),
-    servers: unlike(request, layouts(tables)),
-  };
 }
