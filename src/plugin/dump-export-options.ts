@@ -24,6 +24,16 @@ const SHORT: Readonly<Record<string, string>> = {
   '-e': '--extended-insert',
 };
 
+/** Why an export cannot succeed with these options: only the last line of mysqldump's output shows that it is complete. */
+export function refusalOf({ foreign }: RowOptions): string | undefined {
+  const elsewhere = foreign.find((word) => /^(-[rTV?]|--(result[-_]file|tab|help|version)(=|$))/.test(word));
+  if (elsewhere) return `with ${elsewhere}, mysqldump sends no dump: export without it`;
+  const compact = foreign.findLast((word) => /^--([a-z]+[-_])?compact(=|$)/.test(word));
+  const isXml = foreign.some((word) => /^(--xml|-[a-zA-Z]*X)/.test(word));
+  if (!compact || isXml || /^--(skip|disable)|=(0|off|false)$/i.test(compact)) return undefined;
+  return '--compact omits the last line, which shows that a dump is complete. For a shorter dump, use --skip-add-drop-table and --skip-add-locks';
+}
+
 export function rowOptionsOf(words: readonly string[]): Readonly<RowOptions> {
   const options: RowOptions = {
     hasRows: true,

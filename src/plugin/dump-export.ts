@@ -6,8 +6,8 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../api/mysql.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
-import { inexactColumns, needsOwnRows, tablesOf } from './dump-export-columns.ts';
-import { rowOptionsOf } from './dump-export-options.ts';
+import { inexactColumns, needsOwnRows, type Table, tablesOf } from './dump-export-columns.ts';
+import { refusalOf, rowOptionsOf } from './dump-export-options.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './dump-export-rows.ts';
 import { asTrouble } from './dump-source.ts';
 import { type Kubectl, type Running, Trouble } from './kubectl.ts';
@@ -21,12 +21,15 @@ export interface Selection {
   readonly options: readonly string[];
 }
 
+/** Bytes that cover the last line of a dump. */
+const TAIL = 100;
+
 class Export {
   bytes = 0;
   /** A line for each column whose values will not all come back as they are. */
   inexact: readonly string[] = [];
   readonly #kubectl: Kubectl;
-  readonly #session: SqlSession;
+  #session: SqlSession;
   readonly #selection: Selection;
   readonly #programs: Running[] = [];
 
@@ -36,11 +39,17 @@ class Export {
     this.#selection = selection;
   }
 
+  /** The last line comes only when all is well: a program behind a pipe sees no exit code. */
   async *chunks(): AsyncIterable<Buffer> {
+    let held = Buffer.alloc(0);
     for await (const chunk of this.#dump()) {
       this.bytes += chunk.length;
-      yield chunk;
+      const both = Buffer.concat([held, chunk]);
+      const lastLine = Math.max(both.lastIndexOf('\n', -2) + 1, both.length - TAIL);
+      held = both.subarray(lastLine);
+      yield both.subarray(0, lastLine);
     }
+    yield held;
   }
 
   async stop(): Promise<void> {
@@ -55,12 +64,26 @@ class Export {
       (table) => !options.ignored.includes(toText(`${table.database}.${table.name}`)),
     );
     this.inexact = await inexactColumns(this.#session, tables, options);
-    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) return yield* this.#mysqldump(words);
-    const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
-    if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
-      throw new Trouble('tables were created, altered or dropped during the export: export again');
-    const parts = await cutAtRows(frame, database && toBinary(database), all);
-    yield* withRows(this.#start(ROW_CLIENT), parts, options);
+    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(words);
+    else {
+      const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
+      await this.#demandUnchanged(tables);
+      const parts = await cutAtRows(frame, database && toBinary(database), all);
+      yield* withRows(this.#start(ROW_CLIENT), parts, options);
+    }
+    await this.#demandUnchanged(tables);
+  }
+
+  /** A snapshot does not cover DDL: after two tables have swapped their names, each is read in place of the other, without an error. */
+  async #demandUnchanged(before: readonly Table[]): Promise<void> {
+    if (before.length === 0) return;
+    // a connection that was idle for hours may be gone
+    await this.#session.close();
+    this.#session = new SqlSession(this.#kubectl, this.#session.pod);
+    const { database, tables } = this.#selection;
+    const now = new Set((await tablesOf(this.#session, database, tables)).map((one) => JSON.stringify(one)));
+    if (!before.every((one) => now.has(JSON.stringify(one))))
+      throw new Trouble('tables were renamed, altered or dropped during the export: export again');
   }
 
   async *#mysqldump(options: readonly string[]): AsyncIterable<Buffer> {
@@ -77,7 +100,7 @@ class Export {
     ]);
     let tail = '';
     for await (const chunk of dump.stdout as AsyncIterable<Buffer>) {
-      tail = (tail + chunk.subarray(-100).toString('latin1')).slice(-100);
+      tail = (tail + chunk.subarray(-TAIL).toString('latin1')).slice(-TAIL);
       yield chunk;
     }
     const trouble = await dump.ended;
@@ -127,6 +150,8 @@ export async function exportDump(
   selection: Selection,
 ): Promise<string> {
   if (selection.tables.length > 0 && !selection.database) throw new Trouble('--table needs --database');
+  const refusal = refusalOf(rowOptionsOf(selection.options));
+  if (refusal) throw new Trouble(refusal);
   if (path !== '-' && existsSync(path))
     throw new Trouble(`${path} exists: remove it, or choose another name`);
   const pod = primaryOf(kubectl, mysql);

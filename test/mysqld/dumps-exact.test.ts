@@ -4,6 +4,8 @@ import { execFileSync } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
+import { createConnection } from 'mysql2/promise';
+import { eventually } from '../support/eventually.ts';
 import { dumpFixture, exits } from '../support/plugin.ts';
 import { requiresKubectl } from '../support/requires.ts';
 import { atLeast, INSTALLED, MYSQLDUMP, noMysqld } from './installation.ts';
@@ -207,6 +209,56 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
 
     test('as XML is complete with its closing tag', async () => {
       await exits(0, exported('--xml', '--no-data'), /Exported/);
+    });
+
+    /** Runs `ddl` while the rows of the table `a` are read. */
+    async function exportedDuring(database: string, type: string, ddl: string, ...options: string[]) {
+      await server.sql(
+        `CREATE DATABASE \`${database}\``,
+        `USE \`${database}\``,
+        `CREATE TABLE a (id INT PRIMARY KEY, v ${type})`,
+        'INSERT INTO a VALUES (1, 1)',
+        ...['b', 'c'].flatMap((name) => [
+          `CREATE TABLE \`${name}-é\` (id INT PRIMARY KEY) ${type === 'INT' ? '' : 'PARTITION BY HASH (id) PARTITIONS 2'}`,
+          `INSERT INTO \`${name}-é\` VALUES (ASCII('${name}'))`,
+        ]),
+      );
+      const holder = await createConnection({ host: '127.0.0.1', port: server.port, user: 'root', database });
+      try {
+        await holder.query("DO GET_LOCK('rows', 60)");
+        const where = "--where=GET_LOCK('rows', 60)";
+        const run = plugin(['export', 'db', '-', `--database=${database}`, '--', where, ...options]);
+        await eventually('the export reads', 60, async () =>
+          (await server.sql('SHOW PROCESSLIST')).some(({ State }) => State === 'User lock'),
+        );
+        await holder.query(ddl);
+        await holder.query("DO RELEASE_LOCK('rows')");
+        return await run;
+      } finally {
+        holder.destroy();
+      }
+    }
+    const SWAP = 'RENAME TABLE `b-é` TO z, `c-é` TO `b-é`, z TO `c-é`';
+
+    for (const [writer, type] of Object.entries({ mysqldump: 'INT', plugin: 'FLOAT' }))
+      test(`fails when tables swap their names, with rows by ${writer}`, async () => {
+        const run = exportedDuring(`swap-ü ${writer}`, type, SWAP);
+        const { stdout } = await exits(1, run, /tables were renamed.* during the export/);
+        // a pipe does not pass the exit code on
+        assert.match(await refused(stdout), /the dump is truncated/);
+      });
+
+    test('outlasts DDL on tables that it leaves out', async () => {
+      const ignored = ['b', 'c'].map((name) => `--ignore-table=spared.${name}-é`);
+      const { stdout } = await exits(0, exportedDuring('spared', 'INT', SWAP, ...ignored));
+      assert.match(`${stdout}`, /\n-- Dump completed.*\n$/);
+    });
+
+    test('refuses --compact before it writes, except for XML', async () => {
+      const { stdout } = await exits(1, exported('--compact'), /--compact omits the last line/);
+      assert.equal(stdout.length, 0);
+      await exits(0, exported('--compact', '--xml', '--no-data'), /Exported/);
+      await exits(0, exported('--compact', '--skip-compact', '--no-data'), /Exported/);
     });
 
     test('fails where the server would print nothing for a document', async (t) => {
