@@ -21,7 +21,7 @@ export const MAX_DIFFERING_ACCOUNTS = 5;
 
 export interface Channel {
   readonly state: (typeof STATES)[number];
-  /** MySQL's error number, and for the applier the transaction. Empty where the state has none. */
+  /** MySQL's error number, and the transaction that fails, also while the source is away. Empty where the state has none. */
   readonly error: string;
   readonly gtid: string;
   /** Rounded down to a few steps. */
