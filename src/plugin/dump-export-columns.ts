@@ -23,26 +23,10 @@ export interface Table {
   readonly database: string;
   readonly name: string;
   readonly columns: readonly Column[];
-  /** Changes when another table takes its name. */
-  readonly identity: string;
 }
 
 export const quotedTable = ({ database, name }: Table): string => `${quoteName(database)}.${quoteName(name)}`;
 const literal = (text: string): string => `CONVERT(X'${Buffer.from(text).toString('hex')}' USING utf8mb3)`;
-
-/**
- * InnoDB's ids of tables and partitions, by `database/table`. It spells the names as those of files, which SQL cannot decode, so a key has `?` for
- * each special character. Tables with one key only make each other count as changed.
- */
-async function innodbIds(session: SqlSession): Promise<Map<string, string[][]>> {
-  // INNODB_SYS_TABLES in 5.7
-  const view = await session.value("SHOW TABLES FROM information_schema LIKE 'INNODB%TABLES'");
-  return groupBy(
-    await session.rows(`SELECT NAME, TABLE_ID FROM information_schema.${view} ORDER BY 2`),
-    ([name = '']) =>
-      name.replace(/#.*|@@@|(@[\da-f]{4}|@..)/g, (_, special?: string) => (special ? '?' : '')),
-  );
-}
 
 /** Without a database, those of all but the system schemas. Without names, all of its tables. */
 export async function tablesOf(
@@ -55,16 +39,9 @@ export async function tablesOf(
     FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
     WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${database ? `= ${literal(database)}` : `NOT IN (${SYSTEM_SCHEMAS.map(literal)})`}
     ${names.length > 0 ? `AND TABLE_NAME IN (${names.map(literal)})` : ''} ORDER BY 1, 2, ORDINAL_POSITION`);
-  const ids = await innodbIds(session);
-  const keyOf = (row: readonly string[] = []): string =>
-    row
-      .slice(0, 2)
-      .map((name) => toText(name).replace(/\W/g, '?'))
-      .join('/');
   return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
     database: own[0]?.[0] ?? '',
     name: own[0]?.[1] ?? '',
-    identity: `${ids.get(keyOf(own[0]))}`,
     columns: own.map(([, , name = '', type = '', definition = '', charset = '', extra = '']) => ({
       name,
       type,

@@ -6,8 +6,9 @@ import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../api/mysql.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
-import { inexactColumns, needsOwnRows, type Table, tablesOf } from './dump-export-columns.ts';
+import { inexactColumns, needsOwnRows, quotedTable, type Table, tablesOf } from './dump-export-columns.ts';
 import { refusalOf, rowOptionsOf } from './dump-export-options.ts';
+import { replacedTable, type Tablespaces, tablespacesOf } from './dump-export-renames.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './dump-export-rows.ts';
 import { asTrouble } from './dump-source.ts';
 import { type Kubectl, type Running, Trouble } from './kubectl.ts';
@@ -64,26 +65,27 @@ class Export {
       (table) => !options.ignored.includes(toText(`${table.database}.${table.name}`)),
     );
     this.inexact = await inexactColumns(this.#session, tables, options);
+    const tablespaces = await tablespacesOf(this.#session);
     if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(words);
     else {
       const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
-      await this.#demandUnchanged(tables);
+      if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
+        throw new Trouble('tables were created, altered or dropped during the export: export again');
       const parts = await cutAtRows(frame, database && toBinary(database), all);
       yield* withRows(this.#start(ROW_CLIENT), parts, options);
     }
-    await this.#demandUnchanged(tables);
+    if (tables.length > 0) await this.#demandSameTables(tables, tablespaces);
   }
 
-  /** A snapshot does not cover DDL: after two tables have swapped their names, each is read in place of the other, without an error. */
-  async #demandUnchanged(before: readonly Table[]): Promise<void> {
-    if (before.length === 0) return;
+  async #demandSameTables(tables: readonly Table[], before: Tablespaces): Promise<void> {
     // a connection that was idle for hours may be gone
     await this.#session.close();
     this.#session = new SqlSession(this.#kubectl, this.#session.pod);
-    const { database, tables } = this.#selection;
-    const now = new Set((await tablesOf(this.#session, database, tables)).map((one) => JSON.stringify(one)));
-    if (!before.every((one) => now.has(JSON.stringify(one))))
-      throw new Trouble('tables were renamed, altered or dropped during the export: export again');
+    const replaced = replacedTable(tables, before, await tablespacesOf(this.#session));
+    if (replaced)
+      throw new Trouble(
+        `another table was renamed to ${toText(quotedTable(replaced))} during the export: export again`,
+      );
   }
 
   async *#mysqldump(options: readonly string[]): AsyncIterable<Buffer> {

@@ -214,7 +214,7 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     /** Runs `ddl` while the rows of the table `a` are read. */
     async function exportedDuring(database: string, type: string, ddl: string, ...options: string[]) {
       await server.sql(
-        `CREATE DATABASE \`${database}\``,
+        `CREATE DATABASE IF NOT EXISTS \`${database}\``,
         `USE \`${database}\``,
         `CREATE TABLE a (id INT PRIMARY KEY, v ${type})`,
         'INSERT INTO a VALUES (1, 1)',
@@ -226,7 +226,7 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
       const holder = await createConnection({ host: '127.0.0.1', port: server.port, user: 'root', database });
       try {
         await holder.query("DO GET_LOCK('rows', 60)");
-        const where = "--where=GET_LOCK('rows', 60)";
+        const where = "--where=id = 7 OR GET_LOCK('rows', 60 + id)";
         const run = plugin(['export', 'db', '-', `--database=${database}`, '--', where, ...options]);
         await eventually('the export reads', 60, async () =>
           (await server.sql('SHOW PROCESSLIST')).some(({ State }) => State === 'User lock'),
@@ -243,7 +243,7 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     for (const [writer, type] of Object.entries({ mysqldump: 'INT', plugin: 'FLOAT' }))
       test(`fails when tables swap their names, with rows by ${writer}`, async () => {
         const run = exportedDuring(`swap-ü ${writer}`, type, SWAP);
-        const { stdout } = await exits(1, run, /tables were renamed.* during the export/);
+        const { stdout } = await exits(1, run, /another table was renamed to .*`b-é` during the export/);
         // a pipe does not pass the exit code on
         assert.match(await refused(stdout), /the dump is truncated/);
       });
@@ -252,6 +252,32 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
       const ignored = ['b', 'c'].map((name) => `--ignore-table=spared.${name}-é`);
       const { stdout } = await exits(0, exportedDuring('spared', 'INT', SWAP, ...ignored));
       assert.match(`${stdout}`, /\n-- Dump completed.*\n$/);
+    });
+
+    test('outlasts DDL on a table that it has read', async () => {
+      await server.sql('CREATE DATABASE early', 'CREATE TABLE early.`0` (id INT PRIMARY KEY) SELECT 7 AS id');
+      const { stdout } = await exits(0, exportedDuring('early', 'INT', 'TRUNCATE `0`'));
+      assert.match(`${stdout}`, /INSERT INTO `0` VALUES \(7\)/);
+    });
+
+    test('does not wait behind DDL in another database', async () => {
+      await server.sql('CREATE DATABASE busy', 'CREATE TABLE busy.t (id INT PRIMARY KEY)');
+      const connect = () => createConnection({ host: '127.0.0.1', port: server.port, user: 'root' });
+      const [holder, waiter] = [await connect(), await connect()];
+      await holder.query('BEGIN');
+      await holder.query('SELECT * FROM busy.t');
+      await waiter.query('SET lock_wait_timeout = 60');
+      const altered = waiter.query('ALTER TABLE busy.t ADD more INT');
+      const isWaiting = async () =>
+        (await server.sql('SHOW PROCESSLIST')).some(({ State }) => /metadata lock/.test(`${State}`));
+      try {
+        await eventually('the DDL waits', 60, isWaiting);
+        await exits(0, exported(), /Exported/);
+        assert.ok(await isWaiting());
+      } finally {
+        holder.destroy();
+        await altered.finally(() => waiter.destroy());
+      }
     });
 
     test('refuses --compact before it writes, except for XML', async () => {
