@@ -209,7 +209,7 @@ describe('a promotion', () => {
   test('lets a source that is a replica catch up before its replication is stopped', () =>
     assert.match(
       judged(asked(), '', published({ state: 'equal' }, 'replica')).message,
-      /wait until old has applied everything.*STOP REPLICA/,
+      /wait until old has applied everything.*STOP REPLICA.*taken over.*RESET REPLICA/,
     ));
 
   test('by force says what it discards, when it is offered and when it is under way', () => {

@@ -102,7 +102,7 @@ function awaitedOf(
       ];
     case 'replica':
       return [
-        `${host} replicates from another server, or has unapplied transactions of one: fence that one, wait until ${host} has applied everything from it, and only then run STOP REPLICA`,
+        `${host} replicates from another server, or has unapplied transactions of one: fence that one, wait until ${host} has applied everything from it, and only then run STOP REPLICA. If ${host} has taken over without those transactions, run RESET REPLICA there instead`,
         false,
       ];
     case 'follower':
