@@ -162,8 +162,16 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
       'PROCEDURE mysql.p',
       'PROCEDURE sys.p',
     ];
-    t.after(() => source.sql("DROP USER root@'10.%', root@'%'", ...objects.map((one) => `DROP ${one}`)));
+    t.after(() =>
+      source.sql(
+        "DROP USER root@'10.%', root@'%'",
+        'UNINSTALL PLUGIN auth_socket',
+        ...objects.map((one) => `DROP ${one}`),
+      ),
+    );
     await source.sql(
+      "INSTALL PLUGIN auth_socket SONAME 'auth_socket.so'",
+      'CREATE USER mysql@localhost IDENTIFIED WITH auth_socket',
       "CREATE USER ''@'10.%', root@'10.%', root@'%'",
       'CREATE TABLE mysql.mine (id INT PRIMARY KEY)',
       'CREATE TABLE sys.mine (id INT PRIMARY KEY)',

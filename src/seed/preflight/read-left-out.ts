@@ -3,9 +3,10 @@ import type { Queryable } from '../../mysql/checksum/query.ts';
 import type { Provider } from '../../mysql/source/providers.ts';
 import { textRows } from './read-server.ts';
 
-/** A member has its own root at these two hosts. */
+/** A member has its own root at these two hosts, and its own socket account. */
 const ACCOUNTS =
-  "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM mysql.user WHERE user IN ('', 'mysql') OR user = 'root' AND host NOT IN ('%', 'localhost')";
+  "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM mysql.user WHERE user = '' OR user = 'root' AND host NOT IN ('%', 'localhost')" +
+  " OR user = 'mysql' AND (host, plugin) <> ('localhost', 'auth_socket')";
 
 /** MySQL has no routines in `mysql`, and defines all of `sys` as one account. */
 const OBJECTS =
