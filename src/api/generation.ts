@@ -15,13 +15,17 @@ export function withGeneration<T extends KubernetesObject>(
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
+const generationOn = (object: KubernetesObject | undefined, uid: string | undefined): number =>
+  object?.metadata?.ownerReferences?.some((owner) => owner.controller && owner.uid === uid)
+    ? Number(object.metadata.annotations?.[ANNOTATION.generation])
+    : Number.NaN;
+
+/** Whether it was applied from the present spec of this very Mysql. */
+export const isOfGeneration = ({ metadata: { uid, generation } }: Mysql, object: KubernetesObject): boolean =>
+  generationOn(object, uid) === generation;
+
 /** Whether one of the objects was applied from a newer spec of this very Mysql. */
 export const isOlderThan = (
   { metadata: { uid, generation } }: Mysql,
   objects: readonly (KubernetesObject | undefined)[],
-): boolean =>
-  objects.some(
-    (object) =>
-      Number(object?.metadata?.annotations?.[ANNOTATION.generation]) > generation &&
-      object?.metadata?.ownerReferences?.some((owner) => owner.controller && owner.uid === uid),
-  );
+): boolean => objects.some((object) => generationOn(object, uid) > generation);

@@ -3,6 +3,8 @@ import { describe, test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import { ownerReference } from './owner.ts';
 import { podTemplate } from './pod-template.ts';
 import { revisionNote } from './revisions.ts';
 
@@ -18,6 +20,20 @@ describe('the note of revisions', () => {
     };
     assert.deepEqual(alikeAfter({ config: { a: 1 } }), ['new']);
     assert.deepEqual(alikeAfter({ config: { a: 1 }, credentialsSecret: 'mine' }), []);
+  });
+
+  test('keeps the pods of a release that wrote none, unless the spec has changed since', () => {
+    const { mysql, children } = aCluster().observed();
+    const set = children.statefulSet ?? assert.fail();
+    const alikeIf = (generation: number, owner = ownerReference(mysql)) => {
+      const annotations = { [ANNOTATION.generation]: `${generation}` };
+      const live = { ...set, metadata: { ...set.metadata, annotations, ownerReferences: [owner] } };
+      return revisionNote(mysql, podTemplate(mysql, 'operator:1'), live).alike;
+    };
+    const { generation } = mysql.metadata;
+    assert.deepEqual(alikeIf(generation), ['new']);
+    assert.deepEqual(alikeIf(generation - 1), []);
+    assert.deepEqual(alikeIf(generation, { ...ownerReference(mysql), uid: 'earlier' }), []);
   });
 
   test('knows all fields of the spec that the template depends on', () => {

@@ -1,6 +1,7 @@
 /** The note on the StatefulSet by which pods outlive an upgrade of the operator (api/revisions.ts). It is written together with the template. */
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
+import { isOfGeneration } from '../../api/generation.ts';
 import type { Live } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { newestRevision, noteOn, type RevisionNote, restartedAt } from '../../api/revisions.ts';
@@ -25,12 +26,19 @@ const askedOfPods = ({
     follows: follow && !status?.follow?.promotedAt ? [follow.credentialsSecret, follow.caSecret] : undefined,
   });
 
+/** The first releases wrote no note. A template that they applied from the present spec is as asked. */
+const noteOrImplied = (mysql: Mysql, live: Live<StatefulSet>): RevisionNote | undefined =>
+  noteOn(live) ??
+  (isOfGeneration(mysql, live)
+    ? { template: '', asked: askedOfPods(mysql), restartedAt: restartedAt(live), alike: [] }
+    : undefined);
+
 export function revisionNote(
   mysql: Mysql,
   template: PodTemplateSpec,
   live: Live<StatefulSet> | undefined,
 ): RevisionNote {
-  const note = live && noteOn(live);
+  const note = live && noteOrImplied(mysql, live);
   const now: RevisionNote = {
     template: digest(template),
     asked: askedOfPods(mysql),
@@ -61,11 +69,11 @@ function alikeFromNowOn({ alike }: RevisionNote, live: Live<StatefulSet>): reado
 
 /** The revision that belongs into the note is not known yet. Without it, the change would restart every database. */
 export function isTooEarly(mysql: Mysql, live: Live<StatefulSet> | undefined, wanted: StatefulSet): boolean {
-  const note = live && noteOn(live);
+  const note = live && noteOrImplied(mysql, live);
   if (!note || !wanted.spec || newestRevision(live) !== undefined) return false;
   return isOnlyOurs(mysql, note, revisionNote(mysql, wanted.spec.template, live), live);
 }
 
 /** Whether the live template was made from a spec that asked the same of the pods. */
 export const isAsAsked = (mysql: Mysql, live: Live<StatefulSet>): boolean =>
-  noteOn(live)?.asked === askedOfPods(mysql);
+  noteOrImplied(mysql, live)?.asked === askedOfPods(mysql);
