@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { lastResync, Note } from './check.ts';
-import { Kubectl } from './kubectl.ts';
+import { Kubectl } from './client/kubectl.ts';
 
 const at = (time: string) => `2026-12-17T${time}:00Z`;
 const said = (now: string, last?: string, schedule = '*/5 * * * *') =>

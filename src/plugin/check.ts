@@ -3,8 +3,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import { nextRun } from '../backup/status/schedule.ts';
+import { type Kubectl, Missing, Trouble } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './databases.ts';
-import { type Kubectl, Missing, Trouble } from './kubectl.ts';
 import type { Paint } from './text.ts';
 
 const NAMESPACE = 'mysql-operator';

@@ -5,9 +5,9 @@ import { compareServers } from '../mysql/checksum/compare.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
 import { prepareSession, type Queryable, type Rows } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
-import { type Kubectl, Trouble } from './kubectl.ts';
-import { counted, withProgress } from './progress.ts';
-import { primaryOf, SqlSession, toBinary, toText } from './sql-session.ts';
+import { type Kubectl, Trouble } from './client/kubectl.ts';
+import { counted, withProgress } from './client/progress.ts';
+import { primaryOf, SqlSession, toBinary, toText } from './client/sql-session.ts';
 import { table as layout } from './text.ts';
 
 /** Without `rows` and `checksum`, the member lacks the table. */

@@ -2,7 +2,7 @@
 import { type MysqlDatabase, mysqlOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/names.ts';
-import { Forbidden, type Kubectl, lacksKind, Trouble } from './kubectl.ts';
+import { Forbidden, type Kubectl, lacksKind, Trouble } from './client/kubectl.ts';
 
 /** With the group: other operators have a kind of the same name. */
 export const DATABASE_RESOURCE: string = `${DATABASE_PLURAL}.${GROUP}`;

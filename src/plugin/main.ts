@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** `kubectl mysql`: kubectl runs this program because of its name. */
 import { parseArgs } from 'node:util';
-import { Kubectl, Trouble } from './kubectl.ts';
+import { Kubectl, Trouble } from './client/kubectl.ts';
 import { table } from './text.ts';
 import { VERBS } from './verbs.ts';
 

@@ -3,7 +3,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL, podName } from '../api/names.ts';
-import { Forbidden, type Kubectl, lacksKind, Trouble } from './kubectl.ts';
+import { Forbidden, type Kubectl, lacksKind, Trouble } from './client/kubectl.ts';
 
 /** The objects, or why they could not be read. */
 export type Listed<T> = readonly T[] | { readonly unreadable: string };

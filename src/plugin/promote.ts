@@ -2,7 +2,7 @@
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
-import { type Kubectl, Trouble } from './kubectl.ts';
+import { type Kubectl, Trouble } from './client/kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 

@@ -6,8 +6,8 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL } from '../api/names.ts';
+import { type Kubectl, Trouble } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './databases.ts';
-import { type Kubectl, Trouble } from './kubectl.ts';
 
 const OPERATOR = 'mysql-operator';
 /** Shorter ones would strike out words that are no secrets. */

@@ -3,7 +3,7 @@ import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql, MysqlStatus } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
-import { Forbidden, type Kubectl, Trouble } from './kubectl.ts';
+import { Forbidden, type Kubectl, Trouble } from './client/kubectl.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { age, type Paint, table } from './text.ts';

@@ -5,7 +5,7 @@ import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName } from '../api/names.ts';
 import { millisOf } from '../api/timestamp.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
-import type { Kubectl } from './kubectl.ts';
+import type { Kubectl } from './client/kubectl.ts';
 import { waitFor } from './wait.ts';
 
 /** Milliseconds after which the log of a moment is in the bucket, unless the archive is in trouble. When nobody writes, nothing else tells that. */

@@ -2,7 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
-import { Forbidden, Missing, Trouble } from './kubectl.ts';
+import { Forbidden, Missing, Trouble } from './client/kubectl.ts';
 
 /** Milliseconds between two looks. */
 const PERIOD = 1_000;

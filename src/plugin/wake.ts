@@ -1,7 +1,7 @@
 /** The plugin reaches members by `kubectl exec`, past the doorbell. So it asks the operator to wake a sleeping Mysql. */
 import type { Mysql } from '../api/mysql.ts';
 import { ANNOTATION } from '../api/names.ts';
-import type { Kubectl } from './kubectl.ts';
+import type { Kubectl } from './client/kubectl.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 
 export async function awake(kubectl: Kubectl, name: string): Promise<Mysql> {

@@ -1,0 +1,183 @@
+/** `kubectl mysql export`: mysqldump on the primary, because a secondary has all scheduled events disabled. */
+import { createWriteStream, existsSync, renameSync, rmSync } from 'node:fs';
+import type { Writable } from 'node:stream';
+import { buffer } from 'node:stream/consumers';
+import { pipeline } from 'node:stream/promises';
+import { createGzip } from 'node:zlib';
+import type { Mysql } from '../../../api/mysql.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { type Kubectl, type Running, Trouble } from '../../client/kubectl.ts';
+import { size, withProgress } from '../../client/progress.ts';
+import { LOGIN, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
+import { asTrouble } from '../parse/source.ts';
+import { inexactColumns, needsOwnRows, quotedTable, type Table, tablesOf } from './columns.ts';
+import { refusalOf, rowOptionsOf } from './options.ts';
+import { replacedTable, type Tablespaces, tablespacesOf } from './renames.ts';
+import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './rows.ts';
+
+export interface Selection {
+  readonly database: string | undefined;
+  readonly tables: readonly string[];
+  /** The user's options for mysqldump. */
+  readonly options: readonly string[];
+}
+
+/** Bytes that cover the last line of a dump. */
+const TAIL = 100;
+
+class Export {
+  bytes = 0;
+  /** A line for each column whose values will not all come back as they are. */
+  inexact: readonly string[] = [];
+  readonly #kubectl: Kubectl;
+  #session: SqlSession;
+  readonly #selection: Selection;
+  readonly #programs: Running[] = [];
+
+  constructor(kubectl: Kubectl, pod: string, selection: Selection) {
+    this.#kubectl = kubectl;
+    this.#session = new SqlSession(kubectl, pod);
+    this.#selection = selection;
+  }
+
+  /** The last line comes only when all is well: a program behind a pipe sees no exit code. */
+  async *chunks(): AsyncIterable<Buffer> {
+    let held = Buffer.alloc(0);
+    for await (const chunk of this.#dump()) {
+      this.bytes += chunk.length;
+      const both = Buffer.concat([held, chunk]);
+      const lastLine = Math.max(both.lastIndexOf('\n', -2) + 1, both.length - TAIL);
+      held = both.subarray(lastLine);
+      yield both.subarray(0, lastLine);
+    }
+    yield held;
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#session.close(), ...this.#programs.map((program) => program.stop())]);
+  }
+
+  async *#dump(): AsyncIterable<Buffer> {
+    const { database, tables: names, options: words } = this.#selection;
+    const options = rowOptionsOf(words);
+    const all = options.hasRows ? await tablesOf(this.#session, database, names) : [];
+    const tables = all.filter(
+      (table) => !options.ignored.includes(toText(`${table.database}.${table.name}`)),
+    );
+    this.inexact = await inexactColumns(this.#session, tables, options);
+    const tablespaces = await tablespacesOf(this.#session);
+    if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(words);
+    else {
+      const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
+      if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
+        throw new Trouble('tables were created, altered or dropped during the export: export again');
+      const parts = await cutAtRows(frame, database && toBinary(database), all);
+      yield* withRows(this.#start(ROW_CLIENT), parts, options);
+    }
+    if (tables.length > 0) await this.#demandSameTables(tables, tablespaces);
+  }
+
+  async #demandSameTables(tables: readonly Table[], before: Tablespaces): Promise<void> {
+    // a connection that was idle for hours may be gone
+    await this.#session.close();
+    this.#session = new SqlSession(this.#kubectl, this.#session.pod);
+    const replaced = replacedTable(tables, before, await tablespacesOf(this.#session));
+    if (replaced)
+      throw new Trouble(
+        `another table was renamed to ${toText(quotedTable(replaced))} during the export: export again`,
+      );
+  }
+
+  async *#mysqldump(options: readonly string[]): AsyncIterable<Buffer> {
+    const { database, tables } = this.#selection;
+    const dump = this.#start([
+      'mysqldump',
+      ...LOGIN,
+      ...['--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--hex-blob'],
+      ...(tables.length > 0 ? [] : ['--routines', '--events']),
+      ...options,
+      // for the last line, which shows that nothing is missing
+      '--comments',
+      ...(database ? ['--', database, ...tables] : ['--databases', '--', ...(await this.#databases())]),
+    ]);
+    let tail = '';
+    for await (const chunk of dump.stdout as AsyncIterable<Buffer>) {
+      tail = (tail + chunk.subarray(-TAIL).toString('latin1')).slice(-TAIL);
+      yield chunk;
+    }
+    const trouble = await dump.ended;
+    if (trouble) throw trouble;
+    // kubectl can end with 0 when its connection is closed
+    if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
+      throw new Trouble(`the output of mysqldump on ${this.#session.pod} ended early`);
+  }
+
+  async #databases(): Promise<readonly string[]> {
+    const own = (await this.#session.rows('SHOW DATABASES'))
+      .flat()
+      .filter((name) => !SYSTEM_SCHEMAS.includes(name));
+    if (own.length === 0) throw new Trouble(`${this.#session.pod} has no database to export`);
+    return own.map(toText);
+  }
+
+  #start(command: readonly string[]): Running {
+    const program = this.#kubectl.exec(this.#session.pod, command);
+    this.#programs.push(program);
+    return program;
+  }
+}
+
+/** The file gets its name only when it is complete. */
+async function writeWhole(path: string, write: (file: Writable) => Promise<void>): Promise<void> {
+  const partial = `${path}.${process.pid}.partial`;
+  const interrupted = (signal: NodeJS.Signals): void => {
+    rmSync(partial, { force: true });
+    process.kill(process.pid, signal);
+  };
+  process.once('SIGINT', interrupted).once('SIGTERM', interrupted);
+  try {
+    await write(createWriteStream(partial, { flags: 'wx', mode: 0o600, flush: true }));
+    renameSync(partial, path);
+  } finally {
+    process.off('SIGINT', interrupted).off('SIGTERM', interrupted);
+    rmSync(partial, { force: true });
+  }
+}
+
+/** `-` is standard output. Resolves with the report for the user. */
+export async function exportDump(
+  kubectl: Kubectl,
+  mysql: Mysql,
+  path: string,
+  selection: Selection,
+): Promise<string> {
+  if (selection.tables.length > 0 && !selection.database) throw new Trouble('--table needs --database');
+  const refusal = refusalOf(rowOptionsOf(selection.options));
+  if (refusal) throw new Trouble(refusal);
+  if (path !== '-' && existsSync(path))
+    throw new Trouble(`${path} exists: remove it, or choose another name`);
+  const pod = primaryOf(kubectl, mysql);
+  const run = new Export(kubectl, pod, selection);
+  const whole = run.chunks();
+  try {
+    await withProgress(
+      () => `Exporting: ${size(run.bytes)}`,
+      () =>
+        path === '-'
+          ? pipeline(whole, process.stdout, { end: false })
+          : writeWhole(path, (file) =>
+              /\.gz$/i.test(path) ? pipeline(whole, createGzip(), file) : pipeline(whole, file),
+            ),
+    );
+  } catch (cause) {
+    const error = asTrouble(cause);
+    if (!(error instanceof Trouble)) throw error;
+    throw new Trouble(
+      `${error.message}\n${path === '-' ? 'The export is incomplete.' : `${path} was not written.`}`,
+      { cause },
+    );
+  } finally {
+    await run.stop();
+  }
+  return [...run.inexact, `Exported ${size(run.bytes)} of SQL from ${pod}.`].join('\n');
+}

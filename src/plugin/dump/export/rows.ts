@@ -1,0 +1,165 @@
+/** Writes the rows of an export where mysqldump would change values: it then gives only the statements around them. */
+
+import { randomBytes } from 'node:crypto';
+import { quoteName } from '../../../mysql/checksum/query.ts';
+import { type Running, Trouble } from '../../client/kubectl.ts';
+import { LOGIN, toText } from '../../client/sql-session.ts';
+import { DumpReader, tableOf } from '../parse/read.ts';
+import { type Column, losesBytes, mayLoseBytes, quotedTable, type Table, whereOf } from './columns.ts';
+import type { RowOptions } from './options.ts';
+
+const NO_ROWS = '0 AND 0x726f7773';
+/** For mysqldump. Unlike `--no-data`, it leaves the statements around the rows. */
+export const WITHOUT_ROWS = `--where=${NO_ROWS}`;
+/** It prints a row as a line, and escapes tabs, line feeds, NUL and backslashes as SQL does. */
+export const ROW_CLIENT: readonly string[] = [
+  'mysql',
+  ...LOGIN,
+  ...[
+    '--batch',
+    '--skip-column-names',
+    '--quick',
+    '--skip-reconnect',
+    '--binary-mode',
+    '--binary-as-hex',
+    '--unbuffered',
+    '--local-infile=0',
+  ],
+];
+const SNAPSHOT = `SET sql_mode = '', time_zone = '+00:00', max_execution_time = 0, sql_select_limit = 18446744073709551615, sql_big_selects = ON,
+  net_write_timeout = 86400, wait_timeout = 86400;
+SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
+SAVEPOINT unlocked;`;
+/** Bytes, as mysqldump has it. */
+const STATEMENT = 1_000_000;
+
+/** What is selected for a column, and how the client's fields for that are written in SQL. */
+interface Form {
+  readonly selected: readonly string[];
+  readonly literal: (fields: readonly string[]) => string;
+}
+
+const ESCAPES: Readonly<Record<string, string>> = { "'": "\\'", '\r': '\\r', '\x1a': '\\Z' };
+const SPECIAL = new RegExp(`[${Object.keys(ESCAPES).join('')}]`, 'g');
+const quoted = (field = ''): string => `'${field.replace(SPECIAL, (char) => ESCAPES[char] ?? char)}'`;
+
+function formOf(column: Column): Form {
+  const name = quoteName(column.name);
+  const { type } = column;
+  // as a double, a FLOAT is printed with all its digits. Without an exponent, -0 would be an integer
+  if (type === 'float' || type === 'double')
+    return { selected: [`${name} * 1e0`], literal: ([value = '']) => (value === '-0' ? '-0e0' : value) };
+  if (/^(\w*int|decimal)$/.test(type) && !type.endsWith('point'))
+    return { selected: [name], literal: ([value = '']) => value };
+  if (/binary|blob|bit|vector|geom|point|linestring|polygon/.test(type))
+    return {
+      selected: [/binary|blob/.test(type) ? name : `CAST(${name} AS BINARY)`],
+      literal: ([value = '']) => (value === '0x' ? "''" : value),
+    };
+  // the client prints NULL as it prints the text 'NULL'
+  return {
+    selected: [
+      `ISNULL(${name})`,
+      name,
+      ...(mayLoseBytes(column) ? [`IF(${losesBytes(column)}, CAST(${name} AS BINARY), NULL)`] : []),
+    ],
+    literal: ([isNull, text, bytes = 'NULL']) => {
+      if (isNull === '1') return 'NULL';
+      return bytes === 'NULL' ? quoted(text) : bytes;
+    },
+  };
+}
+
+/** Turns the client's lines for one table into statements. */
+export class RowWriter {
+  readonly select: string;
+  readonly #head: string;
+  readonly #forms: readonly Form[];
+  readonly #longest: number;
+  /** Of the open statement. */
+  #length = 0;
+
+  constructor(table: Table, options: RowOptions) {
+    const stored = table.columns.filter(({ isGenerated }) => !isGenerated);
+    const isNamed =
+      options.namesColumns || table.columns.some((column) => column.isGenerated || column.isInvisible);
+    const names = isNamed ? ` (${stored.map(({ name }) => quoteName(name)).join(', ')})` : '';
+    this.#head = `${options.verb} INTO ${quoteName(table.name)}${names} VALUES `;
+    this.#forms = stored.map(formOf);
+    this.#longest = options.isExtended ? STATEMENT : 0;
+    const selected = this.#forms.flatMap((form) => form.selected).join() || '0';
+    // a condition may name other tables of the database
+    this.select = `USE ${quoteName(table.database)};\nSELECT ${selected} FROM ${quotedTable(table)} ${whereOf(options)}`;
+  }
+
+  row(line: string): string {
+    const fields = line.split('\t');
+    const row = `(${this.#forms.map(({ selected, literal }) => literal(fields.splice(0, selected.length)))})`;
+    const before =
+      this.#length > 0 && this.#length + row.length < this.#longest ? ',' : this.end() + this.#head;
+    this.#length += before.length + row.length;
+    return before + row;
+  }
+
+  end(): string {
+    const wasOpen = this.#length > 0;
+    this.#length = 0;
+    return wasOpen ? ';\n' : '';
+  }
+}
+
+/** mysqldump's text, cut where the rows of each table belong: there is one text more than tables. */
+export async function cutAtRows(
+  frame: Buffer,
+  database: string | undefined,
+  known: readonly Table[],
+): Promise<{ readonly texts: readonly string[]; readonly tables: readonly Table[] }> {
+  const byName = new Map(known.map((table) => [`${table.database}.${table.name}`, table]));
+  const lines = frame.toString('latin1').split(/(?<=\n)/);
+  const [starts, tables]: [number[], Table[]] = [[0], []];
+  for await (const statement of new DumpReader(database).statements([frame])) {
+    if (statement.kind !== 'alter table' || !statement.sql.is(/\bENABLE KEYS\s*$/)) continue;
+    const name = tableOf(statement);
+    const table = byName.get(name) ?? byName.get(name.toLowerCase());
+    if (!table) throw new Trouble(`${toText(name)} was created during the export: export again`);
+    starts.push(statement.line - 1);
+    tables.push(table);
+  }
+  const texts = starts.map((start, at) =>
+    lines
+      .slice(start, starts[at + 1])
+      .join('')
+      .replaceAll(`-- WHERE:  ${NO_ROWS}\n`, ''),
+  );
+  return { texts, tables };
+}
+
+/** The whole dump, with all rows from one snapshot. `client` runs ROW_CLIENT. */
+export async function* withRows(
+  client: Running,
+  { texts, tables }: Awaited<ReturnType<typeof cutAtRows>>,
+  options: RowOptions,
+): AsyncIterable<Buffer> {
+  const end = randomBytes(8).toString('hex');
+  const writers = tables.map((table) => new RowWriter(table, options));
+  // DDL on a table waits only while that one is read
+  const script = writers.map(
+    ({ select }) => `${select};\nROLLBACK TO SAVEPOINT unlocked;\nSELECT '${end}';\n`,
+  );
+  client.stdin.write(`${SNAPSHOT}\n${script.join('')}`, 'latin1');
+  if (writers.length === 0) client.stdin.end();
+  let [done, partial, text] = [0, '', texts[0] ?? ''];
+  for await (const chunk of client.stdout as AsyncIterable<Buffer>) {
+    const lines = chunk.toString('latin1').split('\n');
+    lines[0] = partial + lines[0];
+    partial = lines.pop() ?? '';
+    for (const line of lines)
+      text += line === end ? `${writers[done]?.end()}${texts[++done]}` : writers[done]?.row(line);
+    if (done === writers.length) break;
+    yield Buffer.from(text, 'latin1');
+    text = '';
+  }
+  if (done < writers.length) throw (await client.ended) ?? new Trouble('the rows ended early');
+  yield Buffer.from(text, 'latin1');
+}

@@ -1,0 +1,179 @@
+/** The tables and functions that the server will have at each statement of a dump, as far as the text tells. */
+
+import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { type Statement, tableOf } from '../parse/read.ts';
+import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './advice.ts';
+import { programKind } from './programs.ts';
+import { PROGRAM } from './targets.ts';
+
+export interface Contents {
+  /** The collation of each database. That of the server has the empty name. */
+  readonly collations: readonly (readonly [database: string, collation: string])[];
+  /** As database.name, with the views. */
+  readonly tables: readonly string[];
+  readonly functions: readonly string[];
+  /** Of --database. The import creates it. */
+  readonly database?: string | undefined;
+}
+
+const QUALIFIED = String.raw`(?:(${IDENTIFIER})\s*\.\s*)?(${IDENTIFIER})`;
+const OBJECT = pattern`^\s*(?:IF (?:NOT )?EXISTS\b\s*)?${QUALIFIED}`;
+const DROP = pattern`^\s*DROP (?:TABLES?|VIEW)\b`;
+/** What may create or drop a table without showing it. */
+const OPAQUE = /^\s*(CALL|EXECUTE|IMPORT|BINLOG)\b|\bRENAME\b|;\s*\S/i;
+export const CHARACTER_OPTION: RegExp = pattern`\b(?:CHARACTER SET|CHARSET|COLLATE)\b\s*=?\s*${NAME}`;
+
+/** As a server prints the definition of a view: every name of an object is in backquotes. */
+const QUOTED = String.raw`(?:(\x60_*\x60)\.)?(\x60_*\x60)`;
+const READ = pattern`\b(?:from|join|straight_join) \(*${QUOTED}(?![.(])`;
+/** In their parentheses, FROM is before a column. */
+const TAKES_FROM = pattern`\b(?:extract|trim|substr|substring)\s*\(`;
+const CALLED = pattern`${QUOTED}\(`;
+const COMMON_TABLE = pattern`(${IDENTIFIER})\s*(?:\([^()]*\))? as \(`;
+
+export class Catalog {
+  readonly #defaults: Map<string, string>;
+  readonly #tables: Set<string>;
+  /** In lower case, which a server may ignore. Nothing is taken out: a name in doubt is no obstacle. */
+  readonly #known: Set<string>;
+  readonly #functions: Set<string>;
+  readonly #chosen: string | undefined;
+  #isCertain = true;
+
+  constructor({ collations, tables, functions, database }: Contents) {
+    this.#chosen = database;
+    this.#defaults = new Map(collations.map(([name, collation]) => [name, `COLLATE ${collation}`]));
+    this.#tables = new Set(tables);
+    this.#known = new Set(tables.map((name) => name.toLowerCase()));
+    this.#functions = new Set(functions.map((name) => name.toLowerCase()));
+  }
+
+  /** The table options that stand for the character set of a database. */
+  defaultsOf(database: string): string {
+    return this.#defaults.get(database) ?? this.#defaults.get('') ?? '';
+  }
+
+  hasFunction(database: string, name: string): boolean {
+    return !this.#isCertain || this.#functions.has(`${database}.${name}`.toLowerCase());
+  }
+
+  /** Follows a statement, and returns why it would fail. */
+  see(statement: Statement): readonly string[] {
+    const { kind, sql, database, table, isInDump } = statement;
+    const program = kind === 'other' ? programKind(sql) : undefined;
+    if (kind !== 'rows' && !(program && isInDump) && sql.is(OPAQUE)) this.#isCertain = false;
+    if (this.#isCertain && !database && table && (kind === 'rows' || kind === 'create table'))
+      return [NO_DATABASE_ADVICE];
+    if (kind === 'rows')
+      return this.#lacks(database, table)
+        ? [
+            `there are rows for ${tableOf(statement)}, which neither the dump nor the server has: import its definition first`,
+          ]
+        : [];
+    if (kind === 'use' && this.#lacksDatabase(database))
+      return [`neither the dump nor the server has the database ${database}: create it first`];
+    if (kind === 'create table') return this.#create(statement);
+    if (kind === 'database' || kind === 'alter database') return this.#database(statement);
+    if (program) return this.#program(statement, program);
+    const [drop] = sql.match(DROP);
+    for (const item of drop ? sql.list(drop.length).items : []) this.#tables.delete(nameIn(item, database));
+    return [];
+  }
+
+  #create(statement: Statement): readonly string[] {
+    const { sql } = statement;
+    const name = tableOf(statement);
+    this.#known.add(name.toLowerCase());
+    if (sql.is(/^\s*CREATE\s+TEMPORARY\b/i)) {
+      // DROP TABLE would take this one first
+      this.#tables.delete(name);
+      return [];
+    }
+    const exists = this.#isCertain && this.#tables.has(name) && !sql.is(/\bIF\s+NOT\s+EXISTS\b/i);
+    this.#tables.add(name);
+    return exists ? [`the table ${name} exists. ${EXISTS_ADVICE}`] : [];
+  }
+
+  #database({ kind, sql, database }: Statement): readonly string[] {
+    if (sql.is(/^\s*DROP\b/i)) {
+      this.#defaults.delete(database);
+      for (const name of this.#tables) if (name.startsWith(`${database}.`)) this.#tables.delete(name);
+      return [];
+    }
+    if (kind === 'database' && this.#defaults.has(database))
+      return this.#isCertain && !sql.is(/\bIF\s+NOT\s+EXISTS\b/i)
+        ? [`the database ${database} exists: drop it, or write CREATE DATABASE IF NOT EXISTS`]
+        : [];
+    const options = sql.matches(CHARACTER_OPTION).map(([option]) => option);
+    this.#defaults.set(database, options.join(' ') || this.defaultsOf(database));
+    return [];
+  }
+
+  #program({ sql, database: current, isInDump }: Statement, kind: string): readonly string[] {
+    const rest = sql.slice(sql.match(PROGRAM)[0]?.length ?? 0);
+    const name = nameIn(rest, current).toLowerCase();
+    if (kind === 'FUNCTION') this.#functions.add(name);
+    if (kind !== 'VIEW') return [];
+    this.#known.add(name);
+    if (!isInDump) return [];
+    const own = [
+      ...rest.matches(COMMON_TABLE).map(([, table = '']) => unquoted(table)),
+      unquoted(rest.match(OBJECT)[2] ?? ''),
+    ];
+    const used = (what: RegExp, text: Sql): readonly (readonly [string, string])[] =>
+      text
+        .matches(what)
+        .filter(([, , object = '']) => !own.includes(unquoted(object)))
+        .map(([, database = '', object = '']) => [unquoted(database) || current, unquoted(object)]);
+    return [
+      ...used(READ, withoutCalls(rest, TAKES_FROM))
+        .filter(([database, table]) => this.#lacks(database, table))
+        .map(
+          (table) =>
+            `this view reads ${table.join('.')}, which neither the dump nor the server has: import that first, or remove the view`,
+        ),
+      ...used(CALLED, rest)
+        .filter(
+          ([database, called]) => !SYSTEM_SCHEMAS.includes(database) && !this.hasFunction(database, called),
+        )
+        .map(
+          (called) =>
+            `this view calls ${called.join('.')}, which neither the dump nor the server has: dump with --routines, or remove the view`,
+        ),
+    ];
+  }
+
+  #lacks(database: string, table: string): boolean {
+    const name = `${database}.${table}`.toLowerCase();
+    return (
+      this.#isComparable(name) && !SYSTEM_SCHEMAS.includes(database.toLowerCase()) && !this.#known.has(name)
+    );
+  }
+
+  #lacksDatabase(database: string): boolean {
+    const names = [...this.#defaults.keys(), this.#chosen ?? ''].map((name) => name.toLowerCase());
+    return this.#isComparable(database) && !names.includes(database.toLowerCase());
+  }
+
+  /** The dump and the server may encode other characters than ASCII differently. */
+  #isComparable(name: string): boolean {
+    return this.#isCertain && /^[ -~]+$/.test(name);
+  }
+}
+
+/** `start` matches up to the opening parenthesis. */
+function withoutCalls(sql: Sql, start: RegExp): Sql {
+  let { text } = sql;
+  for (const { index, 0: head } of sql.mask.matchAll(start)) {
+    const from = index + head.length;
+    const { end } = sql.list(from);
+    text = text.slice(0, from).padEnd(end) + text.slice(end);
+  }
+  return sql.with(text);
+}
+
+function nameIn(sql: Sql, current: string): string {
+  const [, database = '', name = ''] = sql.match(OBJECT);
+  return `${unquoted(database) || current}.${unquoted(name)}`;
+}

@@ -1,0 +1,132 @@
+/** Goes through a dump as the import would, without writing, and collects all that would stop it. */
+
+import { Trouble } from '../../client/kubectl.ts';
+import { size } from '../../client/progress.ts';
+import type { Statement } from '../parse/read.ts';
+import { AtLine } from '../parse/split.ts';
+import { pattern } from '../parse/sql.ts';
+import { ADVICE, PACKET_ADVICE } from './advice.ts';
+import { Catalog, type Contents } from './catalog.ts';
+import { missingFeatures, type Setup } from './features.ts';
+import type { Notes } from './notes.ts';
+import type { Probe, ServerError } from './probe.ts';
+import { programKind } from './programs.ts';
+import { refusalsOf } from './refusals.ts';
+import { isSystemSchema, type Rewriter } from './rewrite.ts';
+
+export interface Server extends Contents, Setup {
+  /** Bytes: max_allowed_packet. */
+  readonly longest: number;
+  /** In lower case. */
+  readonly keywords: ReadonlySet<string>;
+}
+
+/** Statements whose verdict may be outstanding, so that a slow connection is not waited for each time. */
+const WINDOW = 32;
+/** Milliseconds. With `--force`, a client that has lost its server goes on without a word. */
+const TIMEOUT = 120_000;
+/** Bytes. What is longer holds data, and is not sent twice. */
+const LONGEST_JUDGED = 1e6;
+const BUILT_IN = pattern`(?<![\w$.@])([a-z]\w*)\(`;
+
+export class Check {
+  readonly #server: Server;
+  readonly #catalog: Catalog;
+  readonly #rewriter: Rewriter;
+  readonly #probe: Pick<Probe, 'judge' | 'lacksFunction'>;
+  readonly #obstacles: Notes;
+  readonly #outstanding: Promise<unknown>[] = [];
+  readonly #functions = new Map<string, Promise<boolean>>();
+
+  constructor(
+    server: Server,
+    rewriter: Rewriter,
+    probe: Pick<Probe, 'judge' | 'lacksFunction'>,
+    obstacles: Notes,
+  ) {
+    this.#server = server;
+    this.#catalog = new Catalog(server);
+    this.#rewriter = rewriter;
+    this.#probe = probe;
+    this.#obstacles = obstacles;
+  }
+
+  async run(statements: AsyncIterable<Statement>): Promise<void> {
+    for await (const statement of statements) {
+      this.#see(statement);
+      await this.#drain(WINDOW);
+    }
+    await this.#drain(0);
+  }
+
+  #see(statement: Statement): void {
+    const { kind, sql, line, database } = statement;
+    const found = isSystemSchema(database) ? [] : [...refusalsOf(statement)];
+    const sent = this.#rewritten(statement, found);
+    const isJudged = found.length === 0 && kind !== 'rows' && sql.text.length <= LONGEST_JUDGED;
+    const own = sql.with(sent ?? sql.text);
+    if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
+    if (sent) found.push(...missingFeatures(statement, this.#server));
+    if (sent && sent.length >= this.#server.longest)
+      found.push(`this statement is longer than ${size(this.#server.longest)}. ${PACKET_ADVICE}`);
+    for (const why of found) this.#obstacles.add(why, line);
+    if (!sent || !isJudged) return;
+    const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
+    const judged = verdict.then((error) => error && this.#obstacles.add(described(error, statement), line));
+    // a failure is thrown when its turn comes
+    this.#outstanding.push(
+      Promise.all([judged, ...this.#unknownFunctions(statement)]).catch((error) => error),
+    );
+  }
+
+  /** What would be sent for it, without the settings that go before. */
+  #rewritten(statement: Statement, found: string[]): string | undefined {
+    try {
+      const sent = this.#rewriter.rewrite(statement);
+      return statement.kind === 'rows' ? sent.findLast((sql) => sql !== 'COMMIT') : sent.at(-1);
+    } catch (error) {
+      if (!(error instanceof AtLine)) throw error;
+      if (!found.includes(error.why)) found.push(error.why);
+      return undefined;
+    }
+  }
+
+  /** The server would take a function of MariaDB for a stored one, and finds that out only when the view's tables exist. */
+  #unknownFunctions({ sql, line, database, isInDump }: Statement): readonly Promise<void>[] {
+    if (!isInDump || programKind(sql) !== 'VIEW') return [];
+    return sql
+      .matches(BUILT_IN)
+      .map(([, name = '']) => name.toLowerCase())
+      .filter((name) => !this.#server.keywords.has(name) && !this.#catalog.hasFunction(database, name))
+      .map(async (name) => {
+        const isLacking = this.#functions.get(name) ?? this.#probe.lacksFunction(name);
+        this.#functions.set(name, isLacking);
+        if (await isLacking)
+          this.#obstacles.add(
+            `this view calls ${name}(), which MySQL lacks: rewrite or remove the view`,
+            line,
+          );
+      });
+  }
+
+  async #drain(left: number): Promise<void> {
+    while (this.#outstanding.length > left) {
+      let timer: NodeJS.Timeout | undefined;
+      const late = new Promise<Trouble>((resolve) => {
+        timer = setTimeout(resolve, TIMEOUT, new Trouble('the server has stopped answering'));
+      });
+      const outcome = await Promise.race([this.#outstanding.shift(), late]);
+      clearTimeout(timer);
+      if (outcome instanceof Error) throw outcome;
+    }
+  }
+}
+
+function described({ errno, message }: ServerError, { table }: Statement): string {
+  const said = message
+    .replace(/^You have an error in your SQL syntax.*? to use near/, 'Syntax error near')
+    .replace(/ at line (\d+)$/, (_, line) => (line === '1' ? '' : ` in line ${line} of the statement`))
+    .replace(/\s+/g, ' ')
+    .replace(/\.$/, '');
+  return `${table ? `${table}: ` : ''}${said} (error ${errno}). ${ADVICE[errno] ?? 'Change it in the dump, or on the source.'}`;
+}

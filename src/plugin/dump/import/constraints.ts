@@ -1,0 +1,114 @@
+/** Rewrites indexes and constraints that MariaDB or MyISAM allow, and InnoDB in MySQL does not. None becomes weaker. */
+import { quoteName } from '../../../mysql/checksum/query.ts';
+import { columnsAt, type Statement, tableOf } from '../parse/read.ts';
+import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/table.ts';
+import type { Note } from './definitions.ts';
+
+const IGNORED = pattern`(\)[^()]*?)\b(NOT )?IGNORED\b(?=[^()]*$)`;
+const CHECK = pattern`(?:\bCONSTRAINT\b\s*(?:${NAME}\s*)??)?\bCHECK\s*\(`;
+
+export function withMysqlConstraints(create: Sql, note: Note): Sql {
+  const from = columnsAt(create);
+  if (!from) return create;
+  const names = columnsOf(create).map(({ name }) => name);
+  const adapted = create.mapList(from, (item) => {
+    const column = columnOf(item);
+    if (column) return withOwnCheck(item, (name) => name !== column.name && names.includes(name), note);
+    return item.replace(IGNORED, ([, before, not]) => {
+      note('changed an IGNORED index to INVISIBLE');
+      return `${before}${not ? 'VISIBLE' : 'INVISIBLE'}`;
+    });
+  });
+  return withCounterIndex(adapted, note);
+}
+
+/** MySQL lets only a constraint of the table name other columns. */
+function withOwnCheck(column: Sql, isOther: (name: string) => boolean, note: Note): Sql {
+  const at = column.mask.search(CHECK);
+  if (at < 0) return column;
+  const check = column.slice(at);
+  const { end } = check.list(check.mask.indexOf('(') + 1);
+  const named = check.slice(0, end).matches(pattern`${IDENTIFIER}(?![\w$(])`);
+  if (check.slice(end + 1).is(/\S/) || !named.some(([name = '']) => isOther(unquoted(name).toLowerCase())))
+    return column;
+  note('moved a CHECK that names other columns from its column to the table');
+  return column.with(`${column.text.slice(0, at)}, ${check.text}`);
+}
+
+/** MyISAM can count within each group of a key's first columns. InnoDB needs an index that begins with the counter. */
+function withCounterIndex(create: Sql, note: Note): Sql {
+  const counter = columnsOf(create).find(({ definition }) => definition.is(/\bAUTO_INCREMENT\b/i));
+  if (!counter) return create;
+  const places = indexesOf(create).map(({ parts }) => parts.findIndex(({ name }) => name === counter.name));
+  if (places.includes(0) || !places.some((place) => place > 0)) return create;
+  const name = counter.definition.match(COLUMN)[2];
+  note(
+    `added an index on the AUTO_INCREMENT column ${name}: new rows are numbered through the table, not within each group`,
+  );
+  return withItems(create, ` KEY (${name})`);
+}
+
+export interface Constraint {
+  readonly database: string;
+  readonly table: string;
+  readonly name: string;
+  readonly type: string;
+}
+
+const NAMED = pattern`(\bCONSTRAINT\s*)(${IDENTIFIER})(?=\s*\b(CHECK|FOREIGN)\b)`;
+const DROPPED = pattern`\bDROP (?:CHECK|CONSTRAINT|FOREIGN KEY)\s*(${IDENTIFIER})`;
+/** Characters in a name. */
+const LONGEST = 64;
+
+/** The name of a check or a foreign key is unique in its database in MySQL, and may be only in its table in MariaDB. */
+export class ConstraintNames {
+  readonly #taken = new Set<string>();
+  /** By database.table. */
+  readonly #ofTable = new Map<string, string[]>();
+
+  constructor(existing: readonly Constraint[]) {
+    for (const constraint of existing) this.#take(constraint);
+  }
+
+  /** Frees the names of what a statement drops. */
+  see(statement: Statement): void {
+    const { kind, sql, database } = statement;
+    if (kind === 'database' && sql.is(/^\s*DROP\b/i))
+      for (const table of this.#ofTable.keys()) if (table.startsWith(`${database}.`)) this.#free(table);
+    if (kind === 'create table' || sql.is(/^\s*DROP\s+TABLE\b|\bRENAME\b/i)) this.#free(tableOf(statement));
+    if (kind !== 'alter table') return;
+    for (const [, name = ''] of sql.matches(DROPPED))
+      for (const type of ['CHECK', 'FOREIGN']) this.#taken.delete(keyOf(database, type, unquoted(name)));
+  }
+
+  withUniqueNames(sql: Sql, { database, table }: Statement, note: Note): Sql {
+    if (sql.is(/^\s*CREATE\s+TEMPORARY\b/i)) return sql;
+    return sql.replace(NAMED, ([all = '', keyword, quoted = '', type = '']) => {
+      const wanted = unquoted(quoted);
+      let name = wanted;
+      for (let attempt = 1; this.#taken.has(keyOf(database, type, name)); attempt += 1) {
+        const long = `${table}_${wanted}`;
+        name = attempt === 1 && long.length <= LONGEST ? long : `constraint_${attempt}`;
+      }
+      this.#take({ database, table, name, type });
+      if (name === wanted) return all;
+      note(`renamed the constraint ${wanted} of ${table} to ${name}: another table has one of that name`);
+      return `${keyword}${quoteName(name)}`;
+    });
+  }
+
+  #take({ database, table, name, type }: Constraint): void {
+    const [key, owner] = [keyOf(database, type, name), `${database}.${table}`];
+    this.#taken.add(key);
+    this.#ofTable.set(owner, [...(this.#ofTable.get(owner) ?? []), key]);
+  }
+
+  #free(table: string): void {
+    for (const key of this.#ofTable.get(table) ?? []) this.#taken.delete(key);
+    this.#ofTable.delete(table);
+  }
+}
+
+const keyOf = (database: string, type: string, name: string): string =>
+  JSON.stringify([database, /^CHECK/i.test(type), name.toLowerCase()]);

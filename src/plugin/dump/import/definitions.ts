@@ -1,0 +1,127 @@
+/** Rewrites what MySQL, or a group, refuses in the definitions of tables and stored programs. */
+
+import { quoteName } from '../../../mysql/checksum/query.ts';
+import { ACCOUNT, columnsAt } from '../parse/read.ts';
+import { NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { COLUMN, columnOf } from '../parse/table.ts';
+
+/** Tells the user of a change. */
+export type Note = (change: string) => void;
+
+const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|MEMORY|HEAP|ARCHIVE|CSV|TokuDB|RocksDB)\b`;
+const OPTION = pattern`(?<![\w$])(${NAME})\s*=\s*('_*'|\w+)|\b(?:DATA|INDEX) DIRECTORY\s*=?\s*'_*'`;
+/** How MariaDB and other engines store a table. An encrypted one is refused before. */
+const STORAGE =
+  /^((PAGE_CHECKSUM|TRANSACTIONAL|PAGE_COMPRESSED|PAGE_COMPRESSION_LEVEL|ENCRYPTION_KEY_ID|IETF_QUOTES)=.*|ROW_FORMAT=(FIXED|PAGE)|ENCRYPTED=(NO|DEFAULT))$/i;
+
+export function withInnoDb(sql: Sql, note: Note): Sql {
+  // among the columns and in a SELECT, these words are names
+  const columns = columnsAt(sql);
+  const [from, end] = columns
+    ? [sql.list(columns).end, sql.text.length]
+    : [0, sql.mask.search(/\b(SELECT|CHECK)\b|$/i)];
+  const own = sql.with(sql.text.slice(from, end));
+  // MyISAM has it in bytes, and InnoDB would take it for a wish for compression
+  const isForeign = (name: string): boolean => /^KEY_BLOCK_SIZE$/i.test(name) && own.is(ENGINE);
+  const options = own
+    .replace(ENGINE, ([, keyword, engine]) => {
+      note(`changed ENGINE=${engine} to InnoDB`);
+      return `${keyword}InnoDB`;
+    })
+    .replace(OPTION, ([option = '', name = '', value = '']) => {
+      if (name && !isForeign(name) && !STORAGE.test(`${unquoted(name)}=${unquoted(value)}`)) return option;
+      note(`removed the table option ${option}`);
+      return '';
+    });
+  return sql.with(sql.text.slice(0, from) + options.text + sql.text.slice(end));
+}
+
+/** MariaDB dumps their values as text. */
+const TYPES: ReadonlyMap<string, string> = new Map([
+  ['uuid', 'char(36)'],
+  ['inet4', 'varchar(15)'],
+  ['inet6', 'varchar(45)'],
+]);
+
+export function mysqlType(type: string, note: Note): string {
+  const mysql = TYPES.get(type.toLowerCase());
+  if (mysql) note(`changed the type ${type.toLowerCase()} to ${mysql}, which takes any text`);
+  return mysql ?? type;
+}
+
+export function withMysqlColumns(create: Sql, note: Note): Sql {
+  const from = columnsAt(create);
+  if (!from) return create;
+  return create.mapList(from, (item) => {
+    const type = columnOf(item)?.type;
+    if (!type) return item;
+    const column = item.replace(COLUMN, ([, before, , own = '']) => `${before}${mysqlType(own, note)}`);
+    return withMysqlDefault(column, type, note);
+  });
+}
+
+/** The groups are all before the value, and then a function's name, a column's, or a literal. */
+const DEFAULT = pattern`^([^]*?(?<![\w$])(?<!\bSET )DEFAULT\b\s*)(?:(\w+)\(|(\x60_*\x60)|((?:\w+\s*)?'_*'|[-+]?[\d.][\w.]*(?:(?<=e)[-+]\d+)?))`;
+const WITHOUT_LITERAL = /(text|blob|json|geometry|point|linestring|polygon|collection)$/;
+const NOW = /^(current_timestamp|now|localtime(stamp)?)$/i;
+
+/** MySQL wants an expression in parentheses, and any default of a TEXT too. */
+function withMysqlDefault(column: Sql, type: string, note: Note): Sql {
+  const [all, before = '', called, , literal] = column.match(DEFAULT);
+  if (!all || (literal && !WITHOUT_LITERAL.test(type))) return column;
+  const end = called ? column.list(all.length).end + 1 : all.length;
+  const value = column.text.slice(before.length, end);
+  const digits = (text = ''): number => Number(/^\w*\s*\((\d+)\)/.exec(text)?.[1] ?? 0);
+  const own = digits(column.text.slice(column.match(COLUMN)[1]?.length));
+  if (NOW.test(called ?? '') && /^(timestamp|datetime)$/.test(type) && digits(value) === own) return column;
+  note('put a DEFAULT expression in parentheses');
+  return column.with(`${before}(${value})${column.text.slice(end)}`);
+}
+
+const COLLATION = pattern`(\b(?:COLLATE|collation_\w+)\b\s*=?\s*)(${NAME})`;
+/** MariaDB's, and the nearest of MySQL with the same character set and the same sensitivity to case and accents. */
+const COLLATIONS: readonly (readonly [RegExp, string])[] = [
+  [/^utf8mb4_uca1400_(?:nopad_)?(ai_ci|as_ci|as_cs)$/, 'utf8mb4_0900_$1'],
+  [/^(utf8|utf8mb3|ucs2|utf16|utf32)_uca1400_ai_ci$/, '$1_unicode_520_ci'],
+  [/^utf8mb4_nopad_bin$/, 'utf8mb4_0900_bin'],
+  [/^utf8mb4_(general|unicode|unicode_520)_nopad_ci$/, 'utf8mb4_0900_ai_ci'],
+];
+
+export const withMysqlCollations = (sql: Sql, note: Note): Sql =>
+  sql.replace(COLLATION, ([all = '', keyword, quoted = '']) => {
+    const name = unquoted(quoted).toLowerCase();
+    const rule = COLLATIONS.find(([from]) => from.test(name));
+    if (!rule) return all;
+    const padding =
+      name.startsWith('utf8mb4') && !name.includes('nopad') ? ', in which trailing spaces count' : '';
+    note(`changed the collation ${name} to ${name.replace(...rule)}${padding}`);
+    return `${keyword} ${name.replace(...rule)}`;
+  });
+
+const BEFORE_DEFINER = String.raw`^(\s*CREATE (?:OR REPLACE )?(?:ALGORITHM\s*=\s*\w+ )?)`;
+const DEFINER = pattern`${BEFORE_DEFINER}DEFINER\s*=\s*${ACCOUNT}(?:\(\))?`;
+const NO_DEFINER = pattern`${BEFORE_DEFINER}(?=(?:SQL SECURITY|VIEW|TRIGGER|PROCEDURE|FUNCTION|EVENT)\b)(?![^(]*\bSONAME\b)`;
+
+export const accountName = (user: string, host: string): string =>
+  `${unquoted(user)}@${unquoted(host).toLowerCase() || '%'}`;
+
+/** An object whose definer does not exist fails when it is used. One without a definer would run as the operator's own account. */
+export function withExistingDefiner(
+  sql: Sql,
+  accounts: ReadonlySet<string>,
+  owner: string | undefined,
+  note: Note,
+): Sql {
+  // mysqldump's placeholder, which it replaces by the real view
+  if (sql.text.startsWith('/*!50001 CREATE VIEW')) return sql;
+  return sql.replace(sql.is(DEFINER) ? DEFINER : NO_DEFINER, ([all = '', start, user = '', host = '']) => {
+    if (accounts.has(accountName(user, host))) return all;
+    const chosen = [unquoted(user), owner].find((name) => name && accounts.has(`${name}@%`)) ?? 'root';
+    const change =
+      user && !/^CURRENT_USER$/i.test(user)
+        ? `changed the unknown DEFINER ${accountName(user, host)}`
+        : 'set a missing DEFINER';
+    note(`${change} to ${chosen}@%${chosen === 'root' ? ', who has all privileges' : ''}`);
+    return `${start}DEFINER=${quoteName(chosen)}@\`%\` `;
+  });
+}

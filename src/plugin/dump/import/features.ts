@@ -1,0 +1,36 @@
+/** What a definition needs of the server's setup. A temporary table cannot show that. */
+import type { Statement } from '../parse/read.ts';
+import { NAME, pattern, unquoted } from '../parse/sql.ts';
+
+export interface Setup {
+  /** The active ones, in lower case. */
+  readonly plugins: readonly string[];
+  readonly tablespaces: readonly string[];
+  readonly hasKeyring: boolean;
+}
+
+const PLUGIN = pattern`\b(?:IDENTIFIED WITH|WITH PARSER)\b\s*(${NAME})`;
+const TABLESPACE = pattern`\)[^()]*?\bTABLESPACE\b\s*=?\s*(${NAME})(?=[^()]*(?:$|\bPARTITION\b))`;
+const ENCRYPTION = pattern`\bENCRYPTION\b\s*=?\s*('_')(?=[^()]*(?:$|\bPARTITION\b))`;
+
+/** Each with its remedy. A script may set up what it needs, so only a dump tool's output is judged. */
+export function missingFeatures({ kind, sql, isInDump }: Statement, setup: Setup): readonly string[] {
+  if (!isInDump || kind === 'rows') return [];
+  const found = sql
+    .matches(PLUGIN)
+    .map(([, name = '']) => unquoted(name).toLowerCase())
+    .filter((name) => !setup.plugins.includes(name))
+    .map(
+      (name) =>
+        `the plugin ${name} is not loaded here: remove it from the dump, and declare accounts in spec.users`,
+    );
+  if (kind !== 'create table' && kind !== 'database') return found;
+  const tablespace = unquoted(sql.match(TABLESPACE)[1] ?? '');
+  if (tablespace && !tablespace.startsWith('innodb_') && !setup.tablespaces.includes(tablespace))
+    found.push(`there is no tablespace ${tablespace}: create it, or remove TABLESPACE from the dump`);
+  if (!setup.hasKeyring && /y/i.test(sql.match(ENCRYPTION)[1] ?? ''))
+    found.push(
+      "this server has no keyring: use an encrypted volume, and remove ENCRYPTION='Y' from the dump",
+    );
+  return found;
+}

@@ -1,0 +1,51 @@
+/** MariaDB dumps the values of generated columns, for which MySQL accepts only DEFAULT. */
+
+import { type Statement, tableOf } from '../parse/read.ts';
+import { pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { type Column, columnsOf } from '../parse/table.ts';
+import type { Note } from './definitions.ts';
+
+const HEAD = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;
+const isGenerated = ({ definition }: Column): boolean => definition.is(/\bAS\s*\(/i);
+
+export class GeneratedColumns {
+  /** All columns of the tables that have one. */
+  readonly #tables = new Map<string, readonly Column[]>();
+
+  see(statement: Statement): void {
+    const { kind, sql } = statement;
+    if (kind === 'create table') {
+      const columns = columnsOf(sql);
+      if (columns.some(isGenerated)) this.#tables.set(tableOf(statement), columns);
+      else this.#tables.delete(tableOf(statement));
+    }
+    // a value may be dropped only if it is certain which column it is for
+    else if (sql.is(/\bRENAME\b/i)) this.#tables.clear();
+    else if (kind === 'alter table' && !sql.is(/\b(DIS|EN)ABLE\s+KEYS\s*$/i))
+      this.#tables.delete(tableOf(statement));
+  }
+
+  withoutValues(statement: Statement, note: Note): Sql {
+    const { sql, isInDump, table } = statement;
+    const columns = isInDump ? this.#tables.get(tableOf(statement)) : undefined;
+    const [head, listed] = columns ? sql.match(HEAD) : [];
+    if (!columns || !head) return sql;
+    const generated = columns.filter(isGenerated).map(({ name }) => name);
+    const names = listed
+      ? sql
+          .with(listed)
+          .list(0)
+          .items.map(({ text }) => unquoted(text.trim()).toLowerCase())
+      : columns.filter(({ definition }) => !definition.is(/\bINVISIBLE\b/i)).map(({ name }) => name);
+    const dropped = names.map((name) => generated.includes(name));
+    if (!dropped.includes(true)) return sql;
+    note(`left out the values of the generated columns of ${table}: MySQL computes them`);
+    return sql.mapList(head.length, (row) => {
+      const from = row.mask.indexOf('(') + 1;
+      const { items, end } = row.list(from);
+      if (items.length !== dropped.length) return row;
+      const values = items.map(({ text }, at) => (dropped[at] ? 'DEFAULT' : text));
+      return row.with(`${row.text.slice(0, from)}${values.join(',')}${row.text.slice(end)}`);
+    });
+  }
+}

@@ -1,0 +1,173 @@
+/** `kubectl mysql import`: checks a dump, then loads it into the primary. */
+
+import type { Mysql } from '../../../api/mysql.ts';
+import { quoteName } from '../../../mysql/checksum/query.ts';
+import { type Kubectl, Trouble } from '../../client/kubectl.ts';
+import { counted, size, withProgress } from '../../client/progress.ts';
+import { primaryOf, SqlSession, toBinary } from '../../client/sql-session.ts';
+import { DumpReader, type Statement } from '../parse/read.ts';
+import { asTrouble, openSource, type Source } from '../parse/source.ts';
+import { KEY_ADVICE } from './advice.ts';
+import { Check } from './check.ts';
+import { LateKeys } from './keys.ts';
+import { Loader } from './load.ts';
+import { Notes } from './notes.ts';
+import { Probe } from './probe.ts';
+import { type Destination, isSystemSchema, Rewriter, refuseUnreadable } from './rewrite.ts';
+import { describeTarget, type Target } from './server.ts';
+
+/** MySQL 8.4 refuses new foreign keys to a part of a key, which it still enforces as older servers do. */
+const SETTINGS = `SET sql_mode = REPLACE(@@sql_mode, 'NO_BACKSLASH_ESCAPES', ''), sql_safe_updates = OFF, max_error_count = 65535
+  /*!80400 , restrict_fk_on_non_standard_key = OFF */`;
+
+/** These may bypass the binary log, which the operator learns from the statement digests. */
+const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
+  (kind === 'other' || kind === 'alter table') &&
+  sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
+
+class Import {
+  readonly notes = new Notes();
+  bytes = 0;
+  statements = 0;
+  /** Known after the survey. */
+  needsDigests = false;
+  /** Set once the server may have been changed. */
+  loader: Loader | undefined;
+  readonly #keys = new LateKeys();
+  readonly #database: string | undefined;
+  #total = 0;
+
+  constructor(database: string | undefined) {
+    this.#database = database && toBinary(database);
+  }
+
+  progress(): string {
+    if (!this.loader) return `Checking the dump: ${size(this.bytes)}`;
+    const share = this.#total
+      ? ` of ${size(this.#total)} (${Math.floor((100 * this.bytes) / this.#total)}%)`
+      : '';
+    return `Importing: ${size(this.bytes)}${share}, line ${this.loader.line}`;
+  }
+
+  /** Finds out whether it is complete, and where its keys are. */
+  async survey(source: Source): Promise<void> {
+    for await (const statement of new DumpReader(this.#database).statements(this.#counting(source))) {
+      refuseUnreadable(statement);
+      this.#keys.see(statement);
+      this.needsDigests ||= mayBeUnlogged(statement);
+    }
+    this.#total = this.bytes;
+  }
+
+  /** A dump drops tables before it fills them, so what can be known is found out first. `session` must outlive errors. */
+  async check(
+    source: Source,
+    session: SqlSession,
+    target: Target,
+    users: Destination['users'],
+  ): Promise<void> {
+    const database = this.#database;
+    const obstacles = new Notes();
+    for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
+      obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
+    await session.run(SETTINGS);
+    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, new Notes());
+    await new Check({ ...target, database }, rewriter, new Probe(session), obstacles).run(
+      new DumpReader(database).statements(this.#counting(source)),
+    );
+    const lines = obstacles.lines();
+    if (lines.length > 0)
+      throw new Trouble((lines.length > 1 ? [`${lines.length} obstacles:`, ...lines] : lines).join('\n'));
+  }
+
+  async load(
+    source: Source,
+    session: SqlSession,
+    target: Target,
+    users: Destination['users'],
+  ): Promise<void> {
+    const database = this.#database;
+    await session.run(SETTINGS);
+    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, this.notes);
+    const loader = new Loader(session, this.notes);
+    this.loader = loader;
+    const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
+      rewriter.comment(comment),
+    );
+    let unselected = database && quoteName(database);
+    try {
+      for await (const statement of statements) {
+        const sent = [...rewriter.rewrite(statement)];
+        // not earlier: the dump may create the database itself, with its character set
+        if (unselected && statement.kind !== 'set' && statement.kind !== 'database' && sent.length > 0) {
+          sent.unshift(`CREATE DATABASE IF NOT EXISTS ${unselected}`, `USE ${unselected}`);
+          unselected = undefined;
+        }
+        for (const sql of sent) await loader.send(sql, statement);
+        if (sent.length > 0) this.statements += 1;
+      }
+    } finally {
+      // an error of the server is earlier in the file than one of the reader
+      await loader.drain();
+    }
+    await loader.requireCommitted();
+  }
+
+  async *#counting(source: Source): AsyncIterable<Buffer> {
+    this.bytes = 0;
+    for await (const chunk of source.read()) {
+      this.bytes += chunk.length;
+      yield chunk;
+    }
+  }
+}
+
+/** Resolves with the report for the user. */
+export async function importDump(
+  kubectl: Kubectl,
+  mysql: Mysql,
+  path: string,
+  database?: string,
+): Promise<string> {
+  if (database && isSystemSchema(database))
+    throw new Trouble(`--database: ${database} is a system schema, choose another`);
+  const pod = primaryOf(kubectl, mysql);
+  const run = new Import(database);
+  let source: Source | undefined;
+  let session: SqlSession | undefined;
+  try {
+    await withProgress(
+      () => run.progress(),
+      async () => {
+        source = await openSource(path);
+        await run.survey(source);
+        const options = ['--show-warnings'];
+        session = run.needsDigests
+          ? new SqlSession(kubectl, pod, options)
+          : await SqlSession.outOfDigests(kubectl, pod, options);
+        const [target, users] = [await describeTarget(session), mysql.spec.users ?? []];
+        const probing = await SqlSession.outOfDigests(kubectl, pod, [
+          '--force',
+          '--database=performance_schema',
+        ]);
+        await run.check(source, probing, target, users).finally(() => probing.close());
+        await run.load(source, session, target, users);
+      },
+    );
+  } catch (cause) {
+    const error = asTrouble(cause);
+    if (!(error instanceof Trouble)) throw error;
+    const outcome = run.loader
+      ? 'The import is incomplete. What it has committed stays.'
+      : 'Nothing was imported.';
+    const failure = `${path === '-' ? 'standard input' : path}: ${error.message}`;
+    throw new Trouble([...run.notes.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
+  } finally {
+    await session?.close();
+    await source?.close();
+  }
+  return [
+    ...run.notes.lines(),
+    `Imported ${counted(run.statements, 'statement')} (${size(run.bytes)}) into ${pod}.`,
+  ].join('\n');
+}

@@ -1,0 +1,172 @@
+/**
+ * Lets the server judge the statements of a dump without writing, so that differences that nobody has listed are found too.
+ * It parses each statement, and builds each table as an empty temporary one, which reaches neither the binary log nor other sessions.
+ */
+import { randomBytes } from 'node:crypto';
+import type { SqlSession } from '../../client/sql-session.ts';
+import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/read.ts';
+import { NAME, pattern, type Sql } from '../parse/sql.ts';
+import { CHARACTER_OPTION } from './catalog.ts';
+import { programKind } from './programs.ts';
+
+export interface ServerError {
+  readonly errno: number;
+  readonly message: string;
+}
+export type Verdict = Promise<ServerError | undefined>;
+
+const [PARSE_ERROR, NOT_PREPARABLE, NO_SUCH_FUNCTION] = [1064, 1295, 1305];
+/** Errors that do not depend on what earlier statements would have created: syntax, and unknown or overlong names. */
+const OF_THE_TEXT = [PARSE_ERROR, 1059, 1115, 1149, 1166, 1193, 1253, 1273];
+/** A name that the server resolves while it parses, here against another database than the dump's. */
+const OF_THE_DATABASE = /in MULTI DELETE|in locking clause/;
+const BOILERPLATE =
+  /^\s*((UN)?LOCK\s+TABLES?|COMMIT|USE|DROP\s+(TABLE|VIEW))\b[^;]*$|\b(DIS|EN)ABLE\s+KEYS\s*$/i;
+
+const USER_VARIABLE = String.raw`(?<!@)@(?:[\w$.]+|${NAME})`;
+/** Variables that decide how a definition is read. Others, such as gtid_next, could make the probe write. The group is the name. */
+const READING = pattern`^\s*(?:(?:NAMES|CHARACTER SET|CHARSET)\b|(?:SESSION |@@(?:SESSION\.)?)?(${USER_VARIABLE}|sql_mode|time_zone|character_set_\w+|collation_\w+|default_collation_for_utf8mb4|innodb_strict_mode|explicit_defaults_for_timestamp|sql_(?:require|generate_invisible)_primary_key)\s*:?=)`;
+const MENTIONED = pattern`${USER_VARIABLE}`;
+/** Anything with other parentheses may call a stored function. */
+const MAY_WRITE = /(?<![=,(]\s*(?:CONCAT|REPLACE))\(/i;
+
+const TABLE_OPTION = pattern`\b(?:ENGINE\b\s*=?\s*${NAME}|ROW_FORMAT\b\s*=?\s*(?!COMPRESSED)\w+)`;
+const FOREIGN_KEY = pattern`^(\s*(?:ADD )?)(?:CONSTRAINT\b[^(]*?)?\bFOREIGN KEY\b[^(]*(\([^)]*\))`;
+/** What a temporary table takes as any other would. phpMyAdmin writes these. */
+const REPEATABLE_CHANGE =
+  /^\s*(ADD\s+(CONSTRAINT|PRIMARY|UNIQUE|KEY|INDEX|FULLTEXT|SPATIAL|FOREIGN)|MODIFY|AUTO_INCREMENT)\b/i;
+/** A table is built anew for each change, with all earlier ones. */
+const MOST_CHANGES = 8;
+
+export class Probe {
+  readonly #session: Pick<SqlSession, 'errorOf'>;
+  readonly #scratch = `mysql.import_${randomBytes(6).toString('hex')}`;
+  /** The statements that build each table whose definition is known. */
+  readonly #tables = new Map<string, readonly string[]>();
+  /** Variables whose value only the import itself will know. */
+  readonly #unknown = new Set<string>();
+
+  /** The session needs `--force`, and performance_schema as its database, in which nothing can be written. */
+  constructor(session: Pick<SqlSession, 'errorOf'>) {
+    this.#session = session;
+  }
+
+  /** `sql` is what would be sent for the statement. `defaults`: the character set of its database. Calls may overlap. */
+  judge(sql: Sql, statement: Statement, defaults: string): Verdict {
+    const { kind, isInDump } = statement;
+    if (kind === 'set' && !sql.is(/;/)) return first([this.#parse(sql, isInDump), this.#set(sql)]);
+    if (sql.is(BOILERPLATE) && isInDump) return Promise.resolve(undefined);
+    if (!isInDump && !programKind(sql)) for (const name of variablesIn(sql)) this.#unknown.add(name);
+    // under another SQL mode or character set, the verdict could be wrong
+    if ([...this.#unknown].some((name) => !name.startsWith('@'))) {
+      this.#tables.clear();
+      return Promise.resolve(undefined);
+    }
+    const parsed = this.#parse(sql, isInDump);
+    const steps = this.#stepsFor(sql, statement, defaults);
+    if (steps) this.#tables.set(tableOf(statement), steps);
+    else if (kind === 'create table') this.#tables.delete(tableOf(statement));
+    else if (
+      sql.is(/^\s*(ALTER\s+TABLE|RENAME|CALL|EXECUTE|(CREATE|DROP)\s+(\w+\s+)?INDEX)\b|;/i) &&
+      !programKind(sql)
+    )
+      this.#tables.clear();
+    return steps ? first([parsed, this.#build(steps)]) : parsed;
+  }
+
+  async lacksFunction(name: string): Promise<boolean> {
+    return (await this.#prepare(`DO ${name}()`))?.errno === NO_SUCH_FUNCTION;
+  }
+
+  async #parse(sql: Sql, isInDump: boolean): Verdict {
+    const error = await this.#prepare(sql.text);
+    if (!error || error.errno === NOT_PREPARABLE || OF_THE_DATABASE.test(error.message)) return undefined;
+    const kind = programKind(sql);
+    // with another DELIMITER, a script can send several statements at once, and PREPARE takes one
+    if (error.errno === PARSE_ERROR && !(kind && isInDump) && isAfterStatement(sql, error)) return undefined;
+    // of a stored program, the server reads only the text
+    return (kind && kind !== 'VIEW') || OF_THE_TEXT.includes(error.errno) ? error : undefined;
+  }
+
+  async #set(set: Sql): Verdict {
+    const known = set.list(set.mask.search(/SET/i) + 3).items.filter((item) => {
+      const [head, variable = ''] = item.match(READING);
+      if (!head) return false;
+      const isKnown =
+        !item.is(MAY_WRITE) && !variablesIn(item.slice(head.length)).some((name) => this.#unknown.has(name));
+      if (isKnown) this.#unknown.delete(variableName(variable));
+      else this.#unknown.add(variableName(variable));
+      return isKnown;
+    });
+    const error = known.length > 0 ? await this.#execute(`SET ${known.map(({ text }) => text)}`) : undefined;
+    // the syntax was judged on the statement itself
+    return error?.errno === PARSE_ERROR ? undefined : error;
+  }
+
+  /** Undefined: the statement's effect on a table is not known. */
+  #stepsFor(sql: Sql, statement: Statement, defaults: string): readonly string[] | undefined {
+    if (sql.is(/;/)) return undefined;
+    const columns = statement.kind === 'create table' && columnsAt(sql);
+    if (columns) {
+      const { items, end } = sql.list(columns);
+      const options = sql.slice(end, sql.mask.search(/\bPARTITION\s+BY\b|$/i));
+      const optionsLike = (option: RegExp): string => options.matches(option).join(' ');
+      return [
+        `CREATE TEMPORARY TABLE ${this.#scratch} (${forTemporary(items)}) ${optionsLike(TABLE_OPTION)} ${optionsLike(CHARACTER_OPTION) || defaults}`,
+      ];
+    }
+    const earlier = statement.kind === 'alter table' && this.#tables.get(tableOf(statement));
+    if (!earlier || earlier.length > MOST_CHANGES) return undefined;
+    const { items } = sql.list(sql.match(ALTER_TABLE)[0]?.length ?? 0);
+    if (!items.every((item) => item.is(REPEATABLE_CHANGE))) return undefined;
+    return [...earlier, `ALTER TABLE ${this.#scratch} ${forTemporary(items)}`];
+  }
+
+  /** The verdict is on the last step. The others have had theirs. */
+  async #build(steps: readonly string[]): Verdict {
+    const results = steps.map((step) => this.#execute(step));
+    const dropped = this.#session.errorOf(`DROP TEMPORARY TABLE IF EXISTS ${this.#scratch}`);
+    const errors = (await Promise.all([dropped, ...results])).slice(1);
+    const error = errors.pop();
+    // the syntax was judged on the statement itself
+    if (!error || errors.some(Boolean) || error.errno === PARSE_ERROR || /temporary/i.test(error.message))
+      return undefined;
+    return { ...error, message: error.message.replaceAll(/(mysql\.)?import_[\da-f]{12}/g, '...') };
+  }
+
+  /** Through PREPARE, which refuses a second statement behind the first. Under its own name, so that no failure makes it run one of the dump's. */
+  #execute(sql: string): Verdict {
+    return first([this.#prepare(sql, 'import_run'), this.#session.errorOf('EXECUTE import_run')]);
+  }
+
+  /** In hexadecimal, so that no SQL mode or character set changes the text. */
+  #prepare(sql: string, name = 'import_parse'): Verdict {
+    return first([
+      this.#session.errorOf(`SET @${name} = X'${Buffer.from(sql, 'latin1').toString('hex')}'`),
+      this.#session.errorOf(`PREPARE ${name} FROM @${name}`),
+    ]);
+  }
+}
+
+const first = async (verdicts: readonly Verdict[]): Verdict => (await Promise.all(verdicts)).find(Boolean);
+
+const variableName = (variable: string): string => variable.replace(/['"`]/g, '').toLowerCase();
+const variablesIn = (sql: Sql): readonly string[] =>
+  sql.matches(MENTIONED).map(([name = '']) => variableName(name));
+
+/** A temporary table can have no full-text index, and of a foreign key only its index. */
+const forTemporary = (items: readonly Sql[]): string =>
+  items
+    .filter((item) => !item.is(/^\s*(ADD\s+)?FULLTEXT\b/i))
+    .map((item) => {
+      const [all, start, columns] = item.match(FOREIGN_KEY);
+      return all ? `${start}KEY ${columns}` : item.text;
+    })
+    .join(',');
+
+function isAfterStatement(sql: Sql, { message }: ServerError): boolean {
+  const near = /near '[;\s]*([!-~]*)/.exec(message)?.[1]?.replace(/'$/, '') ?? '';
+  return [...sql.mask.matchAll(/;\s*/g)].some(({ index, 0: gap }) =>
+    sql.text.slice(index, index + gap.length + near.length).includes(near),
+  );
+}

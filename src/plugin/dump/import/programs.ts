@@ -1,0 +1,40 @@
+/** Rewrites the types and engines in routines, triggers and events. */
+
+import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
+import { mysqlType, type Note } from './definitions.ts';
+import { PROGRAM } from './targets.ts';
+
+const TYPE = String.raw`(uuid|inet4|inet6)\b(?!\s*\()`;
+const PARAMETER = pattern`^(\s*(?:(?:IN|OUT|INOUT) )?${IDENTIFIER} )${TYPE}`;
+const DECLARED = pattern`(\bRETURNS |\bDECLARE ${IDENTIFIER}(?:\s*,\s*${IDENTIFIER})* )${TYPE}`;
+const TABLE = pattern`\b(?:CREATE (?:TEMPORARY )?|ALTER )TABLE\b(?:(?!\b(?:SELECT|WHERE)\b)[^;])*`;
+/** Those that a member lacks or has disabled. */
+const ENGINE = pattern`\b(ENGINE\b\s*=?\s*)(MyISAM|Aria|ARCHIVE|TokuDB|RocksDB)\b`;
+
+/** The kind in upper case, VIEW too. Undefined: the statement defines none. */
+export const programKind = (sql: Sql): string | undefined =>
+  /\w+$/.exec(sql.match(PROGRAM)[0] ?? '')?.[0].toUpperCase();
+
+export function withMysqlProgram(sql: Sql, note: Note): Sql {
+  const kind = programKind(sql);
+  if (!kind || kind === 'VIEW') return sql;
+  const retyped = ([, before, type = '']: readonly string[]): string => `${before}${mysqlType(type, note)}`;
+  const parameters = sql.mask.indexOf('(', sql.match(PROGRAM)[0]?.length) + 1;
+  const isRoutine = parameters > 0 && (kind === 'PROCEDURE' || kind === 'FUNCTION');
+  // a text may be anything, so it is left alone
+  for (const [text = ''] of sql.matches(pattern`'_+'|"_+"`))
+    for (const [, , engine] of text.matchAll(ENGINE))
+      note(
+        `left ENGINE=${engine} in a string of this ${kind.toLowerCase()}: if it runs that as SQL, change it to InnoDB`,
+      );
+  return (isRoutine ? sql.mapList(parameters, (parameter) => parameter.replace(PARAMETER, retyped)) : sql)
+    .replace(DECLARED, retyped)
+    .replace(
+      TABLE,
+      ([table = '']) =>
+        sql.with(table).replace(ENGINE, ([, keyword, engine]) => {
+          note(`changed ENGINE=${engine} to InnoDB in a ${kind.toLowerCase()}`);
+          return `${keyword}InnoDB`;
+        }).text,
+    );
+}

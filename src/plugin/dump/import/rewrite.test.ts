@@ -1,0 +1,187 @@
+/** From the bytes of a dump to what is sent. On real servers: test/mysqld/dumps.test.ts. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { dumpFixture } from '../../../../test/support/plugin.ts';
+import fc from '../../../../test/support/property.ts';
+import { DumpReader } from '../parse/read.ts';
+import { LateKeys } from './keys.ts';
+import { Notes } from './notes.ts';
+import { Rewriter } from './rewrite.ts';
+
+const DESTINATION = {
+  accounts: ['app@%', 'web@%', 'root@localhost'],
+  users: [{ name: 'app', owner: ['shop'] }],
+};
+
+async function sent(
+  dump: string,
+  cuts: readonly number[] = [],
+  database?: string,
+): Promise<[line: number, sql: string][]> {
+  const ends = [...cuts.map((cut) => cut % dump.length), dump.length].sort((a, b) => a - b);
+  const chunks = ends.map((end, index) => Buffer.from(dump.slice(ends[index - 1] ?? 0, end), 'latin1'));
+  const keys = new LateKeys();
+  for await (const statement of new DumpReader('shop').statements(chunks)) keys.see(statement);
+  const rewriter = new Rewriter({ ...DESTINATION, database }, keys, new Notes());
+  const all: [number, string][] = [];
+  for await (const statement of new DumpReader('shop').statements(chunks))
+    for (const sql of rewriter.rewrite(statement))
+      if (!sql.includes('@import_mode')) all.push([statement.line, sql]);
+  return all;
+}
+const rewritten = async (dump: string): Promise<string> =>
+  (await sent(`${dump};`)).map(([, sql]) => sql.replace(/ +/g, ' ').trim()).join('; ');
+
+test('rows keep their bytes and their line, whatever they hold and wherever chunks end', async () => {
+  const tempting = fc.constantFrom(
+    ...[
+      '\\',
+      "'",
+      '"',
+      '`',
+      ';',
+      '$$',
+      '\n',
+      '\r\n',
+      '\0',
+      '/*',
+      '*/',
+      '/*!',
+      '-- ',
+      '#',
+      '\xa0',
+      '\xef\xbb\xbf',
+    ],
+    ...[
+      '\nDELIMITER x\n',
+      ';\nUSE mysql;\n',
+      '\nSET SQL_LOG_BIN=0;',
+      ' ENGINE=MyISAM',
+      'COLLATE utf8mb4_uca1400_ai_ci',
+      '\n-- MySQL dump 10\n',
+    ],
+  );
+  const row = fc.record({
+    value: fc.string({
+      unit: fc.oneof(tempting, fc.nat(255).map(String.fromCharCode)),
+      maxLength: 30,
+      size: 'max',
+    }),
+    quote: fc.constantFrom("'", '"'),
+    delimiter: fc.constantFrom(';', ';;', '$$'),
+    escapes: fc.boolean(),
+    gap: fc.constantFrom('', '\r\n', " -- it's;\n", "/* '\n; */", '# "\n'),
+  });
+  await fc.assert(
+    fc.asyncProperty(
+      fc.array(row, { minLength: 1 }),
+      fc.array(fc.nat(), { maxLength: 300, size: 'max' }),
+      async (rows, cuts) => {
+        let dump = '';
+        const expected = rows.map(({ value, quote, delimiter, escapes, gap }) => {
+          const literal = escapes ? value.replace(/['"\\]/g, '\\$&') : value.replaceAll(quote, quote + quote);
+          const insert = `INSERT INTO \`t';\` ${gap}VALUES (1--1,${quote}${literal}${quote})`;
+          dump += `DELIMITER ${delimiter}\nSET sql_mode='${escapes ? '' : 'NO_BACKSLASH_ESCAPES'}'${delimiter}${gap}`;
+          const line = dump.split('\n').length;
+          dump += `${insert}${delimiter}\n`;
+          return [line, insert];
+        });
+        assert.deepEqual(
+          (await sent(dump, cuts)).filter((_, index) => index % 2),
+          expected,
+        );
+      },
+    ),
+    { numRuns: 300 },
+  );
+});
+
+for (const name of ['mysql-5.7', 'mariadb', 'phpmyadmin'])
+  test(`a dump of ${name} is refused if it is cut at any line`, async () => {
+    const dump = readFileSync(dumpFixture(name), 'latin1');
+    await sent(dump);
+    for (const { index } of dump
+      .slice(0, dump.search(/^(-- Dump completed|COMMIT;\n\n\/\*!40101 SET CHAR)/m))
+      .matchAll(/\n/g))
+      await assert.rejects(sent(dump.slice(0, index)), /truncated|no SQL statement/);
+  });
+
+describe('changes', () => {
+  for (const [from, to] of [
+    ["SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ 'a:1,\nb:2'", 'SET @import_removed = NULL'],
+    ["SET @@GLOBAL.GTID_PURGED=/*!80000 '+'*/ '', a=1", 'SET @import_removed = NULL, a=1'],
+    [
+      '/*!32316 SET @old=@@sql_log_bin, `SQL_LOG_BIN` := 0 */',
+      '/*!32316 SET @old=@@sql_log_bin, @import_removed = NULL */',
+    ],
+    ['SET GLOBAL a=1, b=2, SESSION c=3', 'SET @import_removed = NULL, @import_removed = NULL, SESSION c=3'],
+    ["SET sql_mode='ANSI,NO_AUTO_CREATE_USER'", "SET sql_mode='ANSI'"],
+    ['\xef\xbb\xbf/*!999999\\- enable the sandbox mode */\nCHANGE MASTER TO MASTER_LOG_POS=4; DO 1', 'DO 1'],
+    ['mysqldump: [Warning] Using a password\nDO 1', 'DO 1'],
+    ['CREATE TABLE t (a INT) engine = myisam ROW_FORMAT=FIXED', 'CREATE TABLE t (a INT) engine = InnoDB'],
+    [
+      "CREATE TABLE t (uuid uuid, b text DEFAULT 'a,b', KEY uuid (uuid))",
+      "CREATE TABLE t (uuid char(36), b text DEFAULT ('a,b'), KEY uuid (uuid))",
+    ],
+    ["CREATE DEFINER='web'@'10.%' VIEW v AS SELECT 1", 'CREATE DEFINER=`web`@`%` VIEW v AS SELECT 1'],
+    ['CREATE DEFINER=x@y VIEW v AS SELECT 1', 'CREATE DEFINER=`app`@`%` VIEW v AS SELECT 1'],
+    ['CREATE DEFINER=x@y VIEW other.v AS SELECT 1', 'CREATE DEFINER=`root`@`%` VIEW other.v AS SELECT 1'],
+    [
+      'CREATE TABLE t (a INT, b INT); INSERT t VALUES (1,2); ALTER TABLE t ADD PRIMARY KEY (a,b), ADD KEY (b)',
+      'CREATE TABLE t (a INT, b INT, PRIMARY KEY (a,b), KEY (b)); INSERT t VALUES (1,2)',
+    ],
+    [
+      'USE `mysql`; DROP TABLE user; INSERT INTO user VALUES (); USE shop; DROP TABLE user',
+      'USE information_schema; USE shop; DROP TABLE user',
+    ],
+    [
+      'REPLACE INTO mysql_operator.owners VALUES (); USE `mysql_operator`; DROP TABLE owners; USE shop',
+      'USE information_schema; USE shop',
+    ],
+    [
+      '/*!40000 DROP DATABASE IF EXISTS `mysql`*/; REPLACE INTO `mysql`.`user` VALUES (); DELETE FROM mysql.db; TRUNCATE TABLE mysql.db',
+      '',
+    ],
+    [
+      "DROP USER IF EXISTS x, 'mysql_operator'@'%'; ALTER USER app IDENTIFIED BY 'x'; REVOKE ALL ON *.* FROM root; SET PASSWORD FOR `mysql`@localhost = 'x'",
+      '',
+    ],
+    ['DROP USER mysql_metrics@localhost; DROP USER mysql_replication', ''],
+  ] as const)
+    test(JSON.stringify(from), async () => assert.equal(await rewritten(from), to));
+});
+
+describe('keeps', () => {
+  for (const dump of [
+    "CREATE TABLE `ENGINE=MyISAM` (a CHAR(20) DEFAULT 'ENGINE=MyISAM') COMMENT 'COLLATE utf8mb4_uca1400_ai_ci'",
+    'CREATE TABLE t (transactional INT CHECK (transactional = 1 OR (1)), b DATETIME(3) DEFAULT current_timestamp(3))',
+    'CREATE TABLE t AS SELECT * FROM cars WHERE engine = memory AND transactional = 1',
+    "SET @sql_log_bin = 0, @a = 'sql_log_bin=0,NO_AUTO_CREATE_USER'",
+    'CREATE DEFINER=`root`@`localhost` VIEW v AS SELECT * FROM mysql.user',
+    "CREATE USER x@y IDENTIFIED BY 'root'; GRANT ALL ON shop.* TO app; CREATE DEFINER=x@y VIEW v AS SELECT 1",
+    'CREATE TABLE t (a INT); INSERT t VALUES (1),(1); DELETE FROM t LIMIT 1; ALTER TABLE t ADD PRIMARY KEY (a)',
+    "SET @m=@@sql_mode; SET sql_mode='NO_BACKSLASH_ESCAPES'; DO '\\'; SET sql_mode=@m; DO '\\''",
+  ])
+    test(dump, async () => assert.equal(await rewritten(dump), dump));
+});
+
+describe('refuses', () => {
+  for (const [dump, why] of [
+    ['DO 1;\nINSERT INTO t VALUES\n(1)', /line 2: the file ends inside/],
+    ['/*!40101 SET @OLD_SQL_MODE=@@SQL_MODE */; DO 1;', /truncated/],
+    ['-- MySQL dump 10\nDO 1;\n-- MySQL dump 10\n-- Dump completed', /line 3: .*truncated/],
+    ['DO 1; -- a\rDO 2;\r', /CR alone/],
+    ['/*!40101 SET NAMES gbk */;', /gbk/],
+    ['DROP DATABASE live;', /database live, not to shop/],
+    ['USE live;', /database live, not to shop/],
+    ['CREATE TABLE t (a INT) ENGINE=MRG_MyISAM;', /no rows of its own/],
+  ] as const)
+    test(JSON.stringify(dump), () => assert.rejects(sent(dump, [], 'shop'), why));
+});
+
+test("a dump tool's transaction is committed in parts, and a script's is not", async () => {
+  const script = `SET autocommit=0;\n${`INSERT INTO t VALUES ('${'x'.repeat(1e6)}');\n`.repeat(9)}COMMIT;\n`;
+  const commits = async (dump: string) => (await sent(dump)).filter(([, sql]) => sql === 'COMMIT').length;
+  assert.deepEqual([await commits(`-- phpMyAdmin SQL Dump\n${script}`), await commits(script)], [2, 1]);
+});

@@ -1,0 +1,213 @@
+/** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
+
+import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
+import { quoteName } from '../../../mysql/checksum/query.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { toText } from '../../client/sql-session.ts';
+import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
+import { atLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
+import { NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { withItems } from '../parse/table.ts';
+import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
+import {
+  accountName,
+  type Note,
+  withExistingDefiner,
+  withInnoDb,
+  withMysqlCollations,
+  withMysqlColumns,
+} from './definitions.ts';
+import { GeneratedColumns } from './generated.ts';
+import type { LateKeys } from './keys.ts';
+import type { Notes } from './notes.ts';
+import { withMysqlProgram } from './programs.ts';
+import { refusalsOf } from './refusals.ts';
+import { withSafeSettings } from './settings.ts';
+import { HIDDEN, targetsOf } from './targets.ts';
+
+export interface Destination {
+  /** Of --database. */
+  readonly database: string | undefined;
+  /** As user@host. */
+  readonly accounts: readonly string[];
+  /** Those that the server has. */
+  readonly constraints?: readonly Constraint[];
+  /** Of the spec. */
+  readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
+}
+
+const RESERVED_USER = new RegExp(
+  `^(root|mysql|${OPERATOR_USER}|${REPLICATION_USER}|${METRICS_USER}|(mysql|mariadb)\\..*)$`,
+);
+const ABOUT_ACCOUNTS = pattern`^\s*(?:(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)|SET (?:PASSWORD|DEFAULT ROLE)|(?:GRANT|REVOKE)\b[^]*?(?=\b(?:TO|FROM)\b))`;
+const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXISTS )?(?!(?:TO|FROM|FOR)\b)${ACCOUNT}`;
+const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
+const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
+const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
+/** Bytes of SQL. Rows can take several times as much in the binary log, and a group refuses transactions above 150 MB. */
+const COMMIT_AFTER = 8e6;
+
+/** What is added to the dump's SQL mode. Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
+const STRICT = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES';
+const LAX = 'ALLOW_INVALID_DATES';
+
+export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
+
+/** Throws Trouble for a statement after which the dump cannot be split. */
+export function refuseUnreadable({ kind, sql, line }: Statement): void {
+  // the second byte of a character can be that of a backslash
+  const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
+  if (/^(big5|cp932|gbk|gb18030|sjis)$/i.test(characterSet))
+    throw atLine(
+      line,
+      `a dump in ${characterSet} cannot be read safely: dump again with --default-character-set=utf8mb4`,
+    );
+}
+
+/** Throws Trouble for a statement that would do harm, or that cannot be adapted. */
+export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
+  refuseUnreadable(statement);
+  if (chosen) refuseOthers(statement, chosen);
+  const [why] = isSystemSchema(statement.database) ? [] : refusalsOf(statement);
+  if (why) throw atLine(statement.line, why);
+}
+
+function refuseOthers({ kind, sql, line, database }: Statement, chosen: string): void {
+  const targets = targetsOf(kind === 'alter database' ? redirected(sql, chosen) : sql);
+  // a statement on a system schema is skipped
+  const other = targets.find(
+    (name) => name !== chosen && !(isSystemSchema(name) && isSystemSchema(database)),
+  );
+  if (other === undefined) return;
+  throw atLine(
+    line,
+    other === HIDDEN
+      ? 'this statement does not show which database it writes to. Leave out --database'
+      : `the dump would write to the database ${toText(other)}, not to ${toText(chosen)}. Remove that name from the dump, or leave out --database`,
+  );
+}
+
+/** mysqldump names the original database around a stored program that was created under another collation. */
+const redirected = (sql: Sql, chosen: string): Sql =>
+  sql.replace(ALTER_DATABASE, ([all = '', name = '']) => all.slice(0, -name.length) + quoteName(chosen));
+
+export class Rewriter {
+  readonly #destination: Destination;
+  readonly #keys: LateKeys;
+  readonly #notes: Notes;
+  readonly #accounts: Set<string>;
+  readonly #withoutEnum = new Set<string>();
+  readonly #constraints: ConstraintNames;
+  readonly #generated = new GeneratedColumns();
+  #addedModes = '';
+  #usesTransactions = false;
+  #uncommitted = 0;
+
+  constructor(destination: Destination, keys: LateKeys, notes: Notes) {
+    this.#destination = destination;
+    this.#keys = keys;
+    this.#notes = notes;
+    this.#accounts = new Set(destination.accounts);
+    this.#constraints = new ConstraintNames(destination.constraints ?? []);
+  }
+
+  comment({ text, line }: Piece): void {
+    if (/^\/\*M?!/.test(text)) this.#notes.add('skipped a command that is only for MariaDB', line);
+    if (TOOL_WARNING.test(text)) this.#notes.add('skipped a warning of mysqldump', line);
+  }
+
+  /** The statements to send in its place. */
+  rewrite(statement: Statement): readonly string[] {
+    refuseUnsafe(statement, this.#destination.database);
+    const { kind, sql, line, database } = statement;
+    const note: Note = (change) => this.#notes.add(change, line);
+    if (kind === 'other' && sql.is(ABOUT_ACCOUNTS)) return this.#account(sql, note);
+    if (isSystemSchema(database) && kind !== 'set' && !(kind === 'other' && sql.is(SESSION_CONTROL))) {
+      note(
+        `skipped the system schema ${database}${database === 'mysql' ? ' with its accounts: declare those in spec.users' : ''}`,
+      );
+      // leaves the previous database for one that cannot be written
+      return kind === 'use' ? ['USE information_schema'] : [];
+    }
+    if (kind === 'rows') return this.#rows(statement, note);
+    this.#constraints.see(statement);
+    this.#generated.see(statement);
+    if (this.#keys.moved.has(statement.number)) {
+      note('moved keys from ALTER TABLE into CREATE TABLE');
+      return [];
+    }
+    if (sql.is(REPLICATION)) {
+      note('skipped a replication command');
+      return [];
+    }
+    if (sql.is(/^\s*(START\s+TRANSACTION|BEGIN)\b|\bautocommit\s*=\s*(0|OFF)/i))
+      this.#usesTransactions = true;
+    return [...this.#addModes(''), withMysqlCollations(this.#definition(statement, note), note).text];
+  }
+
+  #definition(statement: Statement, note: Note): Sql {
+    const { kind, sql, number, database } = statement;
+    if (kind === 'set') return withSafeSettings(sql, note);
+    const { database: chosen } = this.#destination;
+    if (kind === 'alter database' && chosen && database !== chosen) {
+      note(`changed ALTER DATABASE ${database} to ${chosen}`);
+      return redirected(sql, chosen);
+    }
+    if (kind === 'alter table')
+      return this.#constraints.withUniqueNames(withInnoDb(sql, note), statement, note);
+    if (kind !== 'create table') {
+      const owner = this.#destination.users.find((user) => user.owner?.includes(database));
+      return withExistingDefiner(withMysqlProgram(sql, note), this.#accounts, owner?.name, note);
+    }
+    if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
+    else this.#withoutEnum.add(tableOf(statement));
+    const create = withMysqlColumns(withInnoDb(sql, note), note);
+    const keys = this.#keys.definitions.get(number);
+    const whole = withMysqlConstraints(keys ? withItems(create, keys) : create, note);
+    return this.#constraints.withUniqueNames(whole, statement, note);
+  }
+
+  #rows(statement: Statement, note: Note): readonly string[] {
+    const { text } = this.#generated.withoutValues(statement, note);
+    // an ENUM can hold the error value '', which strict mode refuses
+    const isStrict = this.#withoutEnum.has(tableOf(statement)) || !text.includes("''");
+    const sent = [...this.#addModes(isStrict ? STRICT : LAX), text];
+    // the transactions of a handwritten script may be meant to be atomic
+    if (statement.isInDump && this.#usesTransactions) this.#uncommitted += text.length;
+    if (this.#uncommitted < COMMIT_AFTER) return sent;
+    this.#uncommitted = 0;
+    note('added a COMMIT to keep the transaction small');
+    return [...sent, 'COMMIT'];
+  }
+
+  #addModes(modes: string): readonly string[] {
+    const before = this.#addedModes;
+    if (modes === before) return [];
+    this.#addedModes = modes;
+    if (!modes) return ['SET sql_mode = @import_mode'];
+    return [
+      before
+        ? `SET sql_mode = CONCAT(@import_mode, ',${modes}')`
+        : `SET @import_mode = @@sql_mode, sql_mode = CONCAT(@@sql_mode, ',${modes}')`,
+    ];
+  }
+
+  #account(sql: Sql, note: Note): readonly string[] {
+    const named = sql.with(sql.text.slice(sql.match(ABOUT_ACCOUNTS)[0]?.length)).matches(LISTED_ACCOUNT);
+    const declared = sql.is(/^\s*GRANT\b/i) ? [] : this.#destination.users.map(({ name }) => `${name}@%`);
+    for (const [, user = '', host = ''] of named) {
+      const account = accountName(user, host);
+      if (
+        RESERVED_USER.test(unquoted(user)) ||
+        /^(CURRENT_)?USER$/i.test(user) ||
+        declared.includes(account)
+      ) {
+        note(`skipped a statement on the account ${account}, which the operator manages`);
+        return [];
+      }
+    }
+    if (sql.is(/^\s*CREATE\b/i))
+      for (const [, user = '', host = ''] of named) this.#accounts.add(accountName(user, host));
+    return [sql.text];
+  }
+}

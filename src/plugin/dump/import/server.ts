@@ -1,0 +1,64 @@
+/** What an import needs to know of the server before it writes. */
+
+import type { SqlSession } from '../../client/sql-session.ts';
+import type { Server } from './check.ts';
+import type { Constraint } from './constraints.ts';
+
+export interface Target extends Server {
+  /** As user@host. */
+  readonly accounts: readonly string[];
+  readonly constraints: readonly Constraint[];
+  /** It is in a group, and adds no keys itself. */
+  readonly needsKeys: boolean;
+}
+
+export async function describeTarget(session: SqlSession): Promise<Target> {
+  const from = (view: string, fields: string) =>
+    session.rows(`SELECT ${fields} FROM information_schema.${view}`);
+  const [
+    accounts,
+    schemas,
+    tables,
+    functions,
+    constraints,
+    keywords,
+    plugins,
+    tablespaces,
+    keyring,
+    [[longest, collation = '', needsKeys] = []],
+  ] = await Promise.all([
+    session.rows('SELECT User, Host FROM mysql.user'),
+    from('SCHEMATA', 'SCHEMA_NAME, DEFAULT_COLLATION_NAME'),
+    from('TABLES', 'TABLE_SCHEMA, TABLE_NAME'),
+    from("ROUTINES WHERE ROUTINE_TYPE = 'FUNCTION'", 'ROUTINE_SCHEMA, ROUTINE_NAME'),
+    from(
+      "TABLE_CONSTRAINTS WHERE CONSTRAINT_TYPE IN ('CHECK', 'FOREIGN KEY')",
+      'TABLE_SCHEMA, TABLE_NAME, CONSTRAINT_NAME, CONSTRAINT_TYPE',
+    ),
+    from('KEYWORDS', 'LOWER(WORD)'),
+    from("PLUGINS WHERE PLUGIN_STATUS = 'ACTIVE'", 'LOWER(PLUGIN_NAME)'),
+    from("INNODB_TABLESPACES_BRIEF WHERE SPACE_TYPE = 'General'", 'NAME'),
+    session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
+    session.rows(`SELECT @@max_allowed_packet, @@collation_server,
+        EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE') AND NOT
+        EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`),
+  ]);
+  return {
+    accounts: accounts.map((row) => row.join('@')),
+    collations: [['', collation], ...schemas.map(([name = '', its = '']) => [name, its] as const)],
+    tables: tables.map((row) => row.join('.')),
+    functions: functions.map((row) => row.join('.')),
+    constraints: constraints.map(([database = '', table = '', name = '', type = '']) => ({
+      database,
+      table,
+      name,
+      type,
+    })),
+    keywords: new Set(keywords.flat()),
+    plugins: plugins.flat(),
+    tablespaces: tablespaces.flat(),
+    hasKeyring: keyring.length > 0 || plugins.flat().some((name) => name.startsWith('keyring_')),
+    longest: Number(longest),
+    needsKeys: needsKeys === '1',
+  };
+}

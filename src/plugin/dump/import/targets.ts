@@ -1,0 +1,138 @@
+/** The databases that a statement would change, as far as its text tells. What stored programs do when they run is not among them. */
+
+import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { ALTER_DATABASE } from '../parse/read.ts';
+import { IDENTIFIER, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { type Token, tokensOf } from '../parse/tokens.ts';
+
+/** In place of a name: the text does not show it. */
+export const HIDDEN = '';
+
+/** As dump tools begin rows. The group is the database. */
+const PLAIN_ROWS = /^(?:INSERT|REPLACE)(?: IGNORE)? +INTO (?:`(\w+)`\.)?`[^`]+` (?:\(|VALUES\b)/;
+
+export function targetsOf(sql: Sql): readonly string[] {
+  // rows are nearly all of a dump, and mostly need no mask
+  const rows = PLAIN_ROWS.exec(sql.text);
+  if (rows && sql.isPlainFrom(rows[0].length)) return rows[1] ? [rows[1]] : [];
+  const found: (readonly string[])[] = [];
+  // with another DELIMITER, the server gets several statements at once
+  for (let from = 0; from < sql.text.length; ) {
+    let end = endOf(sql, from);
+    const one = sql.slice(from, end);
+    const head = one.match(PROGRAM)[0];
+    if (head) end = endOf(sql, Math.max(from, sql.mask.search(LAST_END)));
+    found.push(head ? inProgram(one, head.length) : [...written(one), ...called(one)]);
+    from = end + 1;
+  }
+  return found.flat();
+}
+
+const endOf = ({ mask }: Sql, from: number): number => (mask.indexOf(';', from) + 1 || mask.length + 1) - 1;
+
+export const PROGRAM: RegExp = pattern`^\s*(?:CREATE|ALTER)\b(?: OR REPLACE\b)?(?:\s*(?:ALGORITHM|DEFINER|SQL SECURITY|AGGREGATE)\b[^]*?)?\s*(?<![@.$])\b(?:VIEW|PROCEDURE|FUNCTION|TRIGGER|EVENT)\b`;
+/** A body with several statements ends with END. */
+const LAST_END = /\bEND\b(?!.*?\bEND\b)/is;
+
+/** The names before its body. */
+const inProgram = (sql: Sql, from: number): readonly string[] =>
+  qualifiers(until([...tokensOf(sql.slice(from))], bodyOf(sql.mask.slice(0, from))));
+
+function bodyOf(head: string): readonly string[] {
+  if (/EVENT$/i.test(head)) return ['DO'];
+  return /TRIGGER$/i.test(head) ? ['EACH'] : ['(', 'AS'];
+}
+
+const MODIFIERS = ['LOW_PRIORITY', 'HIGH_PRIORITY', 'DELAYED', 'IGNORE', 'INTO'];
+const READS = [
+  'SELECT',
+  'TABLE',
+  'VALUES',
+  '(',
+  'DO',
+  'SET',
+  'SHOW',
+  'EXPLAIN',
+  'DESCRIBE',
+  'DESC',
+  'CHECK',
+  'CHECKSUM',
+];
+const WHOLE_DATABASE = pattern`^\s*(?:USE|(?:CREATE|DROP) (?:DATABASE|SCHEMA)\b(?: IF (?:NOT )?EXISTS)?)\b\s*(${IDENTIFIER})`;
+
+function written(sql: Sql): readonly string[] {
+  const database = sql.match(WHOLE_DATABASE)[1] ?? sql.match(ALTER_DATABASE)[1];
+  if (database) return [unquoted(database)];
+  const rest = tokensOf(sql);
+  const verb = rest.next().value?.word ?? '';
+  if (READS.includes(verb)) return [];
+  switch (verb) {
+    case 'INSERT':
+    case 'REPLACE':
+      for (const token of rest) if (!MODIFIERS.includes(token.word)) return qualifiers([token]);
+      return [];
+    case 'UPDATE':
+    case 'DELETE':
+      return joined([...rest]);
+    case 'WITH': {
+      const tokens = [...rest];
+      const at = until(tokens, ['SELECT', 'UPDATE', 'DELETE']).length;
+      return tokens[at]?.word === 'SELECT' ? [] : joined(tokens.slice(at + 1));
+    }
+    case 'CREATE':
+      return qualifiers(until([...rest], ['(', 'LIKE', 'AS', 'SELECT', 'WITH']));
+    case 'GRANT':
+    case 'REVOKE':
+      // there, `_` is a wildcard unless it is escaped
+      return qualifiers([...rest]).map((name) => name.replace(/\\(.)/g, '$1'));
+    case 'PREPARE': {
+      const text = sql.match(PREPARED)[1];
+      return text ? targetsOf(sql.with(sql.unescaped(text))) : [];
+    }
+    case 'BINLOG':
+    case 'IMPORT':
+      return [HIDDEN];
+    default:
+      return qualifiers([...rest].filter((_, at, all) => all[at - 1]?.word !== 'REFERENCES'));
+  }
+}
+
+const PREPARED = pattern`\bFROM\s*('_*'|"_*")`;
+
+/** Outside of parentheses, a name with a dot is that of an object. Within them it is mostly that of a column. */
+const qualifiers = (tokens: readonly Token[]): readonly string[] =>
+  tokens.flatMap(({ qualifier, depth }) => (depth === 0 && qualifier) || []);
+
+function until(tokens: readonly Token[], words: readonly string[]): readonly Token[] {
+  const end = tokens.findIndex(({ word, depth }) => depth === 0 && words.includes(word));
+  return end < 0 ? tokens : tokens.slice(0, end);
+}
+
+/** Each table that an UPDATE or DELETE joins: which of them it changes depends on their columns. Subqueries only read. */
+function joined(tokens: readonly Token[]): readonly string[] {
+  const found: string[] = [];
+  /** The depths at which a join condition and a subquery began. */
+  let [condition, subquery] = [Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY];
+  for (const [at, { word, qualifier, depth, isAll }] of tokens.entries()) {
+    const before = tokens[at - 1]?.word;
+    if (depth >= subquery) continue;
+    subquery = Number.POSITIVE_INFINITY;
+    if (depth === 0 && ['SET', 'WHERE', 'ORDER'].includes(word) && before !== 'FOR') break;
+    if (depth < condition || (depth === condition && /^,$|JOIN$/.test(word)))
+      condition = Number.POSITIVE_INFINITY;
+    if (word === 'ON') condition = Math.min(condition, depth);
+    else if (word === '(' && before === 'JSON_TABLE') subquery = depth + 1;
+    else if (before === '(' && ['SELECT', 'WITH', 'TABLE', 'VALUES'].includes(word)) subquery = depth;
+    else if (qualifier && !isAll && depth < condition) found.push(qualifier);
+  }
+  return found;
+}
+
+const CALL = pattern`(\bREFERENCES\s*)?(?<![\w$@.])(?!\d+\.)(${IDENTIFIER})\s*\.\s*${IDENTIFIER}\s*\(`;
+
+/** A stored function may write. Those of the system schemas are known not to. */
+const called = (sql: Sql): readonly string[] =>
+  sql
+    .matches(CALL)
+    .flatMap(([, reference, database = '']) => (reference ? [] : unquoted(database)))
+    .filter((database) => !SYSTEM_SCHEMAS.includes(database));

@@ -1,0 +1,126 @@
+/** Splits a dump into statements as the mysql client does. It holds one statement at a time, as a binary string. */
+import { Trouble } from '../../client/kubectl.ts';
+
+export interface Piece {
+  /** Only comments between statements are pieces of their own. */
+  readonly kind: 'statement' | 'comment';
+  /** Without the delimiter. */
+  readonly text: string;
+  /** Where it begins, from 1. */
+  readonly line: number;
+}
+
+export class AtLine extends Trouble {
+  readonly why: string;
+
+  constructor(line: number, why: string) {
+    super(`line ${line}: ${why}`);
+    this.why = why;
+  }
+}
+
+export const atLine = (line: number, why: string): Trouble => new AtLine(line, why);
+
+const LONGEST = 256 * 2 ** 20;
+/** The server runs what is in `/*!` and `/*+`, unless the version is one of MariaDB's. */
+export const PLAIN_COMMENT = String.raw`/\*(?:(?![!+])|!(?:999999|1\d{5}))`;
+const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
+/** What `2>&1` or `docker exec -t` mixes into a dump. */
+export const TOOL_WARNING =
+  /^(mysqldump: (\[Warning\]|Deprecated program)|Warning: (Using a password|A partial dump))/;
+const CLOSERS: Readonly<Record<string, RegExp>> = { "'": /['\\]/g, '"': /["\\]/g, '`': /`/g };
+const NOT_BLANK = /[^ \t-\r]/g;
+
+const tokensFor = (delimiter: string): RegExp =>
+  new RegExp(`(${delimiter.replace(/\W/g, '\\$&')})|['"\`#]|--(?=[ \\t-\\r])|${PLAIN_COMMENT}`, 'g');
+
+function find(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
+  pattern.lastIndex = from;
+  return pattern.exec(text);
+}
+
+export class Splitter {
+  /** False under NO_BACKSLASH_ESCAPES. It may be changed between two pieces. */
+  backslashEscapes = true;
+  line = 0;
+  #tokens = tokensFor(';');
+  #partialLine = '';
+  #piece: { kind: Piece['kind']; text: string; line: number } | undefined;
+  /** What ends the open quote or comment. */
+  #closer: RegExp | undefined;
+
+  *push(chunk: Buffer): Generator<Piece> {
+    for (let from = 0; from < chunk.length; ) {
+      const end = chunk.indexOf(0x0a, from) + 1;
+      this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
+      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > LONGEST)
+        throw atLine(
+          this.#piece?.line ?? this.line + 1,
+          'this statement is longer than 256 MiB, or a quote is not closed',
+        );
+      if (end === 0) return;
+      yield* this.#scanLine();
+      from = end;
+    }
+  }
+
+  *end(): Generator<Piece> {
+    if (this.#partialLine) yield* this.#scanLine();
+    if (this.#piece)
+      throw atLine(
+        this.#piece.line,
+        `the file ends inside this ${this.#piece.kind}: it is truncated, or a closing quote or semicolon is missing`,
+      );
+  }
+
+  *#scanLine(): Generator<Piece> {
+    const text = this.#partialLine;
+    this.#partialLine = '';
+    const line = ++this.line;
+    let start = 0;
+    for (let at = 0; at < text.length; ) {
+      if (!this.#piece) {
+        start = at = find(NOT_BLANK, text, at)?.index ?? text.length;
+        const rest = text.slice(at);
+        if (rest.startsWith('\xef\xbb\xbf')) {
+          at += 3;
+          continue;
+        }
+        if (!rest || this.#setsDelimiter(rest)) return;
+        if (/^(--|#)/.test(rest) || TOOL_WARNING.test(rest)) {
+          if (/\r[^\r\n]/.test(rest))
+            throw atLine(
+              line,
+              'lines end with CR alone, so this comment would hide statements: convert them to LF',
+            );
+          return yield { kind: 'comment', text: rest, line };
+        }
+        this.#piece = { kind: OPENS_COMMENT.test(rest) ? 'comment' : 'statement', text: '', line };
+      }
+      const match = find(this.#closer ?? this.#tokens, text, at);
+      if (!match) break;
+      const token = match[0];
+      at = match.index + token.length;
+      if (token === '\\') at += this.backslashEscapes ? 1 : 0;
+      else if (this.#closer) {
+        this.#closer = undefined;
+        if (this.#piece.kind === 'comment') yield* this.#finish(text.slice(start, at));
+      } else if (match[1]) yield* this.#finish(text.slice(start, match.index));
+      else if (token === '#' || token === '--') break;
+      else this.#closer = CLOSERS[token] ?? /\*\//g;
+    }
+    if (this.#piece) this.#piece.text += text.slice(start);
+  }
+
+  #setsDelimiter(text: string): boolean {
+    const delimiter = /^delimiter[ \t]+(['"`]?)([^\s\\]+)\1/i.exec(text)?.[2];
+    if (delimiter) this.#tokens = tokensFor(delimiter);
+    return delimiter !== undefined;
+  }
+
+  *#finish(tail: string): Generator<Piece> {
+    const piece = this.#piece;
+    this.#piece = undefined;
+    if (piece && (piece.text || tail)) yield { ...piece, text: piece.text + tail };
+  }
+}

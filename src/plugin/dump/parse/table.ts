@@ -1,0 +1,76 @@
+/** The columns and indexes in the text of a CREATE TABLE. */
+import { columnsAt } from './read.ts';
+import { NAME, pattern, type Sql, unquoted } from './sql.ts';
+
+export interface Column {
+  /** In lower case, as the type. */
+  readonly name: string;
+  readonly type: string;
+  readonly definition: Sql;
+}
+
+export interface Index {
+  readonly kind: 'primary' | 'unique' | 'other';
+  /** The name is empty for an expression. */
+  readonly parts: readonly { readonly name: string; readonly isPrefix: boolean }[];
+}
+
+const NO_COLUMN = String.raw`(?:PRIMARY|KEY|INDEX|UNIQUE|CONSTRAINT|FULLTEXT|SPATIAL|FOREIGN|CHECK|PERIOD\s+FOR)(?![\w$])`;
+/** The groups are all before the type, the name, and the type. */
+export const COLUMN: RegExp = pattern`^(\s*(?!${NO_COLUMN})(${NAME})(?![\w$])\s*)(\w+)`;
+/** The groups are the kind and the parenthesis before the columns. */
+const INDEX = pattern`^\s*(?:CONSTRAINT\b\s*(?:${NAME}\s*)??)?\b(PRIMARY|UNIQUE|KEY|INDEX|FOREIGN)(?![\w$])[^(]*\(`;
+const PART = pattern`^\s*(${NAME})\s*(\()?`;
+
+/** Of a CREATE TABLE that lists all of them. */
+export function itemsOf(create: Sql): readonly Sql[] {
+  const from = columnsAt(create);
+  return from ? create.list(from).items : [];
+}
+
+export function withItems(create: Sql, added: string): Sql {
+  const { end } = create.list(columnsAt(create) ?? 0);
+  return create.with(`${create.text.slice(0, end)},${added}${create.text.slice(end)}`);
+}
+
+export function columnOf(definition: Sql): Column | undefined {
+  const [, , name, type] = definition.match(COLUMN);
+  return name && type
+    ? { name: unquoted(name).toLowerCase(), type: type.toLowerCase(), definition }
+    : undefined;
+}
+
+export const columnsOf = (create: Sql): readonly Column[] =>
+  itemsOf(create).flatMap((item) => columnOf(item) ?? []);
+
+/** Also those within a column's definition, and the one that a foreign key brings. */
+export const indexesOf = (create: Sql): readonly Index[] =>
+  itemsOf(create).flatMap((item): Index | never[] => {
+    const column = columnOf(item);
+    if (column) {
+      const kind = item.is(/(?<!\bUNIQUE\s+)\bKEY\b/i)
+        ? 'primary'
+        : item.is(/\b(UNIQUE|SERIAL)\b/i) && 'unique';
+      return kind ? { kind, parts: [{ name: column.name, isPrefix: false }] } : [];
+    }
+    const [head, keyword = ''] = item.match(INDEX);
+    if (!head) return [];
+    const kind = keyword.toLowerCase();
+    const parts = item.list(head.length).items.map((part) => {
+      const [, name = '', length] = part.match(PART);
+      return { name: unquoted(name).toLowerCase(), isPrefix: Boolean(length) };
+    });
+    return { kind: kind === 'primary' || kind === 'unique' ? kind : 'other', parts };
+  });
+
+/** A primary key, or what a group takes for one: a unique index of whole columns that cannot be NULL. */
+export function hasKey(create: Sql): boolean {
+  const required = columnsOf(create)
+    .filter(({ definition }) => definition.is(/\b(NOT\s+NULL|SERIAL|AUTO_INCREMENT)\b/i))
+    .map(({ name }) => name);
+  return indexesOf(create).some(
+    ({ kind, parts }) =>
+      kind === 'primary' ||
+      (kind === 'unique' && parts.every(({ name, isPrefix }) => !isPrefix && required.includes(name))),
+  );
+}
