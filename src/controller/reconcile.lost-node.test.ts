@@ -10,9 +10,9 @@ import { jobSelector, LABEL } from '../api/names.ts';
 import type { Cluster } from '../kubernetes/cluster.ts';
 import { decide } from './decide/decide.ts';
 import type { JobKind } from './desired/job-step.ts';
-import { restoreJob } from './desired/restore.ts';
 import { factsOf } from './facts/facts.ts';
 import { runningPods } from './facts/runs.ts';
+import { restoreJob } from './features/backup/desired-restore.ts';
 import { readIdleJobs } from './observe/idle-jobs.ts';
 
 const backup = { store: { bucket: 'backups' } };

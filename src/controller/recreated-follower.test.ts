@@ -8,9 +8,9 @@ import { SECRET_KEY, valueIn } from '../api/secrets.ts';
 import { followerGroupName, promotionSource } from '../mysql/follower.ts';
 import { decide } from './decide/decide.ts';
 import { changes } from './desired/changes.ts';
-import { restoredFrom } from './desired/restore.ts';
 import { groupName } from './desired/secret.ts';
 import { factsOf } from './facts/facts.ts';
+import { restoredFrom } from './features/backup/desired-restore.ts';
 import type { Observed } from './observe/observed.ts';
 
 const GROUP = followerGroupName('mysql-uid');

@@ -7,7 +7,7 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
 import { eventually } from '../../test/support/eventually.ts';
-import { askDoorbellAt } from '../controller/observe/doorbells.ts';
+import { askDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
 import { concernOf } from '../runtime/event/concern.ts';
 import { startDoorbell } from './doorbell.ts';
 import { type Settings, settingsFrom } from './settings.ts';

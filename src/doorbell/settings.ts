@@ -1,4 +1,4 @@
-/** What the operator tells a doorbell (src/controller/desired/doorbell.ts). Users set none of it. */
+/** What the operator tells a doorbell (src/controller/features/sleep/desired-doorbell.ts). Users set none of it. */
 import { DOORBELL_PORT, SQL_PORT } from '../api/names.ts';
 
 export interface Address {

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { liveChecksums } from '../../src/backup/compare/live.ts';
 import { sessionOn } from '../../src/backup/compare/session.ts';
 import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
-import { verifyJob } from '../../src/controller/desired/backup.ts';
+import { verifyJob } from '../../src/controller/features/backup/desired.ts';
 import { serveStore } from '../../src/dev/fakes/store/index.ts';
 import { EMPTY, formatGtidSet } from '../../src/mysql/gtid.ts';
 import { newTimeline } from '../../src/mysql/timeline.ts';

@@ -13,7 +13,7 @@ import { settingsFrom } from '../../src/agent/adapters/settings.ts';
 import { Tools } from '../../src/agent/adapters/tools.ts';
 import { claimLabels } from '../../src/agent/tasks/relabel.ts';
 import { LABEL } from '../../src/api/names.ts';
-import { agentRole } from '../../src/controller/desired/agent.ts';
+import { agentRole } from '../../src/controller/features/agent/desired.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, type JsonObject, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../support/eventually.ts';

@@ -2,7 +2,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
-import { restoreJob } from '../../src/controller/desired/restore.ts';
+import { restoreJob } from '../../src/controller/features/backup/desired-restore.ts';
 import { aMysql } from '../support/settings.ts';
 import { runJob } from './job.ts';
 import type { Pod } from './pod.ts';

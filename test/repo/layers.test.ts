@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { dirname, join, normalize, relative } from 'node:path';
 import { test } from 'node:test';
-import { MAY_IMPORT, PURE } from './layers.ts';
+import { layerOf, MAY_IMPORT, PURE } from './layers.ts';
 
 const SRC = join(import.meta.dirname, '../../src');
 const all = globSync(['**/*.ts', '../{functions,test}/**/*.ts'], { cwd: SRC })
@@ -18,7 +18,7 @@ const all = globSync(['**/*.ts', '../{functions,test}/**/*.ts'], { cwd: SRC })
     ),
   );
 const ofSource = all.filter(({ from }) => !from.startsWith('../test'));
-const rowOf = (path: string): string => (path in MAY_IMPORT || path === '.' ? path : rowOf(dirname(path)));
+const rowOf = (path: string): string => (path in MAY_IMPORT || path === '.' ? path : rowOf(layerOf(path)));
 
 function isAllowed(from: string, to: string): boolean {
   const target = rowOf(to);
@@ -43,6 +43,16 @@ test('the table refuses an import that goes up, to a fake, or to a folder that i
     assert.equal(isAllowed('backup/archiver/a.ts', to), false, to);
 });
 
+test('each file of a feature is named after a stage, and has its rules', () => {
+  const files = globSync('controller/features/**/*.ts', { cwd: SRC });
+  assert.deepEqual(
+    files.filter((file) => !(layerOf(file) in MAY_IMPORT)),
+    [],
+  );
+  assert.ok(PURE.includes(rowOf('controller/features/sleep/decide-routes.ts')));
+  assert.equal(isAllowed('controller/features/sleep/facts.ts', 'controller/features/sleep/decide.ts'), false);
+});
+
 /** The first cycle among the imports of our own files, with `nodeOf` each file. Type imports count. */
 function cycleIn(imports: typeof all, nodeOf: (file: string) => string): string | undefined {
   const edges = Map.groupBy(
@@ -65,7 +75,7 @@ function cycleIn(imports: typeof all, nodeOf: (file: string) => string): string 
 }
 
 test('no folder imports itself by way of others', () => {
-  assert.equal(cycleIn(all, dirname), undefined);
+  assert.equal(cycleIn(all, layerOf), undefined);
 });
 
 test('no file imports itself by way of others', () => {

@@ -1,3 +1,5 @@
+import { dirname } from 'node:path';
+
 /**
  * Who may import whom, by folder of `src`. A row covers the folders below it that have no row of their own, and `x/*` is `x` with all rows below
  * it. Everybody may import `errors.ts`. Tests may import anything.
@@ -59,3 +61,9 @@ export const PURE = [
   'controller/decide',
   'controller/report',
 ];
+
+/** The folder whose rules a path has: its own, or for a file of a feature the stage that begins its name. */
+export function layerOf(path: string): string {
+  const [, stage] = /^controller\/features\/\w+\/(desired|observe|facts|decide|report)[-.]/.exec(path) ?? [];
+  return stage ? `controller/${stage}` : dirname(path);
+}

@@ -5,7 +5,7 @@ import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/su
 import { ANNOTATION } from '../../api/names.ts';
 import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
 import type { Channel } from '../../mysql/protocol/follow.ts';
-import { whyBroken } from './follow-broken.ts';
+import { whyBroken } from '../features/follow/decide-broken.ts';
 
 const DESTROYS = /delete (the|this|these|their) (Mysql|volume)|accept-data-loss|\/rebuild/i;
 

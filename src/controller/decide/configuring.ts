@@ -7,7 +7,7 @@ import type { Action } from '../actions/action.ts';
 import { configDigest, NO_CONFIG } from '../desired/config-digest.ts';
 import { configOn } from '../facts/config.ts';
 import type { Facts } from '../facts/facts.ts';
-import { agentFailing } from './agent-failing.ts';
+import { agentFailing } from '../features/agent/decide-failing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { names } from './sentences.ts';

@@ -2,13 +2,13 @@
 import { ANNOTATION } from '../../api/names.ts';
 import { contains } from '../../mysql/gtid.ts';
 import type { Action } from '../actions/action.ts';
-import { agentRole } from '../desired/agent.ts';
 import { changeTo } from '../desired/change.ts';
 import { isOurs } from '../desired/owner.ts';
 import type { Membership } from '../desired/settings.ts';
 import { type Claim, markedNames } from '../facts/claims.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isAnswering, type MemberView } from '../facts/member-view.ts';
+import { agentRole } from '../features/agent/desired.ts';
 import type { Rule } from './conclusion.ts';
 import { withoutGroup } from './not-bootstrapped.ts';
 import { names } from './sentences.ts';

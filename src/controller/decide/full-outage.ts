@@ -12,7 +12,7 @@ import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/ti
 import { type Facts, recordOf } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
-import { isWaking } from '../facts/sleep.ts';
+import { isWaking } from '../features/sleep/facts.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';
 import { missingNotes } from './declared-lost.ts';

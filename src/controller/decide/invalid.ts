@@ -8,8 +8,8 @@ import { isEnough, LEAST_MEMORY, LEAST_STANDALONE_MEMORY } from '../desired/memo
 import { faultsInMetadata } from '../desired/metadata-faults.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isRolledOut } from '../facts/settings.ts';
+import { refusedFollow } from '../features/follow/decide-invalid.ts';
 import { firstOf, type Rule } from './conclusion.ts';
-import { refusedFollow } from './invalid-follow.ts';
 
 /**
  * A spec that cannot be. The CRD's schema refuses most mistakes at admission. This rule names the others: those that came by another way (an

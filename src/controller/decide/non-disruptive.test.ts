@@ -14,8 +14,8 @@ import {
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Live } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
-import { backupDueNow } from '../desired/backup-now.ts';
 import { factsOf } from '../facts/facts.ts';
+import { backupDueNow } from '../features/backup/desired-now.ts';
 import type { Jobs } from '../observe/jobs.ts';
 import { decide } from './decide.ts';
 

@@ -1,6 +1,6 @@
+import { route } from '../features/sleep/decide-routes.ts';
 import type { Rule } from './conclusion.ts';
 import { resumeWrites } from './shutdown.ts';
-import { route } from './sleep-routes.ts';
 
 /** `spec.paused`: nothing is changed, and the status goes on telling what is there. */
 export const paused: Rule = (facts) => {

@@ -1,10 +1,10 @@
 /** Whether to reconcile again without an event, because something is awaited of which no event may tell. */
 import { isDeepStrictEqual } from 'node:util';
 import { TRAITS } from '../../api/state-traits.ts';
-import { isPremature } from '../desired/backup-now.ts';
 import type { Facts } from '../facts/facts.ts';
 import { awaitsJobs } from '../facts/pending-jobs.ts';
-import { isClientWaiting } from '../facts/sleep.ts';
+import { isPremature } from '../features/backup/desired-now.ts';
+import { isClientWaiting } from '../features/sleep/facts.ts';
 import type { AfterSessions } from './awaiting-sessions.ts';
 import type { Decision, Requeue } from './decision.ts';
 

@@ -1,13 +1,16 @@
 /** The behaviour of the operator in one list. The first rule that matches names the state and says what is done. */
 
-import { failingAgents } from './agent-failing.ts';
-import { keepingUncompared, onceSignsAreRead, uncompared } from './comparing.ts';
+import { failingAgents } from '../features/agent/decide-failing.ts';
+import { restoring } from '../features/backup/decide-restoring.ts';
+import { following } from '../features/follow/decide.ts';
+import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
+import { wakingForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
+import { keepingUncompared, onceSignsAreRead, uncompared } from '../features/unlogged/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { configuring } from './configuring.ts';
 import { fencingLost, stoppingRejoins, unmarkingStarter } from './declared-lost.ts';
 import { errant } from './errant.ts';
 import { fencing } from './fencing.ts';
-import { following } from './following.ts';
 import {
   busyMembers,
   choosingStarter,
@@ -35,18 +38,15 @@ import { leavingBlockedPrimary, notWritable, storageDegraded } from './not-writa
 import { paused } from './paused.ts';
 import { quorumLost } from './quorum-lost.ts';
 import { rebuilding } from './rebuilding.ts';
-import { restoring } from './restoring.ts';
 import { awaitingRevision, newSpec, replacingBroken, rollingOut } from './rolling-out.ts';
 import { scalingDown, shrinkingUnstarted } from './scaling-down.ts';
 import { askingVolumes, growingUnstarted, scalingUp } from './scaling-up.ts';
 import { haltingRollout, unreadySidecars } from './sidecars.ts';
-import { asleep, awake, fallingAsleep, startingToSleep, waking } from './sleeping.ts';
 import { growingStandalone } from './standalone.ts';
 import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
 import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
-import { wakingForTenants } from './waking-for-tenants.ts';
 
 /**
  * The group lost its majority, or is gone. Nobody can write, so this is repaired even while the spec asks for something that cannot be: the cluster

@@ -2,7 +2,7 @@
 
 import type { MemberView } from '../facts/member-view.ts';
 import { sidecarTrouble } from '../facts/pod-trouble.ts';
-import { agentFailing } from './agent-failing.ts';
+import { agentFailing } from '../features/agent/decide-failing.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 

@@ -7,12 +7,12 @@ import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';
-import { failingAgents } from './agent-failing.ts';
+import { failingAgents } from '../features/agent/decide-failing.ts';
+import { startingToSleep } from '../features/sleep/decide.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
 import { healthy } from './healthy.ts';
 import { unreadySidecars } from './sidecars.ts';
-import { startingToSleep } from './sleeping.ts';
 import { unsafe } from './unsafe.ts';
 
 export function startsStandalone(facts: Facts, starter: Answering): boolean {

@@ -4,7 +4,7 @@ import { millisOf } from '../../api/timestamp.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
-import { isWaking } from '../facts/sleep.ts';
+import { isWaking } from '../features/sleep/facts.ts';
 import type { Conclusion } from './conclusion.ts';
 
 /** Milliseconds for a pod to get a node, and again for its server to answer. */

@@ -5,9 +5,9 @@ import { conditionOf, type MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 import type { ServerSettings } from '../../mysql/server-settings.ts';
-import { outdatedBy } from '../desired/backup-outdated.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import { factsOf } from '../facts/facts.ts';
+import { outdatedBy } from '../features/backup/desired-outdated.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';
 

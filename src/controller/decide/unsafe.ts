@@ -6,9 +6,9 @@ import { unsafeByName } from '../../mysql/unsafe.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSame } from '../facts/settings.ts';
-import type { Unlogged } from '../facts/unlogged.ts';
+import { following } from '../features/follow/decide.ts';
+import type { Unlogged } from '../features/unlogged/facts.ts';
 import { type Conclusion, firstOf, type Rule } from './conclusion.ts';
-import { following } from './following.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
 import { names } from './sentences.ts';
 

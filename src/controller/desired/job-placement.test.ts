@@ -4,11 +4,11 @@ import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
-import { backupJob, verifyJob } from './backup.ts';
+import { backupJob, verifyJob } from '../features/backup/desired.ts';
+import { restoreId, restoreJob } from '../features/backup/desired-restore.ts';
 import { NATIVE_SIDECARS } from './job-placement.ts';
 import type { JobKind } from './job-step.ts';
 import { apartFromMembers } from './pod-template.ts';
-import { restoreId, restoreJob } from './restore.ts';
 
 const backup = { store: { bucket: 'backups' } };
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';

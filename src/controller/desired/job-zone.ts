@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import type { EnvVar } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import type { Mounted } from './follow.ts';
+import type { Mounted } from '../features/follow/desired.ts';
 
 const ZONE_FILES = /^\/(etc\/localtime|usr\/share\/zoneinfo)\//;
 /** Another pod may not get a claim, and nobody would fill an emptyDir. */

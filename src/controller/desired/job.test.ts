@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { selectorLabels } from '../../api/names.ts';
-import { backupJob } from './backup.ts';
-import { restoreJob } from './restore.ts';
+import { backupJob } from '../features/backup/desired.ts';
+import { restoreJob } from '../features/backup/desired-restore.ts';
 
 test('the pod of a backup avoids the nodes of members, but runs there when there is no other', () => {
   const backup = { store: { bucket: 'backups' } };

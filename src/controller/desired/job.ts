@@ -16,8 +16,8 @@ import {
   SQL_PORT,
 } from '../../api/names.ts';
 import { credentialKeys, storeEnv } from '../../api/store-env.ts';
+import type { Mounted } from '../features/follow/desired.ts';
 import { digest } from './digest.ts';
-import type { Mounted } from './follow.ts';
 import { withCleanup } from './job-cleanup.ts';
 import { jobAffinity, jobAnnotations, jobLabels } from './job-placement.ts';
 import { jobResources } from './job-resources.ts';

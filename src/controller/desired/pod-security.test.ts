@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
-import { backupJob, verifyJob } from './backup.ts';
-import { doorbell } from './doorbell.ts';
+import { backupJob, verifyJob } from '../features/backup/desired.ts';
+import { restoreJob } from '../features/backup/desired-restore.ts';
+import { doorbell } from '../features/sleep/desired-doorbell.ts';
 import { podTemplate } from './pod-template.ts';
-import { restoreJob } from './restore.ts';
 import type { PodDefaults } from './settings.ts';
 
 const backup = { store: { bucket: 'backups' } };

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { PodTemplateSpec } from 'kubernetes-types/core/v1.d.ts';
 import { aMysql } from '../../../test/support/settings.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
-import { AGENT_NODE_FLAGS } from './agent-container.ts';
+import { AGENT_NODE_FLAGS } from '../features/agent/desired-container.ts';
 import { podTemplate } from './pod-template.ts';
 
 const labels = {

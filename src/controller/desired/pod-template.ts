@@ -28,10 +28,10 @@ import {
   selectorLabels,
 } from '../../api/names.ts';
 import { PAIR_KEY } from '../../api/secrets.ts';
-import { agentContainer } from './agent-container.ts';
+import { agentContainer } from '../features/agent/desired-container.ts';
+import { followParts } from '../features/follow/desired.ts';
 import { configDigest, NO_CONFIG } from './config-digest.ts';
 import { exporter } from './exporter.ts';
-import { followParts } from './follow.ts';
 import { initSqlParts } from './init-sql.ts';
 import { memberResources } from './member-resources.ts';
 import { spreadAmongMembers } from './members-only.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { CronJob } from 'kubernetes-types/batch/v1.d.ts';
 import { aCluster } from '../../../test/support/cluster.ts';
 import { someSettings } from '../../../test/support/settings.ts';
-import { verifyJob } from './backup.ts';
+import { verifyJob } from '../features/backup/desired.ts';
 import { changes } from './changes.ts';
 import { podTemplate } from './pod-template.ts';
 

@@ -6,8 +6,8 @@ import { contains, parseGtidSet } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 import { type Blocker, isOfDisk, parseBlocker } from '../../mysql/protocol/blocker.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
+import type { MemberAgent } from '../features/agent/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { MemberAgent } from './agent.ts';
 
 /** Each follows the member's name. */
 export const BLOCKED: Readonly<Record<Blocker, string>> = {

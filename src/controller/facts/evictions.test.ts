@@ -4,7 +4,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, secondsAgo } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Live } from '../../api/live.ts';
-import { restoreJob } from '../desired/restore.ts';
+import { restoreJob } from '../features/backup/desired-restore.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 import { runningPods, runOf } from './runs.ts';
 

@@ -1,5 +1,5 @@
+import type { Restore } from '../features/backup/facts-restore.ts';
 import type { Observed } from '../observe/observed.ts';
-import type { Restore } from './restore.ts';
 
 /**
  * A Mysql that was deleted and applied again at once finds the names of its pods taken. The StatefulSet's controller would try to make them, each

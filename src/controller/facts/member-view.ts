@@ -17,8 +17,8 @@ import type {
 import { memberOf } from '../../mysql/pods.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import { withoutMarkers } from '../../mysql/timeline.ts';
+import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { agentOf, hasPublished, type MemberAgent } from './agent.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';

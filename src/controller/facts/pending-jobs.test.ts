@@ -4,7 +4,7 @@ import type { ContainerState, ContainerStatus } from 'kubernetes-types/core/v1.d
 import { aCluster } from '../../../test/support/cluster.ts';
 import { aRun } from '../../../test/support/jobs.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { restoreJob } from '../desired/restore.ts';
+import { restoreJob } from '../features/backup/desired-restore.ts';
 import { readIdleJobs } from '../observe/idle-jobs.ts';
 import { pendingJobsOf } from './pending-jobs.ts';
 import { runOf } from './runs.ts';

@@ -4,7 +4,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { backupDueNow, type DueBackup } from '../desired/backup-now.ts';
+import { backupDueNow, type DueBackup } from '../features/backup/desired-now.ts';
 import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
 import { downloaderOf, type Progress } from './progress.ts';
 

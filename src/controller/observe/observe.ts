@@ -26,13 +26,13 @@ import { isOurs } from '../desired/owner.ts';
 import type { Issue, Pair } from '../desired/pair.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
+import { type AskPooler, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
+import { type AskDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import { readChildren } from './children.ts';
-import { type AskDoorbell, readDoorbells } from './doorbells.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed, Operator } from './observed.ts';
 import type { Surroundings } from './packed.ts';
 import { readPasswords } from './passwords.ts';
-import { type AskPooler, readPoolerPods, tryPoolers } from './pooler.ts';
 import type { Recent } from './recent.ts';
 import { warningsOf } from './warnings.ts';
 

@@ -8,9 +8,9 @@ import type { Access, MemberReport } from '../../mysql/members.ts';
 import type { Children } from '../desired/owned.ts';
 import type { Pair } from '../desired/pair.ts';
 import type { PodDefaults } from '../desired/settings.ts';
-import type { SeenDoorbell } from './doorbells.ts';
+import type { SeenPooler } from '../features/pooler/observe.ts';
+import type { SeenDoorbell } from '../features/sleep/observe-doorbells.ts';
 import type { Jobs, SeenBackup } from './jobs.ts';
-import type { SeenPooler } from './pooler.ts';
 
 /** The process that reconciles. */
 export interface Operator {

@@ -6,10 +6,10 @@ import { remarksAfterPromotion } from '../../api/promotion.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import type { Announcement } from '../../kubernetes/cluster.ts';
 import type { Decision } from '../decide/decision.ts';
-import { isBeingAccepted, whyHeld } from '../decide/promotion-proof.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
-import { ofBackups, ofRestore } from './backup-announcements.ts';
+import { ofBackups, ofRestore } from '../features/backup/report.ts';
+import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-proof.ts';
 import { ofAgents } from './ended-sessions.ts';
 
 export function announcements(

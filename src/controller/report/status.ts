@@ -8,11 +8,11 @@ import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
-import { followStatus } from '../facts/follow.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
-import { sleepStatus } from '../facts/sleep.ts';
+import { followStatus } from '../features/follow/facts.ts';
+import { sleepStatus } from '../features/sleep/facts.ts';
 import { conditions } from './conditions.ts';
 import { routingOf } from './routing.ts';
 

@@ -10,11 +10,11 @@ import { byConsent, type Consent, readDatabases } from '../../kubernetes/databas
 import type { Tenants } from '../../mysql/tenants/port.ts';
 import { apply } from '../apply/apply.ts';
 import type { Decision } from '../decide/decision.ts';
-import { wakeForTenants } from '../decide/waking-for-tenants.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { mendedSecret } from '../desired/secret.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
+import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/passwords.ts';
 import { afterFailure, onServer } from './on-server.ts';

@@ -1,7 +1,7 @@
 /** How soon a Mysql takes writes again after two faults that overlap, and whether its ledger is right on every member and in a restore. */
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { reachesArchive } from '../../../src/controller/desired/backup-now.ts';
+import { reachesArchive } from '../../../src/controller/features/backup/desired-now.ts';
 import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { Misused } from '../../../src/tools/command.ts';
 import { archiverStatusOf } from '../../e2e/support/archive.ts';

@@ -2,7 +2,7 @@
 
 import { type MysqlRef, refKey } from '../../../src/api/names.ts';
 import type { DesiredSettings } from '../../../src/controller/desired/settings.ts';
-import type { AskDoorbell } from '../../../src/controller/observe/doorbells.ts';
+import type { AskDoorbell } from '../../../src/controller/features/sleep/observe-doorbells.ts';
 import { Recent } from '../../../src/controller/observe/recent.ts';
 import { reconcile } from '../../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';

@@ -2,9 +2,9 @@
 import type { Guard } from './guard.ts';
 
 const AGENTS = ['src/controller/reconcile.agents.test.ts'];
-const STATUSES = ['src/controller/facts/agent.test.ts'];
-const ROLLOUT = 'src/controller/decide/agent-rollout.ts';
-const AGENT = 'src/controller/facts/agent.ts';
+const STATUSES = ['src/controller/features/agent/facts.test.ts'];
+const ROLLOUT = 'src/controller/features/agent/decide-rollout.ts';
+const AGENT = 'src/controller/features/agent/facts.ts';
 
 export const agentUpgrades: readonly Guard[] = [
   {
@@ -58,7 +58,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-overlap',
     against: "two versions of the operator replace each other's agents",
-    file: 'src/controller/facts/agent-release.ts',
+    file: 'src/controller/features/agent/facts-release.ts',
     find: 'if (isSuperseded)',
     replace: 'if (false)',
     killers: AGENTS,
@@ -106,7 +106,7 @@ export const agentUpgrades: readonly Guard[] = [
   {
     name: 'agent-unprotected',
     against: 'Protected stays True although nobody calls the archiver',
-    file: 'src/controller/facts/missing-writes.ts',
+    file: 'src/controller/features/backup/facts-missing-writes.ts',
     find: 'if (archive?.isUnattended)',
     replace: 'if (false)',
     killers: AGENTS,

@@ -70,7 +70,7 @@ export const bootstrap: readonly Guard[] = [
   {
     name: 'given-up-routing',
     against: 'the agent of a member that was declared lost moves the labels to it',
-    file: 'src/controller/desired/agent.ts',
+    file: 'src/controller/features/agent/desired.ts',
     find: 'members.filter((pod) => !declaredLost.includes(pod))',
     replace: 'members',
     killers: ['src/controller/reconcile.accepted-loss.test.ts'],

@@ -17,7 +17,7 @@ export const followers: readonly Guard[] = [
     file: 'src/controller/desired/secret.ts',
     find: 'followerGroupName(uid)',
     replace: 'followerGroupName(namespace + name)',
-    killers: ['src/controller/desired/follow.test.ts'],
+    killers: ['src/controller/features/follow/desired.test.ts'],
   },
   {
     name: 'follower-retained-secret',
@@ -25,7 +25,7 @@ export const followers: readonly Guard[] = [
     file: 'src/controller/desired/changes.ts',
     find: 'isSeeding(mysql, claims)',
     replace: 'false',
-    killers: ['src/controller/desired/follow.test.ts'],
+    killers: ['src/controller/features/follow/desired.test.ts'],
   },
   {
     name: 'follower-join-held',
@@ -33,7 +33,7 @@ export const followers: readonly Guard[] = [
     file: 'src/controller/decide/non-disruptive.ts',
     find: 'facts.follow?.holdsJoins',
     replace: 'false',
-    killers: ['src/controller/decide/following.test.ts'],
+    killers: ['src/controller/features/follow/decide.test.ts'],
   },
   {
     name: 'follower-workers-whole-group',
@@ -150,10 +150,10 @@ export const followers: readonly Guard[] = [
   {
     name: 'follower-promoted-volumes',
     against: 'after a rehearsal, a follower starts writable on stale data and counts as promoted',
-    file: 'src/controller/decide/invalid-follow.ts',
+    file: 'src/controller/features/follow/decide-invalid.ts',
     find: 'follow?.isPromoted && !record',
     replace: 'false',
-    killers: ['src/controller/decide/following.test.ts'],
+    killers: ['src/controller/features/follow/decide.test.ts'],
   },
   {
     name: 'fence-at-bootstrap',
@@ -169,12 +169,12 @@ export const followers: readonly Guard[] = [
     file: 'src/controller/decide/fencing.ts',
     find: '!isCatchingUp(facts.primary.answer)',
     replace: 'true',
-    killers: ['src/controller/decide/following.test.ts'],
+    killers: ['src/controller/features/follow/decide.test.ts'],
   },
   {
     name: 'rehearsal-promoted',
     against: 'the volumes of a rehearsal pass for the cutover',
-    file: 'src/controller/decide/invalid-follow.ts',
+    file: 'src/controller/features/follow/decide-invalid.ts',
     find: ' && observed.mysql.metadata.generation === 1',
     replace: '',
     killers: ['src/controller/recreated-follower.test.ts'],
@@ -214,9 +214,9 @@ export const followers: readonly Guard[] = [
   {
     name: 'seed-of-earlier-release',
     against: 'an upgrade of the operator throws away a seed that still runs',
-    file: 'src/controller/facts/restore.ts',
+    file: 'src/controller/features/backup/facts-restore.ts',
     find: '(failures.length > 0 && !running)',
     replace: 'true',
-    killers: ['src/controller/decide/restoring.test.ts'],
+    killers: ['src/controller/features/backup/decide-restoring.test.ts'],
   },
 ];

@@ -97,10 +97,10 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'settings-changed-back',
     against: 'Protected is True although part of the log was written with other settings',
-    file: 'src/controller/desired/settings-changed.ts',
+    file: 'src/controller/features/backup/desired-settings-changed.ts',
     find: '!differs && !isLater',
     replace: '!differs',
-    killers: ['src/controller/facts/replay-settings.test.ts'],
+    killers: ['src/controller/features/backup/facts-replay-settings.test.ts'],
   },
   {
     name: 'memory-tables-only',

@@ -93,9 +93,9 @@ export const promotionProof: readonly Guard[] = [
   {
     name: 'promotion-by-earlier-agent',
     against: 'an agent that cannot compare promotes without being told to',
-    file: 'src/controller/desired/follow.ts',
+    file: 'src/controller/features/follow/desired.ts',
     find: "needsProof ? 'follow' : 'promote'",
     replace: "'promote'",
-    killers: ['src/controller/desired/follow.test.ts'],
+    killers: ['src/controller/features/follow/desired.test.ts'],
   },
 ];

@@ -39,7 +39,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'stopped-writes-missing',
     against: 'a hibernated Mysql is Protected although the bucket lacks writes',
-    file: 'src/controller/facts/missing-writes.ts',
+    file: 'src/controller/features/backup/facts-missing-writes.ts',
     find: '!contains(transactions, written.transactions)',
     replace: 'false',
     killers: STOPPED,
@@ -47,7 +47,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'stopped-unknown',
     against: 'a hibernated Mysql is Protected although nobody has seen its last writes',
-    file: 'src/controller/facts/missing-writes.ts',
+    file: 'src/controller/features/backup/facts-missing-writes.ts',
     find: 'if (written.isComplete) return',
     replace: 'if (true) return',
     killers: STOPPED,
@@ -55,7 +55,7 @@ export const shutdown: readonly Guard[] = [
   {
     name: 'backup-during-sleep',
     against: 'a Mysql that sleeps every night is never backed up',
-    file: 'src/controller/desired/backup-due.ts',
+    file: 'src/controller/features/backup/desired-due.ts',
     find: 'return contains(parseGtidSet(held), parseGtidSet(written));',
     replace: 'return true;',
     killers: STOPPED,

@@ -7,7 +7,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'sleep-called-off',
     against: 'members stop under a client that came while they fell asleep',
-    file: 'src/controller/decide/sleeping.ts',
+    file: 'src/controller/features/sleep/decide.ts',
     find: 'if (obstacle) {',
     replace: 'if (false) {',
     killers: SLEEP,
@@ -15,7 +15,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'sleep-route-lag',
     against: 'members stop while kube-proxy still sends them clients',
-    file: 'src/controller/decide/sleeping.ts',
+    file: 'src/controller/features/sleep/decide.ts',
     find: '< ROUTE_LAG',
     replace: '< 0',
     killers: SLEEP,
@@ -23,7 +23,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'sleep-archived',
     against: 'the last writes are on the volumes alone for as long as it sleeps',
-    file: 'src/controller/decide/sleeping.ts',
+    file: 'src/controller/features/sleep/decide.ts',
     find: 'if (waitsFor) return',
     replace: 'if (false) return',
     killers: ['src/controller/reconcile.stopped.test.ts'],
@@ -31,7 +31,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'sleep-doorbell',
     against: 'it sleeps although nothing could wake it',
-    file: 'src/controller/facts/sleep.ts',
+    file: 'src/controller/features/sleep/facts.ts',
     find: 'return doorbellTrouble(observed);',
     replace: 'return undefined;',
     killers: SLEEP,
@@ -39,7 +39,7 @@ export const sleep: readonly Guard[] = [
   {
     name: 'sleep-unprotected',
     against: 'it sleeps without a backup',
-    file: 'src/controller/facts/sleep.ts',
+    file: 'src/controller/features/sleep/facts.ts',
     find: 'spec.backup && isProtectionAwaited(protection) &&',
     replace: 'false &&',
     killers: SLEEP,

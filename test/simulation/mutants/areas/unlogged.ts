@@ -1,6 +1,6 @@
 import type { Guard } from './guard.ts';
 
-const RULE = ['src/controller/decide/comparing.test.ts'];
+const RULE = ['src/controller/features/unlogged/decide.test.ts'];
 const RECONCILE = ['src/controller/reconcile.unlogged.test.ts'];
 
 export const unlogged: readonly Guard[] = [
@@ -23,7 +23,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-after-sign',
     against: 'a comparison from before a load clears it',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: 'mysql.metadata.uid, round,',
     replace: 'mysql.metadata.uid,',
     killers: RULE,
@@ -31,7 +31,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-after-session',
     against: 'members are found equal while a session can still write to one of them',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: 'isWanted && (openOn.length === 0 || deferredUntil)',
     replace: 'isWanted',
     killers: RULE,
@@ -39,7 +39,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'unknown-is-not-equal',
     against: 'a table that was not compared counts as equal',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: '=== 0 && verdict.unknown === undefined',
     replace: '=== 0',
     killers: RULE,
@@ -47,7 +47,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'deferred-is-not-equal',
     against: 'one comparison vouches for all the later writes of a client that keeps setting sql_log_bin',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: '!deferredUntil && (isEqual',
     replace: '(isEqual',
     killers: RULE,
@@ -55,7 +55,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-after-deferral',
     against: 'the end of such signs is followed by no comparison and no backup',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: '? !deferredUntil',
     replace: '? false',
     killers: RULE,
@@ -63,7 +63,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'compared-on-return',
     against: 'a member that was scaled away comes back without the rows, and counts as Healthy',
-    file: 'src/controller/facts/unlogged.ts',
+    file: 'src/controller/features/unlogged/facts.ts',
     find: '[...returned, ',
     replace: '[',
     killers: RECONCILE,
@@ -79,7 +79,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'keeps-written-member',
     against: 'after a failover, the status advises to erase the only member with the rows',
-    file: 'src/controller/decide/comparing.ts',
+    file: 'src/controller/features/unlogged/decide.ts',
     find: 'if (written)',
     replace: 'if (written && !primary)',
     killers: RECONCILE,
@@ -87,7 +87,7 @@ export const unlogged: readonly Guard[] = [
   {
     name: 'backup-after-unlogged',
     against: 'no backup follows writes that the archive lacks',
-    file: 'src/controller/desired/backup-outdated.ts',
+    file: 'src/controller/features/backup/desired-outdated.ts',
     find: 'unsafeSetting, unloggedSession, ',
     replace: 'unsafeSetting, ',
     killers: RECONCILE,

@@ -3,7 +3,7 @@ import type { Guard } from './guard.ts';
 
 const ofVerdict = { file: 'src/backup/compare/verdict.ts', killers: ['src/backup/compare/verdict.test.ts'] };
 const RESTORES = ['src/backup/restore/moment.test.ts'];
-const STATUS = ['src/controller/facts/comparison.test.ts'];
+const STATUS = ['src/controller/features/backup/facts-comparison.test.ts'];
 
 export const verification: readonly Guard[] = [
   {
@@ -53,7 +53,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'verify-pins-members',
     against: "a verification sends the operator's password to whoever has a member's address",
-    file: 'src/controller/desired/backup.ts',
+    file: 'src/controller/features/backup/desired.ts',
     find: 'canVerify && backup.compareRows === true',
     replace: 'false',
     killers: ['src/controller/desired/trust.test.ts'],
@@ -61,7 +61,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-unprotects',
     against: 'a restore differs from the live data, and the Mysql does not say so',
-    file: 'src/controller/facts/protection.ts',
+    file: 'src/controller/features/backup/facts-protection.ts',
     find: "if (difference) return fails('RestoreDiffers', difference);",
     replace: '',
     killers: STATUS,
@@ -69,7 +69,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'uncompared-is-unknown',
     against: 'no verification compares the rows, and the Mysql stays Protected',
-    file: 'src/controller/facts/protection.ts',
+    file: 'src/controller/features/backup/facts-protection.ts',
     find: 'if (doubt) return',
     replace: 'if (doubt && !good) return',
     killers: STATUS,
@@ -77,7 +77,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-outlasts-earlier-checksums',
     against: 'a slow verification clears a difference that arose after its checksums',
-    file: 'src/controller/facts/comparison.ts',
+    file: 'src/controller/features/backup/facts-comparison.ts',
     find: 'millisOf(time) > millisOf(earlier?.time) && ',
     replace: '',
     killers: STATUS,
@@ -85,7 +85,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-one-backup',
     against: 'a difference that no backup cures starts backups and verifications for ever',
-    file: 'src/controller/facts/comparison.ts',
+    file: 'src/controller/features/backup/facts-comparison.ts',
     find: '{ since: time, ...known, ...found }',
     replace: '{ ...known, since: time, ...found }',
     killers: STATUS,
@@ -93,7 +93,7 @@ export const verification: readonly Guard[] = [
   {
     name: 'difference-one-verification',
     against: 'a verification that cannot compare is repeated for ever',
-    file: 'src/controller/desired/restore-differs.ts',
+    file: 'src/controller/features/backup/desired-restore-differs.ts',
     find: '[difference.backup, difference.rechecked]',
     replace: '[difference.backup]',
     killers: STATUS,

@@ -1,0 +1,139 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, settings } from '../../../../test/support/cluster.ts';
+import { aRun } from '../../../../test/support/jobs.ts';
+import { ANNOTATION } from '../../../api/names.ts';
+import type { Live } from '../../../kubernetes/cluster.ts';
+import { decide } from '../../decide/decide.ts';
+import { factsOf } from '../../facts/facts.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { restoredClaim, restoredFrom, restoreId, restoreJob } from './desired-restore.ts';
+
+const restore = { name: 'shop' };
+const request = { restore, backup: { store: { bucket: 'backups' } } };
+
+/** A Mysql that is to be restored: nothing of it is there yet but what the test adds. */
+const fresh = (): Observed => aCluster(request).replicas(undefined).claims(0).observed();
+
+function judged(observed: Observed) {
+  const { state, message, transitional, actions } = decide(factsOf(observed), settings);
+  const sets = actions.filter((action) => 'object' in action && action.kind === 'StatefulSet');
+  const own = actions.filter(
+    (action) =>
+      ('object' in action && (action.kind === 'PersistentVolumeClaim' || action.kind === 'Job')) ||
+      action.do === 'delete' ||
+      action.do === 'annotate',
+  );
+  return {
+    state,
+    message,
+    transitional,
+    sets: sets.length,
+    own: own.map((action) => action.do),
+    actions: own,
+  };
+}
+
+const withClaim = (observed: Observed, annotations?: Record<string, string>): Observed => {
+  const claim = restoredClaim(observed.mysql);
+  const metadata = { ...claim.metadata, uid: 'claim', resourceVersion: '1' };
+  return {
+    ...observed,
+    claims: [{ ...claim, metadata: { ...metadata, annotations: annotations ?? metadata.annotations } }],
+  } as Observed;
+};
+
+function withJob(observed: Observed, changes: object = {}): Observed {
+  const made = restoreJob(observed.mysql, restore, 'operator:1');
+  const job = { ...made, ...changes, metadata: { ...made.metadata, uid: 'job', resourceVersion: '1' } };
+  return { ...observed, jobs: { ...observed.jobs, restore: job as Live<typeof made> } };
+}
+
+describe('a restore', () => {
+  test('makes the volume, then the Job, and no StatefulSet before the data are there', () => {
+    const first = judged(fresh());
+    assert.deepEqual([first.state, first.sets, first.own], ['Restoring', 0, ['create']]);
+    const second = judged(withClaim(fresh()));
+    assert.deepEqual([second.sets, second.own], [0, ['create']]);
+    const third = judged(withJob(withClaim(fresh())));
+    assert.deepEqual([third.state, third.transitional, third.sets, third.own], ['Restoring', true, 0, []]);
+  });
+
+  test('notes on the claim that the data are there, and then the members are made', () => {
+    const done = withJob(withClaim(fresh()));
+    const pods = [aRun({ job: 'restore', ended: 5, owner: 'job' })];
+    const filled = judged({ ...done, jobs: { ...done.jobs, pods } });
+    assert.deepEqual([filled.sets, filled.own], [0, ['annotate']]);
+    const status = { conditions: [{ type: 'Complete', status: 'True' }] };
+    assert.deepEqual(judged(withJob(withClaim(fresh()), { status })).own, ['annotate'], 'the pod is gone');
+    const noted = judged(withClaim(fresh(), { [ANNOTATION.restored]: restoredFrom(fresh().mysql) }));
+    assert.deepEqual([noted.state, noted.sets], ['WaitingForPods', 1]);
+  });
+
+  test('never replaces data: a volume that it did not make stops it, with the way out', () => {
+    const { state, message, transitional, sets, own } = judged(withClaim(fresh(), {}));
+    assert.deepEqual([state, transitional, sets, own], ['Restoring', false, 0, []]);
+    assert.match(message, /^data-db-0 may hold data .* delete these volume claims/);
+  });
+
+  test('is not taken for done because an earlier one was: that may have been the wrong backup', () => {
+    const { message, sets } = judged(withClaim(fresh(), { [ANNOTATION.restored]: 'another' }));
+    assert.match(message, /^data-db-0 may hold data .* or of another restore/);
+    assert.equal(sets, 0);
+  });
+
+  test('is not looked at any more once the first group was started', () => {
+    const observed = aCluster(request).bootstrapped().online().observed();
+    assert.equal(factsOf(observed).restore, undefined);
+  });
+
+  test('tells between two attempts what was wrong with the last one', () => {
+    const started = withJob(withClaim(fresh()));
+    const pods = [aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 1, message: 'no such bucket' })];
+    const { message } = judged({ ...started, jobs: { ...started.jobs, pods } });
+    assert.equal(message, 'Copying the data from the backup has not succeeded yet: no such bucket.');
+  });
+
+  test('tells when all is copied: to carry out a long log takes a while', () => {
+    const started = withJob(withClaim(fresh()));
+    const pod = aRun({ job: 'restore', ended: 5, owner: 'job' });
+    // the phase follows a moment after the last step has ended
+    for (const state of [{ running: {} }, { terminated: { exitCode: 0 } }]) {
+      const statuses = pod.status?.containerStatuses?.map((one) => ({ ...one, state })) ?? [];
+      const pods = [{ ...pod, status: { phase: 'Running', containerStatuses: statuses } }];
+      const { message } = judged({ ...started, jobs: { ...started.jobs, pods } });
+      assert.match(message, /^The data are copied\. Replaying the binary log/);
+    }
+  });
+
+  test('tells why it failed, and begins anew with another spec', () => {
+    const conditions = [{ type: 'Failed', status: 'True', message: 'BackoffLimitExceeded' }];
+    const failed = withJob(withClaim(fresh()), { status: { conditions } });
+    const pods = [aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 1, message: 'no such bucket' })];
+    const reported = judged({ ...failed, jobs: { ...failed.jobs, pods } });
+    assert.deepEqual([reported.transitional, reported.own], [false, []]);
+    assert.match(
+      reported.message,
+      /^no such bucket\. The restore is retried .* delete the Job db-restore\.$/,
+    );
+    const { mysql } = failed;
+    const changed = { ...mysql, spec: { ...mysql.spec, restore: { name: 'other' } } };
+    assert.notEqual(restoreId(changed), restoreId(mysql));
+    assert.deepEqual(judged({ ...failed, mysql: changed }).own, ['delete']);
+  });
+});
+
+test('the seed of an earlier release may finish, and is replaced when its pod has failed', () => {
+  const follow = { host: 'old', credentialsSecret: 'old' };
+  const claimed = withClaim(aCluster({ follow }).replicas(undefined).claims(0).observed());
+  const spec = {
+    template: { spec: { initContainers: [{ name: 'seed' }], containers: [{ name: 'adopt' }] } },
+  };
+  const failed = aRun({ job: 'restore', ended: 5, owner: 'job', exitCode: 127 });
+  const running = { ...failed, status: { phase: 'Running' } };
+  const doneWith = (observed: Observed, ...pods: (typeof failed)[]) =>
+    judged({ ...observed, jobs: { ...observed.jobs, pods } }).own;
+  assert.deepEqual(doneWith(withJob(claimed, { spec }), failed, running), []);
+  assert.deepEqual(doneWith(withJob(claimed, { spec }), failed), ['delete']);
+  assert.deepEqual(doneWith(withJob(claimed), failed), []);
+});

@@ -1,0 +1,83 @@
+/**
+ * The first data come from a backup or from another server. The volume of member 0 is made and filled before there is a StatefulSet, so nothing can
+ * write to it. After that the group starts as it does after an outage, and the other members clone member 0.
+ */
+
+import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
+import type { Action } from '../../actions/action.ts';
+import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import { sentence } from '../../facts/sentence.ts';
+import { restoredClaim, restoredFrom, restoreJob } from './desired-restore.ts';
+
+export const restoring: Rule = (facts) => {
+  const { restore, observed } = facts;
+  const { mysql, jobs } = observed;
+  const { follow, restore: request = {} } = mysql.spec;
+  if (!restore) return undefined;
+  const claim = claimName(facts.name, 0);
+  switch (restore.is) {
+    case 'blocked':
+      return restore.leaving
+        ? says(`Waiting for the deletion of ${restore.claims.join(', ')}.`)
+        : stuck(
+            `${restore.claims.join(', ')} may hold data of an earlier Mysql of this name or of another restore, and a restore never replaces any. ` +
+              `Use another name, or remove spec.${follow ? 'follow' : 'restore'} to start with what they hold. ` +
+              'Or delete these volume claims, which loses all that they hold and is noticed within five minutes.',
+          );
+    case 'unclaimed':
+      return says(`Creating the volume ${claim}.`, [
+        { do: 'create', kind: 'PersistentVolumeClaim', object: restoredClaim(mysql) },
+      ]);
+    case 'unstarted':
+      return jobs.image
+        ? says('Starting the restore.', [
+            {
+              do: 'create',
+              kind: 'Job',
+              object: restoreJob(mysql, request, jobs.image, observed.podDefaults),
+            },
+          ])
+        : stuck(
+            'The operator does not know its own image, which the restore runs: set OPERATOR_IMAGE on it.',
+          );
+    case 'outdated':
+      return says('The spec or the operator has changed: restarting the restore.', [
+        { do: 'delete', target: restore.job },
+      ]);
+    case 'running': {
+      const from = (follow ?? request.server)?.host ?? 'the backup';
+      const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
+      if (restore.trouble)
+        return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
+      return says(
+        restore.isCopied
+          ? 'The data are copied. Replaying the binary log and verifying the result.'
+          : `Copying the data from ${from}${done}.`,
+      );
+    }
+    case 'pending':
+      // Kubernetes keeps trying, and a node or room in the quota may come without a person
+      return says(restore.why);
+    case 'failed':
+      return stuck(
+        `${sentence(restore.why)} The restore is retried after an hour, or at once when you change the spec or delete the Job ${restoreName(facts.name)}.`,
+      );
+    case 'filled':
+      return says('The restore is complete.', [
+        {
+          do: 'annotate',
+          target: restore.claim,
+          annotations: { [ANNOTATION.restored]: restoredFrom(mysql), [ANNOTATION.restoring]: null },
+        },
+      ]);
+  }
+};
+
+const says = (message: string, actions: readonly Action[] = []): Conclusion => ({
+  state: 'Restoring',
+  message,
+  transitional: true,
+  actions,
+});
+
+const stuck = (message: string): Conclusion => ({ state: 'Restoring', message, transitional: false });

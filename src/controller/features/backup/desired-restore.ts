@@ -1,0 +1,148 @@
+/** A restore, or the seed of a follower: the volume claim of member 0, made before the StatefulSet would make it, and the Job that fills it. */
+import type { Job } from 'kubernetes-types/batch/v1.d.ts';
+import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
+import type { Named } from '../../../api/live.ts';
+import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
+import { ANNOTATION, claimName, LABEL, restoreName } from '../../../api/names.ts';
+import { digest } from '../../desired/digest.ts';
+import { type JobInput, jobTemplate } from '../../desired/job.ts';
+import type { Step } from '../../desired/job-step.ts';
+import { ownedMetadata } from '../../desired/owner.ts';
+import { groupNameOf } from '../../desired/secret.ts';
+import type { PodDefaults } from '../../desired/settings.ts';
+import { claimTemplate } from '../../desired/statefulset.ts';
+import { followParts, sourceLine } from '../follow/desired.ts';
+
+type Restore = NonNullable<MysqlSpec['restore']>;
+
+/** Which run a Job is. When the user changes anything that may have kept it from its end, it is another one. */
+export const restoreId = ({
+  spec: { restore, follow, backup, image, config, podTemplate, jobPodTemplate },
+}: Mysql): string =>
+  digest({
+    ...(follow
+      ? { follow: { ...follow, promote: undefined } }
+      : { restore, store: restore?.store ?? backup?.store }),
+    ...{ image, config, podTemplate, jobPodTemplate },
+  });
+
+/** Whose data a claim holds. The store of new backups may change later, and the data are the same. */
+export const restoredFrom = ({ spec: { restore, follow } }: Mysql): string =>
+  digest(follow ? { host: follow.host, port: follow.port } : restore);
+
+/** No volume holds data of this follower yet, so its group name is still free. */
+export const isSeeding = ({ spec, status }: Mysql, claims: readonly PersistentVolumeClaim[]): boolean =>
+  spec.follow !== undefined &&
+  !status?.bootstrap &&
+  claims.every(({ metadata }) => metadata?.annotations?.[ANNOTATION.restoring]);
+
+export function restoredClaim(mysql: Mysql): Named<PersistentVolumeClaim> {
+  const { namespace, name } = mysql.metadata;
+  const template = claimTemplate(mysql, undefined);
+  return {
+    ...template,
+    metadata: {
+      ...template.metadata,
+      namespace,
+      name: claimName(name, 0),
+      annotations: { ...template.metadata?.annotations, [ANNOTATION.restoring]: restoreId(mysql) },
+    },
+  };
+}
+
+export function restoreJob(
+  mysql: Mysql,
+  restore: Restore,
+  image: string,
+  defaults?: PodDefaults,
+): Named<Job> {
+  const { name } = mysql.metadata;
+  const { follow } = mysql.spec;
+  const { spec } = jobTemplate(
+    {
+      mysql,
+      kind: 'restore',
+      image,
+      defaults,
+      ...(follow ? seed(mysql, follow) : workOf(mysql, restore)),
+      data: { name: 'data', persistentVolumeClaim: { claimName: claimName(name, 0) } },
+    },
+    3,
+  );
+  return {
+    apiVersion: 'batch/v1',
+    kind: 'Job',
+    metadata: ownedMetadata(mysql, restoreName(name), {
+      labels: { [LABEL.job]: 'restore' },
+      annotations: {
+        [ANNOTATION.restoring]: restoreId(mysql),
+        [ANNOTATION.generation]: `${mysql.metadata.generation}`,
+      },
+    }),
+    // what was wrong may lie outside of the spec, as in a Secret: a failed restore is tried anew after an hour
+    spec: { ...spec, ttlSecondsAfterFinished: 3_600 },
+  };
+}
+
+/** Earlier releases seeded by a script. A pod that runs has its own copy and can finish, but the ConfigMap has none for the next one. */
+export const isScriptedSeed = ({ spec }: Job): boolean =>
+  spec?.template.spec?.initContainers?.some(({ name }) => name === 'seed') ?? false;
+
+const adopt: Step = { name: 'adopt', of: 'member', run: 'adopt.sh' };
+
+type Work = Pick<JobInput, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
+
+const workOf = ({ spec: { backup } }: Mysql, restore: Restore): Work => ({
+  steps: restore.server ? stepsFromServer(restore.server) : stepsFromStore(restore),
+  store: restore.server ? undefined : (restore.store ?? backup?.store),
+  encryptionSecret: restore.encryptionSecret ?? backup?.encryptionSecret,
+});
+
+function seed(mysql: Mysql, follow: NonNullable<MysqlSpec['follow']>): Work {
+  const env = [
+    { name: 'FOLLOW_SOURCE', value: sourceLine('seed', follow) },
+    { name: 'FOLLOW_GROUP', value: groupNameOf(mysql) },
+  ];
+  return {
+    steps: [{ name: 'seed', of: 'operator', run: 'seed.cjs', withServer: true, growsWithTables: true, env }],
+    store: undefined,
+    encryptionSecret: undefined,
+    mounted: followParts(mysql.spec),
+  };
+}
+
+function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
+  const { store, name, namespace, backup, targetTime, beforeGtid, allowMissingRows } = restore;
+  const env = Object.entries({
+    // the field that a refusal of the store names
+    STORE_FIELD: store && 'spec.restore.store',
+    CLUSTER_NAMESPACE: namespace,
+    CLUSTER_NAME: name,
+    BACKUP: backup,
+    TARGET_TIME: targetTime,
+    BEFORE_GTID: beforeGtid,
+    ALLOW_MISSING_ROWS: allowMissingRows && 'true',
+  }).flatMap(([variable, value]): EnvVar[] => (value ? [{ name: variable, value }] : []));
+  return [
+    { name: 'facts', of: 'member', run: 'facts.sh' },
+    { name: 'fetch', of: 'operator', run: 'fetch', env },
+    adopt,
+  ];
+}
+
+function stepsFromServer({
+  host,
+  port = 3306,
+  credentialsSecret,
+}: NonNullable<Restore['server']>): readonly [Step, ...Step[]] {
+  const secret = (name: string, key: string): EnvVar => ({
+    name,
+    valueFrom: { secretKeyRef: { name: credentialsSecret, key } },
+  });
+  const env = [
+    { name: 'DONORS', value: `${host}:${port}` },
+    secret('CLONE_USER', 'username'),
+    secret('CLONE_PASSWORD', 'password'),
+  ];
+  return [{ name: 'clone', of: 'member', run: 'clone.sh', env }, adopt];
+}

@@ -1,0 +1,84 @@
+/** What the status tells of the comparisons of a restore with the live data. A difference stays until later checksums are equal. */
+import type { Mysql } from '../../../api/mysql.ts';
+import { verifyName } from '../../../api/names.ts';
+import { millisOf, timestamp } from '../../../api/timestamp.ts';
+import { differenceInWords } from '../../../backup/status/comparison.ts';
+import type { Run } from '../../facts/runs.ts';
+import { sentence } from '../../facts/sentence.ts';
+import type { Good } from './desired-due.ts';
+import { isOfThisPlace } from './desired-now.ts';
+import { type BackupStatus, differsAfter, recheckName, verificationDue } from './desired-restore-differs.ts';
+
+export function withComparison(mysql: Mysql, status: BackupStatus, run: Run): BackupStatus {
+  const next = withResult(status, run);
+  const { difference, lastSuccessfulBackup: good } = next;
+  // whatever has come of it, and also when its Job is gone: it is not run again
+  const isRecheck = good !== undefined && run.owner === recheckName(mysql, good);
+  return difference && isRecheck ? { ...next, difference: { ...difference, rechecked: good.name } } : next;
+}
+
+function withResult(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
+  const { difference: earlier, notCompared: _, ...rest } = status;
+  if ('failed' in outcome && outcome.failed.difference) {
+    const { time, backup, count, tables } = outcome.failed.difference;
+    const known = earlier?.place === place ? earlier : undefined;
+    const found = { time, backup, count, tables: [...tables], ...(place && { place }) };
+    return { ...rest, difference: { since: time, ...known, ...found } };
+  }
+  if (!('verified' in outcome)) return status;
+  const { name, equal, notCompared } = outcome.verified;
+  if (notCompared)
+    return { ...status, notCompared: { time: timestamp(new Date(endedAt)), message: notCompared } };
+  if (!equal) return status;
+  const { time, tables, leftOut } = equal;
+  // two verifications may overlap, and one of an earlier store may still run
+  const isCured = millisOf(time) > millisOf(earlier?.time) && earlier?.place === place;
+  return {
+    ...rest,
+    lastCompared: { name, time, tables, leftOut },
+    ...(earlier && !isCured && { difference: earlier }),
+  };
+}
+
+/** No comparison could clear a difference without the option, or one that another store has. */
+export function withoutObsolete(mysql: Mysql, status: BackupStatus): BackupStatus {
+  const { difference, notCompared, ...rest } = status;
+  if (!mysql.spec.backup?.compareRows) return rest;
+  return isOfThisPlace(mysql, difference) ? status : { ...rest, ...(notCompared && { notCompared }) };
+}
+
+/** The message of Protected. Undefined: no difference is known. */
+export function differenceIn(mysql: Mysql, status: BackupStatus, good: Good): string | undefined {
+  const { difference } = status;
+  return difference && `${differenceInWords(difference)} ${wayOut(mysql, status, good)}`;
+}
+
+function wayOut(mysql: Mysql, status: BackupStatus, good: Good): string {
+  if (mysql.spec.size === 0) return 'Keep the volumes, and raise spec.size for a new backup.';
+  if (!good || differsAfter(status, good))
+    return 'Keep the volumes. A new backup is due now, and is compared in turn.';
+  if (verificationDue(mysql, status)) return `The new backup ${good.name} is compared next.`;
+  const again = 'take a backup: it is compared in turn.';
+  return status.difference?.backup === good.name
+    ? `A new backup has not helped. Look for writes with sql_log_bin = 0 and for members that differ (kubectl mysql checksum), then ${again}`
+    : `The new backup ${good.name} was not compared: ${sentence(whyNot(status))} Fix that, then ${again}`;
+}
+
+function whyNot({ notCompared, lastFailedVerification: failed }: BackupStatus): string {
+  const last = millisOf(notCompared?.time) > millisOf(failed?.time) ? notCompared : failed;
+  return last?.message ?? 'its verification gave no result';
+}
+
+/** The message of Protected. Undefined: the last verification has compared, or none was to. */
+export function notComparedIn(
+  { metadata }: Mysql,
+  { notCompared, lastCompared }: BackupStatus,
+): string | undefined {
+  if (!notCompared) return undefined;
+  const last = lastCompared ? `They were last equal at ${lastCompared.time}.` : 'No comparison has held yet.';
+  const cronJob = verifyName(metadata.name);
+  return (
+    `The last verification did not compare the restored rows with the live ones: ${sentence(notCompared.message)} ${last} ` +
+    `Fix that, and while the members run: kubectl create job ${cronJob}-now --from=cronjob/${cronJob}. Or remove spec.backup.compareRows.`
+  );
+}

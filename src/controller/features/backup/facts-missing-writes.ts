@@ -1,0 +1,90 @@
+/** Compares what was written with what the bucket restores, where no schedule and no archiver is about to close the difference. */
+import { conditionOf } from '../../../api/mysql.ts';
+import type { ProtectionReason } from '../../../api/reasons.ts';
+import { millisOf, timestamp } from '../../../api/timestamp.ts';
+import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
+import { contains, type GtidSet, isGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import type { Written } from '../../facts/written.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { type Good, SLACK, startedAt } from './desired-due.ts';
+import { reachesArchive } from './desired-now.ts';
+import { type Archive, LATE } from './facts-archive.ts';
+
+export interface Shortfall {
+  /** Undefined: unknown. */
+  readonly holds: false | undefined;
+  readonly reason: ProtectionReason;
+  readonly message: string;
+}
+
+export function shortfallOf(
+  observed: Observed,
+  written: Written,
+  good: NonNullable<Good>,
+  archive: Archive | undefined,
+): Shortfall | undefined {
+  const { mysql, at } = observed;
+  const isHibernated = written.isStopped && mysql.spec.size === 0;
+  const mayFollow = mysql.spec.backup?.schedule !== undefined || at.getTime() - millisOf(good.time) <= SLACK;
+  if (!archive && !isHibernated && mayFollow) return undefined;
+
+  const { transactions, upTo } = restorableFrom(good, archive?.archiverStatus);
+  const wayOut = isHibernated
+    ? `Keep the volumes. Set spec.size to resume the Mysql, and hibernate it again once ${archive ? 'it is Protected' : 'you have taken a backup'}.`
+    : archive
+      ? 'They are compared with the bucket when the members run again.'
+      : 'Take a backup, or set spec.backup.schedule.';
+  const unknown = (why: string): Shortfall => ({
+    holds: undefined,
+    reason: 'NotCompared',
+    message: `The bucket has the writes up to ${upTo}, and later ones may be only on the volumes: ${why}. ${wayOut}`,
+  });
+  // while members run, the archive has its own deadline
+  if (!archive || written.isStopped) {
+    if (!transactions) return unknown('the last backup has not reported its transactions');
+    if (!contains(transactions, written.transactions))
+      return {
+        holds: false,
+        reason: 'WritesMissing',
+        message: `The writes after ${upTo} are only on the volumes, not in the bucket. ${wayOut}`,
+      };
+  }
+  if (archive?.isUnattended)
+    return {
+      holds: undefined,
+      reason: 'NotCompared',
+      message:
+        'The agent of the primary fails, so new writes reach the bucket late, and nobody reports them. Repair the agent.',
+    };
+  if (written.isComplete) return undefined;
+  if (written.isStopped) return unknown('the members stopped without a record of their last transaction');
+  return isLongSilent(observed) ? unknown('members do not answer') : undefined;
+}
+
+interface Restorable {
+  /** Undefined: unknown. */
+  readonly transactions: GtidSet | undefined;
+  readonly upTo: string;
+}
+
+function restorableFrom(good: NonNullable<Good>, record: ArchiverStatus | undefined): Restorable {
+  const log = record?.since && reachesArchive(good, record) ? record : undefined;
+  const sets = [good.gtidExecuted, log?.gtids].flatMap((set) =>
+    set !== undefined && isGtidSet(set) ? [parseGtidSet(set)] : [],
+  );
+  const started = startedAt(good) ?? millisOf(good.time);
+  return {
+    transactions: sets.length > 0 ? union(...sets) : undefined,
+    upTo: timestamp(new Date(Math.max(started, millisOf(log?.last)))),
+  };
+}
+
+/** A restart or a failover is over before the archive would be late. */
+function isLongSilent({ mysql, at }: Observed): boolean {
+  const available = conditionOf(mysql.status, 'Available');
+  return (
+    available !== undefined &&
+    available.status !== 'True' &&
+    at.getTime() - millisOf(available.lastTransitionTime) > LATE
+  );
+}

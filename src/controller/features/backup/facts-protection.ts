@@ -1,0 +1,196 @@
+/**
+ * Whether the data could be brought back: the status of the backups, and the condition Protected. What the status tells stays when the pods that told it
+ * are gone. Silence counts as trouble: every schedule has a moment by which the next backup must have succeeded.
+ */
+
+import type { Mysql } from '../../../api/mysql.ts';
+import type { ProtectionReason } from '../../../api/reasons.ts';
+import { millisOf, timestamp } from '../../../api/timestamp.ts';
+import { NOT_CONFIGURED } from '../../desired/owned.ts';
+import { type Run, runOf } from '../../facts/runs.ts';
+import { sentence } from '../../facts/sentence.ts';
+import { troubleWithSettings } from '../../facts/settings.ts';
+import type { Written } from '../../facts/written.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { despiteSleep, dueBy } from './desired-due.ts';
+import { isOfThisPlace } from './desired-now.ts';
+import type { BackupStatus } from './desired-restore-differs.ts';
+import { type Archive, archiveStatus, troubleWith } from './facts-archive.ts';
+import { differenceIn, notComparedIn, withComparison, withoutObsolete } from './facts-comparison.ts';
+import { shortfallOf } from './facts-missing-writes.ts';
+import { settingsStatus } from './facts-replay-settings.ts';
+import { obstacleToRestore, withVersion } from './facts-restorable.ts';
+
+export interface Protection {
+  readonly status: BackupStatus | undefined;
+  /** Undefined: unknown. */
+  readonly holds: boolean | undefined;
+  readonly reason: ProtectionReason;
+  readonly message: string;
+}
+
+export function protectionOf(observed: Observed, written: Written, archive: Archive | undefined): Protection {
+  const { mysql, children, jobs } = observed;
+  const { backup } = mysql.spec;
+  const runs = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const reported = runs
+    .filter(({ job }) => job !== 'restore')
+    .reduce<BackupStatus>(
+      (status, run) => (isSeen(status, run) ? status : withComparison(mysql, withRun(status, run), run)),
+      mysql.status?.backup ?? {},
+    );
+  const ofRuns = withoutObsolete(mysql, withoutAssessment(reported));
+  if (!backup) {
+    // until the CronJobs are gone, the next reconcile must ask for them
+    const isOver = !children.backupJob && !children.verifyJob;
+    return {
+      status: isEmpty(ofRuns) ? undefined : ofRuns,
+      holds: false,
+      reason: isOver ? NOT_CONFIGURED : 'Removing',
+      message: 'There are no backups: spec.backup is not set.',
+    };
+  }
+  const since = millisOf(children.backupJob?.metadata.creationTimestamp) || observed.at.getTime();
+  const { lastSuccessfulBackup: good } = reported;
+  const next = mysql.spec.size > 0 && children.backupJob ? dueBy(backup.schedule, good, since) : undefined;
+  const due = despiteSleep(mysql, observed.sleepNote, good, next);
+  const status = {
+    ...ofRuns,
+    ...(good && { lastSuccessfulBackup: withVersion(good, observed, archive?.archiverStatus) }),
+    ...settingsStatus(observed),
+    ...(due ? { due: timestamp(due) } : {}),
+    ...(archive ? archiveStatus(archive, reported, observed.at) : {}),
+  };
+  return {
+    status: isEmpty(status) ? undefined : status,
+    ...judged(observed, ofThisPlace(mysql, status), due, written, archive),
+  };
+}
+
+/** What an earlier store has, or refused, says nothing about the one that spec.backup names now. */
+function ofThisPlace(mysql: Mysql, status: BackupStatus): BackupStatus {
+  const {
+    lastSuccessfulBackup: good,
+    lastFailedBackup: bad,
+    lastFailedVerification: doubted,
+    ...rest
+  } = status;
+  return {
+    ...rest,
+    ...(good && isOfThisPlace(mysql, good) ? { lastSuccessfulBackup: good } : {}),
+    ...(bad && isOfThisPlace(mysql, bad) ? { lastFailedBackup: bad } : {}),
+    ...(doubted && isOfThisPlace(mysql, doubted) ? { lastFailedVerification: doubted } : {}),
+  };
+}
+
+type Assessment = Omit<Protection, 'status'>;
+
+function judged(
+  observed: Observed,
+  status: BackupStatus,
+  due: Date | undefined,
+  written: Written,
+  archive: Archive | undefined,
+): Assessment {
+  const { children, at, jobs } = observed;
+  const { lastSuccessfulBackup: good, lastFailedBackup: bad, lastFailedVerification: doubted } = status;
+  const fails = (reason: ProtectionReason, message: string): Assessment => ({
+    holds: false,
+    reason,
+    message,
+  });
+  const last = good ? `The last good backup is of ${good.time}.` : 'There is no good backup yet.';
+  const shortfall = good && shortfallOf(observed, written, good, archive);
+  // first, as whoever reads this may be about to delete the volumes
+  if (shortfall?.holds === false && written.isStopped) return shortfall;
+  if (bad && (!good || isLater(bad.time, good.time)))
+    return fails(reasonOf(bad), `${sentence(bad.message)} ${last}`);
+  if (due && at > due) return fails('BackupLate', `A backup was due by ${timestamp(due)}. ${last}`);
+  const trouble =
+    (archive && troubleWith(archive, status)) ??
+    (good && obstacleToRestore(good, observed, archive?.archiverStatus));
+  if (trouble) return { holds: false, ...trouble };
+  const unlogged = troubleWithSettings(observed, good);
+  if (unlogged) return { holds: false, ...unlogged };
+  const difference = differenceIn(observed.mysql, status, good);
+  if (difference) return fails('RestoreDiffers', difference);
+  if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
+    return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
+  if (shortfall) return shortfall;
+  if (good) {
+    const log = status.continuousSince
+      ? ' The binary log since then is in the bucket, too.'
+      : due && !archive
+        ? ' Later writes reach the bucket with the next scheduled backup.'
+        : '';
+    const warning = good.warning ? ` ${sentence(good.warning)}` : '';
+    const message = `${last}${log}${warning}`;
+    const doubt = notComparedIn(observed.mysql, status);
+    if (doubt) return { holds: undefined, reason: 'NotCompared', message: `${doubt} ${message}` };
+    return { holds: true, reason: 'Fresh', message };
+  }
+  return fails(
+    'FirstBackup',
+    children.backupJob || jobs.image
+      ? 'The first backup has not finished. It starts once all members are ONLINE.'
+      : 'The operator does not know its own image, which the Jobs run: set OPERATOR_IMAGE on it.',
+  );
+}
+
+/** Why a backup failed. The status may have a word of another version of this operator. */
+export const reasonOf = ({ reason }: NonNullable<BackupStatus['lastFailedBackup']>): ProtectionReason =>
+  reason === 'StoreRefused' ? reason : 'BackupFailed';
+
+const isSeen = ({ seenUntil }: BackupStatus, { endedAt }: Run): boolean =>
+  seenUntil !== undefined && isLater(seenUntil, timestamp(new Date(endedAt)));
+
+function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): BackupStatus {
+  const time = timestamp(new Date(endedAt));
+  const seen = { ...status, seenUntil: time };
+  if ('backup' in outcome) {
+    const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings } = outcome.backup;
+    const warning = outcome.warning?.slice(0, LONGEST);
+    return {
+      ...seen,
+      firstRecoverabilityPoint: outcome.first,
+      lastSuccessfulBackup: {
+        name,
+        time: outcome.backup.time,
+        bytes,
+        seconds,
+        ...(version && { version }),
+        ...(dataBytes && { dataBytes }),
+        ...(gtidExecuted && { gtidExecuted }),
+        ...(settings && { settings }),
+        ...(place && { place }),
+        ...(warning && { warning }),
+      },
+    };
+  }
+  if ('verified' in outcome)
+    return { ...seen, lastVerified: { name: outcome.verified.name, time, ...(place && { place }) } };
+  if ('restored' in outcome) return status;
+  const { reason, message } = outcome.failed;
+  const failure = { time, reason, message: message.slice(0, LONGEST), ...(place && { place }) };
+  return reason === 'VerifyFailed'
+    ? { ...seen, lastFailedVerification: failure }
+    : { ...seen, lastFailedBackup: failure };
+}
+
+/** Characters of a failure that the status keeps. */
+const LONGEST = 1_000;
+
+const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b);
+const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;
+
+/** What the runs have told. The rest is judged anew in each reconcile. */
+function withoutAssessment(status: BackupStatus): BackupStatus {
+  const {
+    due: _due,
+    continuousSince: _since,
+    lastRecoverabilityPoint: _last,
+    behindSince: _behind,
+    ...ofRuns
+  } = status;
+  return ofRuns;
+}

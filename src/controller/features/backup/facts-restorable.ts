@@ -1,0 +1,82 @@
+/** Whether this Mysql's own manifest would restore its last backup. The backup Job checked it then; bucket, image and size may have changed since. */
+import { specSize } from '../../../api/mysql.ts';
+import type { ProtectionReason } from '../../../api/reasons.ts';
+import type { ArchiverStatus } from '../../../backup/status/archiver-status.ts';
+import { restoreVolume } from '../../../backup/status/growth.ts';
+import { compareVersions } from '../../../mysql/dialect.ts';
+import { obstacleTo, seriesOf } from '../../../mysql/upgrade.ts';
+import type { Observed } from '../../observe/observed.ts';
+import type { Good } from './desired-due.ts';
+import { outdatedBy } from './desired-outdated.ts';
+import { settingsStatus } from './facts-replay-settings.ts';
+
+type Backup = NonNullable<Good>;
+
+/** Oldest first. Those in the status count too, so that a member keeps its version while it restarts. */
+const versionsIn = ({ mysql, reports }: Observed): readonly string[] =>
+  [
+    ...reports.flatMap((report) => (report.answered ? report.version : [])),
+    ...(mysql.status?.members ?? []).flatMap(({ version }) => version ?? []),
+  ].sort(compareVersions);
+
+/** Jobs of earlier releases did not report the version. The archiver reads it in the bucket, and a change of series shows it too. */
+export function withVersion(
+  good: Backup,
+  observed: Observed,
+  archiverStatus: ArchiverStatus | undefined,
+): Backup {
+  if (good.version) return good;
+  if (archiverStatus?.recovery?.backup === good.name)
+    return { ...good, version: archiverStatus.recovery.server };
+  const [oldest, ...others] = versionsIn(observed);
+  const isChanging = oldest && others.some((version) => seriesOf(version) !== seriesOf(oldest));
+  return isChanging ? { ...good, version: oldest } : good;
+}
+
+export function obstacleToRestore(
+  good: Backup,
+  observed: Observed,
+  archiverStatus: ArchiverStatus | undefined,
+): { readonly reason: ProtectionReason; readonly message: string } | undefined {
+  const { mysql } = observed;
+  const { name, version, dataBytes = 0 } = good;
+  if (archiverStatus?.missingBackup === name)
+    return {
+      reason: 'BackupMissing',
+      message: `The last backup, ${name}, is missing from the bucket or damaged. Check the bucket's lifecycle rules. The next backup starts now.`,
+    };
+  const backup = { ...mysql.status?.backup, ...settingsStatus(observed) };
+  const outdated = outdatedBy({ ...mysql, status: { ...mysql.status, backup } }, good, archiverStatus);
+  if (outdated) {
+    const next =
+      mysql.spec.size === 0 ? '. Keep the volumes, and raise spec.size to take it' : ', which is due now';
+    return {
+      reason: 'BackupOutdated',
+      message: `${outdated.message} A restore of later writes needs the next backup${next}.`,
+    };
+  }
+  const newest = versionsIn(observed).at(-1);
+  if (version && newest && seriesOf(newest) !== seriesOf(version))
+    return {
+      reason: 'VersionChanged',
+      message: `The last backup holds data of MySQL ${version}. The next one starts when the members run ${seriesOf(newest)}.`,
+    };
+  const obstacle = version && obstacleTo(mysql.spec.image, version);
+  if (obstacle)
+    return {
+      reason: 'VersionChanged',
+      message: `spec.image would not restore the last backup. ${obstacle}.`,
+    };
+  const recovery =
+    archiverStatus?.recovery?.backup === name ? archiverStatus.recovery : { dataBytes, logBytes: 0 };
+  const volume = restoreVolume(mysql);
+  if (recovery.dataBytes + recovery.logBytes <= volume) return undefined;
+  const size = `spec.storage.size (${specSize(mysql)})`;
+  return {
+    reason: 'VolumeTooSmall',
+    message:
+      recovery.dataBytes > volume
+        ? `A restore of the last backup needs more than ${size}: raise it.`
+        : `A restore of the last backup and the binary log since needs more than ${size}: take a backup, or raise it.`,
+  };
+}

@@ -1,0 +1,80 @@
+/** How far a restore has come. Only a Mysql without data is restored: one volume claim that the restore did not make is enough to stop it. */
+
+import { controllerOf } from '../../../api/live.ts';
+import { ANNOTATION } from '../../../api/names.ts';
+import { type Identity, identityOf } from '../../../kubernetes/cluster.ts';
+import type { PendingJob } from '../../facts/pending-jobs.ts';
+import { runOf } from '../../facts/runs.ts';
+import { hasNode } from '../../observe/idle-jobs.ts';
+import { mayRestore } from '../../observe/jobs.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { isScriptedSeed, restoredFrom, restoreId } from './desired-restore.ts';
+
+export type Restore =
+  /** Volume claims with data that nobody gave up. `leaving`: they are being deleted. */
+  | { readonly is: 'blocked'; readonly claims: readonly string[]; readonly leaving: boolean }
+  | { readonly is: 'unclaimed' }
+  | { readonly is: 'unstarted' }
+  /** The Job of another spec.restore or of a release whose scripts are gone, or one that somebody deletes. */
+  | { readonly is: 'outdated'; readonly job: Identity }
+  | {
+      readonly is: 'running';
+      readonly percent: number | undefined;
+      /** All is copied, and a server tries it. */
+      readonly isCopied: boolean;
+      readonly trouble: string | undefined;
+    }
+  | { readonly is: 'pending'; readonly why: string }
+  | { readonly is: 'failed'; readonly why: string }
+  /** The volume holds the data. It is to be noted on the claim before the StatefulSet is made. */
+  | { readonly is: 'filled'; readonly claim: Identity };
+
+/** Undefined: no restore is asked for, or it is done. */
+export function restoreOf(
+  { mysql, claims, jobs }: Observed,
+  pendingJobs: readonly PendingJob[],
+): Restore | undefined {
+  if (!mayRestore(mysql)) return undefined;
+  const marks = claims[0]?.metadata.annotations ?? {};
+  if (marks[ANNOTATION.restored] === restoredFrom(mysql)) return undefined;
+  const others = claims.filter(({ metadata }) => !metadata.annotations?.[ANNOTATION.restoring]);
+  if (others.length > 0) {
+    return {
+      is: 'blocked',
+      claims: others.map(({ metadata }) => metadata.name),
+      leaving: others.every(({ metadata }) => metadata.deletionTimestamp),
+    };
+  }
+  const [claim] = claims;
+  if (!claim) return { is: 'unclaimed' };
+  const job = jobs.restore;
+  if (!job) return { is: 'unstarted' };
+  if (job.metadata.deletionTimestamp || job.metadata.annotations?.[ANNOTATION.restoring] !== restoreId(mysql))
+    return { is: 'outdated', job: identityOf('Job', job) };
+  const pods = jobs.pods.filter((pod) => controllerOf(pod)?.uid === job.metadata.uid);
+  const holds = (wanted: string) =>
+    job.status?.conditions?.find(({ type, status }) => type === wanted && status === 'True');
+  // a pod that has ended may be gone before anybody has looked
+  if (holds('Complete') || pods.some(({ status }) => status?.phase === 'Succeeded'))
+    return { is: 'filled', claim: identityOf('PersistentVolumeClaim', claim) };
+  const failures = pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const last = failures.at(-1)?.outcome;
+  const why = last && 'failed' in last ? last.failed.message : undefined;
+  const end = holds('Failed');
+  const running = pods.find(({ status }) => status?.phase === 'Pending' || status?.phase === 'Running');
+  const pending = pendingJobs.find(({ name }) => name === job.metadata.name);
+  // Any other change, as of spec.resources, may be the cure. It replaces only a Job that has no work to lose
+  const hasNoWork = end || (pending && !(running && hasNode(running)));
+  const madeFrom = Number(job.metadata.annotations?.[ANNOTATION.generation] ?? 0);
+  const cannotRetry = isScriptedSeed(job) && (hasNoWork || (failures.length > 0 && !running));
+  if (cannotRetry || (hasNoWork && madeFrom < mysql.metadata.generation))
+    return { is: 'outdated', job: identityOf('Job', job) };
+  if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };
+  if (pending) return { is: 'pending', why: pending.message };
+  const trouble = running ? undefined : why;
+  // a seed does all of its work in its last step
+  const isCopied =
+    !mysql.spec.follow &&
+    (running?.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) ?? false);
+  return { is: 'running', percent: jobs.percent, isCopied, trouble };
+}

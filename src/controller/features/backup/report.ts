@@ -1,0 +1,64 @@
+/** Kubernetes Events of backups and restores. */
+
+import { conditionOf } from '../../../api/mysql.ts';
+import type { ProtectionReason, State } from '../../../api/reasons.ts';
+import type { Announcement } from '../../../kubernetes/cluster.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { runOf } from '../../facts/runs.ts';
+import { reasonOf } from './facts-protection.ts';
+
+/** A run that failed is told each time, as the next one may succeed before anybody looks. */
+export function ofBackups({ observed: { mysql }, protection }: Facts): readonly Announcement[] {
+  const about = (type: Announcement['type'], reason: Announcement['reason'], note: string): Announcement => ({
+    regarding: mysql,
+    type,
+    reason,
+    action: 'BackUp',
+    note,
+  });
+  const { holds, reason, message, status } = protection;
+  const before = mysql.status?.backup;
+  const { lastFailedBackup: bad, lastFailedVerification: doubted, notCompared } = status ?? {};
+  const failures = [
+    ...(bad && bad.time !== before?.lastFailedBackup?.time
+      ? [about('Warning', reasonOf(bad), bad.message)]
+      : []),
+    ...(doubted && doubted.time !== before?.lastFailedVerification?.time
+      ? [about('Warning', 'VerifyFailed', doubted.message)]
+      : []),
+    ...(notCompared && notCompared.time !== before?.notCompared?.time
+      ? [about('Warning', 'RestoreNotCompared', notCompared.message)]
+      : []),
+  ];
+  const stood = conditionOf(mysql.status, 'Protected');
+  if (!stood || stood.reason === reason) return failures;
+  if (holds) return [...failures, about('Normal', 'Protected', message)];
+  return failures.length === 0 && UNTOLD.has(reason) ? [about('Warning', reason, message)] : failures;
+}
+
+/** What no run of a backup tells: that none has run, and all about the archive of the binary log. */
+const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
+  'BackupLate',
+  'ArchiveLate',
+  'WritesMissing',
+  'NotCompared',
+  'ArchiveFailed',
+  'StoreRefused',
+  'Gap',
+  'BackupMissing',
+  'BackupOutdated',
+  'VolumeTooSmall',
+]);
+
+/**
+ * Which data a restore has brought: that may be less than was asked for. It is told when the cluster goes on to its next state, which happens once, and
+ * the pod that knows it is still there.
+ */
+export function ofRestore({ observed: { mysql, jobs } }: Facts, next: State): readonly Announcement[] {
+  if (conditionOf(mysql.status, 'Ready')?.reason !== 'Restoring' || next === 'Restoring') return [];
+  const ends = jobs.pods.flatMap((pod) => runOf(pod) ?? []).sort((a, b) => a.endedAt - b.endedAt);
+  const done = ends.flatMap(({ outcome }) => ('restored' in outcome ? outcome.restored.message : [])).at(-1);
+  return done === undefined
+    ? []
+    : [{ regarding: mysql, type: 'Normal', reason: 'Restored', action: 'Restore', note: done }];
+}

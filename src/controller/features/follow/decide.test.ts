@@ -1,0 +1,347 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
+import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
+import { ANNOTATION } from '../../../api/names.ts';
+import { followerGroupName, promotionSource } from '../../../mysql/follower.ts';
+import type { MemberAnswer } from '../../../mysql/members.ts';
+import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
+import { decide } from '../../decide/decide.ts';
+import { factsOf } from '../../facts/facts.ts';
+import { announcements } from '../../report/announcements.ts';
+import { statusOf } from '../../report/status.ts';
+import { followOf } from './facts.ts';
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const GROUP = followerGroupName('mysql-uid');
+const PROMOTED = `${gtids('1-10')},${promotionSource(GROUP)}:1`;
+const aFollower = (spec: Partial<MysqlSpec> = {}, executed?: string) =>
+  aCluster({ follow, ...spec })
+    .online(0, executed)
+    .bootstrapped();
+
+/** Its members are fenced, and the primary's agent publishes this line. */
+function judged(cluster: ReturnType<typeof aCluster>, line: string, more: Partial<MemberAnswer> = {}) {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((report) =>
+    report.answered
+      ? { ...report, fenced: true, superReadOnly: true, agent: { follow: line }, ...more }
+      : report,
+  );
+  const facts = factsOf({ ...observed, reports });
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
+  const holds = (type: string) => conditionOf(status, type)?.status === 'True';
+  return { ...decision, facts, status, holds, events: announcements(facts, decision, status) };
+}
+
+describe('a follower', () => {
+  test('is Ready and read-only, tells its lag, and gets neither users nor a command about its fence', () => {
+    const spec = { databases: [{ name: 'app' }] };
+    const { state, message, status, holds, actions } = judged(aFollower(spec), 'running 60 - - 6140622563');
+    assert.equal(state, 'Following');
+    assert.match(message, /at least 60 s behind.*differ by now: a@b%c\./);
+    assert.deepEqual(status.follow, { channel: 'Running', lagSeconds: 60, differingAccounts: ['a@b%c'] });
+    assert.equal(conditionOf(status, 'Available')?.reason, 'ReadOnly');
+    assert.ok(holds('Ready') && !holds('Degraded'));
+    assert.ok(actions.every((action) => action.do === 'annotate'));
+    // its agent may be promoting it in this moment
+    const lifted = judged(aFollower(spec), 'running 0 - moving -', { superReadOnly: false });
+    assert.ok(lifted.actions.every((action) => action.do === 'annotate'));
+  });
+
+  test('lets no member join while its primary holds joins', () => {
+    const cluster = aCluster({ follow }).inView('1:2', [0, 1], { primary: 0 }).offline(2).bootstrapped();
+    const joins = (agent: Record<string, string>) =>
+      judged(cluster, '', { agent }).actions.some((action) => action.do === 'join');
+    assert.deepEqual(
+      [joins({ holds_joins: 'yes' }), joins({ holds_joins: '' }), joins({})],
+      [false, true, true],
+    );
+  });
+
+  for (const [line, words] of [
+    ['source:2003: 30 1767323000 - -', /^old:3306 cannot be reached.*error 2003/],
+    ['receiver:1045: 0 - - -', /refuses the login/],
+    ['purged 0 - - -', /has purged binary logs/],
+    [`applier:3161:${gtids('11')} 0 - - -`, /error 3161: \S+:11 creates a table that is not InnoDB/],
+    ['applier:1062: 0 - - -', /error 1062: a transaction cannot be applied.*never skipped/],
+    ['ahead 0 - - -', /lacks transactions/],
+    ['identity 0 - - -', /own server_id or group name/],
+    ['secret 0 - - -', /keys username and password/],
+  ] as const) {
+    test(`is broken by ${line.split(' ')[0]}`, () => {
+      const { state, message, status, holds } = judged(aFollower(), line);
+      assert.equal(state, 'FollowBroken');
+      assert.match(message, words);
+      assert.equal(status.follow?.channel, 'Broken');
+      assert.ok(holds('Degraded') && holds('Available') && !holds('Ready'));
+    });
+  }
+
+  test('tells what a broken channel needs', () => {
+    const lines = ['source:2003:', 'source:1045:', 'applier:3100:', 'applier:3161:', 'purged'];
+    assert.deepEqual(
+      lines.map((line) => judged(aFollower(), `${line} 0 - - -`).status.follow?.recovery),
+      ['Automatic', 'Manual', 'Manual', 'NewCopy', 'NewCopy'],
+    );
+  });
+
+  test('names a new table without a primary key before its first row breaks the channel', () => {
+    const agent = { follow: 'running 0 - - -', incompatible_tables: '1 key:61.62' };
+    assert.match(
+      judged(aFollower(), '', { agent }).message,
+      /correct them on the source.*: a\.b \(no primary key\)/,
+    );
+  });
+
+  test('is not Ready before its agent has told of a running channel', () => {
+    for (const line of ['', 'starting 0 - - -', 'nonsense'])
+      assert.equal(judged(aFollower(), line).state, 'Starting');
+  });
+
+  test('bootstraps read-only, and as a group also with one member', () => {
+    const cluster = () => aCluster({ follow, size: 1 }).offline(0, gtids('1-10'));
+    const { bootstrap } = judged(
+      cluster()
+        .claims(1)
+        .status({ bootstrap: { member: 'db-9', executed: '', at: '' } }),
+      '',
+    );
+    assert.ok(bootstrap && !bootstrap.standalone);
+    const command = judged(cluster().status({ bootstrap }), '').actions.find(
+      (action) => action.do === 'bootstrap',
+    );
+    assert.equal(command?.data.readOnly, true);
+  });
+
+  test('stays read-only when spec.follow is removed too early', () => {
+    const status: MysqlStatus = { follow: { channel: 'Running' }, groupName: GROUP };
+    const { state, message, actions } = judged(
+      aCluster().online().bootstrapped().status(status),
+      'running 0 - - -',
+    );
+    assert.equal(state, 'Invalid');
+    assert.match(message, /only after the promotion/);
+    assert.ok(!actions.some((action) => action.do === 'setReadOnly'));
+  });
+
+  test('is not started on the volumes of one that was promoted', () => {
+    const { state, message, status } = judged(aCluster({ follow, size: 1 }).offline(0, PROMOTED), '');
+    assert.equal(state, 'Invalid');
+    assert.match(message, /an earlier Mysql that was promoted/);
+    assert.deepEqual([status.bootstrap, status.follow], [undefined, {}]);
+  });
+
+  test('refuses settings that skip transactions, until it is promoted', () => {
+    const config = {
+      'slave-skip-errors': 1062,
+      replicate_ignore_db: 'logs',
+      skip_replica_start: false,
+      sort_buffer_size: 1,
+    };
+    const { message } = judged(aFollower({ config }), 'running 0 - - -');
+    // most are refused afterwards too, as unsafe
+    assert.equal(message.match(/miss transactions: remove it[;.]/g)?.length, 3);
+    assert.notEqual(judged(aFollower({ config }, PROMOTED), '').state, 'Invalid');
+  });
+
+  test('keeps the annotation that gives up its source until it is promoted', () => {
+    const removes = (follow: NonNullable<MysqlStatus['follow']>) =>
+      judged(
+        aFollower()
+          .annotated({ [ANNOTATION.acceptDataLoss]: 'source' })
+          .status({ follow, primary: 'db-0', nodes: ['db-0', 'db-1', 'db-2'] }),
+        'source:2003: 0 - applying -',
+      ).actions.some((action) => action.do === 'annotate' && ANNOTATION.acceptDataLoss in action.annotations);
+    assert.equal(removes({}), false);
+    assert.equal(removes({ promotedAt: '2026-01-02T03:04:00Z' }), true);
+  });
+});
+
+describe('a promotion', () => {
+  const asked = (executed?: string) => aFollower({ follow: { ...follow, promote: true } }, executed);
+  const published = (changes: Partial<Comparison>, awaited = 'writable') => ({
+    agent: { follow: `running 0 - ${awaited} -`, comparison: comparison.write({ ...IDLE, ...changes }) },
+  });
+  const table = { kind: 'table', name: 'app.t', detail: 'its rows differ' } as const;
+  const held = published({
+    state: 'different',
+    percent: 100,
+    id: 'ab12',
+    differences: listed([table], 3),
+    unknown: listed([{ ...table, name: 'app.u' }]),
+  });
+  const accepting = { [ANNOTATION.acceptDifferences]: 'ab12' };
+
+  test('asks for a read-only source only once it has its proof', () => {
+    const says = (changes: Partial<Comparison>, awaited?: string) =>
+      judged(asked(), '', published(changes, awaited)).message;
+    assert.equal(says({}), 'Starting the comparison with old.');
+    assert.match(says({ state: 'comparing', percent: 30 }), /30 %\. Leave it writable/);
+    assert.match(says({ state: 'comparing' }, '-'), /accept-differences: not-compared/);
+    assert.match(says({ state: 'equal', validUntil: new Date(0) }), /to become read-only.*valid until 1970/);
+  });
+
+  test('names what holds it and the way out, and warns once', () => {
+    const { state, message, transitional, status, events } = judged(asked(), '', held);
+    assert.deepEqual([state, transitional], ['Promoting', false]);
+    assert.match(message, /accept-differences: ab12.*table app\.t and 2 more.*Not compared: table app\.u\.$/);
+    assert.deepEqual(status.follow?.comparison?.differences, [table]);
+    assert.equal(events.find(({ reason }) => reason === 'PromotionHeld')?.type, 'Warning');
+    assert.deepEqual(judged(asked().status(status), '', held).events, []);
+    assert.equal(judged(asked().annotated(accepting), '', held).transitional, true);
+  });
+
+  test('does not repeat the proof of an earlier primary, or of a request that was called off', () => {
+    const { status } = judged(asked(), '', published({ state: 'equal' }));
+    assert.deepEqual(judged(asked().status(status), '').status.follow?.comparison, { state: 'Pending' });
+    assert.equal(judged(aFollower().status(status), '', held).status.follow?.comparison, undefined);
+  });
+
+  test('is being called off until the agent has dropped its comparison', () => {
+    const says = (state: Comparison['state']) => judged(aFollower(), '', published({ state }, '-'));
+    for (const state of ['comparing', 'different', 'equal', 'accepted'] as const)
+      assert.equal(says(state).message, 'Calling off the promotion.');
+    assert.equal(says('idle').state, 'Following');
+  });
+
+  test('lets a source that is a replica catch up before its replication is stopped', () =>
+    assert.match(
+      judged(asked(), '', published({ state: 'equal' }, 'replica')).message,
+      /wait until old has applied everything.*STOP REPLICA.*taken over.*RESET REPLICA/,
+    ));
+
+  test('by force says what it discards, when it is offered and when it is under way', () => {
+    const forced = () => aFollower().annotated({ [ANNOTATION.acceptDataLoss]: 'source' });
+    for (const follower of [aFollower, forced]) {
+      const says = (trouble: string) => judged(follower(), `${trouble} 0 - - -`).message;
+      for (const trouble of ['applier:3100', 'source:2003']) {
+        assert.match(says(`${trouble}:${gtids('11')}`), /discards \S+:11 and all that was received after it/);
+        assert.doesNotMatch(says(`${trouble}:${gtids('11')}`), /Applying/);
+      }
+      assert.match(says('applier:13121:'), /discards all that was received and is not applied/);
+      // an agent of an earlier release tells only of the source
+      assert.match(says('source:2003:'), /discards any received transaction that fails/);
+    }
+  });
+
+  test('says that an agent of an earlier release compares nothing', () => {
+    const { message, status } = judged(asked(), 'running 0 - - -');
+    assert.match(message, /Nothing is compared.*rollout restart.*not-compared/);
+    assert.equal(status.follow?.comparison?.state, 'Unsupported');
+    const skipping = asked().annotated({ [ANNOTATION.acceptDifferences]: 'not-compared' });
+    assert.match(
+      judged(skipping, 'running 0 - writable -').message,
+      /to become read-only.*Nothing is compared/,
+    );
+  });
+
+  test('says that such an agent does not take the word that the writers are stopped', () => {
+    const stopped = aFollower({ follow: { ...follow, promote: true, writersStoppedSeconds: 10 } }).annotated({
+      [ANNOTATION.acceptDifferences]: 'not-compared',
+    });
+    assert.match(
+      judged(stopped, 'running 0 - writable -').message,
+      /ignores writersStoppedSeconds.*rollout restart/,
+    );
+  });
+
+  test('by such an agent is recorded as not compared', () => {
+    const { status, events } = judged(asked(PROMOTED), 'running 0 - - -');
+    assert.deepEqual(status.follow?.comparison, { state: 'Skipped' });
+    assert.match(events.find(({ reason }) => reason === 'Promoted')?.note ?? '', /was not compared/);
+    const proven = judged(asked(PROMOTED), '', published({ state: 'equal' }));
+    assert.equal(proven.status.follow?.comparison, undefined);
+  });
+
+  test('lets an agent that cannot compare be replaced, and no agent that does compare', () => {
+    const replaces = (more: Partial<MemberAnswer>) => {
+      const { facts } = judged(asked(), 'running 0 - - -', more);
+      const agent = {
+        container: 'mysqld-agent',
+        image: 'operator:1',
+        isUp: true,
+        isAway: false,
+        failure: undefined,
+      };
+      const staying = facts.staying.map((member) => ({ ...member, agent }));
+      const { agentProgress } = decide(
+        {
+          ...facts,
+          staying,
+          primary: staying[0],
+          follow: followOf(facts.observed, staying, staying[0]),
+          agentRelease: { record: undefined, image: 'operator:2' },
+        },
+        settings,
+      );
+      return agentProgress;
+    };
+    assert.match(replaces({}) ?? '', /Replacing the agent/);
+    assert.equal(replaces(published({ state: 'equal' })), undefined);
+  });
+
+  test('leaves in the status what was accepted, and then removes the annotation', () => {
+    const before = judged(asked().annotated(accepting), '', held).status;
+    const { status, events } = judged(asked(PROMOTED).annotated(accepting).status(before), '');
+    assert.equal(status.follow?.comparison?.state, 'Accepted');
+    assert.match(events.find(({ reason }) => reason === 'Promoted')?.note ?? '', /table app\.t/);
+    const { actions } = judged(asked(PROMOTED).annotated(accepting).status(status), '');
+    assert.ok(
+      actions.some(
+        (action) => action.do === 'annotate' && ANNOTATION.acceptDifferences in action.annotations,
+      ),
+    );
+  });
+});
+
+describe('a promotion that was cut short', () => {
+  const unfences = (more: Partial<MemberAnswer>) =>
+    judged(aFollower({}, PROMOTED), '', more).actions.some(
+      (action) => action.do === 'setReadOnly' && !action.readOnly,
+    );
+
+  test('is completed, and recorded, once the data have its transaction', () => {
+    assert.ok(unfences({}));
+    assert.ok(judged(aFollower({}, PROMOTED), '').status.follow?.promotedAt);
+  });
+
+  test('waits for the backlog of a new primary', () => {
+    assert.ok(!unfences({ received: gtids('1-20') }));
+  });
+});
+
+describe('a follower whose primary has no agent', () => {
+  function without(failure: string | undefined, changes: object = {}) {
+    const { status: before } = judged(aFollower(), 'running 60 - - -');
+    const facts = factsOf(
+      aFollower()
+        .status({ ...before, ...changes })
+        .observed(),
+    );
+    const agent = { container: 'mysqld-agent', image: 'operator:2', isUp: false, isAway: true, failure };
+    const primary = { ...(facts.primary ?? assert.fail()), agent };
+    const answer = { ...(primary.answer ?? assert.fail()), fenced: true, superReadOnly: true };
+    const staying = [{ ...primary, answer }, ...facts.staying.slice(1)];
+    const away = {
+      ...facts,
+      staying,
+      primary: staying[0],
+      follow: followOf(facts.observed, staying, primary),
+    };
+    const decision = decide(away, settings);
+    return [decision.state, statusOf(away, decision, []).follow];
+  }
+
+  test('stays Following while the agent is replaced', () =>
+    assert.deepEqual(without(undefined), ['Following', { channel: 'Running', lagSeconds: 60 }]));
+
+  test('does not take the channel of another primary, or of an earlier spec, for running', () => {
+    for (const changes of [{ primary: 'db-1' }, { observedGeneration: 0 }])
+      assert.equal(without(undefined, changes)[0], 'Starting');
+  });
+
+  test('does not claim to know its channel once the agent fails', () =>
+    assert.deepEqual(without('crashes'), ['AgentFailing', {}]));
+});

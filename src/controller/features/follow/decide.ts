@@ -1,0 +1,160 @@
+/** The states of a follower. The agent of its primary runs the channel and the promotion, and wakes the function when either changes. */
+import { conditionOf, isPromoted, type MysqlSpec } from '../../../api/mysql.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../../api/names.ts';
+import { isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
+import { identityOf } from '../../../kubernetes/cluster.ts';
+import { REPLICAS_KEY } from '../../../mysql/follow-settings.ts';
+import { incompatibleTables } from '../../../mysql/incompatible-tables.ts';
+import type { Channel } from '../../../mysql/protocol/follow.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
+import type { Action } from '../../actions/action.ts';
+import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import { digest } from '../../desired/digest.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { whyBroken } from './decide-broken.ts';
+import { awaitedProof, remarkOnProof } from './decide-promotion-proof.ts';
+import { followKeys } from './desired.ts';
+import { cannotCompare } from './facts-promotion-proof.ts';
+
+export const following: Rule = (facts) => {
+  const { follow, spec, primary, observed } = facts;
+  if (!follow || !spec.follow || !primary || isPromoted(observed.mysql)) return undefined;
+  if (follow.isPromoted) return promoting(`${primary.name} has stopped following.`, true);
+  const { channel, comparison } = follow;
+  const { host } = spec.follow;
+  if (isSourceDeclaredLost(observed.mysql) && !spec.readOnly)
+    return promoting(`Promoting without what has not arrived from ${host}.${discarded(channel)}`, true);
+  const isAsked = isToBePromoted(observed.mysql);
+  if (!channel || channel.state === 'starting')
+    return (
+      whileAgentIsAway(facts) ?? {
+        state: 'Starting',
+        message: `Starting replication from ${host}.`,
+        transitional: true,
+      }
+    );
+  if (channel.state !== 'running') {
+    const without = `${isAsked ? ' The promotion waits for that.' : ''} To promote without the transactions that are missing, annotate with ${ANNOTATION.acceptDataLoss}: ${LOST_SOURCE}.${discarded(channel)}`;
+    return {
+      state: 'FollowBroken',
+      message: `${whyBroken(channel, spec.follow)}.${without}`,
+      transitional: false,
+    };
+  }
+  // the comparison names the accounts that count
+  const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
+  const remarks = remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
+  // beside a read-only source nothing is awaited, and only the comparison shows that the agent may still promote
+  const isComparing = (readValue(primary.answer?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
+  if (!isAsked && !channel.awaited && !isComparing)
+    return {
+      state: 'Following',
+      message: `${primary.name} replicates from ${host} and is read-only.${remarks}`,
+      transitional: false,
+    };
+  if (!comparison) return promoting(`Calling off the promotion.${remarks}`, true);
+  if (spec.readOnly) return promoting('The promotion waits until spec.readOnly is removed.', false);
+  const unproven = awaitedProof(facts, comparison, channel, host);
+  if (unproven) return promoting(`${unproven[0]}${remarks}`, unproven[1]);
+  if (spec.follow.writersStoppedSeconds && channel.awaited === 'writable' && cannotCompare(primary))
+    return promoting(
+      `${primary.name} has the agent of an earlier release, which ignores writersStoppedSeconds and waits for ${host} to become read-only. If that cannot be, run kubectl rollout restart statefulset ${observed.mysql.metadata.name}.${remarks}`,
+      false,
+    );
+  const [awaited, isUnderWay] = awaitedOf(channel, spec.follow);
+  return promoting(`${awaited}.${remarkOnProof(comparison)}${remarks}`, isUnderWay);
+};
+
+/** The channel runs on without the agent, which only reports it. So what the status says of it stands, for the same primary and spec. */
+function whileAgentIsAway({ primary, observed: { mysql } }: Facts): Conclusion | undefined {
+  const { reason, message = '' } = conditionOf(mysql.status, 'Ready') ?? {};
+  const isSame =
+    mysql.status?.primary === primary?.name && mysql.status?.observedGeneration === mysql.metadata.generation;
+  return primary?.agent?.isAway && isSame && (reason === 'Following' || reason === 'FollowBroken')
+    ? { state: reason, message, transitional: false }
+    : undefined;
+}
+
+const promoting = (message: string, transitional: boolean): Conclusion => ({
+  state: 'Promoting',
+  message,
+  transitional,
+});
+
+/** What a forced promotion drops with the relay log. The applier may have stopped without that being known here. */
+function discarded(channel: Channel | undefined): string {
+  if (channel?.gtid)
+    return ` That discards ${channel.gtid} and all that was received after it, as the applier has stopped there.`;
+  return channel?.state === 'applier'
+    ? ' That discards all that was received and is not applied, as the applier has stopped.'
+    : ' That applies what was received, but discards any received transaction that fails, and all later ones.';
+}
+
+function awaitedOf(
+  { awaited }: Channel,
+  { host, writersStoppedSeconds: seconds }: NonNullable<MysqlSpec['follow']>,
+): readonly [text: string, isUnderWay: boolean] {
+  switch (awaited) {
+    case 'writable':
+      return [
+        `Waiting for ${host} to become read-only: set spec.readOnly on a Mysql, and super_read_only or read_only on any other server`,
+        false,
+      ];
+    case 'replica':
+      return [
+        `${host} replicates from another server, or has unapplied transactions of one: fence that one, wait until ${host} has applied everything from it, and only then run STOP REPLICA. If ${host} has taken over without those transactions, run RESET REPLICA there instead`,
+        false,
+      ];
+    case 'follower':
+      return [`${host} is a follower itself: promote it first, then set spec.readOnly on it`, false];
+    case 'member':
+      return [
+        `${host} is read-only, but its group may not be: set spec.readOnly on a Mysql; on another group, follow the primary and disable the member action mysql_disable_super_read_only_if_primary`,
+        false,
+      ];
+    case 'moving':
+      return seconds
+        ? [`Waiting until ${host} has logged no write for ${seconds} s: stop all its writers`, false]
+        : [`${host} is read-only. Waiting for its last commits`, true];
+    case 'applying':
+      return [
+        seconds
+          ? `Applying the last transactions of ${host}`
+          : `${host} is read-only. Applying its last transactions`,
+        true,
+      ];
+    case 'channel':
+      return [`Waiting for the connection to ${host}`, true];
+    case undefined:
+      return ['Starting the promotion', true];
+  }
+}
+
+const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables = ''): string =>
+  [
+    lagSeconds > 0 && ` It is at least ${lagSeconds} s behind.`,
+    tables &&
+      ` A group refuses writes to these tables, so correct them on the source before they get a row: ${tables}.`,
+    accounts.length > 0 && ` Accounts are not replicated, and these differ by now: ${accounts.join(', ')}.`,
+  ]
+    .filter(Boolean)
+    .join('');
+
+/** A changed annotation makes the kubelet refresh the pod's ConfigMap now, and not within a minute or two. */
+export function noteFollow({ staying, observed: { mysql, children } }: Facts): readonly Action[] {
+  const keys = followKeys(mysql);
+  const live = children.configMap?.data;
+  if (!keys || live?.follow !== keys.follow || live.promotion !== keys.promotion) return [];
+  const wanted = digest(`${keys.follow}${keys.promotion ?? ''}${live[REPLICAS_KEY] ?? ''}`);
+  return staying.flatMap(({ pod, answer, deleting }): Action[] =>
+    pod && answer && !deleting && pod.metadata.annotations?.[ANNOTATION.followOffered] !== wanted
+      ? [
+          {
+            do: 'annotate',
+            target: identityOf('Pod', pod),
+            annotations: { [ANNOTATION.followOffered]: wanted },
+          },
+        ]
+      : [],
+  );
+}

@@ -1,0 +1,91 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ConfigMap, Secret } from 'kubernetes-types/core/v1.d.ts';
+import { aCluster, settings } from '../../../../test/support/cluster.ts';
+import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
+import { ANNOTATION } from '../../../api/names.ts';
+import { SECRET_KEY, valueIn } from '../../../api/secrets.ts';
+import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/follow-settings.ts';
+import { isFollowerGroup } from '../../../mysql/follower.ts';
+import { changes } from '../../desired/changes.ts';
+import { groupName, groupNameOf } from '../../desired/secret.ts';
+import { restoreId } from '../backup/desired-restore.ts';
+import { followKeys } from './desired.ts';
+
+const follow = { host: 'old', credentialsSecret: 'old' };
+const mysqlOf = (spec: Partial<MysqlSpec>): Mysql => aCluster(spec).observed().mysql;
+
+test('a follower has a group name that no Mysql of its namespace and name has had', () => {
+  const mysql = mysqlOf({ follow });
+  const names = [
+    groupName('shop', 'db'),
+    groupNameOf(mysql),
+    groupNameOf({ ...mysql, metadata: { ...mysql.metadata, uid: 'other' } }),
+  ];
+  assert.equal(new Set(names).size, 3);
+  assert.deepEqual(names.map(isFollowerGroup), [false, true, true]);
+});
+
+test('that name outlives the Secret and spec.follow', () => {
+  const name = groupNameOf(mysqlOf({ follow }));
+  assert.equal(groupNameOf(aCluster().bootstrapped().status({ groupName: name }).observed().mysql), name);
+});
+
+test('a retained Secret gets that name and keeps its passwords, but only while no volume holds data', () => {
+  const earlier = aCluster().replicas(undefined).claims(1).observed();
+  const written = (claims: typeof earlier.claims) =>
+    changes(
+      { ...earlier, mysql: mysqlOf({ follow }), claims },
+      { replicas: 3 },
+      { ...settings, newPassword: () => 'new' },
+    ).find(({ object }) => object.metadata.name === 'db-credentials')?.object as Secret | undefined;
+  assert.equal(written(earlier.claims), undefined);
+  assert.equal(valueIn(written([]), SECRET_KEY.groupName), groupNameOf(mysqlOf({ follow })));
+  assert.equal(valueIn(written([]), SECRET_KEY.root), valueIn(earlier.children.secret, SECRET_KEY.root));
+});
+
+test('the members are told to promote only when asked, and nothing afterwards', () => {
+  const promote = { ...follow, promote: true };
+  const lost = { [ANNOTATION.acceptDataLoss]: 'db-1, source' };
+  const following = { follow: 'follow old 3306 encrypt' };
+  assert.deepEqual(followKeys(mysqlOf({ follow })), following);
+  assert.deepEqual(followKeys(mysqlOf({ follow: promote, readOnly: true })), following);
+  assert.deepEqual(followKeys(aCluster({ follow }).annotated(lost).observed().mysql), {
+    follow: 'force old 3306 encrypt',
+  });
+  assert.equal(followKeys({ ...mysqlOf({ follow }), status: { follow: { promotedAt: 'then' } } }), undefined);
+});
+
+test('an agent that cannot compare is told to promote only when the user wants no comparison', () => {
+  const spec = {
+    follow: { ...follow, promote: true, port: 7, caSecret: 'ca', writersStoppedSeconds: 9 },
+    users: [{ name: 'shop' }],
+  };
+  const told = (accepted: string) => {
+    const { mysql } = aCluster(spec)
+      .annotated({ [ANNOTATION.acceptDifferences]: accepted })
+      .observed();
+    const { follow: line = '', promotion = '' } = followKeys(mysql) ?? {};
+    return [line, parseFollowKeys(line, promotion)];
+  };
+  const asked = { mode: 'promote', host: 'old', port: 7, verifies: true, writersStoppedSeconds: 9 };
+  assert.deepEqual(told('ab12'), [
+    'follow old 7 verify',
+    { ...asked, proof: { accepted: 'ab12', declaredUsers: ['shop'] } },
+  ]);
+  assert.deepEqual(told('not-compared'), ['promote old 7 verify', asked]);
+});
+
+test('only the members of a follower are told the number of pods, which may not be spec.size yet', () => {
+  const told = (spec: Partial<MysqlSpec>) => {
+    const written = changes(aCluster(spec).online(0).bootstrapped().observed(), { replicas: 5 }, settings);
+    const map = written.find(({ kind }) => kind === 'ConfigMap')?.object as ConfigMap | undefined;
+    return map?.data?.[REPLICAS_KEY];
+  };
+  assert.deepEqual([told({ follow }), told({})], ['5', undefined]);
+});
+
+test('asking for the promotion does not restart the seed', () => {
+  assert.equal(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, promote: true } })));
+  assert.notEqual(restoreId(mysqlOf({ follow })), restoreId(mysqlOf({ follow: { ...follow, port: 7 } })));
+});

@@ -1,0 +1,58 @@
+/** What the seed Job and the members need for spec.follow. Only these pods read the source's Secrets and connect to it, never the operator. */
+import type { Volume, VolumeMount } from 'kubernetes-types/core/v1.d.ts';
+import { isPromoted, type Mysql, type MysqlSpec } from '../../../api/mysql.ts';
+import { NOT_COMPARED } from '../../../api/names.ts';
+import { acceptedDifferences, isSourceDeclaredLost, isToBePromoted } from '../../../api/promotion.ts';
+import {
+  type FollowSettings,
+  formatFollowSettings,
+  type PromotionRequest,
+} from '../../../mysql/follow-settings.ts';
+
+type Follow = NonNullable<MysqlSpec['follow']>;
+
+export interface Mounted {
+  readonly volumes: readonly Volume[];
+  readonly mounts: readonly VolumeMount[];
+}
+
+export function followParts({ follow }: MysqlSpec): Mounted {
+  if (!follow) return { volumes: [], mounts: [] };
+  // optional: the scripts can say what is missing, and members must still start when the Secrets are deleted after the promotion
+  const keysOf = (name: string, ...keys: string[]) => ({
+    secret: { name, items: keys.map((key) => ({ key, path: key })), optional: true },
+  });
+  const sources = [
+    keysOf(follow.credentialsSecret, 'username', 'password'),
+    ...(follow.caSecret ? [keysOf(follow.caSecret, 'ca.crt')] : []),
+  ];
+  return {
+    volumes: [{ name: 'follow', projected: { defaultMode: 0o440, sources } }],
+    mounts: [{ name: 'follow', mountPath: '/etc/mysql-follow', readOnly: true }],
+  };
+}
+
+export const sourceLine = (mode: FollowSettings['mode'], { host, port = 3306, caSecret }: Follow): string =>
+  formatFollowSettings({ mode, host, port, verifies: Boolean(caSecret) });
+
+/** The keys of the ConfigMap. Undefined: there is nothing to follow. */
+export function followKeys(
+  mysql: Mysql,
+): { readonly follow: string; readonly promotion?: string } | undefined {
+  const { follow, readOnly, users = [] } = mysql.spec;
+  if (!follow || isPromoted(mysql)) return undefined;
+  if (readOnly || !isToBePromoted(mysql)) return { follow: sourceLine('follow', follow) };
+  if (isSourceDeclaredLost(mysql)) return { follow: sourceLine('force', follow) };
+  const accepted = acceptedDifferences(mysql);
+  const { writersStoppedSeconds } = follow;
+  const needsProof = accepted !== NOT_COMPARED;
+  const request: PromotionRequest = {
+    ...(needsProof && { proof: { accepted, declaredUsers: users.map(({ name }) => name) } }),
+    ...(writersStoppedSeconds && { writersStoppedSeconds }),
+  };
+  // any agent promotes on the word `promote`, and compares nothing
+  return {
+    follow: sourceLine(needsProof ? 'follow' : 'promote', follow),
+    promotion: JSON.stringify(request),
+  };
+}

@@ -1,0 +1,120 @@
+/** Whether spec.pooler serves. Nothing about the members depends on it. */
+import { conditionOf, type MysqlStatus } from '../../../api/mysql.ts';
+import { poolerName } from '../../../api/names.ts';
+import { poolerReplicas } from '../../../api/pooler.ts';
+import { isReady } from '../../../api/ready.ts';
+import type { PoolerReason } from '../../../api/reasons.ts';
+import { certificateIn, PAIR_KEY, textIn } from '../../../api/secrets.ts';
+import { millisOf } from '../../../api/timestamp.ts';
+import { foreignPoolerObject } from '../../desired/owned.ts';
+import { isOurs } from '../../desired/owner.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+import { whyNotReady } from '../../facts/pod-trouble.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { serverConnectionsOf } from './desired-pod.ts';
+
+interface Verdict {
+  /** Undefined: unknown. */
+  readonly holds: boolean | undefined;
+  readonly reason: PoolerReason;
+  readonly message: string;
+}
+
+export interface Pooler {
+  readonly status: MysqlStatus['pooler'];
+  /** Undefined without spec.pooler. */
+  readonly verdict?: Verdict;
+  /** It may be about to serve, and no event would tell. */
+  readonly isSettling?: boolean;
+}
+
+/** Milliseconds for kube-proxy and DNS to catch up, and for a Deployment to say why it has no pods. */
+const SETTLING = 30_000;
+
+export function poolerOf(observed: Observed, primary: MemberView | undefined): Pooler {
+  const { mysql, children, poolers = [], at } = observed;
+  const recorded = mysql.status?.pooler;
+  if (!mysql.spec.pooler)
+    return { status: children.pooler && isOurs(mysql, children.pooler) ? recorded : undefined };
+  const status = primary?.answer?.clientSettings ?? recorded;
+  const verdict = verdictOf(observed, status, primary !== undefined);
+  const before = conditionOf(mysql.status, 'PoolerReady');
+  const changedAt = Math.max(
+    before?.reason === verdict.reason ? millisOf(before.lastTransitionTime) : at.getTime(),
+    ...[children.pooler, ...poolers.map(({ pod }) => pod)].map((one) =>
+      millisOf(one?.metadata.creationTimestamp),
+    ),
+  );
+  const mayPass = primary !== undefined && !observed.sleepNote && verdict.holds !== true;
+  return { status, verdict, isSettling: mayPass && at.getTime() - changedAt < SETTLING };
+}
+
+const no = (reason: PoolerReason, message: string): Verdict => ({ holds: false, reason, message });
+const NO_ANSWER: Verdict = {
+  holds: undefined,
+  reason: 'NoAnswer',
+  message:
+    'A login gets no answer. Either all its server connections are in use, or a NetworkPolicy keeps the operator from the pooler, or the pooler from the primary.',
+};
+const NOT_CHECKED: Verdict = {
+  holds: undefined,
+  reason: 'NotChecked',
+  message: 'A login is tried once the members are at rest.',
+};
+
+function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary: boolean): Verdict {
+  const { mysql, children, poolers = [], sleepNote } = observed;
+  const foreign = foreignPoolerObject(mysql, children);
+  if (foreign)
+    return no('NameConflict', `${foreign} belongs to somebody else: remove that object, or spec.pooler.`);
+  if (mysql.spec.size === 0 && poolers.length === 0)
+    return no('Hibernated', 'No pod runs while spec.size is 0.');
+  if (!server) return no('NoReadyPod', 'It starts once there is a primary.');
+  const ready = poolers.filter(({ pod }) => isReady(pod));
+  if (ready.length === 0) return no('NoReadyPod', ['No pod is ready.', ...troubles(observed)].join(' '));
+  if (!children.poolerService)
+    return no('NoService', `There is no Service ${poolerName(mysql.metadata.name)}.`);
+
+  for (const { pod, login } of ready)
+    if (login?.is === 'refused')
+      return no('LoginFailed', `A login through ${pod.metadata.name} fails: ${login.why}`);
+  if (ready.some(({ login }) => login?.is === 'unanswered')) return NO_ANSWER;
+  if (!ready.every(({ login }) => login)) {
+    const last = hasPrimary || sleepNote ? conditionOf(mysql.status, 'PoolerReady') : undefined;
+    // a pooler that fails lets its Mysql fall asleep, which must not clear the alert
+    if (last?.reason === 'LoginFailed') return no(last.reason, last.message);
+    if (last?.reason === 'NoAnswer') return NO_ANSWER;
+    if (last?.reason !== 'Serving') return NOT_CHECKED;
+  }
+  const connections = Math.max(...ready.map(({ pod }) => serverConnectionsOf(pod)));
+  const message = [
+    `${ready.length} of ${Math.max(poolerReplicas(mysql.spec), ready.length)} pods serve, each with up to ${connections} of the primary's ${server.maxConnections} connections.`,
+    ...troubles(observed),
+    ...certificateFaults(observed),
+  ].join(' ');
+  return { holds: true, reason: 'Serving', message };
+}
+
+/** The first one only: the pods of a Deployment fail alike. */
+function troubles({ children, poolers = [] }: Observed): readonly string[] {
+  const refusal = children.pooler?.status?.conditions?.find(({ type }) => type === 'ReplicaFailure');
+  const ofPods = poolers.flatMap(({ pod }) => {
+    const why = whyNotReady(pod);
+    return why ? `${pod.metadata.name} ${why}` : [];
+  });
+  return [...ofPods, ...(refusal?.message ? [refusal.message] : [])].slice(0, 1);
+}
+
+function certificateFaults({ mysql: { metadata, spec }, children }: Observed): readonly string[] {
+  const certificate = spec.tlsSecret && certificateIn(textIn(children.tls, PAIR_KEY.certificate));
+  if (!certificate) return [];
+  const host = `${poolerName(metadata.name)}.${metadata.namespace}.svc`;
+  return [
+    ...(certificate.checkHost(host)
+      ? []
+      : [`spec.tlsSecret lacks the name ${host}: clients cannot verify it.`]),
+    ...(certificate.publicKey.asymmetricKeyType === 'rsa'
+      ? []
+      : ['spec.tlsSecret has no RSA key: clients need TLS.']),
+  ];
+}

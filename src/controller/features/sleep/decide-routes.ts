@@ -1,0 +1,44 @@
+/** Where the Services lead: to the doorbell for as long as the StatefulSet has a sleep note. Only the live note counts, never one that is about to be written. */
+
+import type { Service } from 'kubernetes-types/core/v1.d.ts';
+import { doorbellSelector, LABEL } from '../../../api/names.ts';
+import { identityOf, type Live } from '../../../kubernetes/cluster.ts';
+import type { Action } from '../../actions/action.ts';
+import { needsUnreadyReaders } from '../../decide/unready-readers.ts';
+import { isOurs } from '../../desired/owner.ts';
+import { primaryService, readService } from '../../desired/services.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { awakeSelector } from './desired-doorbell.ts';
+
+type Route = Pick<NonNullable<Service['spec']>, 'selector' | 'publishNotReadyAddresses'>;
+
+/** A non-disruptive step. It patches and does not apply, so that it also works while the spec cannot be applied. */
+export function route(facts: Facts): readonly Action[] {
+  const { name } = facts;
+  const { mysql, children, sleepNote: note } = facts.observed;
+  const patch = (
+    live: Live<Service> | undefined,
+    { selector = {}, publishNotReadyAddresses = false }: Route = {},
+  ): Action[] => {
+    const now = live?.spec?.selector ?? {};
+    const keys = Object.keys({ ...now, ...selector });
+    if (!live || !isOurs(mysql, live) || keys.every((key) => now[key] === selector[key])) return [];
+    const spec = {
+      selector: Object.fromEntries(keys.map((key) => [key, selector[key] ?? null])),
+      publishNotReadyAddresses,
+    };
+    return [{ do: 'patchSpec', target: identityOf('Service', live), patch: { spec } }];
+  };
+  const ofClients = (live: Live<Service> | undefined, usual: Route | undefined): Action[] => {
+    if (note) return patch(live, { selector: doorbellSelector(name) });
+    return live?.spec?.selector?.[LABEL.doorbell] ? patch(live, usual) : [];
+  };
+  return [
+    ...patch(children.awakeService, { selector: awakeSelector(name, note), publishNotReadyAddresses: true }),
+    ...ofClients(children.primaryService, primaryService(mysql).spec),
+    ...ofClients(children.readService, {
+      ...readService(mysql).spec,
+      publishNotReadyAddresses: needsUnreadyReaders(facts),
+    }),
+  ];
+}

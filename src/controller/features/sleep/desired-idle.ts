@@ -1,0 +1,12 @@
+import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
+import type { MysqlSpec } from '../../../api/mysql.ts';
+import { durationOf } from '../../../api/timestamp.ts';
+import { idleSettingsLine } from '../../../mysql/protocol/idle.ts';
+
+/** The line for the agent. '' without spec.sleep. */
+export function idleSettings({ sleep }: MysqlSpec): string {
+  if (!sleep) return '';
+  const ignored = [OPERATOR_USER, REPLICATION_USER, METRICS_USER, ...(sleep.ignoreUsers ?? [])];
+  const seconds = Math.max(60, durationOf(sleep.afterIdle) / 1_000);
+  return idleSettingsLine.write({ seconds, ignoredUsers: ignored });
+}

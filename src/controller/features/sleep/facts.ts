@@ -1,0 +1,159 @@
+/** How far a Mysql is with its sleep, and what keeps it awake or wakes it. */
+
+import { containersOf } from '../../../api/ended.ts';
+import type { MysqlStatus } from '../../../api/mysql.ts';
+import { ANNOTATION, doorbellName } from '../../../api/names.ts';
+import { isReady } from '../../../api/ready.ts';
+import type { State } from '../../../api/reasons.ts';
+import { TRAITS } from '../../../api/state-traits.ts';
+import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
+import type { Use } from '../../../mysql/protocol/idle.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
+import { givenValues, holdsAll } from '../../desired/secret.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { podTrouble } from '../../facts/pod-trouble.ts';
+import { runningPods } from '../../facts/runs.ts';
+import type { Observed } from '../../observe/observed.ts';
+import { CHECKSUM_STEP } from '../backup/desired.ts';
+import { verificationDue } from '../backup/desired-restore-differs.ts';
+import { idleSettings } from './desired-idle.ts';
+
+/** Milliseconds: as long as the doorbell holds a client. */
+const WAKE_TIMEOUT = 120_000;
+const MOST_NAMED = 10;
+
+/** Milliseconds in the present phase. */
+const timeInPhase = ({ sleepNote, at }: Observed): number => at.getTime() - millisOf(sleepNote?.since);
+
+/** A wake that is still within its time. After that, the status shows what it waits for, and the spec applies again. */
+export const isWaking = (observed: Observed): boolean =>
+  observed.sleepNote?.phase === 'Waking' && timeInPhase(observed) < WAKE_TIMEOUT;
+
+/** Nearly every wake has its primary by then. */
+export const isClientWaiting = ({ observed, primary }: Facts): boolean =>
+  observed.sleepNote?.phase === 'Waking' && !primary && timeInPhase(observed) < 30_000;
+
+/** No member has had a client for spec.sleep.afterIdle, by the settings that the spec has now. */
+export const isIdle = ({ spec, members }: Facts): boolean =>
+  spec.sleep !== undefined &&
+  members.length > 0 &&
+  members.every(
+    ({ answer }) =>
+      readValue(answer?.agent, 'idle') && readValue(answer?.agent, 'sleep') === idleSettings(spec),
+  );
+
+/** Why the members must run, whatever they say themselves. Undefined: they need not. */
+export function causeToWake({ observed, protection }: Facts): string | undefined {
+  const { mysql, sleepNote: note, doorbells, jobs, at } = observed;
+  if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
+  if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
+  if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
+    return `the annotation ${ANNOTATION.wake} is set`;
+  if (!holdsAll(observed.children.secret, givenValues(observed.passwords)))
+    return 'a passwordSecret has changed';
+  if (runningPods(jobs.pods, 'backup').length > 0) return 'a backup is running';
+  const due = protection.status?.due;
+  if (note?.phase === 'Asleep' && due && at.getTime() > millisOf(due)) return 'a backup is overdue';
+  return doorbellTrouble(observed);
+}
+
+/** Without a doorbell, nobody could wake it. */
+function doorbellTrouble({ mysql, doorbells, sleepNote, at }: Observed): string | undefined {
+  const ready = doorbells.filter(({ pod }) => isReady(pod));
+  const name = doorbellName(mysql.metadata.name);
+  if (ready.length === 0) {
+    const [why] = doorbells.flatMap(({ pod }) => podTrouble(pod, at)?.why ?? []);
+    return why ? `the pod of ${name} ${why}` : `Deployment ${name} has no ready pod`;
+  }
+  const policy = 'check the NetworkPolicies';
+  if (ready.some(({ answer }) => !answer)) return `the operator cannot reach ${name}: ${policy}`;
+  if (sleepNote) return undefined;
+  if (ready.some(({ answer }) => !answer?.reachesPrimary))
+    return `${name} cannot reach the primary: ${policy}`;
+  return ready.some(({ answer }) => !answer?.reachesFunction)
+    ? `${name} cannot reach the operator: ${policy}`
+    : undefined;
+}
+
+/** Accounts and reasons, for a person. Empty: a healthy Mysql may fall asleep. */
+export function keptAwakeBy(facts: Facts): readonly string[] {
+  if (!isIdle(facts) && !facts.observed.sleepNote?.forTenants) return usersOfMembers(facts);
+  const { spec, members, protection, users, unlogged, observed } = facts;
+  return [
+    causeToWake(facts),
+    wakeRequestedAt(facts) !== undefined && `a wake request within the last ${spec.sleep?.afterIdle}`,
+    spec.backup && isProtectionAwaited(protection) && `Protected is False (${protection.reason})`,
+    observed.dueBackup && 'a backup is due',
+    isComparisonAwaited(facts) && 'a verification needs the members',
+    unlogged.isSuspected && 'the members are being compared',
+    users && !users.areSet && 'spec.users is being applied',
+    members.some(({ pod }) => !pod || !isReady(pod)) && 'a member is not ready',
+  ].filter((reason) => typeof reason === 'string');
+}
+
+/** These say that nothing may come by itself, so waiting would not help. */
+const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
+  !holds && reason !== 'WritesMissing' && reason !== 'NotCompared' && reason !== 'RestoreDiffers';
+
+/** Until the checksums of the live data are taken. A verification never wakes a Mysql. */
+const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): boolean =>
+  mysql.spec.backup?.compareRows === true &&
+  (verificationDue(mysql, protection.status) !== undefined ||
+    runningPods(jobs.pods, 'verify').some(
+      (pod) => !containersOf(pod).some(({ name, state }) => name === CHECKSUM_STEP && state?.terminated),
+    ));
+
+/** Milliseconds. An older record is of an earlier request. */
+const JUST_RECORDED = 10_000;
+
+const sinceWakeRequest = ({ mysql, at }: Observed): number =>
+  at.getTime() - millisOf(mysql.status?.sleep?.wakeRequestedAt);
+
+/** The annotation goes only once the status has its time: the members know nothing of it, and still say that they are idle. */
+export const isWakeUnrecorded = ({ spec, group, observed }: Facts): boolean =>
+  ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) &&
+  spec.sleep !== undefined &&
+  spec.size > 0 &&
+  !spec.paused &&
+  group !== undefined &&
+  sinceWakeRequest(observed) > JUST_RECORDED;
+
+/** Undefined: there was none within spec.sleep.afterIdle. */
+function wakeRequestedAt(facts: Facts): string | undefined {
+  const { spec, at, observed } = facts;
+  if (isWakeUnrecorded(facts)) return timestamp(at);
+  const isRecent = spec.sleep && sinceWakeRequest(observed) < durationOf(spec.sleep.afterIdle);
+  return isRecent ? observed.mysql.status?.sleep?.wakeRequestedAt : undefined;
+}
+
+function usersOfMembers({ spec, members }: Facts): readonly string[] {
+  const published = members.flatMap(({ answer }) => readValue(answer?.agent, 'used_by') ?? []);
+  const users = [...new Set(published.map(inWords))].sort();
+  if (users.length > 0) return users.slice(0, MOST_NAMED);
+  return [`the idle time of ${spec.sleep?.afterIdle}, which has not passed yet`];
+}
+
+const NAMELESS: Readonly<Record<Extract<Use, string>, string>> = {
+  local: 'a session inside a pod, or a running event',
+  lost: 'users beyond performance_schema_users_size',
+  unknown: 'connections cannot be counted: performance_schema must be on',
+};
+const inWords = (use: Use): string =>
+  typeof use === 'string' ? NAMELESS[use] : `user ${use.user.slice(0, 128)}`;
+
+/** It stays until the doorbell is gone: the next reconcile must ask for that. */
+export function sleepStatus(facts: Facts, state: State): MysqlStatus['sleep'] {
+  const {
+    spec,
+    observed: { sleepNote: note, children },
+  } = facts;
+  if (note) return { phase: note.phase, since: note.since };
+  if (!spec.sleep || spec.size === 0) return children.doorbell && { keptAwakeBy: [] };
+  const requestedAt = wakeRequestedAt(facts);
+  return {
+    ...(isIdle(facts) && { idle: true }),
+    ...(requestedAt && { wakeRequestedAt: requestedAt }),
+    keptAwakeBy:
+      TRAITS[state].maySleep || state === 'FallingAsleep' ? [...keptAwakeBy(facts)] : [`it is ${state}`],
+  };
+}

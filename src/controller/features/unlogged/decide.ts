@@ -1,0 +1,196 @@
+/** After a sign of writes that bypassed the binary log, another primary may show clients other rows. So it stays until the members are known to agree. */
+import { ANNOTATION } from '../../../api/names.ts';
+import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts';
+import { configuring } from '../../decide/configuring.ts';
+import { joining } from '../../decide/joining.ts';
+import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
+import { canCloneFrom } from '../../decide/rebuilding.ts';
+import { rollingOut } from '../../decide/rolling-out.ts';
+import { names } from '../../decide/sentences.ts';
+import { haltingRollout } from '../../decide/sidecars.ts';
+import { wayOut } from '../../decide/tables-differ.ts';
+import type { Facts } from '../../facts/facts.ts';
+import { following } from '../follow/decide.ts';
+import { NO_AGENT } from './facts.ts';
+import { deferralInWords } from './facts-series.ts';
+import { type Sign, type Suspicion, signsOn } from './facts-signs.ts';
+
+const OVERRIDE = `annotate with ${ANNOTATION.acceptUnloggedWrites}: "true"`;
+
+/** Switchovers, rollouts and scaling wait, as their rules come later, unless `spec.size` leaves out every member that differs. */
+export const keepingUncompared: Rule = (facts) => {
+  const { unlogged, settings, staying, primary } = facts;
+  if (!unlogged.isSuspected || settings.isAccepted || !primary) return undefined;
+  const { differing, differences } = unlogged;
+  const areLeftOut =
+    differing.length === differences.length && !differing.some((one) => staying.includes(one));
+  if (differing.length > 0 && areLeftOut) return undefined;
+  return gettingAgent(facts) ?? concluding(facts, 'Switchovers, rollouts and scaling wait.');
+};
+
+/** The user has let the primary move. */
+export const uncompared: Rule = (facts) =>
+  facts.primary && facts.unlogged.isSuspected ? concluding(facts) : undefined;
+
+/** The rollout begins with a secondary, whose new agent can then compare. */
+const gettingAgent: Rule = (facts) => {
+  const { unlogged, staying, primary } = facts;
+  const isPossible = staying.some((view) => view.outdated && view !== primary) && !joining(facts);
+  return unlogged.obstacle === NO_AGENT && isPossible
+    ? firstOf([configuring, haltingRollout, rollingOut], facts)
+    : undefined;
+};
+
+/** What keeps clients from their data comes first. */
+function concluding(facts: Facts, ...hold: readonly string[]): Conclusion {
+  const absent = joining(facts);
+  const other = firstOf(absent ? [notWritable] : [notWritable, storageDegraded, following], facts);
+  if (other && other.state !== 'Following') return hold.length > 0 ? despiteHold(other) : other;
+  if (facts.unlogged.differences.length > 0) return differ(facts, hold, absent);
+  const suspicion = [`Writes may have bypassed the binary log: ${inWords(facts.unlogged.signs)}.`, ...hold];
+  if (absent) {
+    const wait = `The members are compared once all are ONLINE; to go on without that, ${OVERRIDE}.`;
+    return { ...absent, message: [absent.message, ...suspicion, wait].join(' ') };
+  }
+  const step = nextStep(facts);
+  return { ...step, message: [...suspicion, step.message].join(' ') };
+}
+
+/** The way out of such a state may be a switchover or a new spec. */
+const despiteHold = (other: Conclusion): Conclusion => ({
+  ...other,
+  message: `${other.message} Writes may have bypassed the binary log, so switchovers, rollouts and scaling wait; to go on, ${OVERRIDE}.`,
+});
+
+function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion {
+  const { openOn, obstacle, comparer, deferredUntil } = unlogged;
+  if (deferredUntil)
+    return {
+      state: 'Unsafe',
+      message: `${deferralInWords(deferredUntil)} The members are compared then; to go on without that, ${OVERRIDE}.`,
+      transitional: false,
+    };
+  if (obstacle) {
+    const remedy =
+      obstacle === NO_AGENT ? 'Delete the pod of a secondary, whose new agent can. Or compare' : 'Compare';
+    return {
+      state: 'Unsafe',
+      message: `The members cannot be compared (${obstacle}). ${remedy} them with kubectl mysql checksum ${name}, save what differs, and ${OVERRIDE}.`,
+      transitional: false,
+    };
+  }
+  const comparing = (message: string, transitional: boolean): Conclusion => ({
+    state: 'Comparing',
+    message,
+    transitional,
+  });
+  if (openOn.length > 0)
+    return comparing(
+      `The members are compared once no session on ${listed(openOn)} has sql_log_bin off; to go on without that, ${OVERRIDE}.`,
+      true,
+    );
+  if (members.filter(({ steady }) => steady).length < 2)
+    return comparing(
+      `No other member is ONLINE to compare with, and one may have rows that the primary lacks; to go on without that, ${OVERRIDE}.`,
+      true,
+    );
+  if (comparer) return comparing(`The agent of ${comparer.name} compares the members.`, true);
+  // an agent of an earlier release is replaced only while nothing is under way
+  const isStarting = members.some(({ agent }) => agent && agent.image === agentRelease.image);
+  return comparing(
+    `Waiting for an agent that can compare the members; to go on without that, ${OVERRIDE}.`,
+    isStarting,
+  );
+}
+
+function differ(facts: Facts, hold: readonly string[], absent: Conclusion | undefined): Conclusion {
+  const { differences, signs, deferredUntil } = facts.unlogged;
+  const lists = [...Map.groupBy(differences, ({ from, tables }) => `from ${from} in ${tables}`)].map(
+    ([what, members]) => `${names(members)} ${members.length === 1 ? 'differs' : 'differ'} ${what}`,
+  );
+  const { sentence, ...candidate } = cure(facts);
+  const sentences = [
+    `The members' rows differ: ${lists.join('; ')}.`,
+    ...(signs.length > 0 ? [`Before that, ${inWords(signs)}.`] : []),
+    ...(deferredUntil ? [deferralInWords(deferredUntil)] : []),
+    ...hold,
+    sentence,
+    ...(absent ? [absent.message] : []),
+  ];
+  return {
+    state: 'TablesDiffer',
+    message: sentences.join(' '),
+    transitional: absent?.transitional ?? false,
+    ...candidate,
+  };
+}
+
+/** No rebuild is advised of a member on which the writes were made: after a failover, it alone has them. */
+function cure({ unlogged: { differing, signs }, primary }: Facts): {
+  sentence: string;
+  rebuildCandidate?: string;
+} {
+  const [first] = differing;
+  if (!first || !primary) return { sentence: 'The primary has changed, so they are compared again.' };
+  const written = differing.find(({ name }) =>
+    signs.some(({ member, sign }) => member === name && sign !== 'uncounted'),
+  );
+  if (written)
+    return {
+      sentence:
+        `If ${written.name} has the right rows, ${OVERRIDE}, set spec.primary to ${written.ordinal}, and then rebuild the others. ` +
+        `Otherwise: ${wayOut(primary, written)}`,
+    };
+  return {
+    sentence: wayOut(primary, first),
+    ...(canCloneFrom(primary, first) && { rebuildCandidate: first.name }),
+  };
+}
+
+const SIGNS: Readonly<Record<string, string>> = {
+  set: 'sql_log_bin was set',
+  setSession: 'sql_log_bin was set',
+  session: 'sql_log_bin was set',
+  import: 'a tablespace was imported',
+  uncounted: 'the statement digests were truncated, full or off',
+  definitions: 'the table definitions differed',
+  skipped: 'a setting let a member skip writes',
+  filtered: 'a setting kept writes out of it',
+  returned: 'a member is back that the last comparison left out',
+} satisfies Record<Sign, string>;
+
+const listed = (members: readonly string[]): string => names(members.map((name) => ({ name })));
+
+const inWords = (signs: readonly Suspicion[]): string =>
+  [...Map.groupBy(signs, ({ sign }) => SIGNS[sign] ?? sign)]
+    .map(([what, all]) => {
+      const members = [...new Set(all.flatMap(({ member }) => member ?? []))].sort();
+      return members.length > 0 ? `${what} on ${listed(members)}` : what;
+    })
+    .join('; ');
+
+/** The agent's word is some seconds old, so no planned change disturbs a group on that alone. */
+export const onceSignsAreRead =
+  (rule: Rule): Rule =>
+  (facts) => {
+    const conclusion = rule(facts);
+    const { unlogged, settings, members } = facts;
+    if (
+      !conclusion?.actions?.length ||
+      members.length < 2 ||
+      settings.isAccepted ||
+      unlogged.unread.length === 0
+    )
+      return conclusion;
+    const message = `Waiting for ${names(unlogged.unread)} to tell whether writes have bypassed the binary log; to go on without that, ${OVERRIDE}.`;
+    return { ...conclusion, message, actions: [] };
+  };
+
+export function digestWarnings({ members }: Facts): readonly string[] {
+  const incomplete = members.filter((member) => signsOn(member)?.isIncomplete);
+  return incomplete.length > 0
+    ? [
+        `The statement digests of ${names(incomplete)} are full or off, so writes with sql_log_bin = 0 may go unnoticed.`,
+      ]
+    : [];
+}

@@ -1,0 +1,35 @@
+/** A backup from the time when a setting or a session kept writes out of the binary log lacks some of them, and no replay brings them. */
+import type { Mysql } from '../../../api/mysql.ts';
+import { millisOf } from '../../../api/timestamp.ts';
+import { type Good, startedAt } from '../backup/desired-due.ts';
+
+export function unloggedAfter(
+  until: string | undefined,
+  good: NonNullable<Good>,
+): { readonly what: string; readonly message: string } | undefined {
+  const started = startedAt(good) ?? millisOf(good.time);
+  return until && started < millisOf(until)
+    ? {
+        what: `settings ${until}`,
+        message: `A setting could keep writes out of the binary log until ${until}.`,
+      }
+    : undefined;
+}
+
+export const unsafeSetting = ({ status }: Mysql, good: NonNullable<Good>) =>
+  unloggedAfter(status?.settings?.unloggedUntil, good);
+
+export function bypassedBefore(
+  until: string | undefined,
+  good: NonNullable<Good>,
+): ReturnType<typeof unloggedAfter> {
+  return (
+    unloggedAfter(until, good) && {
+      what: `unlogged ${until}`,
+      message: `Writes may have bypassed the binary log before ${until}.`,
+    }
+  );
+}
+
+export const unloggedSession = ({ status }: Mysql, good: NonNullable<Good>) =>
+  bypassedBefore(status?.unloggedWrites?.backupAfter, good);

@@ -1,0 +1,63 @@
+/** Which signs of unlogged writes are new. The status records the marks that were dealt with, as a server shows its own until it restarts. */
+import type { MysqlStatus } from '../../../api/mysql.ts';
+import { SERVER_SIGNS, type ServerSign, type Signs } from '../../../mysql/protocol/unlogged.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+
+export type UnloggedStatus = NonNullable<MysqlStatus['unloggedWrites']>;
+type Mark = NonNullable<UnloggedStatus['marks']>[number];
+export type Suspicion = NonNullable<UnloggedStatus['signs']>[number];
+
+/**
+ * - definitions: the members' tables have differed
+ * - skipped: a setting has let a member skip writes
+ * - filtered: a setting has kept writes out of the binary log
+ * - returned: a member is back that a comparison has left out
+ */
+export type Sign = ServerSign | 'definitions' | 'skipped' | 'filtered' | 'returned';
+
+/** What the reconciler has just read, and what the agent has seen before: that may be some seconds old, or of an earlier start. */
+export function signsOn({ answer }: MemberView): Signs | undefined {
+  const published = readValue(answer?.agent, 'unlogged');
+  if (!answer?.unlogged || answer.unlogged === 'late') return published;
+  const { setSession, ...certain } = answer.unlogged.marks;
+  const isOfUser = setSession && published?.hasOwnSpelling;
+  return { ...answer.unlogged, marks: { ...published?.marks, ...certain, ...(isOfUser && { setSession }) } };
+}
+
+export interface NewSigns {
+  readonly marks: readonly Mark[];
+  readonly signs: readonly Suspicion[];
+  /** Members on which a session has the binary log off. */
+  readonly openOn: readonly string[];
+}
+
+export function newSigns(members: readonly MemberView[], before: UnloggedStatus): NewSigns {
+  const seen = members.map((view) => ({ member: view.name, signs: signsOn(view) }));
+  const recorded = before.marks ?? [];
+  const changed = seen
+    .flatMap(({ member, signs }) =>
+      SERVER_SIGNS.flatMap((sign) => {
+        const mark = signs?.marks[sign];
+        return mark ? [{ member, sign, mark }] : [];
+      }),
+    )
+    .filter((one) => recorded.find((other) => isSameSign(one, other))?.mark !== one.mark);
+  const isSuspect = (name: string) =>
+    [...changed, ...(before.signs ?? [])].some(({ member }) => member === name);
+  // the scripts' own sessions are local too, so such a one is no sign by itself
+  const openOn = seen
+    .filter(({ member, signs }) => signs?.open === 'client' || (signs?.open && isSuspect(member)))
+    .map(({ member }) => member);
+  const opened = openOn.filter((member) => !before.openOn?.includes(member));
+  return {
+    marks: [...recorded.filter((one) => !changed.some((other) => isSameSign(one, other))), ...changed],
+    signs: [
+      ...changed.map(({ member, sign }) => ({ member, sign })),
+      ...opened.map((member) => ({ member, sign: 'session' })),
+    ],
+    openOn,
+  };
+}
+
+export const isSameSign = (a: Suspicion, b: Suspicion): boolean => a.member === b.member && a.sign === b.sign;
