@@ -3,7 +3,7 @@ import { startArchive } from '../../src/backup/archiver/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { MysqlMembers } from '../../src/mysql/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import { archiveVariables, help, readArchiveConfig, readFlags } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';
 import { run } from '../../src/runtime/run.ts';

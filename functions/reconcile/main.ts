@@ -4,7 +4,7 @@ import { startFunction } from '../../src/controller/function.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
 import { credentialsFor } from '../../src/kubernetes/credentials.ts';
 import { sender } from '../../src/kubernetes/request.ts';
-import { MysqlMembers } from '../../src/mysql/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import { clusterDomainOf } from '../../src/runtime/cluster-domain.ts';
 import { functionVariables, help, readConfig, readFlags } from '../../src/runtime/config.ts';
 import { createLog } from '../../src/runtime/log.ts';

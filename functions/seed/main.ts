@@ -1,7 +1,7 @@
 /** Entry point of the Job that gives a follower its first data. */
 import { existsSync, writeFileSync } from 'node:fs';
 import { Permanent, Retryable } from '../../src/errors.ts';
-import { parseFollowSettings } from '../../src/mysql/follow-settings.ts';
+import { parseFollowSettings } from '../../src/mysql/config/follow-settings.ts';
 import { withPrivateServer } from '../../src/private-server/server.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run.ts';

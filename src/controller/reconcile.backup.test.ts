@@ -5,8 +5,8 @@ import { aConvergedStage, aStage, isWrite, REF, type Stage, signal } from '../..
 import { ANNOTATION, API_VERSION, claimName, KIND } from '../api/names.ts';
 import { archive as bringLog } from '../backup/archiver/run.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
+import { withoutMarkers } from '../mysql/group/timeline.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
-import { withoutMarkers } from '../mysql/timeline.ts';
 
 const GROUP = 'aaaaaaaa-0000-4000-8000-000000000000';
 const store = { bucket: 'backups', credentialsSecret: 's3' };

@@ -8,7 +8,7 @@ import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/sta
 import type { MysqlSpec } from '../api/mysql.ts';
 import { serverConnectionsOfPod } from '../api/pooler.ts';
 import { textIn } from '../api/secrets.ts';
-import type { PoolerLogin } from '../mysql/pooler-login.ts';
+import type { PoolerLogin } from '../mysql/accounts/pooler-login.ts';
 import { details } from '../plugin/status.ts';
 import { issue } from './issuer.ts';
 import { reconcile } from './reconcile.ts';

@@ -5,7 +5,7 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { aCluster, gtids, settings } from '../../test/support/cluster.ts';
 import { ANNOTATION } from '../api/names.ts';
 import { SECRET_KEY, valueIn } from '../api/secrets.ts';
-import { followerGroupName, promotionSource } from '../mysql/follower.ts';
+import { followerGroupName, promotionSource } from '../mysql/group/follower.ts';
 import { decide } from './decide/decide.ts';
 import { changes } from './desired/changes.ts';
 import { groupName } from './desired/secret.ts';

@@ -60,7 +60,7 @@ export interface Refusals {
   readonly failed?: StartKind;
 }
 
-/** The answer of a member about itself. On its own it proves nothing: see src/mysql/group.ts. */
+/** The answer of a member about itself. On its own it proves nothing: see src/mysql/group/group.ts. */
 export interface MemberAnswer {
   readonly answered: true;
   readonly name: string;

@@ -4,7 +4,7 @@
  */
 import { join } from 'node:path';
 import type { Connection } from 'mysql2/promise';
-import { connected } from '../mysql/connected.ts';
+import { connected } from '../mysql/sql/connected.ts';
 import { Requests } from './requests.ts';
 
 export interface ScriptEnd {

@@ -3,8 +3,8 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Connection } from 'mysql2/promise';
 import { Permanent } from '../errors.ts';
-import { connected } from '../mysql/connected.ts';
-import type { FollowSettings } from '../mysql/follow-settings.ts';
+import type { FollowSettings } from '../mysql/config/follow-settings.ts';
+import { connected } from '../mysql/sql/connected.ts';
 import type { SourceLogin } from './preflight/no-connection.ts';
 
 export interface Source extends SourceLogin {

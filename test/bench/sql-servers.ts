@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
-import { storageSettings } from '../../src/mysql/config.ts';
+import { storageSettings } from '../../src/mysql/config/config.ts';
 import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/cgroup.ts';
 import { ACCESS, answers, type Machine, membersOf } from '../mysqld/group.ts';
 import { INSTALLED } from '../mysqld/installation.ts';

@@ -6,9 +6,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Retryable } from '../../src/errors.ts';
 import type { Change } from '../../src/mysql/activity/grace-period.ts';
+import { newTimeline, timelineOf } from '../../src/mysql/group/timeline.ts';
 import { contains, EMPTY, parseGtidSet } from '../../src/mysql/gtid.ts';
 import type { Member, MemberAnswer, MemberReport, WantedUsers } from '../../src/mysql/members.ts';
-import { newTimeline, timelineOf } from '../../src/mysql/timeline.ts';
 import { GROUP_NAME, type Group } from './group.ts';
 
 const { signal } = new AbortController();

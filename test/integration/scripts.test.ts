@@ -7,10 +7,10 @@ import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { myCnf } from '../../src/mysql/config.ts';
-import type { Config } from '../../src/mysql/options.ts';
+import { myCnf } from '../../src/mysql/config/config.ts';
+import type { Config } from '../../src/mysql/config/options.ts';
+import { OWN_LOG_OFF } from '../../src/mysql/report/unlogged.ts';
 import { readScripts } from '../../src/mysql/scripts.ts';
-import { OWN_LOG_OFF } from '../../src/mysql/unlogged.ts';
 import { eventually } from '../support/eventually.ts';
 import { SCRIPTS } from '../support/scripts.ts';
 

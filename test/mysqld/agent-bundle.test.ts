@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { firstTimeline } from '../../src/mysql/timeline.ts';
+import { firstTimeline } from '../../src/mysql/group/timeline.ts';
 import { bundle } from '../../src/tools/build/bundle.ts';
 import { temporaryFolder } from '../support/folder.ts';
 import { mountInitSql, publishes, restart, select, signal, writable } from './defaults.ts';

@@ -14,7 +14,6 @@ import { Dump, Purged, type Read } from '../../src/mysql/binlog/dump.ts';
 import { hasViewChange } from '../../src/mysql/binlog/events.ts';
 import { sieve } from '../../src/mysql/binlog/sieve.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';
-import type { Target } from '../../src/mysql/connect.ts';
 import {
   contains,
   EMPTY,
@@ -26,6 +25,7 @@ import {
   subtract,
   union,
 } from '../../src/mysql/gtid.ts';
+import type { Target } from '../../src/mysql/sql/connect.ts';
 import { eventually } from '../support/eventually.ts';
 import { clientsOf } from './clients.ts';
 import { contentOf, executedOn } from './content.ts';

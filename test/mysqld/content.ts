@@ -1,7 +1,7 @@
 /** What servers hold. */
 import assert from 'node:assert/strict';
+import { withoutMarkers } from '../../src/mysql/group/timeline.ts';
 import { formatGtidSet, type GtidSet, parseGtidSet } from '../../src/mysql/gtid.ts';
-import { withoutMarkers } from '../../src/mysql/timeline.ts';
 import type { Pod } from './pod.ts';
 
 export async function executedOn(pod: Pod): Promise<GtidSet> {

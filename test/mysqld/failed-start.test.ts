@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../src/api/mysql.ts';
-import { MysqlMembers } from '../../src/mysql/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/client.ts';
+import { newTimeline } from '../../src/mysql/group/timeline.ts';
 import { EMPTY } from '../../src/mysql/gtid.ts';
-import { newTimeline } from '../../src/mysql/timeline.ts';
 import { eventually } from '../support/eventually.ts';
 import { signal } from '../support/stage.ts';
 import { ACCESS, answers, Machine, stateOf } from './group.ts';

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../src/api/names.ts';
-import { promotionSource } from '../../src/mysql/follower.ts';
+import { promotionSource } from '../../src/mysql/group/follower.ts';
 import { eventually } from '../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
 

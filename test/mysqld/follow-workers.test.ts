@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../src/api/names.ts';
-import { CHANNEL_LOCK, FOR_CHANNEL } from '../../src/mysql/channel.ts';
 import { showsJoinDeadlock } from '../../src/mysql/dialect.ts';
+import { CHANNEL_LOCK, FOR_CHANNEL } from '../../src/mysql/group/channel.ts';
 import { eventually } from '../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from './follower.ts';
 import { INSTALLED } from './installation.ts';

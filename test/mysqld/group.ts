@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { MysqlMembers } from '../../src/mysql/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import type { Access, Member } from '../../src/mysql/members.ts';
 import { GROUP_NAME, type Group } from '../contract/group.ts';
 import { eventually } from '../support/eventually.ts';

@@ -8,7 +8,7 @@ import type { ReconcileResult } from '../../src/controller/result.ts';
 import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { handlerFor, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
-import { MysqlMembers } from '../../src/mysql/client.ts';
+import { MysqlMembers } from '../../src/mysql/client/client.ts';
 import type { Member, Members } from '../../src/mysql/members.ts';
 import { applyMysql } from '../support/hands.ts';
 import { sendTo } from '../support/in-process.ts';

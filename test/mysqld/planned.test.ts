@@ -8,7 +8,7 @@ import type { Connection } from 'mysql2/promise';
 import { inSession } from '../../src/agent/adapters/sql.ts';
 import type { Activity } from '../../src/mysql/activity/activity.ts';
 import { type Change, GRACE_PERIOD_KEY } from '../../src/mysql/activity/grace-period.ts';
-import type { MysqlMembers } from '../../src/mysql/client.ts';
+import type { MysqlMembers } from '../../src/mysql/client/client.ts';
 import { eventually } from '../support/eventually.ts';
 import { ACCESS, Machine, membersOf, stateOf } from './group.ts';
 import { MYSQLDUMP, noMysqld, without } from './installation.ts';

@@ -7,7 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { idleSettings } from '../../src/controller/features/sleep/desired-idle.ts';
-import { storageSettings } from '../../src/mysql/config.ts';
+import { storageSettings } from '../../src/mysql/config/config.ts';
 import type { MemberAnswer } from '../../src/mysql/members.ts';
 import { eventually } from '../support/eventually.ts';
 import { aMysql } from '../support/settings.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { conditionOf } from '../../src/api/mysql.ts';
 import { ANNOTATION } from '../../src/api/names.ts';
-import { incompatibleTables } from '../../src/mysql/incompatible-tables.ts';
+import { incompatibleTables } from '../../src/mysql/report/incompatible-tables.ts';
 import { eventually } from '../support/eventually.ts';
 import { Machine } from './group.ts';
 import { noMysqld, without } from './installation.ts';

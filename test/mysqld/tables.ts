@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MemberAnswer } from '../../src/mysql/members.ts';
-import { tableDigest } from '../../src/mysql/table-digest.ts';
+import { tableDigest } from '../../src/mysql/report/table-digest.ts';
 import { eventually } from '../support/eventually.ts';
 import { ACCESS, answers, type Machine, membersOf } from './group.ts';
 import { type Operator, operatorOf } from './operator.ts';

@@ -19,7 +19,7 @@ import { type BuildInput, type Children, owned } from '../../src/controller/desi
 import { type Facts, factsOf } from '../../src/controller/facts/facts.ts';
 import type { Jobs, SeenBackup } from '../../src/controller/observe/jobs.ts';
 import type { Observed } from '../../src/controller/observe/observed.ts';
-import { accessOf } from '../../src/mysql/access.ts';
+import { accessOf } from '../../src/mysql/accounts/access.ts';
 import type { MemberAnswer, MemberReport, MemberSilence, Peer } from '../../src/mysql/members.ts';
 import { PAIR } from './pair.ts';
 import { someSettings } from './settings.ts';

@@ -1,5 +1,5 @@
 /** Gives another member the time zones of this image, and the setting for functions. */
-import { IS_PRIMARY } from '../../mysql/fence.ts';
+import { IS_PRIMARY } from '../../mysql/group/fence.ts';
 import type { Peer, PeersPort } from '../tasks/peers.ts';
 import { onlyIf } from './conditional.ts';
 import { peerLogin, readPeers } from './peer.ts';

@@ -3,9 +3,9 @@ import { existsSync } from 'node:fs';
 import type { Queryable } from '../../mysql/checksum/query.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
+import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
-import { IS_STANDALONE } from '../../mysql/standalone.ts';
 import type { StatusPort } from '../tasks/loop.ts';
 import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, messageOf, type Status } from '../tasks/task.ts';
@@ -62,7 +62,7 @@ export class Server implements Sql, StatusPort, PublishPort {
     };
   }
 
-  /** As user variables of this session: that works on a read-only server and a full volume (src/mysql/agent.ts reads them). */
+  /** As user variables of this session: that works on a read-only server and a full volume (src/mysql/report/agent.ts reads them). */
   async setPublished(texts: Texts): Promise<void> {
     const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${literal(text)}`);
     await this.results(`SET @agent = 1${assignments.join('')}`);

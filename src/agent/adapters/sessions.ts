@@ -1,6 +1,6 @@
 /** Finds and closes the sessions of applications. */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import { serverError } from '../../mysql/failure.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';

@@ -7,10 +7,10 @@ import {
   type QueryError,
   type TypeCastField,
 } from 'mysql2';
-import { bounded } from '../../mysql/bounds.ts';
 import type { Queryable, Rows } from '../../mysql/checksum/query.ts';
-import { ignoringServerCharset } from '../../mysql/encoding.ts';
-import { serverError } from '../../mysql/failure.ts';
+import { bounded } from '../../mysql/sql/bounds.ts';
+import { ignoringServerCharset } from '../../mysql/sql/encoding.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 import { Disconnected } from '../tasks/task.ts';
 
 /** Each value as the server prints it. */

@@ -1,6 +1,6 @@
 /** The mounted certificate, and the statements that load it. */
 import { PAIR_KEY } from '../../api/secrets.ts';
-import { serverError } from '../../mysql/failure.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 import { messageOf } from '../tasks/task.ts';
 import type { TlsPort } from '../tasks/tls.ts';
 import { digestOf } from './digest.ts';

@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { CLIENTS, committing, IS_ELECTING } from '../../mysql/blocker.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
-import { IS_FENCED } from '../../mysql/fence.ts';
+import { IS_FENCED } from '../../mysql/group/fence.ts';
+import { CLIENTS, committing, IS_ELECTING } from '../../mysql/report/blocker.ts';
 import type { PrimaryCheck, WritablePort } from '../tasks/writable.ts';
 import type { Pod } from './pod.ts';
 import { fileSystemOf } from './volume.ts';

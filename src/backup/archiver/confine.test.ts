@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serveStore } from '../../dev/fakes/store/index.ts';
-import { UNMARKED } from '../../mysql/timeline.ts';
+import { UNMARKED } from '../../mysql/group/timeline.ts';
 import { readStorePolicy } from '../../runtime/config.ts';
 import { Catalogue } from '../repository/catalogue.ts';
 import { LogCatalogue } from '../repository/log-catalogue.ts';

@@ -2,8 +2,8 @@
 import type { Logger } from 'pino';
 import { SQL_PORT } from '../../api/names.ts';
 import { Dump } from '../../mysql/binlog/dump.ts';
-import { placeOf } from '../../mysql/connect.ts';
 import type { Member } from '../../mysql/members.ts';
+import { placeOf } from '../../mysql/sql/connect.ts';
 import type { ArchiveConfig } from '../../runtime/config.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';

@@ -2,8 +2,8 @@
 
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../mysql/gtid.ts';
-import { timelineOf } from '../../mysql/timeline.ts';
 import type { Catalogue } from '../repository/catalogue.ts';
 import { archivedBy, type Segment } from '../repository/index-file.ts';
 import type { LogCatalogue } from '../repository/log-catalogue.ts';

@@ -1,5 +1,5 @@
 /** What a group has executed, and which of its members can tell the log. Pure. */
-import { quorateGroup } from '../../mysql/group.ts';
+import { quorateGroup } from '../../mysql/group/group.ts';
 import { count, type GtidSet, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type { Member, MemberReport } from '../../mysql/members.ts';
 

@@ -10,7 +10,7 @@ import {
   selectorLabels,
 } from '../../api/names.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { accessOf } from '../../mysql/access.ts';
+import { accessOf } from '../../mysql/accounts/access.ts';
 import type { Access, Member } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../status/archiver-status.ts';

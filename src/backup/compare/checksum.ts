@@ -1,6 +1,6 @@
 /** The step of a verification that reads the live data. Whatever goes wrong with the members, the backup is still verified. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { inSession } from '../../mysql/session.ts';
+import { inSession } from '../../mysql/sql/session.ts';
 import { targetOf } from '../full/ask.ts';
 import { findDonors } from '../full/check.ts';
 import { type Checksums, type NotCompared, writeChecksums } from '../job/checksums.ts';

@@ -4,7 +4,7 @@ import { Retryable } from '../../errors.ts';
 import type { Queryable } from '../../mysql/checksum/query.ts';
 import { sumOfTable, Unreadable } from '../../mysql/checksum/sum.ts';
 import { describeTable, layoutOf, shownTable, type TableName } from '../../mysql/checksum/tables.ts';
-import { serverError } from '../../mysql/failure.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 import type { TableSum } from '../job/checksums.ts';
 
 const TABLESPACE_DISCARDED = 1814;

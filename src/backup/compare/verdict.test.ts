@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
+import { newTimeline } from '../../mysql/group/timeline.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import { newTimeline } from '../../mysql/timeline.ts';
 import { formatTerminationMessage } from '../job/failure.ts';
 import { withRetry } from './checksum.ts';
 import { verdictOf } from './verdict.ts';

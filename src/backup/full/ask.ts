@@ -5,12 +5,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { pinnedIn } from '../../api/secrets.ts';
-import { readAnswer } from '../../mysql/answer.ts';
-import type { Target } from '../../mysql/connect.ts';
+import { readReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { canClone } from '../../mysql/dialect.ts';
-import { silenceOf } from '../../mysql/failure.ts';
-import { readReplaySettings } from '../../mysql/replay-settings.ts';
-import { inSession, rows } from '../../mysql/session.ts';
+import { readAnswer } from '../../mysql/report/answer.ts';
+import type { Target } from '../../mysql/sql/connect.ts';
+import { silenceOf } from '../../mysql/sql/failure.ts';
+import { inSession, rows } from '../../mysql/sql/session.ts';
 import type { Address, Settings } from '../job/settings.ts';
 import type { Reply } from './donors.ts';
 

@@ -1,10 +1,10 @@
 /** Which members a backup may copy from. Pure. A member that wants to join needs a donor, too, and goes first. */
 
-import { newestTimeline } from '../../mysql/group.ts';
+import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { newestTimeline } from '../../mysql/group/group.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
-import type { ReplaySettings } from '../../mysql/replay-settings.ts';
-import { provablyDiffer, tableDigest } from '../../mysql/table-digest.ts';
+import { provablyDiffer, tableDigest } from '../../mysql/report/table-digest.ts';
 
 /** What one address of the cluster says. */
 export type Reply =

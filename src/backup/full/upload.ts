@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ReplaySettings } from '../../mysql/replay-settings.ts';
+import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { type Facts, factOf, fixedIn, readFacts } from '../job/facts.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { duration, Progress, size } from '../job/progress.ts';

@@ -24,7 +24,7 @@ export interface Segment {
   readonly name: string;
   /** `namespace/name`. */
   readonly cluster: string;
-  /** The UUID that marks this timeline (src/mysql/timeline.ts). */
+  /** The UUID that marks this timeline (src/mysql/group/timeline.ts). */
   readonly history: string;
   /** Version of the server that gave the log. */
   readonly server: string;

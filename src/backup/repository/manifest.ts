@@ -1,5 +1,5 @@
 /** What a backup says about itself. The manifest is written last: a folder without one is no backup. */
-import type { ReplaySettings } from '../../mysql/replay-settings.ts';
+import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import {
   type Check,
   isEncryption,

@@ -1,7 +1,7 @@
 /** Lays the settings that a backup has recorded on the volume, for the server that replays the log after it (scripts/job/replay.sh). */
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/replay-settings.ts';
+import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/config/replay-settings.ts';
 import { zoneFile } from './zone-file.ts';
 
 /** Backups of earlier releases have none. Then there is no `folder`, and the settings of the restoring Mysql apply. */

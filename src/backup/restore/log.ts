@@ -2,8 +2,8 @@
 
 import { timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import { timelineOf, timeOf } from '../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { timelineOf, timeOf } from '../../mysql/timeline.ts';
 import type { Job } from '../job/job.ts';
 import { fromStored } from '../repository/chunk.ts';
 import { decryptingKey, type Key } from '../repository/encryption.ts';

@@ -9,8 +9,8 @@ import { binlogOf, queryOf, SOURCE, type Written } from '../../../test/support/b
 import { archived } from '../../../test/support/log-segment.ts';
 import { microsOf, microTimestamp } from '../../api/timestamp.ts';
 import { sieve } from '../../mysql/binlog/sieve.ts';
+import { newTimeline, UNMARKED } from '../../mysql/group/timeline.ts';
 import { formatGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import { newTimeline, UNMARKED } from '../../mysql/timeline.ts';
 import { upload } from '../full/upload.ts';
 import { readChecksums, writeChecksums } from '../job/checksums.ts';
 import { keyFrom } from '../repository/encryption.ts';

@@ -2,8 +2,8 @@
 
 import { microTimestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
+import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, type GtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
-import { timelineOf } from '../../mysql/timeline.ts';
 import type { Job } from '../job/job.ts';
 import { Catalogue, type Run } from '../repository/catalogue.ts';
 import type { Segment } from '../repository/index-file.ts';

@@ -3,8 +3,8 @@
 import { microsOf, microTimestamp, timestamp } from '../../api/timestamp.ts';
 import { Permanent } from '../../errors.ts';
 import { type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
+import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
-import { withoutMarkers } from '../../mysql/timeline.ts';
 import type { Settings } from '../job/settings.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Chain } from './chain.ts';

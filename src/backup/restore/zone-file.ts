@@ -1,5 +1,5 @@
 /** A time zone as a file that TZ can name: TZif of version 1 (RFC 8536). */
-import type { Zone } from '../../mysql/system-zone.ts';
+import type { Zone } from '../../mysql/config/system-zone.ts';
 
 const ABBREVIATION = 'SYS\0';
 

@@ -19,7 +19,7 @@ export interface Recovery {
 }
 
 export interface ArchiverStatus {
-  /** The UUID that marks the timeline (src/mysql/timeline.ts). This and the next four are empty until a run has succeeded. */
+  /** The UUID that marks the timeline (src/mysql/group/timeline.ts). This and the next four are empty until a run has succeeded. */
   readonly history: string;
   /** The archive has no gap since this moment: a backup of then or later reaches every later moment. */
   readonly since: string;

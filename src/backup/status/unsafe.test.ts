@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SOURCE } from '../../../test/support/binlog.ts';
+import { newTimeline, UNMARKED } from '../../mysql/group/timeline.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
-import { newTimeline, UNMARKED } from '../../mysql/timeline.ts';
 import { unsafeSince } from './unsafe.ts';
 
 const at = (time: string): string => `2026-12-17T${time}Z`;

@@ -1,8 +1,8 @@
 /** Whether a restore of the last backup would have to replay a transaction that is unsafe to replay. */
 import { millisOf } from '../../api/timestamp.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
+import { timelineOf } from '../../mysql/group/timeline.ts';
 import { contains, isGtidSet, parseGtidSet } from '../../mysql/gtid.ts';
-import { timelineOf } from '../../mysql/timeline.ts';
 import type { ArchiverStatus } from './archiver-status.ts';
 import type { BackupDone } from './termination-message.ts';
 

@@ -1,6 +1,6 @@
 /** Commands to members. Each kind of command is spelled here and nowhere else: its data in `Orders`, its meaning in `ORDERS`. */
 import { Retryable } from '../../errors.ts';
-import { inSomeGroup } from '../../mysql/group.ts';
+import { inSomeGroup } from '../../mysql/group/group.ts';
 import type {
   Access,
   BeginningData,

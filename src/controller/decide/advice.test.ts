@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, type ClusterBuilder, gtids, ownGtids } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../mysql/follower.ts';
+import { followerGroupName, promotionSource } from '../../mysql/group/follower.ts';
 import type { Channel } from '../../mysql/protocol/follow.ts';
 import { whyBroken } from '../features/follow/decide-broken.ts';
 

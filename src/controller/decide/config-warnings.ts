@@ -1,8 +1,8 @@
 /** Settings that do not take effect as they are written, or that trade durability. Clusters run with them, so they are no reason for Invalid. */
 import type { Mysql } from '../../api/mysql.ts';
-import { contradictions, turnsOn } from '../../mysql/options.ts';
-import { QUERY_LOGS } from '../../mysql/settings.ts';
-import { DURABLE } from '../../mysql/unsafe.ts';
+import { contradictions, turnsOn } from '../../mysql/config/options.ts';
+import { QUERY_LOGS } from '../../mysql/config/settings.ts';
+import { DURABLE } from '../../mysql/config/unsafe.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { names } from './sentences.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aCluster, gtids, MARKER, secondsAgo, steps } from '../../../test/support/cluster.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
+import { newTimeline } from '../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { newTimeline } from '../../mysql/timeline.ts';
 import type { Decision } from './decision.ts';
 
 const OLD = `${MARKER},${gtids('1-9')}`;

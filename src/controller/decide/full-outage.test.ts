@@ -14,8 +14,8 @@ import {
   uuidOf,
 } from '../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../api/names.ts';
+import { timeOf, wasBegunBy } from '../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../mysql/gtid.ts';
-import { timeOf, wasBegunBy } from '../../mysql/timeline.ts';
 import { factsOf } from '../facts/facts.ts';
 import { statusOf } from '../report/status.ts';
 import { decide } from './decide.ts';

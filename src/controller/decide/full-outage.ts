@@ -6,9 +6,9 @@
 
 import { isPromoted } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
+import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/group/timeline.ts';
 import { contains, formatGtidSet, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { StartKind } from '../../mysql/members.ts';
-import { firstTimeline, newTimeline, timelineOf, UNMARKED } from '../../mysql/timeline.ts';
 import { type Facts, recordOf } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';

@@ -1,6 +1,6 @@
 import { quantity } from '../../kubernetes/quantity.ts';
-import { refusedConfig, unsafeEntries } from '../../mysql/options.ts';
-import { unsafeByName } from '../../mysql/unsafe.ts';
+import { refusedConfig, unsafeEntries } from '../../mysql/config/options.ts';
+import { unsafeByName } from '../../mysql/config/unsafe.ts';
 import { obstacleTo } from '../../mysql/upgrade.ts';
 import { ipAddress } from '../desired/certificate-names.ts';
 import { clashesIn } from '../desired/clashes.ts';

@@ -1,4 +1,4 @@
-import { isLaterView } from '../../mysql/group.ts';
+import { isLaterView } from '../../mysql/group/group.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';

@@ -1,5 +1,5 @@
 /** A member clones only from a donor of its own series, and before 8.0.37 of its own patch release (MySQL manual, Cloning Remote Data). */
-import { needsClone } from '../../mysql/start-trouble.ts';
+import { needsClone } from '../../mysql/group/start-trouble.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { firstOf, type Rule } from './conclusion.ts';

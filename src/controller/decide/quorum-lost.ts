@@ -1,4 +1,4 @@
-import { seesMajority } from '../../mysql/group.ts';
+import { seesMajority } from '../../mysql/group/group.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { awaiting } from './awaiting.ts';
 import type { Rule } from './conclusion.ts';

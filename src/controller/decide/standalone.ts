@@ -2,8 +2,8 @@
 
 import { conditionOf } from '../../api/mysql.ts';
 import { canClone } from '../../mysql/dialect.ts';
-import { isFollowerGroup } from '../../mysql/follower.ts';
-import { incompatibleTables } from '../../mysql/incompatible-tables.ts';
+import { isFollowerGroup } from '../../mysql/group/follower.ts';
+import { incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
 import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';

@@ -2,7 +2,7 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { unsafeByName } from '../../mysql/unsafe.ts';
+import { unsafeByName } from '../../mysql/config/unsafe.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSame } from '../facts/settings.ts';

@@ -6,7 +6,7 @@ import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { isStopped, type SleepNote } from '../../api/sleep.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
-import { isFollowerGroup } from '../../mysql/follower.ts';
+import { isFollowerGroup } from '../../mysql/group/follower.ts';
 import type { MemberReport } from '../../mysql/members.ts';
 import { canProve } from '../../mysql/pods.ts';
 import { isSeeding } from '../features/backup/desired-restore.ts';

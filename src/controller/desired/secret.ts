@@ -12,7 +12,7 @@ import { ownedLabels, secretName } from '../../api/names.ts';
 import { METRICS_KEY, passwordKey, SECRET_KEY, type SecretKey, textIn, valueIn } from '../../api/secrets.ts';
 import { type GivenPassword, presentUsers } from '../../api/users.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
-import { followerGroupName } from '../../mysql/follower.ts';
+import { followerGroupName } from '../../mysql/group/follower.ts';
 import type { Change } from './change.ts';
 import { NEVER_PRUNED, withTrackedMetadata } from './common-metadata.ts';
 import { isOwnedBy, ownerReference } from './owner.ts';

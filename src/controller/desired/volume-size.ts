@@ -7,7 +7,7 @@ import { specSize } from '../../api/mysql.ts';
 import { parsePodName, podName } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
 import type { MemberReport } from '../../mysql/members.ts';
-import { NEARLY_FULL, usageIn } from '../../mysql/usage.ts';
+import { NEARLY_FULL, usageIn } from '../../mysql/report/usage.ts';
 
 type Claim = Live<PersistentVolumeClaim>;
 type Size = string | number | undefined;

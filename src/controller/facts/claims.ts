@@ -3,7 +3,7 @@ import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
-import { inSomeGroup, newestTimeline } from '../../mysql/group.ts';
+import { inSomeGroup, newestTimeline } from '../../mysql/group/group.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 
 /** The volume claim of a member, which may stay when the member goes. */

@@ -1,6 +1,7 @@
 /** A donor serves one clone at a time, and a joining member picks its donor by itself. So no clone begins while another one is under way. */
-import { clonesToJoin } from '../../mysql/clone.ts';
+
 import { canClone } from '../../mysql/dialect.ts';
+import { clonesToJoin } from '../../mysql/group/clone.ts';
 import type { Facts } from './facts.ts';
 import type { MemberView } from './member-view.ts';
 

@@ -6,7 +6,7 @@ import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
-import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group.ts';
+import { type Group, inSomeGroup, quorateGroup } from '../../mysql/group/group.ts';
 import { EMPTY, parseGtidSet, union } from '../../mysql/gtid.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
 import type { InitSqlProgress } from '../../mysql/protocol/init-sql.ts';

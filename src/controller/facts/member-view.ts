@@ -4,7 +4,8 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { podName } from '../../api/names.ts';
 import { revisionsAsAsked } from '../../api/revisions.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
-import { type Group, inSomeGroup } from '../../mysql/group.ts';
+import { type Group, inSomeGroup } from '../../mysql/group/group.ts';
+import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import { EMPTY, type GtidSet, isEmpty, parseGtidSet, subtract, union } from '../../mysql/gtid.ts';
 import type {
   Member,
@@ -16,7 +17,6 @@ import type {
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
-import { withoutMarkers } from '../../mysql/timeline.ts';
 import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';

@@ -1,8 +1,8 @@
 /** The condition WritesRejected: what errors 3098 and 3100 do not tell the client. */
 import { conditionOf } from '../../api/mysql.ts';
 import type { RejectionReason } from '../../api/reasons.ts';
-import { type IncompatibleTables, incompatibleTables } from '../../mysql/incompatible-tables.ts';
-import { type RejectedWrites, rejectedWrites } from '../../mysql/rejected-writes.ts';
+import { type IncompatibleTables, incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
+import { type RejectedWrites, rejectedWrites } from '../../mysql/report/rejected-writes.ts';
 import type { Facts } from './facts.ts';
 
 interface Rejection {

@@ -1,5 +1,5 @@
 /**
- * Settings that can lose writes (src/mysql/unsafe.ts), as the servers report them. The status keeps what a member has said last, and that writes may
+ * Settings that can lose writes (src/mysql/config/unsafe.ts), as the servers report them. The status keeps what a member has said last, and that writes may
  * have bypassed the binary log: removing the setting does not bring those to the other members, nor into a backup.
  */
 import type { MysqlStatus } from '../../api/mysql.ts';
@@ -7,10 +7,10 @@ import { ANNOTATION, podName } from '../../api/names.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
 import { shorten } from '../../api/shorten.ts';
 import { timestamp } from '../../api/timestamp.ts';
-import { type Entry, unsafeEntries } from '../../mysql/options.ts';
+import { type Entry, unsafeEntries } from '../../mysql/config/options.ts';
+import { BINLOG_OPTIONS } from '../../mysql/config/settings.ts';
+import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/config/unsafe.ts';
 import type { ServerSettings } from '../../mysql/server-settings.ts';
-import { BINLOG_OPTIONS } from '../../mysql/settings.ts';
-import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/unsafe.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import type { Good } from '../features/backup/desired-due.ts';
 import { unloggedAfter } from '../features/unlogged/desired.ts';

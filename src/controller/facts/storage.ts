@@ -6,7 +6,7 @@ import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
 import { specSize } from '../../api/mysql.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
 import type { Held } from '../../mysql/protocol/storage.ts';
-import { NEARLY_FULL, type Usage, usageIn } from '../../mysql/usage.ts';
+import { NEARLY_FULL, type Usage, usageIn } from '../../mysql/report/usage.ts';
 import { bytesOf, capacityOf, isExpanding, largest, reportOn, requestOf } from '../desired/volume-size.ts';
 import type { Observed } from '../observe/observed.ts';
 

@@ -3,7 +3,7 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { parsePodName } from '../../api/names.ts';
 import type { MemberAnswer } from '../../mysql/members.ts';
-import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/table-digest.ts';
+import { provablyDiffer, type TableDigest, tableDigest } from '../../mysql/report/table-digest.ts';
 import { type Answering, isAnswering, type MemberView } from './member-view.ts';
 
 type Entry = NonNullable<MysqlStatus['differingTables']>[number];

@@ -19,7 +19,7 @@ import {
 import { isStopped, sleepNoteOn } from '../../api/sleep.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
-import { accessOf } from '../../mysql/access.ts';
+import { accessOf } from '../../mysql/accounts/access.ts';
 import type { Access, MemberReport, Members } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { isOurs } from '../desired/owner.ts';

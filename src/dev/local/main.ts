@@ -5,7 +5,7 @@ import { Permanent } from '../../errors.ts';
 import { KubernetesClient } from '../../kubernetes/client.ts';
 import { kubeconfigCredentials } from '../../kubernetes/credentials.ts';
 import { sender } from '../../kubernetes/request.ts';
-import { MysqlMembers } from '../../mysql/client.ts';
+import { MysqlMembers } from '../../mysql/client/client.ts';
 import { InvalidConfig, readConfig } from '../../runtime/config.ts';
 import { applyCommand } from '../paths.ts';
 import { applyFile, type Embedded, startEmbedded } from './embedded.ts';

@@ -1,7 +1,8 @@
 /** What a member's log has beyond a set of transactions, as a binlog file. */
-import type { Target } from '../connect.ts';
-import { toFailure } from '../failure.ts';
+
 import type { GtidSet } from '../gtid.ts';
+import type { Target } from '../sql/connect.ts';
+import { toFailure } from '../sql/failure.ts';
 import { BEGINS, isTransaction, MAGIC, typeOf, versionIn } from './events.ts';
 import { GrowingSet } from './growing-set.ts';
 import { eventsOf } from './log.ts';

@@ -2,8 +2,8 @@
 import { randomInt } from 'node:crypto';
 import { addAbortSignal, Duplex } from 'node:stream';
 import type { Connection } from 'mysql2/promise';
-import { connect, type Target } from '../connect.ts';
 import type { GtidSet } from '../gtid.ts';
+import { connect, type Target } from '../sql/connect.ts';
 import { eventsIn } from './answers.ts';
 import { dumpRequest } from './request.ts';
 import { spokenOn } from './timeout.ts';

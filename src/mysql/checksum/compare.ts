@@ -1,5 +1,5 @@
 /** Compares the rows of a server with those of servers that replicate from it, while writes go on. It writes nothing. */
-import { serverError } from '../failure.ts';
+import { serverError } from '../sql/failure.ts';
 import {
   addEach,
   all,

@@ -1,5 +1,5 @@
 /** What the checksum module needs of a session, whether a driver or a mysql client is behind it. */
-import { serverError } from '../failure.ts';
+import { serverError } from '../sql/failure.ts';
 
 /** The module selects no NULL, as the mysql client prints it like a text. */
 export type Rows = readonly (readonly (string | null)[])[];

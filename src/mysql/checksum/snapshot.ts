@@ -2,7 +2,7 @@
  * One snapshot in several sessions, with its GTID set. MySQL tells that set only under a lock, and managed services refuse the global one. So
  * another session locks all tables for a moment.
  */
-import { serverError } from '../failure.ts';
+import { serverError } from '../sql/failure.ts';
 import { executedOf, METADATA_LOCK_WAIT, QUERY_TIMEOUT, type Queryable } from './query.ts';
 import { listTables, quoteTable, type Selection, type TableName } from './tables.ts';
 

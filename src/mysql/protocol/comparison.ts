@@ -6,7 +6,7 @@ import type { Difference } from './difference.ts';
 const STATES = ['idle', 'comparing', 'equal', 'different', 'accepted'] as const;
 const KINDS: readonly Difference['kind'][] = ['table', 'account', 'setting', 'event'];
 
-/** Of each list, and characters of each text. All of it must fit into the 16,000 that are read (src/mysql/agent.ts). */
+/** Of each list, and characters of each text. All of it must fit into the 16,000 that are read (src/mysql/report/agent.ts). */
 export const MOST_LISTED = 10;
 const [LONGEST_NAME, LONGEST_DETAIL] = [140, 400];
 

@@ -1,5 +1,5 @@
 /** The number that the mysql client would give to a failed connection to a source. */
-import { serverError } from '../failure.ts';
+import { serverError } from '../sql/failure.ts';
 
 /** MySQL manual, Client Error Message Reference. */
 export const CLIENT_ERROR = { connection: 2003, unknownHost: 2005, tls: 2026, malformed: 2027, plugin: 2059 };

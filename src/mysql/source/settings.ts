@@ -1,7 +1,7 @@
 /** The global variables under which the same statement of a client gives another result, compared by what they mean. */
 
+import { RESERVED } from '../config/reserved.ts';
 import type { Difference } from '../protocol/difference.ts';
-import { RESERVED } from '../reserved.ts';
 
 /** By name, as SHOW GLOBAL VARIABLES prints them. One that a server lacks is not compared. `SETTINGS` adds the clock of the time zone. */
 export type Settings = ReadonlyMap<string, string>;

@@ -1,11 +1,11 @@
 /** The adapter of the `Tenants` port for real servers. */
 import { SQL_PORT } from '../../api/names.ts';
-import { placeOf, type Target } from '../connect.ts';
-import { toFailure } from '../failure.ts';
+import { readAccounts, readOwners } from '../accounts/owners.ts';
+import { ACCOUNTS_LIMIT, PLAIN_SESSION } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
-import { readAccounts, readOwners } from '../owners.ts';
-import { inSession, rows, type Session } from '../session.ts';
-import { ACCOUNTS_LIMIT, PLAIN_SESSION } from '../users.ts';
+import { placeOf, type Target } from '../sql/connect.ts';
+import { toFailure } from '../sql/failure.ts';
+import { inSession, rows, type Session } from '../sql/session.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
 import { runPlan } from './run.ts';

@@ -1,7 +1,7 @@
 /** Who gets which name, by what is on the server (docs/adr/0041). No I/O. */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { type Owner, ownerKey, ownersByKey, type ServerAccount } from '../accounts/owners.ts';
 import type { WantedUser } from '../members.ts';
-import { type Owner, ownerKey, ownersByKey, type ServerAccount } from '../owners.ts';
 import type { TenantRequest, Verdict, WantedTenants } from './port.ts';
 
 export interface ServerState {

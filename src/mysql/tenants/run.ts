@@ -1,7 +1,7 @@
 /** Carries out a plan, so that no request's failure holds up another. */
 import { shorten } from '../../api/shorten.ts';
-import { serverError } from '../failure.ts';
-import { PASSING } from '../users.ts';
+import { PASSING } from '../accounts/users.ts';
+import { serverError } from '../sql/failure.ts';
 import type { Plan, RequestPlan, Step } from './plan.ts';
 import type { TenantOutcome, TenantsResult, Verdict } from './port.ts';
 

@@ -1,8 +1,8 @@
 /** A session outlives the lock and the drop of its account, and keeps the privileges on its current database after a REVOKE. */
 
-import { ownerKey, ownersByKey, readAccounts, readOwners } from '../owners.ts';
-import { killSession } from '../server-sessions.ts';
-import { rows, type Session } from '../session.ts';
+import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
+import { killSession } from '../group/server-sessions.ts';
+import { rows, type Session } from '../sql/session.ts';
 
 const SESSIONS =
   'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_DB AS db FROM performance_schema.threads' +

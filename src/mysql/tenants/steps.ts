@@ -1,7 +1,6 @@
 /** The steps of a plan as statements. Each can be cut short and repeated. */
-import type { Target } from '../connect.ts';
-import { quoteName } from '../identifier.ts';
-import { admits, logIn } from '../login.ts';
+
+import { admits, logIn } from '../accounts/login.ts';
 import {
   type AccountRecord,
   type LiveAccount,
@@ -9,8 +8,7 @@ import {
   readAccounts,
   writeOwner,
   writeRecord,
-} from '../owners.ts';
-import type { Session } from '../session.ts';
+} from '../accounts/owners.ts';
 import {
   changePassword,
   grantsWith,
@@ -19,7 +17,10 @@ import {
   setGrants,
   setLimit,
   unlessGone,
-} from '../users.ts';
+} from '../accounts/users.ts';
+import { quoteName } from '../identifier.ts';
+import type { Target } from '../sql/connect.ts';
+import type { Session } from '../sql/session.ts';
 import type { Step } from './plan.ts';
 import { endStaleSessions } from './sessions.ts';
 

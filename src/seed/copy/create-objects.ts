@@ -1,6 +1,6 @@
 /** Creates routines, views, triggers and events, each in a session like the one that created it on the source. */
 import { quoteName, quoteText } from '../../mysql/checksum/query.ts';
-import { serverError } from '../../mysql/failure.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 import type { Ddl } from './ddl.ts';
 import { type Bytes, bytesOf, type Session } from './session.ts';
 import { TARGET_DEFAULTS } from './settings.ts';

@@ -1,8 +1,8 @@
 /** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
 import { Unreadable } from '../../mysql/checksum/sum.ts';
 import { shownTable, type Table } from '../../mysql/checksum/tables.ts';
-import { serverError } from '../../mysql/failure.ts';
 import { shownName } from '../../mysql/identifier.ts';
+import { serverError } from '../../mysql/sql/failure.ts';
 
 export type Side = 'source' | 'target';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { myCnf } from '../../mysql/config.ts';
+import { myCnf } from '../../mysql/config/config.ts';
 import { memberSettings } from './own-server.ts';
 
 test("a member has the private server's settings and an event scheduler, unless spec.config sets them", () => {

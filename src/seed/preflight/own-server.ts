@@ -1,6 +1,6 @@
 /** What the checks need to know of this Mysql, before it has a member. */
 import type { Queryable } from '../../mysql/checksum/query.ts';
-import { optionLines } from '../../mysql/options.ts';
+import { optionLines } from '../../mysql/config/options.ts';
 import type { Settings } from '../../mysql/source/settings.ts';
 import { releaseOf } from '../../mysql/source/versions.ts';
 import type { OwnServer } from './checks/facts.ts';

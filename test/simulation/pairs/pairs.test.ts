@@ -1,7 +1,7 @@
 /** A sample of ../pairs, and tests of its oracles. It stands here to share a process with the other scenarios. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { promotionSource } from '../../../src/mysql/follower.ts';
+import { promotionSource } from '../../../src/mysql/group/follower.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { DB } from '../scenarios/workloads.ts';
 import { FEATURES } from './features.ts';

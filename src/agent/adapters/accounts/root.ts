@@ -2,8 +2,8 @@
 import { connect } from 'node:net';
 import { ROOT_CHECK_ADDRESS } from '../../../api/accounts.ts';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
-import { serverError } from '../../../mysql/failure.ts';
 import type { RootLogin } from '../../../mysql/protocol/root.ts';
+import { serverError } from '../../../mysql/sql/failure.ts';
 import type { RootPort } from '../../tasks/accounts/root.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';

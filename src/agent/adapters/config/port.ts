@@ -2,9 +2,9 @@
 
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { CLIENTS } from '../../../mysql/blocker.ts';
-import { SPEC_HEADING } from '../../../mysql/config.ts';
-import { settingsDigestQuery } from '../../../mysql/settings.ts';
+import { SPEC_HEADING } from '../../../mysql/config/config.ts';
+import { settingsDigestQuery } from '../../../mysql/config/settings.ts';
+import { CLIENTS } from '../../../mysql/report/blocker.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
 import type { SettingsPort } from '../../tasks/config/settings.ts';
 import { readLine, readText, replaceFile } from '../files.ts';

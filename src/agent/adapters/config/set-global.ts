@@ -1,5 +1,5 @@
 /** SET GLOBAL, and what the server's answer to it means. */
-import { serverError } from '../../../mysql/failure.ts';
+import { serverError } from '../../../mysql/sql/failure.ts';
 import type { Assignments, SetResult } from '../../tasks/config/port.ts';
 import { messageOf } from '../../tasks/task.ts';
 import { literal, type Sql } from '../sql.ts';

@@ -1,5 +1,5 @@
 /** What performance_schema shows of the channel's workers. */
-import { CHANNEL_NAME } from '../../../mysql/channel.ts';
+import { CHANNEL_NAME } from '../../../mysql/group/channel.ts';
 import type { Applier } from '../../tasks/follow/port.ts';
 import type { Sql } from '../sql.ts';
 

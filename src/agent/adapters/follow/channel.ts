@@ -1,9 +1,14 @@
 /** The statements about a follower's channel. */
 import { join } from 'node:path';
-import { CHANNEL_LOCK, CHANNEL_NAME, FOR_CHANNEL, ignoreMissingChannel } from '../../../mysql/channel.ts';
 import { showsJoinDeadlock } from '../../../mysql/dialect.ts';
-import { serverError } from '../../../mysql/failure.ts';
+import {
+  CHANNEL_LOCK,
+  CHANNEL_NAME,
+  FOR_CHANNEL,
+  ignoreMissingChannel,
+} from '../../../mysql/group/channel.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
+import { serverError } from '../../../mysql/sql/failure.ts';
 import type { ChannelPort, ChannelStatus, Login, Start } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';

@@ -9,8 +9,8 @@ import {
   EVENT_SESSION,
   FIND_EVENT_RECORD,
 } from '../../../mysql/events.ts';
-import { IS_FENCED, setFence } from '../../../mysql/fence.ts';
-import { promotionSource } from '../../../mysql/follower.ts';
+import { IS_FENCED, setFence } from '../../../mysql/group/fence.ts';
+import { promotionSource } from '../../../mysql/group/follower.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { EventId } from '../../../mysql/source/events.ts';
 import type { Member, MemberPort } from '../../tasks/follow/port.ts';

@@ -1,6 +1,6 @@
 /** The mounts and the two servers of the follower's task. */
-import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/follow-settings.ts';
-import { followerGroupIn } from '../../../mysql/follower.ts';
+import { parseFollowKeys, REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
+import { followerGroupIn } from '../../../mysql/group/follower.ts';
 import { storageSettingsLine } from '../../../mysql/protocol/storage.ts';
 import type { FollowPort } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';

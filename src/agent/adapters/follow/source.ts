@@ -1,6 +1,6 @@
 /** The source of a follower. The user names it, so its replies are bounded and parsed before anything relies on them. */
 import { EVENT_FINGERPRINT, EVENT_RECORD, FIND_EVENT_RECORD } from '../../../mysql/events.ts';
-import { IS_FENCED } from '../../../mysql/fence.ts';
+import { IS_FENCED } from '../../../mysql/group/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { errorNumberOf } from '../../../mysql/source/client-error.ts';
 import type { SourceEvents } from '../../../mysql/source/events.ts';

@@ -2,9 +2,9 @@
 import { readdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { OPERATOR_USER } from '../../../api/accounts.ts';
-import { serverError } from '../../../mysql/failure.ts';
+import { wasBegunBy } from '../../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
-import { wasBegunBy } from '../../../mysql/timeline.ts';
+import { serverError } from '../../../mysql/sql/failure.ts';
 import { type InitSqlPort, type RecordState, WHOLE } from '../../tasks/init-sql/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
@@ -23,7 +23,7 @@ const insert = (file: string, state: RecordState): string =>
 const USER_TABLE =
   'SELECT 1 FROM information_schema.TABLES' +
   ` WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', '${SCHEMA}') LIMIT 1`;
-/** src/mysql/users.ts writes this attribute last. */
+/** src/mysql/accounts/users.ts writes this attribute last. */
 const REFUSED_USERS =
   "SELECT JSON_LENGTH(ATTRIBUTE, '$.users.refused') FROM information_schema.USER_ATTRIBUTES" +
   ` WHERE USER = '${OPERATOR_USER}' AND HOST = '%'`;

@@ -1,7 +1,7 @@
 /** How the agent measures its volume and purges binary logs. What may wait in the server gets a session of its own. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { serverError } from '../../../mysql/failure.ts';
+import { serverError } from '../../../mysql/sql/failure.ts';
 import type { PurgePort } from '../../tasks/storage/purge.ts';
 import { STORAGE_TIMING, type StoragePort, type StorageTiming } from '../../tasks/storage/storage.ts';
 import { readLine } from '../files.ts';

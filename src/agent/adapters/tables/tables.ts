@@ -1,7 +1,8 @@
 /** How the agent notices DDL, and scans the table definitions. The server does the work: only the results come here. */
-import { ddlCountIn, showDdlCounters } from '../../../mysql/ddl-counters.ts';
+
 import { toHex } from '../../../mysql/protocol/hex.ts';
 import { definitions, incompatible } from '../../../mysql/protocol/tables.ts';
+import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.ts';
 import type { Scan, TablesPort } from '../../tasks/tables/scanner.ts';
 import type { Pod } from '../pod.ts';
 import type { Row } from '../sql.ts';

@@ -1,5 +1,5 @@
 /** Tells when the signs of unlogged writes are worth reading again. The query for the settings brings it along. */
-import { COUNTS_DIGESTS } from '../../../mysql/unlogged.ts';
+import { COUNTS_DIGESTS } from '../../../mysql/report/unlogged.ts';
 import type { Row } from '../sql.ts';
 
 /** A SET inside a routine or a prepared statement counts as the CALL or the EXECUTE. */

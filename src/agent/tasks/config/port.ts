@@ -7,7 +7,7 @@ export interface Stamp {
   readonly pods: string;
 }
 
-/** The part of the shared my.cnf that comes from spec.config (src/mysql/config.ts). */
+/** The part of the shared my.cnf that comes from spec.config (src/mysql/config/config.ts). */
 export interface SpecConfig {
   readonly stamp: Stamp | undefined;
   readonly entries: readonly string[];

@@ -1,5 +1,5 @@
 /** Gives the running server a spec.config, as far as SET GLOBAL can. */
-import { FIXED } from '../../../mysql/config.ts';
+import { FIXED } from '../../../mysql/config/config.ts';
 import type { ConfigReport } from '../../../mysql/protocol/config.ts';
 import { Disconnected, type Remembered } from '../task.ts';
 import type { ConfigPort, DryRun, SpecConfig, Stamp } from './port.ts';

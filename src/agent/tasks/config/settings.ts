@@ -1,4 +1,4 @@
-/** Notifies the operator when SQL has changed a setting that it judges (src/mysql/settings.ts). */
+/** Notifies the operator when SQL has changed a setting that it judges (src/mysql/config/settings.ts). */
 import type { Context, Task } from '../task.ts';
 
 export interface SettingsPort {

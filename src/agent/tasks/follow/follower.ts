@@ -1,6 +1,6 @@
 /** The checks of a follower's primary, until it is promoted or demoted (docs/adr/0033). */
-import type { FollowSettings, ProofRequest } from '../../../mysql/follow-settings.ts';
-import { hasPromotion } from '../../../mysql/follower.ts';
+import type { FollowSettings, ProofRequest } from '../../../mysql/config/follow-settings.ts';
+import { hasPromotion } from '../../../mysql/group/follower.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
 import { ChannelKeeper } from './channel.ts';

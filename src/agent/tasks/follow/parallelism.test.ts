@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY } from '../../../../test/support/agent.ts';
 import { FollowerRun } from '../../../../test/support/follower.ts';
-import { REPLICAS_KEY } from '../../../mysql/follow-settings.ts';
+import { REPLICAS_KEY } from '../../../mysql/config/follow-settings.ts';
 import type { Applier } from './port.ts';
 
 const stateOf = ({ channel, publisher }: FollowerRun): string =>

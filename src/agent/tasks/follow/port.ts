@@ -1,6 +1,6 @@
 /** What the follower's task knows of its own server and of the source, and what it can do to them. */
 import type { TableName } from '../../../mysql/checksum/tables.ts';
-import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Accounts } from '../../../mysql/source/accounts-query.ts';

@@ -1,5 +1,5 @@
 /**
- * The promotion of a follower. One transaction decides it (src/mysql/follower.ts). Before that, whoever is the primary goes on following. After it
+ * The promotion of a follower. One transaction decides it (src/mysql/group/follower.ts). Before that, whoever is the primary goes on following. After it
  * nobody does, and the reconciler completes what the agent could not.
  */
 import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';

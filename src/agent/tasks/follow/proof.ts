@@ -1,6 +1,6 @@
 /** Whether a follower is known to equal its source, or the user has accepted what differs. A promotion waits for that (docs/adr/0033). */
 import { hash } from 'node:crypto';
-import type { ProofRequest } from '../../../mysql/follow-settings.ts';
+import type { ProofRequest } from '../../../mysql/config/follow-settings.ts';
 import { type Comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Context } from '../task.ts';

@@ -1,5 +1,5 @@
 /** What replication does not bring from the source: its accounts, its settings, and which of its events run. */
-import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { differingAccounts } from '../../../mysql/source/accounts.ts';

@@ -1,7 +1,7 @@
 /** Whether a source is still the one that was copied, and whether its writes have ended. */
-import { hasPromotion, isFollowerGroup } from '../../../mysql/follower.ts';
+import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower.ts';
+import { timelineOf, withoutMarkers } from '../../../mysql/group/timeline.ts';
 import { contains, type GtidSet, subtract } from '../../../mysql/gtid.ts';
-import { timelineOf, withoutMarkers } from '../../../mysql/timeline.ts';
 import type { Member, Source } from './port.ts';
 
 /** MySQL would drop the transactions of such a source without an error. */

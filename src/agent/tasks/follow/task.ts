@@ -1,6 +1,6 @@
 /** On a member of a follower: checks after each change of its role, goes on checking while it is the primary, and publishes `follow` and `comparison`. */
 import { isDeepStrictEqual } from 'node:util';
-import type { FollowSettings } from '../../../mysql/follow-settings.ts';
+import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { follow } from '../../../mysql/protocol/follow.ts';
 import { Background } from '../background.ts';
 import type { Context, Task, Tick } from '../task.ts';

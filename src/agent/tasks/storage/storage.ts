@@ -2,7 +2,7 @@
 
 import { canClone } from '../../../mysql/dialect.ts';
 import { type StorageSettings, storageSettingsLine } from '../../../mysql/protocol/storage.ts';
-import type { Usage } from '../../../mysql/usage.ts';
+import type { Usage } from '../../../mysql/report/usage.ts';
 import { Background, type Result } from '../background.ts';
 import { type Context, Disconnected, messageOf, type Task, type Tick } from '../task.ts';
 import { type FileSizes, sizesToSet } from './file-sizes.ts';

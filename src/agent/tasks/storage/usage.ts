@@ -1,5 +1,5 @@
 /** Each change of the published usage wakes the function, and logs come and go all the time. So it rises at once, in steps, and falls only when it stays lower. */
-import type { Usage } from '../../../mysql/usage.ts';
+import type { Usage } from '../../../mysql/report/usage.ts';
 
 /** Percent. */
 const STEP = 5;

@@ -1,4 +1,4 @@
-/** A backup records one set of settings for the replay of its log (src/mysql/replay-settings.ts). What the primary writes with another set needs a new one. */
+/** A backup records one set of settings for the replay of its log (src/mysql/config/replay-settings.ts). What the primary writes with another set needs a new one. */
 import { isArchived, type Mysql } from '../../../api/mysql.ts';
 import { millisOf } from '../../../api/timestamp.ts';
 import { type Good, startedAt } from './desired-due.ts';

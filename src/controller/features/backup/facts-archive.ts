@@ -7,10 +7,10 @@ import { conditionOf, isArchived, type MysqlStatus } from '../../../api/mysql.ts
 import type { ProtectionReason } from '../../../api/reasons.ts';
 import { millisOf, timestamp } from '../../../api/timestamp.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
+import { timelineOf, timeOf } from '../../../mysql/group/timeline.ts';
 import { contains, parseGtidSet } from '../../../mysql/gtid.ts';
 import { ARCHIVE_LATE } from '../../../mysql/protocol/archive.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
-import { timelineOf, timeOf } from '../../../mysql/timeline.ts';
 import { sentence } from '../../facts/sentence.ts';
 import type { Written } from '../../facts/written.ts';
 import type { Observed } from '../../observe/observed.ts';

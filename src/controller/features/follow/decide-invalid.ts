@@ -1,5 +1,5 @@
 /** What a follower's spec may not ask for. Each would lose transactions of the source without an error. */
-import { optionLines } from '../../../mysql/options.ts';
+import { optionLines } from '../../../mysql/config/options.ts';
 import type { Facts } from '../../facts/facts.ts';
 
 /** They skip or redirect transactions, or start the channel outside the group. Without the prefix `skip_`. */

@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../../test/support/cluster.ts';
 import { conditionOf, type MysqlSpec, type MysqlStatus } from '../../../api/mysql.ts';
 import { ANNOTATION } from '../../../api/names.ts';
-import { followerGroupName, promotionSource } from '../../../mysql/follower.ts';
+import { followerGroupName, promotionSource } from '../../../mysql/group/follower.ts';
 import type { MemberAnswer } from '../../../mysql/members.ts';
 import { type Comparison, comparison, IDLE, listed } from '../../../mysql/protocol/comparison.ts';
 import { decide } from '../../decide/decide.ts';

@@ -7,7 +7,7 @@ import {
   type FollowSettings,
   formatFollowSettings,
   type PromotionRequest,
-} from '../../../mysql/follow-settings.ts';
+} from '../../../mysql/config/follow-settings.ts';
 
 type Follow = NonNullable<MysqlSpec['follow']>;
 

@@ -2,7 +2,7 @@
 import { isPromoted, type Mysql, type MysqlStatus } from '../../../api/mysql.ts';
 import type { Recovery } from '../../../api/promotion.ts';
 import { timestamp } from '../../../api/timestamp.ts';
-import { hasPromotion, isFollowerGroup } from '../../../mysql/follower.ts';
+import { hasPromotion, isFollowerGroup } from '../../../mysql/group/follower.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import type { MemberView } from '../../facts/member-view.ts';

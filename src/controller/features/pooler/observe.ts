@@ -4,8 +4,8 @@ import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
 import { isReady } from '../../../api/ready.ts';
 import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
+import { logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
 import type { Access, MemberReport } from '../../../mysql/members.ts';
-import { logInThrough, type PoolerLogin } from '../../../mysql/pooler-login.ts';
 
 export type AskPooler = (address: string, access: Access, signal: AbortSignal) => Promise<PoolerLogin>;
 

@@ -21,7 +21,7 @@ import { inWords, planExactly, planRestore, type RestorePlan } from '../../../ba
 import type { TerminationMessage } from '../../../backup/status/termination-message.ts';
 import type { Store } from '../../../backup/store/store.ts';
 import { Permanent, Retryable } from '../../../errors.ts';
-import { parseFollowSettings } from '../../../mysql/follow-settings.ts';
+import { parseFollowSettings } from '../../../mysql/config/follow-settings.ts';
 import { contains, count, formatGtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import { type GroupModel, type Rows, type Server, versionOf } from '../mysql/index.ts';
 

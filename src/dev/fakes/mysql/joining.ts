@@ -1,7 +1,7 @@
 /** Distributed recovery: a server that joins gets the data of the group from binary logs or by a clone. */
 import { dialectFor } from '../../../mysql/dialect.ts';
+import { NO_DONOR } from '../../../mysql/group/start-trouble.ts';
 import { count, EMPTY, isEmpty, subtract } from '../../../mysql/gtid.ts';
-import { NO_DONOR } from '../../../mysql/start-trouble.ts';
 import { seriesOf } from '../../../mysql/upgrade.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server } from './server.ts';

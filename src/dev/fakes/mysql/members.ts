@@ -1,4 +1,4 @@
-/** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client.ts. */
+/** The operator's `Members` port on the model. For real servers, the adapter is src/mysql/client/client.ts. */
 import { Permanent, Retryable } from '../../../errors.ts';
 import { type Ending, endOverdue } from '../../../mysql/activity/ending.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
@@ -175,7 +175,7 @@ export class ModelMembers implements Members {
   }
 }
 
-/** As src/mysql/agent.ts reads it: a list of tables from before the last DDL does not count. */
+/** As src/mysql/report/agent.ts reads it: a list of tables from before the last DDL does not count. */
 function publishedBy({ published, ddlCount }: Server): Texts {
   const isStale = (readValue(published, 'ddl_count') ?? ddlCount) !== ddlCount;
   return isStale ? { ...published, incompatible_tables: '' } : published;

@@ -3,9 +3,9 @@
  * about, after times that were measured on real servers. Time moves only when `advance` is called, so a test does not wait for it.
  */
 import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
+import { newTimeline } from '../../../mysql/group/timeline.ts';
 import { contains, parseGtidSet, union } from '../../../mysql/gtid.ts';
 import type { SetUsers } from '../../../mysql/members.ts';
-import { newTimeline } from '../../../mysql/timeline.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { purgeBefore, rotate } from './binary-logs.ts';
@@ -291,7 +291,7 @@ export class GroupModel {
 
   // --- commands, as a client of the server gives them --------------------------------------------------------------------------------
 
-  /** An empty transaction with the GTID of a timeline marker (src/mysql/timeline.ts). */
+  /** An empty transaction with the GTID of a timeline marker (src/mysql/group/timeline.ts). */
   mark(server: Server, timeline: string): void {
     this.#transactions.mark(server, `${timeline}:1`, this.now);
   }

@@ -1,5 +1,5 @@
 /** The `Tenants` port for modelled servers, with the real plan. The state belongs to a group's name and not to its data, and there are no sessions. */
-import { ownersByKey, type ServerAccount } from '../../../mysql/owners.ts';
+import { ownersByKey, type ServerAccount } from '../../../mysql/accounts/owners.ts';
 import { planTenants, type ServerState, type Step } from '../../../mysql/tenants/plan.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
 import { runPlan } from '../../../mysql/tenants/run.ts';

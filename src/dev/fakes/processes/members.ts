@@ -1,5 +1,5 @@
 /** The operator's own calls to servers on this machine, where members differ by their ports and not by their addresses and names. */
-import { MysqlMembers } from '../../../mysql/client.ts';
+import { MysqlMembers } from '../../../mysql/client/client.ts';
 import type { Member, MemberReport, Members } from '../../../mysql/members.ts';
 import { HERE, type PortBook, type Ports } from './ports.ts';
 

@@ -1,5 +1,5 @@
 /** Whether the source's data and DDL mean the same here. */
-import { REPLAY_VARIABLES } from '../../../mysql/replay-settings.ts';
+import { REPLAY_VARIABLES } from '../../../mysql/config/replay-settings.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
 import { type Check, judge, note, obstacle } from './finding.ts';
 

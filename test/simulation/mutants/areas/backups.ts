@@ -210,7 +210,7 @@ export const backups: readonly Guard[] = [
   {
     name: 'same-ddl',
     against: 'a member that lags behind DDL is reported as different',
-    file: 'src/mysql/table-digest.ts',
+    file: 'src/mysql/report/table-digest.ts',
     find: ' && contains(a.covers, b.within) && contains(b.covers, a.within)',
     replace: '',
     killers: ['src/controller/decide/tables-differ.test.ts'],

@@ -94,10 +94,10 @@ export const bootstrap: readonly Guard[] = [
   {
     name: 'newer-timeline',
     against: 'the archiver reads from a group that was declared lost',
-    file: 'src/mysql/group.ts',
+    file: 'src/mysql/group/group.ts',
     find: 'return current.reduce',
     replace: 'return quorate.reduce',
-    killers: ['src/mysql/group.test.ts'],
+    killers: ['src/mysql/group/group.test.ts'],
   },
   {
     name: 'given-up',
@@ -159,18 +159,18 @@ export const bootstrap: readonly Guard[] = [
   {
     name: 'mark-before-group',
     against: 'a group runs without the marker of its timeline',
-    file: 'src/mysql/client.ts',
+    file: 'src/mysql/client/client.ts',
     find: '      if (timeline) await mark(session, timeline);\n',
     replace: '',
-    killers: ['src/mysql/client.test.ts'],
+    killers: ['src/mysql/client/client.test.ts'],
   },
   {
     name: 'stop-before-mark',
     against: 'a survivor in ERROR never bootstraps the group',
-    file: 'src/mysql/client.ts',
+    file: 'src/mysql/client/client.ts',
     find: 'await clearError(session);\n      const executed',
     replace: 'const executed',
-    killers: ['src/mysql/client.test.ts'],
+    killers: ['src/mysql/client/client.test.ts'],
   },
   {
     name: 'outage-goes-on',

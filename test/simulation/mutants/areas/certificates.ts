@@ -5,10 +5,10 @@ export const certificates: readonly Guard[] = [
   {
     name: 'proof-of-member',
     against: 'a stranger at the address of a member gets the password',
-    file: 'src/mysql/connect.ts',
+    file: 'src/mysql/sql/connect.ts',
     find: '  if (certificates) demandProof(server, certificates);\n',
     replace: '',
-    killers: ['src/mysql/connect.test.ts'],
+    killers: ['src/mysql/sql/connect.test.ts'],
   },
   {
     name: 'proof-of-pod',

@@ -73,10 +73,10 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'unlogged-settings',
     against: 'a replayed log makes other data than the members have, or cannot be replayed',
-    file: 'src/mysql/config.ts',
+    file: 'src/mysql/config/config.ts',
     find: '[...FIXED, ...UNLOGGED]',
     replace: 'FIXED',
-    killers: ['src/mysql/config.test.ts'],
+    killers: ['src/mysql/config/config.test.ts'],
   },
   {
     name: 'recorded-zone',

@@ -5,10 +5,10 @@ export const starts: readonly Guard[] = [
   {
     name: 'start-is-running',
     against: 'a member is made writable alone while its group is starting',
-    file: 'src/mysql/client.ts',
+    file: 'src/mysql/client/client.ts',
     find: '(await isStarting(session)) || ',
     replace: '',
-    killers: ['src/mysql/failed-start.test.ts'],
+    killers: ['src/mysql/group/failed-start.test.ts'],
   },
   {
     name: 'growth-backs-off',

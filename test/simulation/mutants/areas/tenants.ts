@@ -49,7 +49,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'tenant-by-spec',
     against: "the Mysql's spec drops a database that a tenant uses",
-    file: 'src/mysql/owners-guard.ts',
+    file: 'src/mysql/accounts/owners-guard.ts',
     find: '!(drops && isAbandoned)',
     replace: '!drops',
     killers: REAL,

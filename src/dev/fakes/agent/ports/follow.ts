@@ -10,8 +10,8 @@ import {
   type SourcePort,
   type Start,
 } from '../../../../agent/tasks/follow/port.ts';
-import { parseFollowKeys, REPLICAS_KEY } from '../../../../mysql/follow-settings.ts';
-import { followerGroupIn, promotionSource } from '../../../../mysql/follower.ts';
+import { parseFollowKeys, REPLICAS_KEY } from '../../../../mysql/config/follow-settings.ts';
+import { followerGroupIn, promotionSource } from '../../../../mysql/group/follower.ts';
 import { contains, count, subtract } from '../../../../mysql/gtid.ts';
 import { storageSettingsLine } from '../../../../mysql/protocol/storage.ts';
 import { PURGED, TOO_LARGE, UNREACHABLE } from '../../mysql/index.ts';

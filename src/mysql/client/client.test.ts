@@ -1,0 +1,145 @@
+/** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { CERTIFICATES } from '../../../test/support/pair.ts';
+import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
+import type { Access, Member } from '../members.ts';
+import { MysqlMembers } from './client.ts';
+
+const ACCESS: Access = {
+  operator: { user: 'o', password: 'p' },
+  replication: { user: 'r', password: 's' },
+  groupName: '5f0c1b1e-6f0a-4c39-9a35-0b7b6f8f5a01',
+  certificates: CERTIFICATES,
+};
+const { signal } = new AbortController();
+const memberAt = (ordinal: number): Member => ({
+  name: `db-${ordinal}`,
+  ordinal,
+  address: '127.0.0.1',
+  host: `db-${ordinal}.db-nodes`,
+});
+
+/** With time for a busy machine: a command returns once it is carried out. */
+const membersAt = (portOf: (member: Member) => number) =>
+  new MysqlMembers({ portOf, deadline: 20_000, timeout: 20_000 });
+
+/** Commands, and no questions. */
+const isOfInterest = (statement: string) => /^(SET GLOBAL|CHANGE|START|STOP|CLONE)/.test(statement);
+
+/**
+ * Commands a member to join another one, and returns what it is told. `stack` is what servers since 8.0.27 answer when they are asked how they
+ * talk to their group: first the joiner, then the group.
+ */
+async function join(
+  joiner: string,
+  seed: string,
+  stacks: readonly [string, string] = ['MYSQL', 'MYSQL'],
+): Promise<readonly string[]> {
+  const start = (version: string, stack: string) =>
+    scriptedServer(version, (statement) =>
+      statement.endsWith('communication_stack AS stack') ? { stack } : undefined,
+    );
+  await using first = await start(joiner, stacks[0]);
+  await using second = await start(seed, stacks[1]);
+  const members = membersAt(({ ordinal }) => [first, second][ordinal]?.port ?? 0);
+  await members.join(memberAt(0), ACCESS, [memberAt(1)], signal);
+  return first.reported.filter(isOfInterest).map((statement) => statement.replace(`:${second.port}`, ':SQL'));
+}
+
+const MASTER =
+  "CHANGE MASTER TO MASTER_USER = 'r', MASTER_PASSWORD = 's' FOR CHANNEL 'group_replication_recovery'";
+const SOURCE =
+  "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'r', SOURCE_PASSWORD = 's' FOR CHANNEL 'group_replication_recovery'";
+const seeds = (port: string) => [
+  'SET GLOBAL group_replication_bootstrap_group = OFF',
+  `SET GLOBAL group_replication_group_seeds = '127.0.0.1:${port}'`,
+];
+const CLONE = 'SET GLOBAL group_replication_clone_threshold = 100000';
+const START = 'START GROUP_REPLICATION';
+const OVER_XCOM = [
+  "SET GLOBAL group_replication_communication_stack = 'XCOM'",
+  "SET GLOBAL group_replication_local_address = '127.0.0.1:33061'",
+];
+
+describe('a member that joins', () => {
+  test('of 5.7 or early 8.0 is told nothing that it does not know', async () => {
+    assert.deepEqual(await join('5.7.44', '5.7.44'), [...seeds('33061'), MASTER, START]);
+    assert.deepEqual(await join('8.0.16', '8.0.16'), [...seeds('33061'), MASTER, START]);
+    assert.deepEqual(await join('8.0.26', '8.0.26'), [...seeds('33061'), SOURCE, CLONE, START]);
+  });
+
+  test('of a newer version meets its group over SQL', async () => {
+    assert.deepEqual(await join('8.4.3', '8.4.3'), [...seeds('SQL'), SOURCE, CLONE, START]);
+  });
+
+  test('speaks XCom where its group does: an upgrade from before 8.0.27 would stand at its first member', async () => {
+    const expected = [...seeds('33061'), SOURCE, ...OVER_XCOM, CLONE, START];
+    assert.deepEqual(await join('8.0.27', '5.7.44'), expected);
+    assert.deepEqual(await join('8.4.3', '8.0.26'), expected);
+    // the others were upgraded before it
+    assert.deepEqual(await join('8.4.3', '8.4.3', ['MYSQL', 'XCOM']), expected);
+  });
+
+  test('speaks over SQL again once its group was started anew', async () => {
+    const reported = await join('8.4.3', '8.4.3', ['XCOM', 'MYSQL']);
+    assert.ok(
+      reported.includes("SET GLOBAL group_replication_communication_stack = 'MYSQL'"),
+      reported.join('\n'),
+    );
+  });
+});
+
+test('a member that starts the group anew speaks over SQL, also when its last group spoke XCom', async () => {
+  await using server = await scriptedServer('8.4.3', (statement) => {
+    if (statement.endsWith('communication_stack AS stack')) return { stack: 'XCOM' };
+    return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+  });
+  const members = membersAt(() => server.port);
+  await members.bootstrap(memberAt(0), ACCESS, { expected: '' }, signal);
+  assert.deepEqual(
+    server.reported.filter((one) => /communication_stack =|local_address/.test(one)),
+    [
+      "SET GLOBAL group_replication_communication_stack = 'MYSQL'",
+      `SET GLOBAL group_replication_local_address = '127.0.0.1:${server.port}'`,
+    ],
+  );
+});
+
+test('a member in ERROR is stopped, then begins a timeline and starts the group; clients can write nothing in between', async () => {
+  await using server = await scriptedServer('8.4.3', (statement) => {
+    if (statement.includes('MEMBER_STATE')) return { id: SCRIPTED_UUID, state: 'ERROR' };
+    return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+  });
+  const members = membersAt(() => server.port);
+  await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
+  const reported = server.reported.filter((one) =>
+    /read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one),
+  );
+  assert.deepEqual(reported, [
+    'STOP GROUP_REPLICATION',
+    'SET GLOBAL super_read_only = OFF',
+    "SET SESSION gtid_next = 'abc:1'",
+    'BEGIN',
+    'COMMIT',
+    "SET SESSION gtid_next = 'AUTOMATIC'",
+    'SET GLOBAL super_read_only = ON',
+    'START GROUP_REPLICATION',
+  ]);
+});
+
+describe('a member that answers', () => {
+  test('tells how often it could not start replication, also before its error log was a table', async () => {
+    for (const version of ['5.7.44', '8.0.21']) {
+      await using server = await scriptedServer(version, (statement) =>
+        statement.includes("DIGEST_TEXT = 'START GROUP_REPLICATION'")
+          ? { message: 'could not start', times: '7', ago: '12' }
+          : undefined,
+      );
+      const members = membersAt(() => server.port);
+      const [report = assert.fail()] = await members.report([memberAt(0)], ACCESS, signal);
+      assert.ok(report.answered);
+      assert.deepEqual([report.refused, report.trouble], [{ times: 7, secondsAgo: 12 }, 'could not start']);
+    }
+  });
+});

@@ -1,0 +1,437 @@
+/** The adapter of the `Members` port, built on mysql2. A reconcile opens one short-lived TLS connection to each member. */
+
+import { isIPv6 } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
+import { Permanent, Retryable } from '../../errors.ts';
+import { admits } from '../accounts/login.ts';
+import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
+import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
+import { holdChannel } from '../group/channel.ts';
+import { cloneThreshold, lastClone } from '../group/clone.ts';
+import { notingFailure } from '../group/failed-start.ts';
+import { fenceBeforeStart, fencePrimary } from '../group/fence.ts';
+import { isFollowerGroup } from '../group/follower.ts';
+import { killSession, readActivities, serverSessions } from '../group/server-sessions.ts';
+import { currentStack, newestStack, type Stack } from '../group/stack.ts';
+import { isStandalone, startStandalone, stopStandalone } from '../group/standalone.ts';
+import { JOIN_OR_LEAVE, START, STOP } from '../group/start-stop.ts';
+import type {
+  Access,
+  BeginningData,
+  Member,
+  MemberAnswer,
+  MemberReport,
+  Members,
+  ReadOnly,
+  ReportOptions,
+  SessionsToEnd,
+  StartKind,
+  WantedUsers,
+} from '../members.ts';
+import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
+import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
+import { placeOf, type Target } from '../sql/connect.ts';
+import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
+import { inSession, rows, type Session } from '../sql/session.ts';
+import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
+
+export interface MysqlMembersOptions {
+  /** The TCP port of a member's SQL. Tests with several servers on one host give each its own. */
+  readonly portOf?: (member: Member) => number;
+  /** The same for the port of XCom. */
+  readonly xcomPortOf?: (member: Member) => number;
+  /** Milliseconds for connecting and for each report. */
+  readonly deadline?: number;
+  /** Milliseconds that a reconcile waits for a long statement. After that the statement runs on alone, and the next report shows its result. */
+  readonly timeout?: number;
+}
+
+const DEADLINE = 1_000;
+const TIMEOUT = 1_500;
+/** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
+const LONGEST = 180_000;
+/** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
+const LOCK_TIMEOUT = 5;
+
+type Command = Exclude<keyof Members, 'report' | 'cancel' | 'endSessions'>;
+
+export class MysqlMembers implements Members {
+  readonly #portOf: (member: Member) => number;
+  readonly #xcomPortOf: (member: Member) => number;
+  readonly #deadline: number;
+  readonly #timeout: number;
+  /** Commands under way, by the member's address. They may outlast the reconcile that gave them, and no member gets a second one. */
+  readonly #underWay = new Map<string, Command>();
+
+  constructor({
+    portOf = () => SQL_PORT,
+    xcomPortOf = () => GROUP_PORT_57,
+    deadline = DEADLINE,
+    timeout = TIMEOUT,
+  }: MysqlMembersOptions = {}) {
+    this.#portOf = portOf;
+    this.#xcomPortOf = xcomPortOf;
+    this.#deadline = deadline;
+    this.#timeout = timeout;
+  }
+
+  report(
+    members: readonly Member[],
+    access: Access,
+    signal: AbortSignal,
+    options: ReportOptions = {},
+  ): Promise<MemberReport[]> {
+    return Promise.all(members.map((member) => this.#report(member, access, signal, options)));
+  }
+
+  /** The signs of unlogged writes and the activities come last and may be slow to read, which must not make a member silent, nor delay a failover. */
+  async #report(
+    member: Member,
+    access: Access,
+    signal: AbortSignal,
+    { withoutSigns, duringBootstrap }: ReportOptions,
+  ): Promise<MemberReport> {
+    let answer: MemberAnswer | undefined;
+    try {
+      return await this.#ask(member, access, signal, async (session) => {
+        const report = await readAnswer(member.name, session, duringBootstrap);
+        if (!report.answered) return report;
+        answer = report;
+        if (withoutSigns || answer.state !== 'ONLINE') return answer;
+        // the session may still wait for the status of the binary log
+        const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
+        if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
+          return { ...answer, unlogged: 'late' };
+        const ask = (query: string) => rows(session.server, query);
+        answer = { ...answer, unlogged: (await readSigns(ask)).signs };
+        return { ...answer, activities: await readActivities(ask) };
+      });
+    } catch (error) {
+      if (!answer) return silenceOf(member.name, error);
+      return serverError(error) === undefined ? { unlogged: 'late', ...answer } : answer;
+    }
+  }
+
+  bootstrap(
+    member: Member,
+    access: Access,
+    { expected, history: timeline, standalone, readOnly = false, logins = [] }: BeginningData,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const kind = standalone ? 'standalone' : 'group';
+    return this.#start('bootstrap', kind, member, access, signal, async (session) => {
+      const { server } = session;
+      await clearError(session);
+      const executed = await executedOn(session);
+      if (executed !== expected) {
+        throw new Retryable(
+          `${member.name} has ${executed || 'nothing'} by now, not ${expected || 'nothing'}: not starting the group`,
+        );
+      }
+      // a user that is refused must not keep the others from their database
+      await Promise.allSettled(
+        logins.map(
+          ({ name: user, password }) =>
+            password && admits({ ...this.#target(member, access), user, password }),
+        ),
+      );
+      if (timeline) await mark(session, timeline);
+      await fenceBeforeStart(session, readOnly);
+      if (standalone) return startStandalone(session, readOnly && session.dialect.hasMemberActions);
+      const stack = newestStack(session.dialect);
+      await prepare(session, access, this.#addresses([member], stack));
+      await this.#speak(stack, member, session);
+      await server.query('SET GLOBAL group_replication_bootstrap_group = ON');
+      try {
+        await start(session);
+      } finally {
+        // if this stayed ON, the next start of this member would make a second group
+        await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
+      }
+    });
+  }
+
+  join(member: Member, access: Access, seeds: readonly Member[], signal: AbortSignal): Promise<void> {
+    return this.#start('join', 'group', member, access, signal, async (session) => {
+      const { server, dialect } = session;
+      const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
+      const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
+      await clearError(session);
+      await prepare(session, access, this.#addresses(seeds, stack));
+      await this.#speak(stack, member, session);
+      if (group) {
+        const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
+        await server.query(`SET GLOBAL group_replication_clone_threshold = ${threshold}`);
+      }
+      await start(session);
+    });
+  }
+
+  rebuild(member: Member, access: Access, donor: Member, signal: AbortSignal): Promise<void> {
+    return this.#command('rebuild', member, access, signal, async (session) => {
+      const { server, dialect } = session;
+      if (!dialect.clone || !dialect.forgetTransactions) {
+        throw new Permanent(
+          `${member.name}: MySQL ${dialect.versions} has no clone: delete its volume claim and its pod instead`,
+        );
+      }
+      const { user, password } = access.replication;
+      const port = this.#portOf(donor);
+      await server.query(STOP);
+      await server.query(`SET GLOBAL clone_valid_donor_list = ${server.escape(`${donor.host}:${port}`)}`);
+      await server.query('SET GLOBAL super_read_only = OFF');
+      // The server remembers only the last clone. If this one failed early, nothing would tell that the member's GTIDs belong to data
+      // that an earlier clone dropped
+      if ((await lastClone(session)).half) await server.query(dialect.forgetTransactions);
+      try {
+        await server.query(
+          `CLONE INSTANCE FROM ${server.escape(user)}@${server.escape(donor.host)}:${port} IDENTIFIED BY ${server.escape(password)} REQUIRE SSL`,
+        );
+      } catch (error) {
+        // after a clone the server ends at once, to start with the new data, and its connections end with it
+        if (serverError(error) === undefined) return;
+        await server.query('SET GLOBAL super_read_only = ON');
+        throw error;
+      }
+    });
+  }
+
+  leave(member: Member, access: Access, signal: AbortSignal): Promise<void> {
+    return this.#command('leave', member, access, signal, async (session) => {
+      if (await isStandalone(session)) await stopStandalone(session);
+      await session.server.query(STOP);
+    });
+  }
+
+  cancel(member: Member, access: Access, signal: AbortSignal): Promise<void> {
+    return this.#ask(member, access, signal, async ({ server }) => {
+      const ask = (query: string) => rows(server, query);
+      for (const { id } of await ask(JOIN_OR_LEAVE)) await killSession(ask, Number(id));
+    }).catch((error: unknown) => {
+      // its agent may have restarted it already
+      if (serverError(error) !== undefined) throw toFailure(member.name, error);
+    });
+  }
+
+  endSessions({ on, wait }: SessionsToEnd, access: Access, signal: AbortSignal): Promise<Ending> {
+    const servers = on.map(({ member, change }) => ({
+      name: member.name,
+      change,
+      sessions: this.#sessionsOf(member, access, signal),
+    }));
+    return endOverdue(servers, wait, sleep).catch((error: unknown) => {
+      throw toFailure(servers.map(({ name }) => name).join(' or '), error);
+    });
+  }
+
+  setPrimary(via: Member, access: Access, target: string, signal: AbortSignal): Promise<void> {
+    return this.#command('setPrimary', via, access, signal, async (session) => {
+      const { server, dialect } = session;
+      if (!dialect.setPrimary) {
+        throw new Permanent(
+          `MySQL ${dialect.versions} cannot switch its primary by an order: restart the primary instead`,
+        );
+      }
+      if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
+      // given through the successor, it must not end the readers there
+      const isOnPrimary = await serverSessions((work) => work((query) => rows(server, query))).isPrimary();
+      const election = server.query(dialect.setPrimary(server.escape(target)));
+      await (isOnPrimary ? endingLatecomers(election, 'demotion', this.#sessionsOf(via, access)) : election);
+    });
+  }
+
+  setReadOnly(primary: Member, access: Access, readOnly: ReadOnly, signal: AbortSignal): Promise<void> {
+    return this.#command('setReadOnly', primary, access, signal, (session) =>
+      readOnly
+        ? endingLatecomers(fencePrimary(session, readOnly), 'readOnly', this.#sessionsOf(primary, access))
+        : fencePrimary(session, readOnly),
+    );
+  }
+
+  setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void> {
+    return this.#command('setUsers', primary, access, signal, (session) =>
+      setUsers(session, wanted, (user, password) =>
+        admits({ ...this.#target(primary, access), user, password }),
+      ),
+    );
+  }
+
+  #sessionsOf(member: Member, access: Access, signal?: AbortSignal): ServerSessions {
+    return serverSessions((work) =>
+      inSession(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
+        work((query) => rows(server, query)),
+      ),
+    );
+  }
+
+  /** The value of group_replication_group_seeds. By their IPs, as DNS may know a new pod some seconds later than the function does. */
+  #addresses(seeds: readonly Member[], stack: Stack): string {
+    return seeds
+      .map((seed) => {
+        const host = isIPv6(seed.address) ? `[${seed.address}]` : seed.address;
+        return `${host}:${stack === 'MYSQL' ? this.#portOf(seed) : this.#xcomPortOf(seed)}`;
+      })
+      .join(',');
+  }
+
+  /** What the group of these members speaks and holds. One answer is enough. */
+  #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string }> {
+    const answers = seeds.map((seed) =>
+      this.#ask(seed, access, undefined, async (session) => ({
+        stack: await currentStack(session),
+        executed: await executedOn(session),
+      })),
+    );
+    return Promise.any(answers).catch((cause: unknown) => {
+      throw new Retryable('no member of the group tells how to reach it', { cause });
+    });
+  }
+
+  async #speak(stack: Stack, member: Member, session: Session): Promise<void> {
+    if ((await currentStack(session)) === stack) return;
+    const { server } = session;
+    await server.query(`SET GLOBAL group_replication_communication_stack = ${server.escape(stack)}`);
+    const address = server.escape(this.#addresses([member], stack));
+    await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
+  }
+
+  /** A short session, in which the member has `deadline` to answer. */
+  async #ask<T>(
+    member: Member,
+    access: Access,
+    signal: AbortSignal | undefined,
+    work: (session: Session) => Promise<T>,
+  ): Promise<T> {
+    // loading the driver is not part of the time limit
+    await import('mysql2');
+    using limit = waitLimit(this.#deadline);
+    const longest = MOST_STRETCH * this.#deadline;
+    const target = { ...this.#target(member, access), connectTimeout: longest };
+    return await inSession(
+      target,
+      longest,
+      AbortSignal.any([limit.signal, ...(signal ? [signal] : [])]),
+      work,
+    );
+  }
+
+  #target(member: Member, access: Access): Target {
+    const port = this.#portOf(member);
+    return { ...placeOf(member, access), port, ...access.operator, connectTimeout: this.#deadline };
+  }
+
+  /** A command to start. It does nothing on a member that has started or is starting, and its failure shows in later reports. */
+  #start(
+    command: Command,
+    kind: StartKind,
+    member: Member,
+    access: Access,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<void>,
+  ): Promise<void> {
+    return this.#command(command, member, access, signal, async (session) => {
+      if (await hasStarted(session)) return;
+      await session.server.query(`SET SESSION lock_wait_timeout = ${LOCK_TIMEOUT}`);
+      await notingFailure(session, kind, hasStarted, () => work(session));
+    });
+  }
+
+  /**
+   * Gives a command whose statements may take long, and waits for them as long as `timeout` allows. After that they continue on their own
+   * connection; the server finishes the current statement even when this process ends. A member that still works on one command gets no
+   * second one.
+   */
+  async #command(
+    command: Command,
+    member: Member,
+    access: Access,
+    signal: AbortSignal,
+    work: (session: Session) => Promise<void>,
+  ): Promise<void> {
+    signal.throwIfAborted();
+    const target = {
+      ...this.#target(member, access),
+      ...(command === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
+    };
+    const key = `${target.host} ${target.port}`;
+    const earlier = this.#underWay.get(key);
+    if (earlier === command) return;
+    if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
+    this.#underWay.set(key, command);
+    const done = inSession(target, LONGEST, undefined, async (session) => {
+      // passwords are escaped with backslashes, and a sql_mode in spec.config may make those plain characters
+      await session.server.query("SET SESSION sql_mode = ''");
+      await work(session);
+    }).finally(() => this.#underWay.delete(key));
+    // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
+    done.catch(() => undefined);
+    let timer: NodeJS.Timeout | undefined;
+    const timeout = new Promise<void>((resolve) => {
+      timer = setTimeout(resolve, this.#timeout);
+    });
+    try {
+      await Promise.race([done, timeout]);
+    } catch (error) {
+      throw toFailure(member.name, error);
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}
+
+/** In this order: a start that ends between the two questions is not missed. */
+const hasStarted = async (session: Session): Promise<boolean> =>
+  (await isStarting(session)) || isInGroup(session);
+
+async function isInGroup(session: Session): Promise<boolean> {
+  const state = await ownState(session);
+  return (
+    state === 'ONLINE' || state === 'RECOVERING' || (state === 'OFFLINE' && (await isStandalone(session)))
+  );
+}
+
+/** Until it is stopped, a member in ERROR refuses to start, to commit a timeline marker and to change its member actions. */
+async function clearError(session: Session): Promise<void> {
+  if ((await ownState(session)) === 'ERROR') await session.server.query(STOP);
+}
+
+const executedOn = async ({ server }: Session): Promise<string> =>
+  compact((await rows(server, 'SELECT @@global.gtid_executed AS executed'))[0]?.executed);
+
+/**
+ * Begins a timeline. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the marker is the
+ * only transaction before those of the group.
+ */
+async function mark({ server }: Session, timeline: string): Promise<void> {
+  await server.query('SET GLOBAL super_read_only = OFF');
+  try {
+    await server.query(`SET SESSION gtid_next = ${server.escape(`${timeline}:1`)}`);
+    await server.query('BEGIN');
+    await server.query('COMMIT');
+    await server.query("SET SESSION gtid_next = 'AUTOMATIC'");
+  } finally {
+    await server.query('SET GLOBAL super_read_only = ON');
+  }
+}
+
+/** Sets what a start needs and the server does not keep up to date by itself: the seeds and the account for recovery. */
+async function prepare(session: Session, { replication }: Access, seeds: string): Promise<void> {
+  const { server, dialect } = session;
+  // an earlier bootstrap may have been cut short before it switched this off
+  await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
+  await server.query(`SET GLOBAL group_replication_group_seeds = ${server.escape(seeds)}`);
+  await server.query(OWN_LOG_OFF);
+  await server.query(
+    dialect.recoveryAccount(server.escape(replication.user), server.escape(replication.password)),
+  );
+}
+
+/** ER_GROUP_REPLICATION_RUNNING: another reconcile gave the command a moment earlier. */
+const ALREADY_RUNNING = 3093;
+
+async function start({ server }: Session): Promise<void> {
+  await server.query(START).catch((error: unknown) => {
+    if (serverError(error) !== ALREADY_RUNNING) throw error;
+  });
+}

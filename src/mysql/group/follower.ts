@@ -1,0 +1,27 @@
+/**
+ * What tells the data of a follower from other data, for life (docs/adr/0033). Its group name is a UUID of version 8, from which scripts/member/run.sh
+ * derives the server ids. The same UUID with version 9 numbers the one transaction that promotes it (src/agent/tasks/follow/promotion.ts).
+ */
+import { hash } from 'node:crypto';
+import { type GtidSet, has } from '../gtid.ts';
+
+/** From the uid, as the source may have the same namespace and name. With its group name, MySQL would skip transactions without an error. */
+export function followerGroupName(uid: string): string {
+  const hex = hash('sha256', uid, 'hex');
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-8${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
+}
+
+export const isFollowerGroup = (groupName: string | undefined): boolean =>
+  /^[0-9a-f]{8}-[0-9a-f]{4}-8/.test(groupName ?? '');
+
+export const promotionSource = (groupName: string): string =>
+  `${groupName.slice(0, 14)}9${groupName.slice(15)}`;
+
+export const hasPromotion = (data: GtidSet, groupName: string): boolean =>
+  has(data, promotionSource(groupName), 1);
+
+/** The group's name in the shared my.cnf, if the Mysql was created with spec.follow. */
+export function followerGroupIn(myCnf: string): string | undefined {
+  const name = /^\w*group_replication_group_name = (\S+)$/m.exec(myCnf)?.[1];
+  return isFollowerGroup(name) ? name : undefined;
+}

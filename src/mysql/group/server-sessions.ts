@@ -1,0 +1,144 @@
+/** The sessions of a real server, from performance_schema as 8.0 and later set it up by default. */
+import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import type { Activity } from '../activity/activity.ts';
+import type { ServerSessions } from '../activity/ending.ts';
+import { SHORT } from '../activity/grace-period.ts';
+import { serverError } from '../sql/failure.ts';
+import { IS_PRIMARY } from './fence.ts';
+
+type Row = Readonly<Record<string, unknown>>;
+type Rows = (query: string) => Promise<readonly Row[]>;
+type InSession = <Value>(work: (rows: Rows) => Promise<Value>) => Promise<Value>;
+
+/** More would not fit into a report. The rest show once these have ended. */
+const MOST = 100;
+/** Seconds by which an applier may be behind. Under load it always is, a little. */
+const LAG = 2;
+
+/** Rows of performance_schema that belong to a thread. */
+interface Source {
+  readonly table: string;
+  readonly thread: string;
+  readonly where: string;
+}
+const threadsIn = ({ table, thread, where }: Source, more = 'TRUE'): string =>
+  `t.THREAD_ID IN (SELECT ${thread} FROM performance_schema.${table} WHERE (${where}) AND ${more})`;
+const ofThread = (value: string, { table, thread, where }: Source): string =>
+  `(SELECT ${value} FROM performance_schema.${table} e WHERE e.${thread} = t.THREAD_ID AND (${where}))`;
+const locks = (where: string): Source => ({ table: 'metadata_locks', thread: 'OWNER_THREAD_ID', where });
+
+/** Not the commands of a clone, or of a reader of the binary log: they last, and nothing waits for them. */
+const STATEMENTS: Source = {
+  table: 'events_statements_current',
+  thread: 'THREAD_ID',
+  where: "END_EVENT_ID IS NULL AND (EVENT_NAME LIKE 'statement/s%' OR EVENT_NAME = 'statement/com/Execute')",
+};
+/** An XA transaction that was detached at its PREPARE still shows as active after its commit. */
+const TRANSACTIONS: Source = {
+  table: 'events_transactions_current',
+  thread: 'THREAD_ID',
+  where: `STATE = 'ACTIVE' AND AUTOCOMMIT = 'NO'
+    AND (NOT XA_STATE <=> 'PREPARED' OR THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks))`,
+};
+const countOf = (type: string): string =>
+  ofThread('COUNT_STAR', {
+    table: 'events_statements_summary_by_thread_by_event_name',
+    thread: 'THREAD_ID',
+    where: `EVENT_NAME = 'statement/sql/${type}'`,
+  });
+
+const DDL = "('alter', 'create', 'drop', 'rename', 'truncate', 'optimize', 'repair', 'import')";
+/** Only its locks give away DDL in a prepared statement or a routine. */
+const IS_DDL = `(${threadsIn(STATEMENTS, `SUBSTRING_INDEX(SUBSTRING(EVENT_NAME, 15), '_', 1) IN ${DDL}`)}
+  OR ${threadsIn(locks("OBJECT_TYPE = 'TABLE' AND LOCK_TYPE IN ('SHARED_UPGRADABLE', 'EXCLUSIVE')"))})`;
+const holds = (object: string, types: string): string =>
+  threadsIn(locks(`LOCK_STATUS = 'GRANTED' AND OBJECT_TYPE = '${object}' AND LOCK_TYPE IN (${types})`));
+/** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
+const HAS_LOCKS = `(${holds('TABLE', "'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'")} OR ${holds('GLOBAL', "'SHARED'")}
+  OR ${holds('TABLE', "'SHARED_READ'")} AND ${countOf('lock_tables')} > ${countOf('unlock_tables')})`;
+const IS_OLD = `TIMER_WAIT >= ${SHORT}e12`;
+const AGE = 'MAX(TIMER_WAIT) / 1e12';
+/** A follower's transactions have the times of its source, and it has no writers that could wait. */
+const BEHIND = `IF(w.APPLYING_TRANSACTION LIKE CONCAT(@@global.group_replication_group_name, ':%'),
+  UNIX_TIMESTAMP(NOW(6)) - NULLIF(UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0), NULL)`;
+/** The agent shares the local account with `kubectl mysql connect`, but not its driver. */
+const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}')
+  OR t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND t.PROCESSLIST_ID IN
+    (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '_client_name' AND ATTR_VALUE LIKE 'Node-MySQL%'))`;
+
+/** Without a derived table: during an election the server refuses a query that names any table outside performance_schema (error 4094). */
+const SESSIONS = `SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, t.PROCESSLIST_TIME AS unchanged, ${IS_OWN} AS own,
+    w.THREAD_ID IS NOT NULL AS applies, ${BEHIND} AS behind, ${IS_DDL} AS ddl, ${HAS_LOCKS} AS locks,
+    ${holds('GLOBAL', "'INTENTION_EXCLUSIVE'")} AS writes, ${ofThread(AGE, TRANSACTIONS)} AS transaction_age, ${ofThread(AGE, STATEMENTS)} AS statement_age,
+    ${ofThread("MAX(IF(EVENT_NAME LIKE 'statement/sql/%', SUBSTRING(EVENT_NAME, 15), NULL))", STATEMENTS)} AS type
+  FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w USING (THREAD_ID)
+  WHERE (t.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR t.NAME = 'thread/sql/event_worker' OR w.THREAD_ID IS NOT NULL)
+    AND (${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
+  ORDER BY ddl DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;
+
+const isSet = (value: unknown): boolean => Number(value) === 1;
+
+function kindOf(row: Row): Activity['kind'] | undefined {
+  if (isSet(row.ddl)) return 'ddl';
+  if (isSet(row.applies)) return Number(row.behind) >= LAG ? 'backlog' : undefined;
+  if (isSet(row.locks)) return 'lock';
+  if (Number(row.transaction_age) >= SHORT) return 'transaction';
+  // ours end by themselves, or are the planned change itself
+  return Number(row.statement_age) >= SHORT && !isSet(row.own) ? 'statement' : undefined;
+}
+
+function activityOf(row: Row): Activity | [] {
+  const kind = kindOf(row);
+  if (!kind) return [];
+  const statement = row.type ? String(row.type).replaceAll('_', ' ').toUpperCase() : 'a statement';
+  return {
+    id: Number(row.id),
+    user: isSet(row.applies) ? 'replication' : String(row.user),
+    kind,
+    ...(row.statement_age !== null && kind !== 'backlog' && { statement }),
+    seconds: Number(row.behind ?? row.transaction_age ?? row.statement_age ?? row.unchanged),
+    isOwn: isSet(row.own) || isSet(row.applies),
+    blocksReadOnly: isSet(row.writes),
+  };
+}
+
+const noneIfRefused = (error: unknown): [] => {
+  if (serverError(error) === undefined) throw error;
+  return [];
+};
+
+/** A server that cannot tell, as 5.7, must not keep its primary from moving. */
+export const readActivities = async (rows: Rows): Promise<Activity[]> =>
+  (await rows(SESSIONS).catch(noneIfRefused)).flatMap(activityOf);
+
+/** ER_NO_SUCH_THREAD */
+const NO_SUCH_THREAD = 1094;
+
+/** The sessions that have not ended since their KILL. Only this table tells, and it needs room on the volume. */
+export const KILLED = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'";
+
+/** False: it had ended already. */
+export async function killSession(rows: Rows, id: number): Promise<boolean> {
+  try {
+    await rows(`KILL ${id}`);
+    return true;
+  } catch (error) {
+    if (serverError(error) !== NO_SUCH_THREAD) throw error;
+    return false;
+  }
+}
+
+async function kill(rows: Rows, all: readonly Activity[]): Promise<Activity[]> {
+  const dying = await rows(KILLED).catch(noneIfRefused);
+  const killed: Activity[] = [];
+  for (const one of all.filter(({ id }) => !dying.some((row) => Number(row.id) === id)))
+    if (await killSession(rows, one.id)) killed.push(one);
+  return killed;
+}
+
+export const serverSessions = (inSession: InSession): ServerSessions => ({
+  activities: () => inSession(readActivities),
+  isPrimary: () =>
+    inSession(async (rows) => Number((await rows(`SELECT ${IS_PRIMARY} AS yes`))[0]?.yes) === 1),
+  kill: (all) => inSession((rows) => kill(rows, all)),
+});

@@ -1,0 +1,36 @@
+/**
+ * A member that serves without Group Replication (docs/adr/0029). Its seeds say so. A restart resets them, and each start of replication
+ * overwrites them, so the marker cannot outlast the decision.
+ */
+import type { MemberAnswer } from '../members.ts';
+import { rows, type Session } from '../sql/session.ts';
+
+/** An expression. scripts/lib/env.sh has the same. */
+export const IS_STANDALONE = "@@global.group_replication_group_seeds <=> 'standalone'";
+
+export const isStandalone = async ({ server }: Session): Promise<boolean> =>
+  Number((await rows(server, `SELECT ${IS_STANDALONE} AS marked`))[0]?.marked) === 1;
+
+/** One statement, which the server completes even if the function ends. */
+export async function startStandalone({ server }: Session, readOnly: boolean): Promise<void> {
+  await server.query(
+    `SET GLOBAL read_only = ${readOnly ? 'ON' : 'OFF'}, GLOBAL group_replication_group_seeds = 'standalone'`,
+  );
+}
+
+export async function stopStandalone({ server }: Session): Promise<void> {
+  // while this waits for a long statement, all other writers wait behind it
+  await server.query('SET SESSION lock_wait_timeout = 1');
+  await server.query("SET GLOBAL super_read_only = ON, GLOBAL group_replication_group_seeds = ''");
+}
+
+type Membership = Pick<MemberAnswer, 'state' | 'role' | 'viewId' | 'peers' | 'standalone'>;
+
+/** It reports as a group of one, so the same rules decide who may start, who gets the labels and who is backed up. */
+export const asGroupOfOne = (uuid: string, host: string): Membership => ({
+  state: 'ONLINE',
+  role: 'PRIMARY',
+  viewId: `${uuid}:1`,
+  peers: [{ uuid, host, state: 'ONLINE', role: 'PRIMARY' }],
+  standalone: true,
+});

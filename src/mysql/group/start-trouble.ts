@@ -1,0 +1,52 @@
+/** Why a member that is not ONLINE could not start, by its error log and by the note of the last command. */
+
+import type { MemberAnswer, Refusals } from '../members.ts';
+import { rows, type Session } from '../sql/session.ts';
+import { lastFailedStart } from './failed-start.ts';
+
+/** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
+export const NO_DONOR = 'No valid or ONLINE members exist to get the missing data from the group';
+/** Without a donor to clone, a member may also try the binary logs, and stay RECOVERING until its retries are used up. */
+const LOGS_PURGED = /error 1236 .*purged/s;
+export const needsClone = (trouble: string): boolean =>
+  trouble.startsWith(NO_DONOR) || LOGS_PURGED.test(trouble);
+
+const MOST_NAMED = 5;
+
+/** Undefined: no start has ever failed. */
+export async function startTrouble(
+  session: Session,
+): Promise<Pick<MemberAnswer, 'refused' | 'trouble'> | undefined> {
+  const [[logged], noted] = await Promise.all([
+    rows(session.server, session.dialect.refusal),
+    lastFailedStart(session),
+  ]);
+  if (!logged && !noted) return undefined;
+  const times = Number(logged?.times ?? 0);
+  const byLog: Refusals | undefined = times > 0 ? { times, secondsAgo: Number(logged?.ago) } : undefined;
+  const refused = noted
+    ? {
+        // the log tells only of groups
+        times: Math.max(noted.times, noted.kind === 'group' ? times : 0),
+        secondsAgo: noted.secondsAgo,
+        failed: noted.kind,
+      }
+    : byLog;
+  const words = unwrapped(noted?.message ?? String(logged?.message ?? ''));
+  return { refused, trouble: refused ? await withPersisted(words, session) : words };
+}
+
+/** A plugin's message without the words that the server puts around it. */
+const unwrapped = (message: string): string => message.replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');
+
+/** They outlast the pod and win over spec.config, so neither a new pod nor a corrected spec helps. */
+async function withPersisted(words: string, { server, dialect }: Session): Promise<string> {
+  const names = (dialect.persisted ? await rows(server, dialect.persisted) : []).map(({ name }) =>
+    String(name),
+  );
+  if (names.length === 0) return words;
+  const spoken = words.toLowerCase().replace(/[ -]/g, '_');
+  const sorted = names.toSorted((a, b) => Number(spoken.includes(b)) - Number(spoken.includes(a)));
+  const named = `${sorted.slice(0, MOST_NAMED).join(', ')}${names.length > MOST_NAMED ? ', …' : ''}`;
+  return `${words.replace(/[.\s]+$/, '')}. If a persisted variable is the cause (${named}), run RESET PERSIST with its name on this member, then restart its pod`;
+}

@@ -1,0 +1,141 @@
+/** Reads over one session what a member says about itself and its group. */
+
+import { settingsDigest } from '../config/replay-settings.ts';
+import { readSettings } from '../config/settings.ts';
+import { type LastClone, lastClone } from '../group/clone.ts';
+import { isFenced } from '../group/fence.ts';
+import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
+import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
+import { startTrouble } from '../group/start-trouble.ts';
+import type { MemberReport, MemberRole, MemberState, Peer, Refusals, SetUsers } from '../members.ts';
+import { jsonIn, type Row, rows, type Session } from '../sql/session.ts';
+import { readPublished } from './agent.ts';
+import { readBlocker } from './blocker.ts';
+
+export async function readAnswer(
+  name: string,
+  session: Session,
+  duringBootstrap = false,
+): Promise<MemberReport> {
+  const { server, dialect, version, uuid } = session;
+  const [, [self], [running], peers] = await Promise.all([
+    // spec.config may ask for a level at which reads fail during recovery, and wait without a majority. A server without the plugin has no level
+    dialect.users &&
+      server
+        .query("SET SESSION group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'")
+        .catch(() => undefined),
+    rows(
+      server,
+      `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
+        ' @@global.max_connections AS connections, @@global.require_secure_transport AS secure',
+    ),
+    rows(server, JOIN_OR_LEAVE),
+    peersOf(session),
+  ]);
+  // its view cannot be read until the STOP ends, and it may still count in that view
+  if (running?.doing === 'leave')
+    return { answered: false, name, why: 'is leaving its group', busy: 'leaving' };
+  const listed = peers.find((peer) => peer.uuid === uuid);
+  const up = listed !== undefined && listed.state !== 'OFFLINE';
+  // outside a group, the query would wait for the end of a failing join
+  const isInView = up && listed.state !== 'ERROR';
+  const viewId = isInView ? await viewOf(session, duringBootstrap && peers.length === 1) : undefined;
+  const [[channel], [attribute], clone, agent, fenced] = await Promise.all([
+    rows(
+      server,
+      'SELECT RECEIVED_TRANSACTION_SET AS received FROM performance_schema.replication_connection_status' +
+        " WHERE CHANNEL_NAME = 'group_replication_applier'",
+    ),
+    dialect.users ? rows(server, dialect.users) : [],
+    lastClone(session),
+    readPublished(session),
+    isFenced(session),
+  ]);
+  const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
+  const own = standalone ?? listed;
+  const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
+  const starting = own?.state !== 'ONLINE' && (await isStarting(session));
+  const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
+  const blocker = isUnwatched ? await readBlocker(session) : undefined;
+  // the rest of the answer matters more
+  const replaySettings =
+    own?.role === 'PRIMARY' ? await settingsDigest(session).catch(() => undefined) : undefined;
+  const settings = await readSettings(session);
+  return {
+    answered: true,
+    name,
+    uuid,
+    version,
+    state: own?.state ?? 'OFFLINE',
+    role: own?.role,
+    viewId,
+    peers: up ? peers : [],
+    ...standalone,
+    executed: compact(self?.executed),
+    ...(self?.purged ? { purged: compact(self.purged) } : {}),
+    received: compact(channel?.received),
+    superReadOnly: Number(self?.readonly) === 1,
+    ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
+    fenced,
+    ...(starting && { starting }),
+    ...(!up && running?.doing === 'join' && { joining: true }),
+    cloning: clone.running,
+    halfCloned: clone.half,
+    clonedAt: clone.completedAt,
+    refused: clone.half ? failedClone(clone) : start?.refused,
+    agent,
+    settings,
+    ...(Number(self?.connections) > 0 && {
+      clientSettings: {
+        maxConnections: Number(self?.connections),
+        requireSecureTransport: Number(self?.secure) === 1,
+      },
+    }),
+    ...(blocker ? { blocker } : {}),
+    ...(replaySettings && { replaySettings }),
+    users: jsonIn<SetUsers>(attribute?.users),
+    ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
+    trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
+  };
+}
+
+/** The id cannot be read until START returns. A member that is alone shares its view with nobody, so any id of its own will do. */
+async function viewOf(session: Session, mayBeBootstrapping: boolean): Promise<string | undefined> {
+  if (mayBeBootstrapping && (await isStarting(session))) return `${session.uuid}:1`;
+  const [row] = await rows(session.server, session.dialect.view);
+  return row?.view ? String(row.view) : undefined;
+}
+
+/** Another process of the function may have given the command. The server goes on with it when that process is gone. */
+export async function isStarting({ server }: Session): Promise<boolean> {
+  const running = await rows(
+    server,
+    `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
+  );
+  return running.length > 0;
+}
+
+/** OFFLINE when the server knows of no group. */
+export const ownState = async (session: Session): Promise<MemberState> =>
+  (await peersOf(session)).find((peer) => peer.uuid === session.uuid)?.state ?? 'OFFLINE';
+
+const peersOf = async ({ server, dialect }: Session): Promise<Peer[]> =>
+  // a server that was never in a group lists one member without an id
+  (await rows(server, dialect.peers)).filter((row) => row.id).map(toPeer);
+
+const STATES: readonly MemberState[] = ['ONLINE', 'RECOVERING', 'OFFLINE', 'ERROR', 'UNREACHABLE'];
+const ROLES: readonly MemberRole[] = ['PRIMARY', 'SECONDARY'];
+
+const toPeer = (row: Row): Peer => ({
+  uuid: String(row.id),
+  host: String(row.host ?? ''),
+  state: STATES.find((state) => state === row.state) ?? 'OFFLINE',
+  role: ROLES.find((role) => role === row.role),
+});
+
+/** The server remembers only the last clone. It counts as five refusals, because a clone tries a lot before it fails. */
+const failedClone = ({ failedAgo }: LastClone): Refusals | undefined =>
+  failedAgo === undefined ? undefined : { times: 5, secondsAgo: failedAgo };
+
+/** A GTID set on one line: MySQL breaks long ones. */
+export const compact = (set: unknown): string => String(set ?? '').replace(/\s+/g, '');

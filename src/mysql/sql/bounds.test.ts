@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { createConnection } from 'mysql2';
+import { scriptedServer } from '../../../test/support/scripted-server.ts';
+import { bounded } from './bounds.ts';
+import { connect } from './connect.ts';
+import { inSession, rows } from './session.ts';
+
+const TARGET = {
+  name: 'db-0',
+  host: '127.0.0.1',
+  user: 'u',
+  password: 'p',
+  certificates: undefined,
+  connectTimeout: 20_000,
+};
+
+async function select(count: number, columns: number, value: string, more: object = {}): Promise<number> {
+  const row = Object.fromEntries(Array.from({ length: columns }, (_, index) => [`c${index}`, value]));
+  await using member = await scriptedServer('9.7.4', () => Array(count).fill(row));
+  const target = { ...TARGET, port: member.port, ...more };
+  return (await inSession(target, 20_000, undefined, ({ server }) => rows(server, 'SELECT 1'))).length;
+}
+
+/** The port of a server that sends this and never closes a connection. */
+async function sending(context: TestContext, data: Buffer): Promise<number> {
+  const server = createServer({ allowHalfOpen: true }, (socket: Socket) => {
+    context.after(() => socket.destroy());
+    socket.on('error', () => undefined).write(data);
+  }).listen(0, TARGET.host);
+  context.after(() => void server.close());
+  await once(server, 'listening');
+  return (server.address() as AddressInfo).port;
+}
+
+test('a session ends when its replies exceed the limit', async () => {
+  const value = 'x'.repeat(250);
+  assert.equal(await select(200, 10, value), 200);
+  await assert.rejects(select(220, 10, value), /exceed 512 KiB/);
+  assert.equal(await select(220, 10, value, { replyLimit: 2 ** 20 }), 220);
+});
+
+test('empty values count', () => assert.rejects(select(200, 100, ''), /exceed 16384 packets and values/));
+
+test('the limit holds before TLS', async (context) => {
+  const port = await sending(context, Buffer.alloc(2 ** 20, 0xff));
+  await assert.rejects(connect({ ...TARGET, port }), /exceed 512 KiB/);
+});
+
+test('a server cannot keep a connection open', { timeout: 20_000 }, async (context) => {
+  const stream = connectTcp(await sending(context, Buffer.alloc(0)), TARGET.host);
+  await once(stream, 'connect');
+  bounded((options) => createConnection({ ...options, stream })).destroy();
+  await once(stream, 'close');
+});

@@ -1,0 +1,71 @@
+/** Who gets the password. */
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { describe, test } from 'node:test';
+import tls from 'node:tls';
+import { CERTIFICATES } from '../../../test/support/pair.ts';
+import { scriptedServer } from '../../../test/support/scripted-server.ts';
+import { issue } from '../../controller/issuer.ts';
+import { connect, type Target } from './connect.ts';
+
+const request = { name: 'db', hosts: ['db'], authority: undefined };
+const targetAt = (port: number, certificates: Target['certificates']): Target => ({
+  name: 'db-0',
+  host: '127.0.0.1',
+  port,
+  user: 'operator',
+  password: 'p',
+  certificates,
+  connectTimeout: 20_000,
+});
+
+describe('the operator logs in', () => {
+  test('to a server that shows a certificate of the Secret, and to no other one', async () => {
+    const stranger = await issue({ ...request, now: new Date() });
+    await using member = await scriptedServer('9.7.4');
+    await using other = await scriptedServer('9.7.4', undefined, [], stranger);
+    (await connect(targetAt(member.port, CERTIFICATES))).destroy();
+    assert.deepEqual(member.users, ['operator']);
+    await assert.rejects(connect(targetAt(other.port, CERTIFICATES)), { name: 'Unproven' });
+    await assert.rejects(connect(targetAt(other.port, [])), { name: 'Unproven' });
+    assert.deepEqual(other.users, []);
+  });
+
+  test('to a server whose certificate has expired', async () => {
+    const expired = await issue({ ...request, now: new Date('2020-01-01') });
+    const { fingerprint256 } = new X509Certificate(expired.certificate);
+    await using member = await scriptedServer('9.7.4', undefined, [], expired);
+    (await connect(targetAt(member.port, [...CERTIFICATES, fingerprint256]))).destroy();
+    assert.deepEqual(member.users, ['operator']);
+  });
+
+  test('to a server that is too old to show it', async () => {
+    const own = await issue({ ...request, now: new Date() });
+    await using member = await scriptedServer('5.7.44', undefined, [], own);
+    (await connect(targetAt(member.port, undefined))).destroy();
+    assert.deepEqual(member.users, ['operator']);
+  });
+});
+
+test('a connection has no room for prepared statements', async () => {
+  await using member = await scriptedServer('9.7.4');
+  const server = await connect(targetAt(member.port, CERTIFICATES));
+  server.destroy();
+  assert.equal(server.config.maxPreparedStatements, 1);
+});
+
+test('connections share one TLS context, and none resumes a session', async (context) => {
+  await using member = await scriptedServer('9.7.4');
+  const { mock } = context.mock.method(tls, 'connect');
+  for (let count = 0; count < 3; count += 1) {
+    const server = await connect(targetAt(member.port, CERTIFICATES));
+    await server.query('SELECT 1');
+    server.destroy();
+  }
+  const options = mock.calls.map(({ arguments: [first] }) => first as unknown as tls.ConnectionOptions);
+  assert.equal(new Set(options.map(({ secureContext }) => secureContext ?? assert.fail())).size, 1);
+  assert.deepEqual(
+    options.map(({ session }) => session),
+    [undefined, undefined, undefined],
+  );
+});

@@ -1,0 +1,50 @@
+/** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
+import { shorten } from '../../api/shorten.ts';
+import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import type { MemberSilence } from '../members.ts';
+import { Unproven } from './connect.ts';
+
+/**
+ * Errors of the server that stay when we try again (MySQL manual, server error reference): syntax, access denied, unknown variable, wrong
+ * value, a password for replication of more than 32 characters.
+ */
+const PERMANENT: ReadonlySet<number> = new Set([1064, 1142, 1193, 1227, 1231, 3056]);
+
+/** The server's own error number. Undefined when the connection failed, not the server. */
+export const serverError = (error: unknown): number | undefined =>
+  // error numbers of the operating system are negative
+  error instanceof Error && 'errno' in error && Number(error.errno) > 0 ? Number(error.errno) : undefined;
+
+/** Characters of an error. MySQL's own have at most 512. */
+const LONGEST = 1_000;
+
+export function toFailure(member: string, error: unknown): Failure {
+  if (error instanceof Retryable || error instanceof Permanent) return error;
+  const text = `${member}: ${shorten(error instanceof Error ? error.message : String(error), LONGEST)}`;
+  const code = serverError(error);
+  if (code === undefined) return new Retryable(text, { cause: error });
+  return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
+}
+
+/** ER_CON_COUNT_ERROR. */
+const TOO_MANY_CONNECTIONS = 1040;
+
+const codeOf = (error: unknown): unknown =>
+  error instanceof Error && 'code' in error ? error.code : undefined;
+
+/** The report about a member that gave none. */
+export function silenceOf(name: string, error: unknown): MemberSilence {
+  // A server that answers with an error (wrong password, too many connections) is running. So may be one that does not prove who it is
+  const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
+  const crowded = serverError(error) === TOO_MANY_CONNECTIONS;
+  if (codeOf(error) === 'ECONNREFUSED')
+    return { answered: false, name, why: 'does not listen yet', lockedOut, busy: 'restarting' };
+  return { answered: false, name, why: whySilent(error), lockedOut, ...(crowded ? { crowded } : {}) };
+}
+
+function whySilent(error: unknown): string {
+  if (!(error instanceof Error)) return 'does not answer';
+  if (error instanceof Unproven) return error.message;
+  if (codeOf(error) === 'ER_ACCESS_DENIED_ERROR') return 'refuses the operator’s password';
+  return `does not answer (${shorten(error.message, LONGEST)})`;
+}
