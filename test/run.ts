@@ -8,7 +8,7 @@ import { conclude, ROOT, runFiles } from './support/run-files.ts';
 const SUITES: Readonly<Record<string, readonly string[]>> = {
   unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
   integration: ['test/{integration,gitops}/**/*.test.ts'],
-  mysqld: ['test/mysqld/*.test.ts'],
+  mysqld: ['test/mysqld/*/*.test.ts'],
   apps: ['test/apps/*.test.ts'],
   register: ['test/linearizability/*.test.ts'],
   tools: ['test/bench/*.test.ts'],
@@ -64,7 +64,7 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const files = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
-  // for test/mysqld/template.ts
+  // for test/mysqld/support/template.ts
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;
   const code = conclude(

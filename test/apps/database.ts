@@ -1,5 +1,5 @@
 /** What an application is given, and what the tests ask of it. */
-import { sqlAs } from '../mysqld/pod.ts';
+import { sqlAs } from '../mysqld/support/pod.ts';
 
 /** A declared database and its owner, through the primary Service. */
 export interface Database {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { atLeast, noMysqld, without } from '../mysqld/installation.ts';
+import { atLeast, noMysqld, without } from '../mysqld/support/installation.ts';
 import { eventually } from '../support/eventually.ts';
 import { DATABASES, testApplications } from './applications.ts';
 import { sql } from './database.ts';

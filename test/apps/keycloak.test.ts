@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { parse } from 'yaml';
-import { noMysqld } from '../mysqld/installation.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { eventually } from '../support/eventually.ts';
 import { sql } from './database.ts';
 import { Keycloak } from './keycloak.ts';

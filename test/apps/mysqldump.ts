@@ -1,6 +1,6 @@
 /** mysqldump with the options of the page, and `mysql` to load its output. */
 import assert from 'node:assert/strict';
-import { INSTALLED, MYSQLDUMP } from '../mysqld/installation.ts';
+import { INSTALLED, MYSQLDUMP } from '../mysqld/support/installation.ts';
 import { type Application, type Database, sql } from './database.ts';
 import { blockWith } from './page.ts';
 import { fetched, notFetched, run } from './programs.ts';

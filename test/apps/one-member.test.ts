@@ -1,7 +1,7 @@
 /** Applications on a Mysql of size 1, without any preparation, and their way into a group. */
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
-import { noMysqld } from '../mysqld/installation.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { DATABASES, testApplications } from './applications.ts';
 import { sql } from './database.ts';
 import { liquibase, runLiquibase } from './liquibase.ts';

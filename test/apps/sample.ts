@@ -5,7 +5,7 @@ import { conditionOf, type Mysql } from '../../src/api/mysql.ts';
 import { API_VERSION, KIND } from '../../src/api/names.ts';
 import { kubeconfigCredentials } from '../../src/kubernetes/credentials.ts';
 import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
-import { Start } from '../mysqld/start.ts';
+import { Start } from '../mysqld/support/start.ts';
 import { eventually } from '../support/eventually.ts';
 import { type Database, sql } from './database.ts';
 

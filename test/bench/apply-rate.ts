@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { count, parseGtidSet, subtract } from '../../src/mysql/gtid.ts';
-import { assertEqualData, fill, ROWS } from '../mysqld/cutover.ts';
-import { aFollower, type Follower } from '../mysqld/follower.ts';
+import { assertEqualData, fill, ROWS } from '../mysqld/support/cutover.ts';
+import { aFollower, type Follower } from '../mysqld/support/follower.ts';
 import { eventually } from '../support/eventually.ts';
 import { sysbench, transactionsIn, USER } from '../support/sysbench.ts';
 

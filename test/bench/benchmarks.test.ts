@@ -1,11 +1,11 @@
 /** Each local benchmark and build command runs at its smallest size. They share dist/, hence one file. No time is judged. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { noCgroup } from '../mysqld/cgroup.ts';
-import { noFollower } from '../mysqld/follower.ts';
-import { noMysqld } from '../mysqld/installation.ts';
-import { noSite } from '../mysqld/site.ts';
-import { noTmpfs } from '../mysqld/small-volume.ts';
+import { noCgroup } from '../mysqld/support/cgroup.ts';
+import { noFollower } from '../mysqld/support/follower.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
+import { noSite } from '../mysqld/support/site.ts';
+import { noTmpfs } from '../mysqld/support/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { noReplay } from './replay.ts';

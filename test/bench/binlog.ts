@@ -4,10 +4,10 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { storageSettings } from '../../src/mysql/config/config.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/group.ts';
-import { INSTALLED, noMysqld } from '../mysqld/installation.ts';
-import type { Pod } from '../mysqld/pod.ts';
-import { MIB, noTmpfs, SmallVolume } from '../mysqld/small-volume.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/group.ts';
+import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
+import { MIB, noTmpfs, SmallVolume } from '../mysqld/support/small-volume.ts';
 import { eventually } from '../support/eventually.ts';
 
 const HELP = `npm run bench:binlog -- [options]

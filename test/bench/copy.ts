@@ -6,9 +6,9 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { Misused } from '../../src/tools/command.ts';
-import { aTarget, socketOf } from '../mysqld/copy.ts';
-import { INSTALLED, MYSQLDUMP } from '../mysqld/installation.ts';
-import { MOVER, Outside } from '../mysqld/outside.ts';
+import { aTarget, socketOf } from '../mysqld/support/copy.ts';
+import { INSTALLED, MYSQLDUMP } from '../mysqld/support/installation.ts';
+import { MOVER, Outside } from '../mysqld/support/outside.ts';
 
 /** What a seed has under the default memory limit of 1 GiB. */
 const TARGET_POOL = 'innodb_buffer_pool_size=384M';

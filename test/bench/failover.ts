@@ -1,9 +1,9 @@
 /** `npm run bench:failover`: how long Group Replication needs to replace a killed primary, and what the operator adds. */
 import assert from 'node:assert/strict';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { INSTALLED } from '../mysqld/installation.ts';
-import { connectAs, sqlAs } from '../mysqld/pod.ts';
-import { noSite, Site } from '../mysqld/site.ts';
+import { INSTALLED } from '../mysqld/support/installation.ts';
+import { connectAs, sqlAs } from '../mysqld/support/pod.ts';
+import { noSite, Site } from '../mysqld/support/site.ts';
 import { failoversOfPlainServers } from './failover-floor.ts';
 import {
   delayOf,

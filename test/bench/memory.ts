@@ -6,12 +6,12 @@ import { execFileSync } from 'node:child_process';
 import { setTimeout as pause } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { ArchiveFunction } from '../mysqld/archive-function.ts';
-import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/cgroup.ts';
-import { type Clients, clientsOf } from '../mysqld/clients.ts';
-import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/group.ts';
-import { INSTALLED, noMysqld } from '../mysqld/installation.ts';
-import type { Pod } from '../mysqld/pod.ts';
+import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
+import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
+import { type Clients, clientsOf } from '../mysqld/support/clients.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/group.ts';
+import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 
 const HELP = `npm run bench:memory -- [options]

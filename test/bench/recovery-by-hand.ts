@@ -4,8 +4,8 @@ import { execFile } from 'node:child_process';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { MYSQLBINLOG, MYSQLDUMP } from '../mysqld/installation.ts';
-import type { Pod } from '../mysqld/pod.ts';
+import { MYSQLBINLOG, MYSQLDUMP } from '../mysqld/support/installation.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 
 const SCRIPT = `set -euo pipefail
 . "$RUN/scripts/env.sh"; . "$SCRIPTS/versions.sh"; . "$SCRIPTS/job.sh"

@@ -7,9 +7,9 @@ import { ANNOTATION } from '../../src/api/names.ts';
 import { parseArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import { contains, type GtidSet, parseGtidSet } from '../../src/mysql/gtid.ts';
-import type { ArchiveFunction } from '../mysqld/archive-function.ts';
-import { executedOn } from '../mysqld/content.ts';
-import type { Pod } from '../mysqld/pod.ts';
+import type { ArchiveFunction } from '../mysqld/support/archive-function.ts';
+import { executedOn } from '../mysqld/support/content.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 import { spreadOf } from '../support/spread.ts';
 

@@ -8,9 +8,9 @@ import { pipeline } from 'node:stream/promises';
 import { Dump } from '../../src/mysql/binlog/dump.ts';
 import { sieve } from '../../src/mysql/binlog/sieve.ts';
 import { EMPTY, formatGtidSet } from '../../src/mysql/gtid.ts';
-import { ACCESS, Machine } from '../mysqld/group.ts';
-import { MYSQLBINLOG, noMysqld } from '../mysqld/installation.ts';
-import type { Pod } from '../mysqld/pod.ts';
+import { ACCESS, Machine } from '../mysqld/support/group.ts';
+import { MYSQLBINLOG, noMysqld } from '../mysqld/support/installation.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 import { missing } from '../support/requires.ts';
 
 /** The reason why nothing can be replayed here, or false. */

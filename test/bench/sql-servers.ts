@@ -4,10 +4,10 @@ import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
 import { storageSettings } from '../../src/mysql/config/config.ts';
-import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/cgroup.ts';
-import { ACCESS, answers, type Machine, membersOf } from '../mysqld/group.ts';
-import { INSTALLED } from '../mysqld/installation.ts';
-import { freePorts, type Pod, removeFolder, sqlAs } from '../mysqld/pod.ts';
+import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
+import { ACCESS, answers, type Machine, membersOf } from '../mysqld/support/group.ts';
+import { INSTALLED } from '../mysqld/support/installation.ts';
+import { freePorts, type Pod, removeFolder, sqlAs } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 import { sysbench, TABLES, USER } from '../support/sysbench.ts';
 

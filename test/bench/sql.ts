@@ -1,8 +1,8 @@
 /** `npm run bench:sql`: how fast the database is, as ratios to MySQL with its defaults. */
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { noCgroup } from '../mysqld/cgroup.ts';
-import { Machine } from '../mysqld/group.ts';
-import { atLeast, INSTALLED, noMysqld } from '../mysqld/installation.ts';
+import { noCgroup } from '../mysqld/support/cgroup.ts';
+import { Machine } from '../mysqld/support/group.ts';
+import { atLeast, INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';

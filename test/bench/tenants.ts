@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url';
 import { type FakeStore, serveStore } from '../../src/dev/fakes/store/index.ts';
 import { bundle } from '../../src/tools/build/bundle.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { ArchiveFunction } from '../mysqld/archive-function.ts';
-import { noMysqld } from '../mysqld/installation.ts';
+import { ArchiveFunction } from '../mysqld/support/archive-function.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { eventually } from '../support/eventually.ts';
 import { temporaryFolder } from '../support/folder.ts';
 

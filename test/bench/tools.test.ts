@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { noChecker } from '../linearizability/checker.ts';
-import { noMysqld } from '../mysqld/installation.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { lastLineOf } from '../support/npm.ts';
 
 test('npm run plans counts its plans', async () => {

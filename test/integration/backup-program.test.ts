@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { parseTerminationMessage } from '../../src/backup/status/termination-message.ts';
-import { freePorts } from '../mysqld/pod.ts';
+import { freePorts } from '../mysqld/support/pod.ts';
 import { BackupBench } from '../support/backup-job.ts';
 import { eventually } from '../support/eventually.ts';
 

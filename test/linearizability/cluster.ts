@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Connection, createConnection } from 'mysql2/promise';
-import { Machine } from '../mysqld/group.ts';
-import { type Operator, operatorOf } from '../mysqld/operator.ts';
-import type { Pod } from '../mysqld/pod.ts';
+import { Machine } from '../mysqld/support/group.ts';
+import { type Operator, operatorOf } from '../mysqld/support/operator.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
 import type { Fault, Victim } from './faults.ts';
 import { AwakeFunction } from './function.ts';

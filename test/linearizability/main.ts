@@ -1,6 +1,6 @@
 /** `npm run register`: faults under load on real servers, and a checker that was not made here. */
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
-import { noMysqld } from '../mysqld/installation.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { noChecker } from './checker.ts';
 import type { Outcome } from './run.ts';
 import { EVIDENCE, runs } from './runs.ts';

@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
-import type { Pod } from '../mysqld/pod.ts';
+import type { Pod } from '../mysqld/support/pod.ts';
 
 interface Link {
   /** The server that made this connection. Undefined: a client or the function. */

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { noMysqld } from '../mysqld/installation.ts';
+import { noMysqld } from '../mysqld/support/installation.ts';
 import { guards } from '../simulation/mutants/guards.ts';
 import { Copy } from '../simulation/mutants/mutate.ts';
 import { eventually } from '../support/eventually.ts';

@@ -1,4 +1,4 @@
-/** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/binlog.test.ts has the logs of real ones. */
+/** Writes small binlog files, for tests of what reads them. No server could replay them: test/mysqld/backup/binlog.test.ts has the logs of real ones. */
 import { crc32 } from 'node:zlib';
 import { BEGINS, HEADER, MAGIC, TELLS } from '../../src/mysql/binlog/events.ts';
 import type { Transaction } from '../../src/mysql/binlog/transaction.ts';

@@ -1,4 +1,4 @@
-/** Passes over logs that are modelled, into a bucket that fails on order. Real servers are in test/mysqld/archive.test.ts. */
+/** Passes over logs that are modelled, into a bucket that fails on order. Real servers are in test/mysqld/backup/archive.test.ts. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { ArchiveBench, type Copy } from '../../../test/support/archive-bench.ts';

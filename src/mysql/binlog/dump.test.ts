@@ -1,4 +1,4 @@
-/** What a dump makes of a log. Logs of real servers: test/mysqld/binlog.test.ts. */
+/** What a dump makes of a log. Logs of real servers: test/mysqld/backup/binlog.test.ts. */
 import assert from 'node:assert/strict';
 import { buffer } from 'node:stream/consumers';
 import { describe, test } from 'node:test';

@@ -1,5 +1,5 @@
 /**
- * Settings that can lose acknowledged writes, and those that only trade durability for speed. test/mysqld/options-review.test.ts holds both lists
+ * Settings that can lose acknowledged writes, and those that only trade durability for speed. test/mysqld/config/options-review.test.ts holds both lists
  * against the options of real servers.
  */
 

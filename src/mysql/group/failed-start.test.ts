@@ -1,4 +1,4 @@
-/** What real servers log and refuse: test/mysqld/failed-start.test.ts. */
+/** What real servers log and refuse: test/mysqld/group/failed-start.test.ts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { GROUP_NAME } from '../../../test/contract/group.ts';

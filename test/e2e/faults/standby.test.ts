@@ -1,7 +1,7 @@
 /** A standby on a real cluster: the kubelet mounts the source's Secret, passes on the promotion, and the function is woken for both. */
 import assert from 'node:assert/strict';
-import { PRIVILEGES } from '../../mysqld/outside.ts';
-import { STANDBY_USER } from '../../mysqld/standby.ts';
+import { PRIVILEGES } from '../../mysqld/support/outside.ts';
+import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
 import { local, primaryOf, restarts } from '../support/members.ts';

@@ -1,7 +1,7 @@
 /** Groups in which some pods are of the released build, with its agent beside the server, and others of this one. */
 import assert from 'node:assert/strict';
 import { agentContainerOf } from '../../../src/api/agent-container.ts';
-import { STANDBY_USER } from '../../mysqld/standby.ts';
+import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';

@@ -1,6 +1,6 @@
 /** Mysqls that are no plain group, across an upgrade of the operator. The doorbell changes its image then. */
 import assert from 'node:assert/strict';
-import { STANDBY_USER } from '../../mysqld/standby.ts';
+import { STANDBY_USER } from '../../mysqld/support/standby.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
 import { e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';

@@ -1,4 +1,4 @@
-/** What an import adapts and refuses before it writes. The server's verdicts: test/mysqld/dumps-exact.test.ts. */
+/** What an import adapts and refuses before it writes. The server's verdicts: test/mysqld/plugin/dumps-exact.test.ts. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';

@@ -1,4 +1,4 @@
-/** From the bytes of a dump to what is sent. On real servers: test/mysqld/dumps.test.ts. */
+/** From the bytes of a dump to what is sent. On real servers: test/mysqld/plugin/dumps.test.ts. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';

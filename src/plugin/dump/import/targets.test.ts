@@ -1,4 +1,4 @@
-/** What `import --database shop` refuses and redirects. On real servers: test/mysqld/dumps.test.ts. */
+/** What `import --database shop` refuses and redirects. On real servers: test/mysqld/plugin/dumps.test.ts. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';

@@ -50,7 +50,7 @@ export const agentAccounts: readonly Guard[] = [
     file: 'src/agent/adapters/peer.ts',
     find: 'rejectUnauthorized: true',
     replace: 'rejectUnauthorized: false',
-    killers: ['test/mysqld/tls.test.ts'],
+    killers: ['test/mysqld/accounts/tls.test.ts'],
   },
   {
     name: 'shutdown-for-zone',
@@ -74,6 +74,6 @@ export const agentAccounts: readonly Guard[] = [
     file: 'src/agent/adapters/events/primary.ts',
     find: 'SELECT 1 UNION SELECT COUNT(*)',
     replace: 'SELECT COUNT(*)',
-    killers: ['test/mysqld/events.test.ts'],
+    killers: ['test/mysqld/agent/events.test.ts'],
   },
 ];

@@ -269,7 +269,7 @@ export const backups: readonly Guard[] = [
     file: 'src/mysql/scripts/job/clone.sh',
     find: '"$settings" "$clone_tls"',
     replace: '"$settings"',
-    killers: ['test/mysqld/backup-checks.test.ts'],
+    killers: ['test/mysqld/backup/backup-checks.test.ts'],
   },
   {
     name: 'backup-is-checked',
@@ -277,7 +277,7 @@ export const backups: readonly Guard[] = [
     file: 'src/mysql/scripts/job/clone.sh',
     find: 'check_copy #',
     replace: ': #',
-    killers: ['test/mysqld/backup-checks.test.ts'],
+    killers: ['test/mysqld/backup/backup-checks.test.ts'],
   },
   {
     name: 'backup-is-read-back',

@@ -8,7 +8,7 @@ export const followers: readonly Guard[] = [
     file: 'src/mysql/scripts/member/run.sh',
     find: '<< 4) + ORDINAL',
     replace: '<< 4) * 0 + 1 + ORDINAL',
-    killers: ['test/mysqld/follow-identity.test.ts'],
+    killers: ['test/mysqld/follow/follow-identity.test.ts'],
   },
   {
     name: 'follower-group-name',

@@ -8,7 +8,7 @@ export const initialization: readonly Guard[] = [
     file: 'src/mysql/scripts/lib/server.sh',
     find: 'memory_table_statements; ',
     replace: '',
-    killers: ['test/mysqld/defaults.test.ts'],
+    killers: ['test/mysqld/config/defaults.test.ts'],
   },
   {
     name: 'init-sql-twice',
@@ -57,6 +57,6 @@ export const initialization: readonly Guard[] = [
     file: 'src/mysql/scripts/lib/time-zones.sh',
     find: 'IF($HAS_ZONES,',
     replace: 'IF(FALSE,',
-    killers: ['test/mysqld/defaults-group.test.ts'],
+    killers: ['test/mysqld/config/defaults-group.test.ts'],
   },
 ];

@@ -84,7 +84,7 @@ export const pointInTime: readonly Guard[] = [
     file: 'src/mysql/scripts/job/adopt.sh',
     find: 'export TZ=:$RECORDED/zone',
     replace: ':',
-    killers: ['test/mysqld/replay.test.ts'],
+    killers: ['test/mysqld/backup/replay.test.ts'],
   },
   {
     name: 'recorded-variables',
@@ -108,7 +108,7 @@ export const pointInTime: readonly Guard[] = [
     file: 'src/mysql/scripts/job/replay.sh',
     find: " HAVING MIN(ENGINE <=> 'MEMORY')",
     replace: '',
-    killers: ['test/mysqld/replay.test.ts'],
+    killers: ['test/mysqld/backup/replay.test.ts'],
   },
   {
     name: 'memory-table-until-ddl',
@@ -116,6 +116,6 @@ export const pointInTime: readonly Guard[] = [
     file: 'src/backup/restore/relay.ts',
     find: 'isTaken && mayHaveStatement(first)',
     replace: 'false',
-    killers: ['test/mysqld/replay.test.ts'],
+    killers: ['test/mysqld/backup/replay.test.ts'],
   },
 ];

@@ -10,7 +10,7 @@ export const preflight: readonly Guard[] = [
     file: 'src/mysql/source/providers.ts',
     find: '({ users, sign }) =>',
     replace: "({ users }, _, __, sign = 'TRUE') =>",
-    killers: ['test/mysqld/preflight.test.ts'],
+    killers: ['test/mysqld/follow/preflight.test.ts'],
   },
   {
     name: 'preflight-revoked-schema',

@@ -8,7 +8,7 @@ export const routing: readonly Guard[] = [
     file: 'src/agent/adapters/routing.ts',
     find: `\${PROOF} \${ONLINE_MEMBERS}`,
     replace: `\${ONLINE_MEMBERS}`,
-    killers: ['test/mysqld/routing.test.ts'],
+    killers: ['test/mysqld/group/routing.test.ts'],
   },
   {
     name: 'late-claim',
@@ -32,6 +32,6 @@ export const routing: readonly Guard[] = [
     file: 'src/agent/adapters/sessions.ts',
     find: 'WHERE @@global.super_read_only AND',
     replace: 'WHERE',
-    killers: ['test/mysqld/sessions.test.ts'],
+    killers: ['test/mysqld/group/sessions.test.ts'],
   },
 ];

@@ -3,7 +3,7 @@ import type { Guard } from './guard.ts';
 
 const PLAN = 'src/mysql/tenants/plan.ts';
 const MODELLED = ['src/controller/sharing/sharing.test.ts'];
-const REAL = ['test/mysqld/tenants.test.ts'];
+const REAL = ['test/mysqld/accounts/tenants.test.ts'];
 
 export const tenants: readonly Guard[] = [
   {

@@ -48,7 +48,7 @@ export const unsafe: readonly Guard[] = [
     file: 'src/plugin/dump/import/import.ts',
     find: 'if (lines.length > 0)',
     replace: 'if (false)',
-    killers: ['test/mysqld/dumps-exact.test.ts'],
+    killers: ['test/mysqld/plugin/dumps-exact.test.ts'],
   },
   {
     name: 'import-check-harmless',

@@ -1,0 +1,296 @@
+/** MysqlDatabases on a real server, as their users find them. The model must give the same outcomes. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before, describe, test } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import type { MysqlDatabase } from '../../../src/api/database.ts';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { newSecret } from '../../../src/controller/desired/secret.ts';
+import { requestedUsers } from '../../../src/controller/desired/users.ts';
+import { tenantsOf, wantedTenants } from '../../../src/controller/sharing/wanted.ts';
+import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
+import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
+import type { Tenants } from '../../../src/mysql/tenants/port.ts';
+import { aDatabase } from '../../support/databases.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Random, SEED } from '../../support/random.ts';
+import { aMysql } from '../../support/settings.ts';
+import { ACCESS, Machine, membersOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { connectAs, type Pod, sqlAs } from '../support/pod.ts';
+import { answerOf } from '../support/tables.ts';
+
+const signal = () => AbortSignal.timeout(60_000);
+
+function live(path: string, spec: object = {}, age = 0) {
+  const object = aDatabase(path, spec);
+  const metadata = {
+    ...object.metadata,
+    uid: path,
+    generation: 1,
+    creationTimestamp: new Date(age).toISOString(),
+  };
+  return { ...object, metadata } as MysqlDatabase;
+}
+
+describe('tenants of a real server', {
+  skip: noMysqld || without('attributes of accounts', '8.0.21'),
+}, () => {
+  let machine: Machine;
+  let pod: Pod;
+  let real: Tenants;
+  const open: Connection[] = [];
+  before(async () => {
+    machine = await Machine.create();
+    pod = await machine.started(0);
+    await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '', standalone: true }, signal());
+    await eventually('it takes writes', 60, async () => !(await answerOf(pod)).superReadOnly);
+    real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
+  });
+  afterEach(() => {
+    for (const client of open.splice(0)) client.destroy();
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** Until it writes no more. Returns each object's reason, and the logins that it would publish. */
+  async function apply(objects: readonly MysqlDatabase[], spec: Partial<MysqlSpec> = {}, port = real) {
+    const wanted = wantedTenants(aMysql(spec), tenantsOf(aMysql(spec), objects, new Map(), 'key'));
+    for (let round = 0; round < 20; round += 1) {
+      const { outcomes, hasWritten } = await port.apply(pod.member, ACCESS, wanted, true, signal());
+      await port.endSessions(pod.member, ACCESS, '', signal());
+      if (hasWritten || outcomes.size < objects.length) continue;
+      const logins = wanted.requests.flatMap(({ id, namespace, database, users }) =>
+        users
+          .filter(({ name }) => outcomes.get(id)?.users.includes(name))
+          .map((user) => ({ ...user, namespace, database })),
+      );
+      return {
+        logins,
+        reasons: wanted.requests.map(({ id }) => outcomes.get(id)?.trouble?.reason ?? 'Ready'),
+      };
+    }
+    return assert.fail('it keeps writing');
+  }
+  type Login = Awaited<ReturnType<typeof apply>>['logins'][number];
+  async function connect(login: Login | undefined) {
+    const client = await connectAs(login?.name ?? assert.fail(), login?.password ?? '', pod.port);
+    open.push(client.on('error', () => undefined));
+    return client;
+  }
+  const refusedOfSpec = async (spec: Partial<MysqlSpec>) => {
+    const mysql = aMysql(spec);
+    const { wanted } =
+      requestedUsers(
+        mysql,
+        newSecret(mysql, () => 'made'),
+        () => false,
+      ) ?? assert.fail();
+    await membersOf(pod).setUsers(pod.member, ACCESS, wanted, signal());
+    return eventually('it is done', 60, async () => {
+      const { users } = await answerOf(pod);
+      return users?.digest === wanted.digest && Object.keys(users.refused).sort();
+    });
+  };
+
+  test("the operator's database alone is no sign of tenants", async () => {
+    await pod.sql('CREATE DATABASE IF NOT EXISTS mysql_operator');
+    assert.equal((await answerOf(pod)).hasTenants, undefined);
+  });
+
+  test('whatever is applied, deleted and handed over, no password and no open session reaches the data of another', async () => {
+    const [NAMESPACES, USERS] = [
+      ['a', 'b', 'c'],
+      ['u1', 'u2', 'u3', 'u4', 'u5', 'u6', 'u7', 'u8', 'dba', 'local'],
+    ];
+    const NAMES = ['s_1', 'sx1', 'S_1', '___', 's%', 'd_a', 'dba', 'DBA', 'mysql'];
+    await pod.sql(
+      'CREATE DATABASE dba',
+      'CREATE TABLE dba.t (owner CHAR(9))',
+      "INSERT dba.t VALUES ('dba')",
+      "CREATE USER DBA, local@'10.%'",
+    );
+    const accounts = ['DBA', 'local'].map((name) => ({ name, isLocked: false }));
+    const model = modelledTenants(
+      new Map([[ACCESS.groupName, { owners: [], databases: ['dba'], accounts }]]),
+    );
+    const random = new Random(SEED);
+    const objects = new Map<string, MysqlDatabase>();
+    const known = new Map<string, Login>();
+    const sessions = new Map<Connection, string>();
+    let ownRows = 0;
+    const assertOnlyOwn = async (client: Connection, namespace: string) => {
+      for (const name of NAMES) {
+        const [rows] = await client.query(`SELECT owner FROM \`${name}\`.t`).catch(() => [[]]);
+        for (const { owner } of rows as { owner: string }[]) {
+          assert.equal(owner, namespace, `${namespace} reads ${name}`);
+          ownRows += 1;
+        }
+      }
+    };
+    for (let step = 0; step < 80; step += 1) {
+      const path = `${random.pick(NAMESPACES)}/o${random.below(2)}`;
+      const ensure = () => (random.chance(0.2) ? 'absent' : 'present');
+      const name = (random.chance(0.5) && objects.get(path)?.spec.name) || random.pick(NAMES);
+      const users = [...new Set([random.pick(USERS), random.pick(USERS)])].map((name) => ({
+        name,
+        ensure: ensure(),
+        access: random.pick(['owner', 'readOnly']),
+        passwordVersion: 1 + random.below(2),
+      }));
+      const handOver = random.chance(0.15)
+        ? [{ database: random.pick(['sx1', '___', 'd_a']), namespace: random.pick(NAMESPACES) }]
+        : [];
+      if (random.chance(0.15)) objects.delete(path);
+      else objects.set(path, live(path, { name, users, ensure: ensure() }, step));
+      for (const { database, namespace } of handOver)
+        await pod.sql(`UPDATE ${database}.t SET owner = '${namespace}'`).catch(() => undefined);
+
+      const result = await apply([...objects.values()], { sharing: { handOver } });
+      assert.deepEqual(await apply([...objects.values()], { sharing: { handOver } }, model), result);
+      for (const login of result.logins) {
+        const { database, namespace } = login;
+        assert.ok(!['dba', 'local'].includes(login.name));
+        await pod.sql(`CREATE TABLE IF NOT EXISTS \`${database}\`.t SELECT '${namespace}' AS owner`);
+        const key = `${login.password} ${database}`;
+        if (known.has(key)) continue;
+        known.set(key, login);
+        const client = await connect(login);
+        await client.query(`USE \`${database}\``);
+        sessions.set(client, namespace);
+      }
+      for (const [client, namespace] of sessions) await assertOnlyOwn(client, namespace);
+      for (const login of new Map([...known.values()].map((one) => [one.password, one])).values()) {
+        const client = await connect(login).catch(() => undefined);
+        if (!client) continue;
+        assert.ok(
+          result.logins.some(({ name, namespace }) => name === login.name && namespace === login.namespace),
+        );
+        await assertOnlyOwn(client, login.namespace);
+        client.destroy();
+      }
+    }
+    assert.ok(ownRows > 100 && known.size > 10, `only ${ownRows} rows and ${known.size} logins`);
+  });
+
+  test('a deletion ends sessions and keeps the rows', async () => {
+    const {
+      logins: [login],
+    } = await apply([live('a/kept')]);
+    const client = await connect(login);
+    assert.equal((await answerOf(pod)).hasTenants, true);
+    await client.query('CREATE TABLE kept.t SELECT 7 AS id');
+    await apply([]);
+    await assert.rejects(client.query('SELECT 1'), { fatal: true });
+    await assert.rejects(connect(login), { errno: 3118 });
+    await apply([live('a/kept')]);
+    assert.deepEqual((await (await connect(login)).query('SELECT id FROM kept.t'))[0], [{ id: 7 }]);
+  });
+
+  test('a session that has stayed in a database ends when that is handed over', async () => {
+    const client = await connect((await apply([live('a/moving')])).logins[0]);
+    await client.query('USE moving');
+    await apply([live('a/moving', { name: 'moved' })], {
+      sharing: { handOver: [{ database: 'moving', namespace: 'b' }] },
+    });
+    await assert.rejects(client.query('CREATE TABLE t (id INT)'), { fatal: true });
+  });
+
+  test('a rotation keeps the previous password, also one that comes while the account is locked', async () => {
+    const version = async (passwordVersion: number) =>
+      (await apply([live('a/rotated', { users: [{ name: 'rotated', passwordVersion }] })])).logins[0];
+    const [first, second] = [await version(1), await version(2)];
+    await connect(first);
+    await apply([]);
+    await Promise.all([await version(3), second].map(connect));
+    await assert.rejects(connect(first), { errno: 1045 });
+  });
+
+  test('a user that sets its own password and attribute gets the declared one back, and is still locked', async () => {
+    const {
+      logins: [login],
+    } = await apply([live('a/self')]);
+    const client = await connect(login);
+    await client.query(`ALTER USER self IDENTIFIED BY 'own' ATTRIBUTE '{"mysqlDatabase": null}'`);
+    await apply([live('a/self')]);
+    await connect(login);
+    await apply([]);
+    await assert.rejects(connect(login), { errno: 3118 });
+  });
+
+  test('what a declared user writes into its attribute is not run as SQL', async () => {
+    const users = [{ name: 'victim', readOnly: ['v'] }, { name: 'forger' }];
+    await refusedOfSpec({ users });
+    const given = { digest: null, grants: [{ privileges: ['SELECT ON v.* FROM victim #'], on: 'v.*' }] };
+    await sqlAs('forger', 'made', pod.port, [
+      `ALTER USER forger IDENTIFIED BY 'made' ATTRIBUTE '${JSON.stringify({ given })}'`,
+    ]);
+    await refusedOfSpec({ users: [...users, { name: 'third' }] });
+    assert.match(JSON.stringify(await pod.sql('SHOW GRANTS FOR victim')), /SELECT/);
+  });
+
+  test('an account that is older than the record from another group keeps no password and no grant', async () => {
+    const {
+      logins: [login = assert.fail()],
+    } = await apply([live('a/seeded')]);
+    await pod.sql(
+      "ALTER USER seeded IDENTIFIED BY 'former'",
+      'GRANT SELECT ON mysql.* TO seeded',
+      "UPDATE mysql_operator.owners SET account = JSON_SET(account, '$.group', 'source') WHERE name = 'seeded'",
+    );
+    await apply([live('a/seeded')]);
+    await assert.rejects(connect({ ...login, password: 'former' }), { errno: 1045 });
+    await assert.rejects((await connect(login)).query('USE mysql'), { errno: 1044 });
+  });
+
+  test('without partial_revokes, an underscore that was granted with it is no wildcard', async () => {
+    await pod.sql('SET GLOBAL partial_revokes = ON', 'CREATE DATABASE pxr');
+    const {
+      logins: [login],
+    } = await apply([live('a/p_r')]);
+    await pod.sql('SET GLOBAL partial_revokes = OFF');
+    await apply([live('a/p_r')]);
+    await assert.rejects((await connect(login)).query('USE pxr'), { errno: 1044 });
+  });
+
+  test('a login that fails is not Ready, and neither it nor a converged object is written again', async () => {
+    const objects = [live('a/fine'), live('a/strict')];
+    await apply(objects);
+    await pod.sql('ALTER USER strict REQUIRE X509');
+    assert.deepEqual((await apply(objects)).reasons, ['Ready', 'Refused']);
+    const { executed } = await answerOf(pod);
+    await apply(objects);
+    assert.equal((await answerOf(pod)).executed, executed);
+    await pod.sql('ALTER USER strict REQUIRE NONE');
+    assert.deepEqual((await apply(objects)).reasons, ['Ready', 'Ready']);
+  });
+
+  test('a drop that waits for a lock holds up no other object', async () => {
+    await apply([live('a/busy'), live('a/holder')]);
+    await pod.sql('CREATE TABLE busy.t (id INT)', 'GRANT SELECT ON busy.t TO holder');
+    const holder = await connect((await apply([live('a/holder')])).logins[0]);
+    await holder.query('BEGIN');
+    await holder.query('SELECT * FROM busy.t');
+    const objects = [live('a/busy', { ensure: 'absent' }), live('a/holder'), live('b/next')];
+    assert.deepEqual((await apply(objects)).reasons, ['Pending', 'Ready', 'Ready']);
+    await holder.query('COMMIT');
+    await apply(objects);
+    assert.deepEqual(await pod.sql("SHOW DATABASES LIKE 'busy'"), []);
+  });
+
+  test('the spec takes nothing from a tenant, but drops what one has abandoned', async () => {
+    const both = (ensure: 'present' | 'absent', name: string) => ({
+      databases: [{ name: 'theirs', ensure }],
+      users: [{ name: 'theirs', ensure }, { name }],
+    });
+    await apply([live('a/theirs')]);
+    for (const ensure of ['present', 'absent'] as const)
+      assert.deepEqual(await refusedOfSpec(both(ensure, 'own')), [
+        'spec.databases[theirs]',
+        'spec.users[theirs]',
+      ]);
+    await apply([]);
+    assert.equal((await refusedOfSpec(both('absent', 'other'))).length, 2);
+    await refusedOfSpec(both('present', 'other'));
+    assert.deepEqual(await refusedOfSpec(both('absent', 'other')), []);
+    assert.deepEqual((await apply([live('b/own'), live('b/theirs')])).reasons, ['NameTaken', 'Ready']);
+  });
+});

@@ -1,0 +1,34 @@
+/** The bundled agent, which lacks the tables of most encodings, on a server that has served before it came. */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { firstTimeline } from '../../../src/mysql/group/timeline.ts';
+import { bundle } from '../../../src/tools/build/bundle.ts';
+import { temporaryFolder } from '../../support/folder.ts';
+import { mountInitSql, publishes, restart, select, signal, writable } from '../support/defaults.ts';
+import { ACCESS, Machine, membersOf } from '../support/group.ts';
+import { noMysqld } from '../support/installation.ts';
+
+test('a late agent runs the initial SQL of new data, on a server whose character set is gbk', {
+  skip: noMysqld,
+}, async () => {
+  using built = temporaryFolder();
+  await bundle(join(import.meta.dirname, '../../..'), built.path);
+  await using machine = await Machine.create();
+  const pod = await machine.pod(0);
+  await pod.prepare();
+  await pod.configure({ character_set_server: 'gbk' });
+  pod.agentProgram = join(built.path, 'agent.cjs');
+  const files = await mountInitSql(pod, { initSql: { configMap: 'schema' } });
+  files.update({ '1.sql': 'INSERT INTO shop.t VALUES (1)' });
+  await restart(pod);
+  await pod.stopAgent();
+  const history = firstTimeline(new Date(), String(await select(pod, '@@server_uuid')));
+  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '', history }, signal);
+  await writable(pod);
+  await pod.sql('CREATE DATABASE shop', 'CREATE TABLE shop.t (id INT PRIMARY KEY)');
+  pod.startAgent();
+  await publishes(pod, 'completed');
+  assert.equal(await select(pod, '@@character_set_server'), 'gbk');
+  assert.equal(await select(pod, 'SELECT COUNT(*) FROM shop.t'), 1);
+});

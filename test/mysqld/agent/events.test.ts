@@ -1,0 +1,287 @@
+/** Scheduled events follow the primary. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { mkdir, readdir, readFile, rename, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { primaryEvents } from '../../../src/agent/adapters/events/primary.ts';
+import { dialectFor } from '../../../src/mysql/dialect.ts';
+import { formatGtidSet } from '../../../src/mysql/gtid.ts';
+import { bundle } from '../../../src/tools/build/bundle.ts';
+import { eventually } from '../../support/eventually.ts';
+import { temporaryFolder } from '../../support/folder.ts';
+import { executedOn } from '../support/content.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const DAILY = 'ON SCHEDULE EVERY 1 DAY STARTS NOW() + INTERVAL 5 HOUR DO DO 0';
+const ODD = 'ö\\`; \'商" $(x)\n\\q';
+const ODD_USER = "o'`@\\ü";
+const id = (name: string) => `\`${name.replaceAll('`', '``')}\``;
+const run = (name: string) => `DO INSERT INTO app.runs (name, server) VALUES ('${name}', @@server_id)`;
+
+const column = async (pod: Pod, query: string) => (await pod.sql(query)).flatMap(Object.values);
+const executed = async (pod: Pod) => formatGtidSet(await executedOn(pod));
+const having = async (pod: Pod, status: string) =>
+  (await column(pod, `SELECT EVENT_NAME FROM information_schema.EVENTS WHERE STATUS = '${status}'`)).sort();
+const runsOf = (pod: Pod, name: string) => column(pod, `SELECT server FROM app.runs WHERE name = '${name}'`);
+const definitions = async (pod: Pod) =>
+  (await pod.sql('SELECT * FROM information_schema.EVENTS ORDER BY EVENT_NAME')).map(
+    ({ STATUS, LAST_ALTERED, LAST_EXECUTED, ORIGINATOR, ...kept }) => kept,
+  );
+const until = (pod: Pod, condition: string) =>
+  eventually(condition, 90, async () => (await column(pod, `SELECT ${condition}`))[0] === 1);
+const enabled = (pod: Pod, names: readonly string[]) =>
+  eventually('these are enabled', 60, async () =>
+    assert.deepEqual(await having(pod, 'ENABLED'), names.toSorted()),
+  );
+/** Volumes and backups hold these, so the form must not change. */
+const FINGERPRINTS = `SELECT CAST(SHA2(CONCAT_WS(' ', HEX(EVENT_SCHEMA), HEX(EVENT_NAME), HEX(DEFINER), UNIX_TIMESTAMP(LAST_ALTERED)), 256) AS BINARY)
+  FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'`;
+const recorded = (pod: Pod, count: number) =>
+  until(
+    pod,
+    `COUNT(*) = ${count} AND MIN(fingerprint IN (${FINGERPRINTS})) FROM mysql_operator.enabled_events`,
+  );
+const caughtUp = async (pod: Pod, primary: Pod) =>
+  until(pod, `GTID_SUBSET('${await executed(primary)}', @@gtid_executed)`);
+const switchTo = (pod: Pod) =>
+  eventually('it is the primary', 60, () =>
+    pod.sql('SELECT group_replication_set_as_primary(@@server_uuid)'),
+  );
+
+async function beats(pod: Pod) {
+  const [last] = await column(pod, 'SELECT IFNULL(MAX(id), 0) FROM app.runs');
+  await until(
+    pod,
+    `COUNT(*) > 0 FROM app.runs WHERE name = 'beat' AND server = @@server_id AND id > ${last}`,
+  );
+}
+
+/** Until its agent has gone round so many times: nothing else shows that it has done nothing. */
+async function ticks(pod: Pod, count: number) {
+  const seen = new Set<string>();
+  const state = join(pod.folder, 'run', 'state');
+  await eventually('the agent goes on', 90, async () => seen.add(await readFile(state, 'utf8')).size > count);
+}
+
+async function bootstrap(pod: Pod) {
+  await membersOf(pod, pod).bootstrap(pod.member, ACCESS, { expected: await executed(pod) }, signal);
+  await until(pod, 'NOT @@super_read_only');
+}
+
+/** Makes its agent too late for everything. */
+async function hold(pod: Pod): Promise<Disposable> {
+  await pod.stopAgent();
+  return { [Symbol.dispose]: () => pod.startAgent({ REPEAT: '1' }) };
+}
+
+describe('scheduled events', { skip: noMysqld || without('clone', '8.0.17') }, () => {
+  let machine: Machine;
+  let a: Pod;
+  let b: Pod;
+  let backup: Pod;
+  let built: ReturnType<typeof temporaryFolder>;
+  const lasting = ['beat', 'latín', '表', 'later', ODD];
+  async function started(ordinal: number) {
+    const pod = await machine.prepared(ordinal);
+    // the bundle, which lacks the tables of most encodings
+    pod.agentProgram = join(built.path, 'agent.cjs');
+    pod.settings = ["default_time_zone = '+02:00'"];
+    pod.start('run.sh', { REPEAT: '1' });
+    await answers(pod);
+    return pod;
+  }
+  async function joins(pod: Pod, primary: Pod) {
+    await membersOf(a, b).join(pod.member, ACCESS, [primary.member], signal);
+    await eventually('it is ONLINE', 90, async () => (await stateOf(pod)) === 'ONLINE');
+  }
+  before(async () => {
+    built = temporaryFolder();
+    await bundle(join(import.meta.dirname, '../../..'), built.path);
+    machine = await Machine.create();
+    [a, b] = await Promise.all([started(0), started(1)]);
+    await bootstrap(a);
+    await joins(b, a);
+  });
+  after(async () => {
+    await machine?.[Symbol.asyncDispose]();
+    built?.[Symbol.dispose]();
+  });
+
+  test('cost no schema and no transaction while none is enabled', async () => {
+    await a.sql(
+      'CREATE DATABASE app',
+      'CREATE TABLE app.runs (id SERIAL PRIMARY KEY, name TEXT, server INT)',
+      `CREATE EVENT app.off ON SCHEDULE EVERY 1 SECOND DISABLE ${run('off')}`,
+    );
+    const before = await executed(a);
+    await ticks(a, 3);
+    assert.equal(await executed(a), before);
+    assert.deepEqual(await a.sql("SHOW DATABASES LIKE 'mysql_operator'"), []);
+  });
+
+  test('are not recorded before the second of their last change is over', async () => {
+    await a.sql(
+      'SET timestamp = UNIX_TIMESTAMP() + 3600',
+      `CREATE EVENT app.fresh ${DAILY}`,
+      "SET timestamp = DEFAULT, time_zone = '-11:00'",
+      `CREATE EVENT app.later ON SCHEDULE AT NOW() + INTERVAL 1 HOUR ${run('later')}`,
+    );
+    await recorded(a, 1);
+    await a.sql('DROP EVENT app.fresh');
+  });
+
+  test('run on the new primary after a switchover, unchanged, and disabled ones stay off', async () => {
+    await a.sql(
+      `CREATE USER ${id(ODD_USER)}`,
+      `GRANT EVENT, INSERT ON app.* TO ${id(ODD_USER)}`,
+      `CREATE DATABASE ${id(ODD)}`,
+      `CREATE DEFINER = ${id(ODD_USER)} EVENT app.beat ON SCHEDULE EVERY 1 SECOND ${run('beat')}`,
+      "SET time_zone = '+09:00', sql_mode = 'ANSI_QUOTES'",
+      `CREATE DEFINER = gone@nowhere EVENT ${id(ODD)}.${id(ODD)} ${DAILY}`,
+      'SET NAMES latin1 COLLATE latin1_german2_ci',
+      `CREATE EVENT app.latín ${DAILY} + LENGTH('é')`,
+      // in Shift JIS, the second byte of this name is a backslash
+      'SET NAMES sjis',
+      `CREATE EVENT app.\`表\` ${DAILY}`,
+      'SET NAMES utf8mb4',
+      "ALTER EVENT app.later ON COMPLETION PRESERVE COMMENT 'kept'",
+    );
+    await recorded(a, lasting.length);
+    const before = await definitions(a);
+    await switchTo(b);
+    await enabled(b, lasting);
+    await beats(b);
+    await enabled(a, []);
+    assert.deepEqual([await definitions(a), await definitions(b)], [before, before]);
+  });
+
+  test('are not enabled when a user has disabled them since the agent found them', async () => {
+    await b.sql(`CREATE EVENT app.raced ${DAILY}`);
+    await recorded(b, lasting.length + 1);
+    const [version] = await column(b, 'SELECT @@version');
+    const [fingerprint] = await column(b, `${FINGERPRINTS} AND EVENT_NAME = 'raced'`);
+    const login = { socketPath: join(b.folder, 'run', 'mysqld.sock'), user: 'mysql' };
+    const primary = primaryEvents(login, dialectFor(String(version)), signal);
+    const found = (await primary.find(String(fingerprint))) ?? assert.fail();
+    const [altered] = await column(
+      b,
+      "SELECT UNIX_TIMESTAMP(LAST_ALTERED) FROM information_schema.EVENTS WHERE EVENT_NAME = 'raced'",
+    );
+    // with the same fingerprint, so that only the check under the lock can tell
+    await b.sql(`SET timestamp = ${altered}`, 'ALTER EVENT app.raced DISABLE');
+    await assert.rejects(primary.alter(found, 'ENABLE'), { code: 'ER_SUBQUERY_NO_1_ROW' });
+    await enabled(b, lasting);
+    await b.sql('DROP EVENT app.raced');
+    await recorded(b, lasting.length);
+  });
+
+  test('come back with the primary, also one that was never recorded', async () => {
+    {
+      using _ = await hold(b);
+      await b.sql(`CREATE EVENT app.unrecorded ${DAILY}`);
+      await switchTo(a);
+    }
+    lasting.push('unrecorded');
+    await enabled(a, lasting);
+    await beats(a);
+    await enabled(b, []);
+  });
+
+  test('that have completed are disabled in the binary log, so that no copy runs them again', async () => {
+    backup = await machine.pod(0);
+    await backup.prepare();
+    await mkdir(join(backup.folder, 'volume', 'job'));
+    await writeFile(join(backup.folder, 'volume', 'job', 'donors'), `127.0.0.1:${b.port}\n`);
+    await a.sql(
+      'SET GLOBAL event_scheduler = OFF',
+      `CREATE EVENT app.once ON SCHEDULE AT NOW() ON COMPLETION PRESERVE ${run('once')}`,
+    );
+    await backup.finish('clone.sh', { LOOK: '1' });
+    await recorded(a, lasting.length + 1);
+    await a.sql('SET GLOBAL event_scheduler = ON');
+    await until(b, "LAST_ALTERED > CREATED FROM information_schema.EVENTS WHERE EVENT_NAME = 'once'");
+    await recorded(a, lasting.length);
+  });
+
+  test('stay off after a failover when they changed after the record, or may have run', async () => {
+    const changed = ['disabled', 'dropped', 'renamed', 'recreated'];
+    await a.sql(
+      'SET GLOBAL event_scheduler = OFF',
+      ...[...changed, 'new'].map((name) => `CREATE EVENT app.${name} ${DAILY}`),
+      "SET time_zone = '+11:00'",
+      `CREATE EVENT app.due ON SCHEDULE AT NOW() ON COMPLETION PRESERVE ${run('due')}`,
+    );
+    lasting.push('new');
+    await recorded(a, lasting.length + changed.length + 1);
+    await hold(a);
+    await a.sql(
+      'ALTER EVENT app.disabled DISABLE',
+      'DROP EVENT app.dropped',
+      'ALTER EVENT app.renamed RENAME TO app.dropped DISABLE',
+      'DROP EVENT app.recreated',
+      'CREATE EVENT app.recreated ON SCHEDULE EVERY 1 DAY DISABLE DO DO 0',
+      'SET GLOBAL event_scheduler = ON',
+    );
+    await until(b, "COUNT(*) FROM app.runs WHERE name = 'due'");
+    // a commit that begins while the server leaves its group holds up the shutdown for a minute
+    await a.sql('SET GLOBAL event_scheduler = OFF');
+    await a.stop();
+    await beats(b);
+    await recorded(b, lasting.length);
+    await enabled(b, lasting);
+    assert.deepEqual(await having(b, 'DISABLED'), ['due']);
+    assert.deepEqual(
+      [await runsOf(b, 'due'), await runsOf(b, 'once'), await runsOf(b, 'off')],
+      [[1], [1], []],
+    );
+  });
+
+  test('run again on a primary whose scheduler stopped while it was read-only', async () => {
+    await membersOf(a, b).leave(b.member, ACCESS, signal);
+    await until(b, "COUNT(*) = 0 FROM information_schema.PROCESSLIST WHERE USER = 'event_scheduler'");
+    await bootstrap(b);
+    await beats(b);
+  });
+
+  test('are turned off on a clone of the primary, without an errant transaction', async () => {
+    a = await machine.pod(0);
+    await a.prepare();
+    await b.sql(`CLONE LOCAL DATA DIRECTORY = '${a.data}'`);
+    a.start();
+    await answers(a);
+    await enabled(a, lasting);
+    await joins(a, b);
+    await enabled(a, []);
+    await enabled(b, lasting);
+    await caughtUp(b, a);
+  });
+
+  test('are enabled after a restore from a secondary with its log, and event_scheduler = OFF holds', async () => {
+    await recorded(b, lasting.length);
+    await b.sql('SET GLOBAL super_read_only = ON', 'FLUSH LOCAL BINARY LOGS');
+    const job = join(backup.folder, 'volume', 'job');
+    await writeFile(join(job, 'promised'), await executed(b));
+    await Promise.all([a.kill(), b.kill()]);
+    await mkdir(join(job, 'log'));
+    for (const name of await readdir(b.data))
+      if (/^binlog\.\d+$/.test(name))
+        await rename(join(b.data, name), join(job, 'log', name.replace('binlog', 'relay-restore')));
+    await backup.finish('adopt.sh');
+    await backup.configure({ event_scheduler: 'OFF' });
+    backup.start();
+    await answers(backup);
+    await bootstrap(backup);
+    await enabled(backup, lasting);
+    await recorded(backup, lasting.length);
+    assert.deepEqual(await column(backup, 'SELECT @@event_scheduler'), ['OFF']);
+  });
+
+  test('cause no write at rest', async () => {
+    const before = await executed(backup);
+    await ticks(backup, 3);
+    assert.equal(await executed(backup), before);
+  });
+});

@@ -1,0 +1,133 @@
+/** Rejected writes and differing tables, from the server to the status. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { ANNOTATION } from '../../../src/api/names.ts';
+import { incompatibleTables } from '../../../src/mysql/report/incompatible-tables.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Machine } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import type { Operator } from '../support/operator.ts';
+import type { Pod } from '../support/pod.ts';
+import { answerOf, quickGroup, repeating, scanned, UNLOGGED } from '../support/tables.ts';
+
+describe('the tables of a group', { skip: noMysqld || without('generated primary keys', '8.0.30') }, () => {
+  let machine: Machine;
+  let operator: Operator;
+  let primary: Pod;
+  let secondary: Pod;
+  before(async () => {
+    machine = await Machine.create();
+    [operator, primary = assert.fail(), secondary = assert.fail()] = await quickGroup(machine, 2);
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** `provoke` runs before each check, because a rejection expires within seconds here. */
+  const rejection = (expected: RegExp, provoke?: () => Promise<void>) =>
+    eventually('the condition', 60, async () => {
+      await provoke?.();
+      await operator.reconcile(operator.ports());
+      assert.match(conditionOf(operator.status(), 'WritesRejected')?.message ?? 'none', expected);
+    });
+  const incompatible = (count: number, text: string) =>
+    eventually('the list', 60, async () =>
+      assert.deepEqual(incompatibleTables(await answerOf(primary)), { count, text }),
+    );
+
+  test('have the digest that agents of earlier releases publish', async () => {
+    await primary.sql('CREATE TABLE shop.`é` (a VARCHAR(9), b DECIMAL(9,2) NOT NULL, c INT UNSIGNED)');
+    assert.equal(await scanned(primary, 'shop', 2), '31FF73E9B340391');
+    await primary.sql('DROP TABLE shop.`é`');
+  });
+
+  test('are listed as incompatible exactly when the server rejects their rows', async () => {
+    const refused = {
+      "`a'\\ $(é) does not b`": '(v INT NOT NULL)',
+      csv: '(v INT NOT NULL) ENGINE = CSV',
+      nullable: '(v INT UNIQUE)',
+      prefix: '(v VARCHAR(9) NOT NULL, UNIQUE (v(2)))',
+    };
+    const taken = { uniq: '(v INT NOT NULL UNIQUE)', Prefix: '(v TEXT, PRIMARY KEY (v(2)))' };
+    await primary.sql(
+      'CREATE DATABASE k',
+      ...Object.entries({ ...refused, ...taken }).map(([name, rest]) => `CREATE TABLE k.${name} ${rest}`),
+      'CREATE VIEW k.one AS SELECT 1',
+      'SET GLOBAL show_gipk_in_create_table_and_information_schema = OFF',
+      'SET sql_generate_invisible_primary_key = ON',
+      'CREATE TABLE k.hidden (v INT)',
+    );
+    const names = Object.keys(refused);
+    const faults = names.map((name) => `${name} (${name === 'csv' ? 'not InnoDB' : 'no primary key'})`);
+    await incompatible(4, faults.map((fault) => `k.${fault}`).join(', '));
+    assert.equal(await scanned(primary, 'k', 7), await scanned(secondary, 'k', 7));
+    await rejection(/^none$/);
+    const insert = (name: string) => primary.sql(`INSERT INTO k.${name} VALUES (1)`);
+    for (const name of [...Object.keys(taken), 'hidden']) await insert(name);
+    for (const name of names) await assert.rejects(insert(name), { errno: 3098 });
+    await rejection(
+      /^Writes to `a'\\ \$\(é\) does not b` .*csv \(not InnoDB\).*prefix \(no primary key\) failed.*k\.nullable/,
+    );
+    await primary.sql("PREPARE s FROM 'ALTER TABLE k.nullable ADD PRIMARY KEY (v)'", 'EXECUTE s');
+    await rejection(/^Writes(?!.*nullable)/);
+    await primary.sql('DROP DATABASE k');
+    await incompatible(0, '');
+    await rejection(/^none$/);
+  });
+
+  test('a transaction that is too large is reported until the limit is raised', async () => {
+    await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 1000000');
+    const insert = "INSERT INTO shop.orders (note) VALUES (REPEAT('x', 1500000))";
+    const fail = () => assert.rejects(primary.sql(insert), { errno: 3100 });
+    await rejection(/2 MB failed with error 3100: the limit is 1000000 bytes/, fail);
+    await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 2000000', insert);
+    await rejection(/^none$/);
+  });
+
+  test('CREATE TABLE … SELECT is reported for a while, although it leaves no table', async () => {
+    const fail = () =>
+      assert.rejects(primary.sql('CREATE TABLE shop.copy SELECT id FROM shop.orders'), { errno: 3098 });
+    await rejection(/^Writes to copy \(no primary key\)/, fail);
+    await rejection(/^none$/);
+    await primary.sql('CREATE TABLE shop.copy (PRIMARY KEY (id)) SELECT id FROM shop.orders');
+  });
+
+  test('do not differ while a secondary is held up in DDL, nor afterwards', async () => {
+    await scanned(secondary, 'shop', 2);
+    const reader = await secondary.connect();
+    await reader.query('LOCK TABLES shop.copy READ');
+    await primary.sql('DROP TABLE shop.copy');
+    const digest = await scanned(primary, 'shop', 1);
+    const { state, again } = await operator.reconcile(operator.ports());
+    assert.deepEqual([state, again], ['Healthy', true]);
+    reader.destroy();
+    assert.equal(await scanned(secondary, 'shop', 1), digest);
+  });
+
+  test('differ after an unlogged import, also under constant writes and temporary tables', async () => {
+    await using _ = await repeating(
+      primary,
+      'INSERT INTO shop.orders VALUES ()',
+      'CREATE TEMPORARY TABLE shop.scratch (v INT)',
+      'DROP TABLE shop.scratch',
+    );
+    await primary.sql(UNLOGGED, 'CREATE TABLE shop.forced (id SERIAL)', 'INSERT INTO shop.forced VALUES (7)');
+    // the comparison of the rows may be first
+    await eventually('the definitions are named', 60, async () => {
+      const { message } = await operator.until('TablesDiffer');
+      assert.match(message, /db-0: 2 in shop; tables on db-1: 1 in shop.*rebuild: db-1/);
+    });
+    await incompatible(0, '');
+  });
+
+  test('hold back a switchover until the ONLINE secondary is rebuilt', async () => {
+    operator.apply({}, { primary: 1 });
+    await operator.until('TablesDiffer');
+    assert.equal(operator.primary(), 'db-0');
+    operator.apply({ [ANNOTATION.rebuild]: 'db-1' }, { primary: 1 });
+    await operator.until('Healthy');
+    assert.equal(operator.primary(), 'db-1');
+    assert.deepEqual(await secondary.sql('SELECT id FROM shop.forced'), [{ id: 7 }]);
+    assert.equal(await scanned(primary, 'shop', 2), await scanned(secondary, 'shop', 2));
+    assert.equal(secondary.log.match(/asked for a restart/g)?.length, 1);
+  });
+});

@@ -1,0 +1,187 @@
+/** Writes that bypass the binary log, from the server to the status. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { OPERATOR_USER } from '../../../src/api/accounts.ts';
+import { ANNOTATION } from '../../../src/api/names.ts';
+import { readValue } from '../../../src/mysql/protocol/values.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, Machine, membersOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import type { Operator } from '../support/operator.ts';
+import type { Pod } from '../support/pod.ts';
+import { answerOf, quickGroup } from '../support/tables.ts';
+
+const skip = noMysqld || without('clone', '8.0.17');
+const DIGESTS = 'performance_schema.events_statements_summary_by_digest';
+
+const published = async (pod: Pod) => readValue((await answerOf(pod)).agent, 'unlogged');
+const scanned = async (pod: Pod) => (await published(pod)) ?? false;
+async function read(pod: Pod) {
+  const { unlogged } = await answerOf(pod);
+  return typeof unlogged === 'object' ? unlogged : assert.fail(`the signs are ${unlogged}`);
+}
+
+describe('unlogged writes in a group', { skip }, () => {
+  let machine: Machine;
+  let operator: Operator;
+  let pods: Pod[];
+  let primary: Pod;
+  before(async () => {
+    machine = await Machine.create();
+    [operator, ...pods] = await quickGroup(machine, 3);
+    primary = pods[0] ?? assert.fail();
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  test('the statements of the operator and its scripts are no sign', async () => {
+    for (const pod of pods) await eventually('a scan', 30, () => scanned(pod));
+    const [{ own } = {}] = await primary.sql(
+      `SELECT SUM(COUNT_STAR) AS own FROM ${DIGESTS} WHERE BINARY DIGEST_TEXT LIKE 'SET%Sql_Log_Bin%'`,
+    );
+    assert.ok(Number(own) > 0);
+    await operator.until('Healthy');
+    assert.equal(operator.status()?.unloggedWrites, undefined);
+  });
+
+  test('a SET without writes leads to a comparison, and back to Healthy', async () => {
+    await pods[2]?.sql('SET @@SESSION.SQL_LOG_BIN= 0');
+    const { state, message } = await operator.reconcile(operator.ports());
+    assert.equal(state, 'Comparing');
+    assert.match(message, /sql_log_bin was set on db-2/);
+    await operator.until('Healthy');
+  });
+
+  test('the comparison has taken no rows of the digests', async () => {
+    const reads = `SELECT DIGEST_TEXT FROM ${DIGESTS} WHERE DIGEST_TEXT LIKE 'SELECT %orders%'`;
+    for (const pod of pods) assert.deepEqual(await pod.sql(reads), []);
+  });
+
+  test('a switchover right after a load as by myloader is held, and the table is named', async () => {
+    await primary.sql('SET SQL_LOG_BIN=0', "INSERT INTO shop.orders VALUES (1, 'a'), (2, 'b')");
+    operator.apply({}, { primary: 1 });
+    assert.equal((await operator.reconcile(operator.ports())).state, 'Comparing');
+    const { message } = await operator.until('TablesDiffer');
+    assert.match(message, /db-1 and db-2 differ from db-0 in shop\.orders\..*rebuild: db-1\.$/);
+    assert.equal(operator.primary(), 'db-0');
+  });
+
+  test('a rebuild of each secondary cures it, and the switchover keeps the rows', async () => {
+    operator.apply({ [ANNOTATION.rebuild]: 'db-1' }, { primary: 1 });
+    await eventually('db-1 is rebuilt', 180, async () => {
+      const { message } = await operator.reconcile(operator.ports());
+      assert.match(message, /differ: db-2 differs from db-0.*rebuild: db-2\.$/);
+    });
+    assert.equal(operator.primary(), 'db-0');
+    operator.apply({ [ANNOTATION.rebuild]: 'db-2' }, { primary: 1 });
+    await operator.until('Healthy');
+    assert.equal(operator.primary(), 'db-1');
+    for (const pod of pods) assert.equal((await pod.sql('SELECT id FROM shop.orders')).length, 2);
+  });
+});
+
+describe('the signs on a single member', { skip }, () => {
+  let machine: Machine;
+  let operator: Operator;
+  let pod: Pod;
+  before(async () => {
+    machine = await Machine.create();
+    [operator, pod = assert.fail()] = await quickGroup(machine, 1);
+    await eventually('a scan', 30, () => scanned(pod));
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  const scans = async () =>
+    (
+      await pod.sql(
+        `SELECT SUM(COUNT_STAR) AS n FROM ${DIGESTS} WHERE DIGEST_TEXT LIKE 'SELECT SCHEMA_NAME AS _db_ %'`,
+      )
+    )[0]?.n;
+
+  test('at rest, the agent does not read the digests', async () => {
+    await eventually('no scan within 40 ticks', 30, async () => {
+      const earlier = await scans();
+      await pod.sql('DO SLEEP(2)');
+      return Number(earlier) > 0 && earlier === (await scans());
+    });
+    assert.deepEqual(await published(pod), { marks: {}, hasOwnSpelling: true });
+  });
+
+  test('nor does a report that needs no signs', async () => {
+    // the digests would count the agent's scans too, and a report can prompt one
+    await pod.sql("SET GLOBAL log_output = 'TABLE', GLOBAL general_log = ON");
+    const scansAfter = async (options: { withoutSigns?: true }) => {
+      const [report] = await membersOf(pod).report(
+        [pod.member],
+        ACCESS,
+        AbortSignal.timeout(30_000),
+        options,
+      );
+      assert.ok(report?.answered);
+      const found = await pod.sql(
+        `SELECT 1 FROM mysql.general_log WHERE user_host LIKE '${OPERATOR_USER}[%' AND argument LIKE 'SELECT SCHEMA_NAME AS db%'`,
+      );
+      return found.length;
+    };
+    assert.deepEqual([await scansAfter({ withoutSigns: true }), await scansAfter({})], [0, 1]);
+    await pod.sql('SET GLOBAL general_log = OFF');
+  });
+
+  test('each spelling changes the mark, and reading the variable does not', async () => {
+    const seen = new Set([JSON.stringify({})]);
+    for (const statement of [
+      'SET SQL_LOG_BIN=0',
+      'SET @@SESSION.SQL_LOG_BIN= 0',
+      'SET SESSION sql_log_bin = 0',
+      'set session sql_log_bin = off',
+      'SET LOCAL `sql_log_bin` := FALSE',
+      'SET @a = 1, @@sql_log_bin = 0',
+      '/*!32316 SET @old = @@sql_log_bin, sql_log_bin = 0 */',
+    ]) {
+      await pod.sql(statement);
+      const marks = JSON.stringify((await read(pod)).marks);
+      assert.ok(!seen.has(marks), statement);
+      seen.add(marks);
+    }
+    await pod.sql('SET @old = @@SESSION.SQL_LOG_BIN', 'SET sql_log_bin = ON', 'SET @sql_log_bin = 0');
+    assert.ok(seen.has(JSON.stringify((await read(pod)).marks)));
+  });
+
+  test('it stays Healthy, and earlier backups no longer count', async () => {
+    await operator.until('Healthy');
+    assert.ok(operator.status()?.unloggedWrites?.backupAfter);
+  });
+
+  test('a prepared statement and a routine are seen while their session lasts', async () => {
+    await pod.sql('CREATE PROCEDURE shop.quietly() SET sql_log_bin = 0');
+    for (const statements of [
+      ["PREPARE s FROM 'SET sql_log_bin = 0'", 'EXECUTE s'],
+      ['CALL shop.quietly()'],
+    ]) {
+      const session = await pod.connect();
+      for (const statement of statements) await session.query(statement);
+      assert.equal((await read(pod)).open, 'client');
+      await eventually('the agent sees it', 60, async () => (await published(pod))?.open === 'client');
+      await session.end();
+      await eventually('it has ended', 60, async () => !(await published(pod))?.open);
+    }
+  });
+
+  test('truncated digests are a sign, and full ones still count myloader and mysqldump', async () => {
+    await pod.sql(`TRUNCATE ${DIGESTS}`);
+    await eventually('the sign', 60, async () => (await published(pod))?.marks.uncounted !== undefined);
+    const [{ size } = {}] = await pod.sql('SELECT @@performance_schema_digests_size AS size');
+    await pod.sql(...Array.from({ length: Number(size) }, (_, at) => `SELECT 1 AS c${at}`));
+    assert.deepEqual(await read(pod), { marks: {}, isIncomplete: true });
+    await pod.sql('SET SQL_LOG_BIN=0');
+    await pod.sql('USE shop', 'SET @@SESSION.SQL_LOG_BIN= 0');
+    assert.match((await read(pod)).marks.set ?? '', /\/2$/);
+  });
+
+  test('the mark of a write just before the pod ends is there in the next pod', async () => {
+    await pod.sql('SET SQL_LOG_BIN=0');
+    const { set } = (await read(pod)).marks;
+    await pod.run('stop.sh');
+    await pod.replace();
+    assert.equal((await eventually('a scan', 120, () => scanned(pod))).marks.set, set);
+  });
+});

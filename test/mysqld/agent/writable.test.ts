@@ -1,0 +1,226 @@
+/** What keeps writes from committing, as the agent and as SQL alone tell it. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { glob, mkdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import { dialectFor } from '../../../src/mysql/dialect.ts';
+import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
+import { readPublished } from '../../../src/mysql/report/agent.ts';
+import { readBlocker } from '../../../src/mysql/report/blocker.ts';
+import type { Session } from '../../../src/mysql/sql/session.ts';
+import { eventually } from '../../support/eventually.ts';
+import { requires } from '../../support/requires.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
+import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { connectAs, type Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const skip = noMysqld || without('error log as a table', '8.0.22');
+const FAST = { TICK_SECONDS: '0.05' };
+const INSERT = "INSERT INTO app.t (text) VALUES (REPEAT('x', 5000))";
+
+/** One of the operator's, which no agent closes. */
+async function sessionOn({ port }: Pod): Promise<Session> {
+  const { version } = INSTALLED ?? assert.fail();
+  const { user, password } = ACCESS.operator;
+  const server = await eventually('it lets us in', 60, () => connectAs(user, password, port));
+  return { server, version, dialect: dialectFor(version), uuid: '' };
+}
+const published = (session: Session, blocker: Blocker | 'none') =>
+  eventually(
+    `the agent tells ${blocker}`,
+    120,
+    async () => (await readPublished(session)).blocker === blocker,
+  );
+const shown = (session: Session, blocker: Blocker) =>
+  eventually(`SQL shows ${blocker}`, 60, async () => (await readBlocker(session)) === blocker);
+
+async function startGroup(pod: Pod): Promise<Session> {
+  pod.start('run.sh', FAST);
+  await answers(pod, 120);
+  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, signal);
+  await eventually('it takes writes', 60, () => pod.sql('CREATE DATABASE app'));
+  await pod.sql('CREATE TABLE app.t (id SERIAL PRIMARY KEY, text TEXT)');
+  const session = await sessionOn(pod);
+  await published(session, 'none');
+  return session;
+}
+
+/** Until its agent has written its state in so many different seconds: nothing else shows that it has done nothing. */
+async function watched(pod: Pod, seconds: number): Promise<void> {
+  const seen = new Set<string>();
+  const state = join(pod.folder, 'run', 'state');
+  await eventually('the agent looks', 60, async () => seen.add(await readFile(state, 'utf8')).size > seconds);
+}
+
+// side by side, because mysqld sleeps for a minute on a full volume
+describe('writes', { skip, concurrency: 2 }, () => {
+  describe('on a small volume', { concurrency: 1, skip: requires('unshare', '--mount', 'true') }, () => {
+    const cleanup = new AsyncDisposableStack();
+    let pod: Pod;
+    let session: Session;
+    const at = (name: string) => join(pod.folder, 'volume', name);
+    const fill = () =>
+      assert.rejects(writeFile(at('filler'), Buffer.alloc(256 * 2 ** 20)), { code: 'ENOSPC' });
+    const mount = (path: string, options: string) => {
+      execFileSync('mount', ['-t', 'tmpfs', '-o', options, 'tmpfs', path]);
+      cleanup.defer(() => void execFileSync('umount', ['--lazy', path]));
+    };
+    before(async () => {
+      pod = await cleanup.use(await Machine.create()).pod(0);
+      await pod.prepare();
+      mount(at(''), 'size=256m');
+      session = await startGroup(pod);
+    });
+    after(() => cleanup.disposeAsync());
+
+    test('wait while it is full, and commit when it has room', async () => {
+      await fill();
+      await published(session, 'DiskFull');
+      const write = pod.sql(INSERT);
+      await shown(session, 'DiskFull');
+      const [report] = await membersOf(pod).report([pod.member], ACCESS, signal);
+      assert.equal(report?.answered && report.agent?.blocker, 'DiskFull');
+      await rm(at('filler'));
+      await published(session, 'none');
+      assert.equal((await pod.sql('SELECT id FROM app.t')).length, 1, 'no all-clear before the commit');
+      await write;
+      assert.doesNotMatch(pod.log, /CommitsStalled/);
+    });
+
+    test('are blocked by a file system that is read-only, or hangs', async () => {
+      const readOnly = join(pod.folder, 'read-only');
+      await mkdir(readOnly);
+      mount(readOnly, 'ro');
+      await symlink(join(readOnly, 'file'), at('next'));
+      await rename(at('next'), at('.write-probe'));
+      await published(session, 'DiskError');
+      await rm(at('.write-probe'));
+      await published(session, 'none');
+
+      execFileSync('mkfifo', [at('pipe')]);
+      await symlink(at('pipe'), at('next'));
+      await rename(at('next'), at('.write-probe'));
+      await published(session, 'DiskError');
+      await rm(at('.write-probe'));
+      await readFile(at('pipe'));
+      await published(session, 'none');
+    });
+
+    test('are kept by a server that has no room to start, and says so', { timeout: 240_000 }, async () => {
+      await pod.stop();
+      // as long as it has spare redo logs, it starts at their expense
+      for await (const spare of glob('*_redo/*_tmp', { cwd: pod.data })) await rm(join(pod.data, spare));
+      await fill();
+      await assert.rejects(pod.finish('run.sh'), /^Error: its volume is full: raise spec.storage.size/);
+      await rm(at('filler'));
+      pod.start();
+      await answers(pod);
+      assert.equal((await pod.sql('SELECT id FROM app.t')).length, 1);
+    });
+  });
+
+  describe('in a group', { concurrency: 1 }, () => {
+    const cleanup = new AsyncDisposableStack();
+    let primary: Pod;
+    let secondary: Pod;
+    let session: Session;
+    let notifications = 0;
+    before(async () => {
+      const operator = createServer((_, response) => response.end(String(++notifications))).listen(
+        0,
+        '127.0.0.1',
+      );
+      await once(cleanup.use(operator), 'listening');
+      const machine = cleanup.use(await Machine.create());
+      primary = await machine.prepared(0, `http://127.0.0.1:${(operator.address() as AddressInfo).port}/`);
+      secondary = await machine.prepared(1);
+      secondary.start('run.sh', FAST);
+      session = await startGroup(primary);
+      await answers(secondary);
+      await membersOf(primary, secondary).join(secondary.member, ACCESS, [primary.member], signal);
+      await eventually('it has joined', 90, async () => (await stateOf(secondary)) === 'ONLINE');
+    });
+    after(() => cleanup.disposeAsync());
+
+    for (const [blocker, begin, end] of [
+      ['PrimaryReadOnly', 'SET GLOBAL super_read_only = ON', 'SET GLOBAL read_only = OFF'],
+      ['OfflineMode', 'SET GLOBAL offline_mode = ON', 'SET GLOBAL offline_mode = OFF'],
+      ['GlobalReadLock', 'FLUSH TABLES WITH READ LOCK', 'UNLOCK TABLES'],
+    ] as const) {
+      test(`are blocked by ${begin}, and the operator is woken at both ends`, async () => {
+        const after = async (statement: string, reported: Blocker | 'none') => {
+          const before = notifications;
+          await session.server.query(statement);
+          await published(session, reported);
+          await eventually('the operator is woken', 60, async () => notifications > before);
+        };
+        await after(begin, blocker);
+        const write = blocker === 'GlobalReadLock' && primary.sql(INSERT);
+        await shown(session, blocker);
+        await after(end, 'none');
+        await write;
+        assert.equal(await readBlocker(session), undefined);
+      });
+    }
+
+    test('are blocked without a free connection, until the spec allows more', async () => {
+      const crowd: Connection[] = [];
+      await eventually('the operator is locked out', 60, async () => {
+        await primary.connect().then(
+          (one) => crowd.push(one),
+          () => undefined,
+        );
+        const [report] = await membersOf(primary).report([primary.member], ACCESS, signal);
+        return (
+          report?.answered === false &&
+          report.crowded === true &&
+          (await readBlocker(session)) === 'TooManyConnections'
+        );
+      });
+      await published(session, 'TooManyConnections');
+      await primary.configure({ max_connections: '20' });
+      await watched(primary, 2);
+      assert.deepEqual((await session.server.query('SELECT @@max_connections AS most'))[0], [{ most: 40 }]);
+      await primary.configure({ max_connections: '60' });
+      await published(session, 'none');
+      await primary.sql(INSERT);
+      for (const one of crowd) one.destroy();
+    });
+
+    test('raise no alarm in a long transaction, under a backup lock, or in a slow switchover', async () => {
+      const other = await sessionOn(secondary);
+      primary.log = secondary.log = '';
+      await primary.sql('LOCK INSTANCE FOR BACKUP', 'INSERT INTO app.t (text) VALUES (SLEEP(5))');
+      // the successor cannot apply its backlog, and stays read-only
+      const { server: holder } = await sessionOn(secondary);
+      await holder.query('LOCK TABLES app.t READ');
+      await primary.sql(INSERT);
+      const switched = (await sessionOn(secondary)).server.query(
+        'SELECT group_replication_set_as_primary(@@server_uuid)',
+      );
+      await watched(secondary, 4);
+      assert.deepEqual([await readBlocker(session), await readBlocker(other)], [undefined, undefined]);
+      holder.destroy();
+      await switched;
+      assert.doesNotMatch(primary.log + secondary.log, /what blocks writes/);
+      [primary, secondary, session] = [secondary, primary, other];
+    });
+
+    test('hang without a majority, and its frozen server still ends in good order', {
+      timeout: 240_000,
+    }, async () => {
+      await session.server.query('SET GLOBAL group_replication_unreachable_majority_timeout = 0');
+      await secondary.signal('SIGSTOP');
+      primary.sql(INSERT).catch(() => undefined);
+      await published(session, 'CommitsStalled');
+      await secondary.stop();
+      assert.match(secondary.log, /Received SHUTDOWN/);
+    });
+  });
+});

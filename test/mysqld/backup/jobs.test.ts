@@ -1,0 +1,420 @@
+/** The scripts of the Jobs that copy a cluster and put a copy in place, with real servers. Each pod here stands for a Job and its volume. */
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
+import { count } from '../../../src/mysql/gtid.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Cgroup, noCgroup } from '../support/cgroup.ts';
+import { clientsOf } from '../support/clients.ts';
+import { contentOf, executedOn } from '../support/content.ts';
+import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
+import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { operatorOf } from '../support/operator.ts';
+import { freePorts, type Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const skip = noMysqld || without('clone', '8.0.17');
+/** Slow enough to do something during a copy. */
+const SLOW = ['loose_clone_max_data_bandwidth = 10'];
+
+const at = (pod: Pod, ...path: string[]): string => join(pod.folder, 'volume', ...path);
+const leave = async (pod: Pod, name: string, text: string): Promise<void> => {
+  await mkdir(at(pod, 'job'), { recursive: true });
+  await writeFile(at(pod, 'job', name), `${text}\n`);
+};
+const factsOf = async (pod: Pod): Promise<Readonly<Record<string, string>>> => {
+  const lines = (await readFile(at(pod, 'job', 'facts'), 'utf8')).trimEnd().split('\n');
+  return Object.fromEntries(lines.map((line) => /^(\w+)=(.*)$/.exec(line)?.slice(1) ?? assert.fail(line)));
+};
+const donor = ({ port }: Pod): string => `127.0.0.1:${port}`;
+
+/** A Job that may copy these members. */
+async function jobFor(machine: Machine, ...donors: readonly Pod[]): Promise<Pod> {
+  const pod = await machine.pod(0);
+  await pod.prepare();
+  await leave(pod, 'donors', donors.map(donor).join('\n'));
+  return pod;
+}
+
+/** A server with this table and a row in it. */
+async function serverWithData(machine: Machine): Promise<Pod> {
+  const pod = await machine.started(0);
+  await pod.sql(
+    'SET GLOBAL super_read_only = OFF',
+    'CREATE DATABASE app',
+    'CREATE TABLE app.t (v INT PRIMARY KEY)',
+    'INSERT INTO app.t VALUES (1)',
+  );
+  return pod;
+}
+
+/** Keeps a donor busy with a clone into another server: it can serve only one. */
+async function busy(machine: Machine, server: Pod): Promise<AsyncDisposable> {
+  const other = await machine.started(2);
+  const connection = await other.connect();
+  const [folder, password] = [join(other.folder, 'clone'), connection.escape(ACCESS.replication.password)];
+  await connection.query(
+    `SET GLOBAL clone_valid_donor_list = '${donor(server)}', GLOBAL clone_max_data_bandwidth = 1`,
+  );
+  const clone = connection.query(
+    `CLONE INSTANCE FROM mysql_replication@'127.0.0.1':${server.port} IDENTIFIED BY ${password} DATA DIRECTORY = '${folder}' REQUIRE SSL`,
+  );
+  await Promise.race([clone, eventually('it copies', 30, async () => existsSync(join(folder, '#clone')))]);
+  // the bandwidth limit alone holds so little data up for seconds only
+  await other.signal('SIGSTOP');
+  return { [Symbol.asyncDispose]: () => machine.remove([other]) };
+}
+
+describe('a copy of a live group', { skip }, () => {
+  test('holds every transaction up to one moment, and becomes another cluster with its own passwords', async () => {
+    await using elsewhere = await Machine.create(INSTALLED, OTHER_ACCESS);
+    const group = [await elsewhere.started(0), await elsewhere.started(1)] as const;
+    const members = membersOf(...group);
+    await members.bootstrap(group[0].member, OTHER_ACCESS, { expected: '' }, signal);
+    await members.join(group[1].member, OTHER_ACCESS, [group[0].member], signal);
+    await eventually('both are ONLINE', 60, async () => (await stateOf(group[1])) === 'ONLINE');
+    await group[0].sql(
+      'CREATE DATABASE app',
+      'CREATE TABLE app.t (id INT AUTO_INCREMENT PRIMARY KEY, v VARBINARY(2000))',
+      'CREATE TABLE app.`odd ``näme` (id INT AUTO_INCREMENT PRIMARY KEY)',
+    );
+    /** Each client writes one row a transaction, so this differs from the number of transactions by a constant. */
+    const rowsAndTransactions = async (pod: Pod): Promise<number> => {
+      const [{ rows } = assert.fail()] = await pod.sql('SELECT COUNT(*) AS `rows` FROM app.t');
+      return count(withoutMarkers(await executedOn(pod))) - Number(rows);
+    };
+    const constant = await rowsAndTransactions(group[0]);
+
+    const backup = await jobFor(elsewhere, group[1]);
+    backup.settings = SLOW;
+    {
+      await using writers = clientsOf(group[0], 4, (server) =>
+        server.query('INSERT INTO app.t (v) VALUES (RANDOM_BYTES(1000))'),
+      );
+      await backup.finish('clone.sh', { LOOK: '1' });
+      assert.ok(writers.done > 100, `${writers.done} writes, ${writers.error}`);
+      assert.equal(writers.error, '');
+    }
+    assert.match(backup.log, /copied \d+ of \d+ MiB/);
+    assert.deepEqual(await readdir(at(backup)), ['copy', 'job']);
+    const facts = await factsOf(backup);
+    assert.equal(facts.VERSION, INSTALLED?.version);
+    assert.equal(facts.VAR_innodb_page_size, '16384');
+
+    await using machine = await Machine.create();
+    const pods = [await machine.pod(0), await machine.pod(1)] as const;
+    for (const pod of pods) await pod.prepare();
+    await leave(pods[0], 'promised', facts.GTID_EXECUTED ?? '');
+    await rename(at(backup, 'copy'), at(pods[0], 'copy'));
+    await pods[0].finish('adopt.sh');
+    assert.deepEqual(await readdir(at(pods[0])), ['data']);
+    for (const pod of pods) {
+      pod.start();
+      await answers(pod);
+    }
+    assert.equal(await rowsAndTransactions(pods[0]), constant);
+
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    assert.equal(operator.primary(), 'db-0');
+    await pods[0].sql("INSERT INTO app.t (v) VALUES ('since')");
+    await operator.until('Healthy');
+    assert.deepEqual(await contentOf(pods[1]), await contentOf(pods[0]));
+  });
+});
+
+describe('names outside Latin-1, in an image without LANG,', { skip }, () => {
+  test('are told as they are, and restored', async () => {
+    await using machine = await Machine.create();
+    const server = await serverWithData(machine);
+    await server.sql(
+      'CREATE DATABASE `商店`',
+      'CREATE TABLE `商店`.`заказы` (v INT NOT NULL)',
+      'INSERT INTO `商店`.`заказы` VALUES (7)',
+      "CREATE USER mover IDENTIFIED BY 'secret'",
+      'GRANT SELECT, BACKUP_ADMIN ON *.* TO mover',
+    );
+    const job = await jobFor(machine);
+    const source = { DONORS: donor(server), CLONE_USER: 'mover', CLONE_PASSWORD: 'secret' };
+    await assert.rejects(job.finish('clone.sh', source), /商店\.заказы has no primary key/);
+    assert.equal(job.log.match(/copying the data/g)?.length, 1, 'another try would not help');
+    await server.sql('ALTER TABLE `商店`.`заказы` ADD PRIMARY KEY (v)');
+    await job.finish('clone.sh', source);
+    await job.finish('adopt.sh');
+    job.start();
+    await answers(job);
+    assert.deepEqual(await job.sql('SELECT v FROM `商店`.`заказы`'), [{ v: 7 }]);
+  });
+});
+
+describe('clone.sh', { skip }, () => {
+  let machine: Machine;
+  let server: Pod;
+  before(async () => {
+    machine = await Machine.create();
+    server = await serverWithData(machine);
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  test('takes another donor at once when one is busy or gone', async () => {
+    const other = await machine.started(1);
+    const [gone = assert.fail()] = await freePorts(1);
+    const job = await jobFor(machine);
+    await leave(job, 'donors', [donor(server), `127.0.0.1:${gone}`, donor(other)].join('\n'));
+    {
+      await using _ = await busy(machine, server);
+      await job.finish('clone.sh');
+    }
+    assert.match(job.log, /no copy from \S+: ERROR 3862 .* 3634 : Too many concurrent clone operations/);
+    assert.match(
+      job.log,
+      /no copy from \S+: ERROR 2003 .*\n.*copying the data of \S+\n.*starting a server on the copy/,
+    );
+    await machine.remove([job, other]);
+  });
+
+  test('waits while all donors are busy', async () => {
+    const job = await jobFor(machine, server);
+    {
+      await using _ = await busy(machine, server);
+      job.start('clone.sh');
+      await eventually('it waits', 60, async () => {
+        assert.match(job.log, /Too many.*Too many/s);
+        return true;
+      });
+    }
+    await job.finished();
+    await machine.remove([job]);
+  });
+
+  test('begins anew with another donor when one vanishes during the copy', async () => {
+    const other = await serverWithData(machine);
+    const job = await jobFor(machine, other, server);
+    job.settings = SLOW;
+    job.start('clone.sh', { SILENT: '4' });
+    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    await other.kill();
+    await job.finished();
+    assert.match(job.log, /no copy from \S+: it has vanished/);
+    await machine.remove([job, other]);
+  });
+
+  test('begins anew with the same donor when its server was restarted during the copy', async () => {
+    const job = await jobFor(machine, server);
+    job.settings = SLOW;
+    job.start('clone.sh');
+    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    await server.signal('SIGKILL');
+    await job.finished();
+    assert.match(job.log, /no copy from \S+: ERROR 3862/);
+    await machine.remove([job]);
+  });
+
+  test('gives up when no donor answers, and says so', async () => {
+    const [gone = assert.fail()] = await freePorts(1);
+    const job = await jobFor(machine);
+    await leave(job, 'donors', `127.0.0.1:${gone}`);
+    await assert.rejects(
+      job.finish('clone.sh', { SILENT: '2' }),
+      /^Error: no copy from \S+: ERROR 2003 .*Can't connect/,
+    );
+    await machine.remove([job]);
+  });
+
+  test('may be killed at any moment: the next run makes the copy anew', async () => {
+    const job = await jobFor(machine, server);
+    job.settings = SLOW;
+    for (const file of ['job/recipient/mysql', 'copy/#clone', 'copy/auto.cnf']) {
+      job.start('clone.sh');
+      await eventually(file, 90, async () => existsSync(at(job, file)));
+      await job.kill();
+      assert.equal(existsSync(at(job, 'job', 'facts')), false);
+    }
+    await job.finish('clone.sh');
+    await machine.remove([job]);
+  });
+
+  test('ends soon when it is told to, and leaves no server behind', async () => {
+    const job = await jobFor(machine, server);
+    job.settings = SLOW;
+    job.start('clone.sh');
+    await eventually('it copies', 60, async () => existsSync(at(job, 'copy', '#clone')));
+    const pid = await job.mysqldPid();
+    const ending = performance.now();
+    assert.equal(await job.stop(), 143);
+    assert.ok(performance.now() - ending < 5_000);
+    await eventually('its server is gone', 5, async () => !existsSync(`/proc/${pid}`));
+    await machine.remove([job]);
+  });
+
+  test('says when its server needed more memory than the limit', { skip: noCgroup }, async () => {
+    const job = await jobFor(machine, server);
+    using small = new Cgroup(64);
+    job.cgroup = small;
+    await assert.rejects(
+      job.finish('clone.sh'),
+      /more memory than the limit, spec\.resources\.limits\.memory$/,
+    );
+    await machine.remove([job]);
+  });
+
+  test('refuses data that a server with these settings could not open, in words and before the copy', async () => {
+    const job = await jobFor(machine, server);
+    await job.configure({ lower_case_table_names: '1' });
+    await assert.rejects(
+      job.finish('clone.sh'),
+      /lower_case_table_names is 0 there and 1 here.* with lower_case_table_names: "0" in spec\.config$/,
+    );
+    assert.deepEqual(await readdir(at(job)), ['job']);
+    await machine.remove([job]);
+  });
+});
+
+describe('a copy of a server elsewhere', { skip }, () => {
+  test('names what the source lacks, with the statement that mends it, and then brings its data into a group', async () => {
+    await using elsewhere = await Machine.create(INSTALLED, OTHER_ACCESS);
+    const source = await elsewhere.started(0);
+    // as on a server without GTIDs
+    const unlogged = (...statements: string[]) => source.sql('SET SESSION sql_log_bin = 0', ...statements);
+    await unlogged(
+      'SET GLOBAL super_read_only = OFF',
+      'CREATE DATABASE app',
+      'CREATE TABLE app.t (v INT PRIMARY KEY)',
+      'INSERT INTO app.t VALUES (7)',
+      'CREATE TABLE app.log (v INT NOT NULL) ENGINE = CSV',
+      "CREATE USER 'mover'@'%' IDENTIFIED BY 'it''s'",
+      // it got its own data from somewhere else
+      "CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'nowhere' FOR CHANNEL 'old'",
+    );
+    await using machine = await Machine.create();
+    const pods = [await machine.pod(0), await machine.pod(1)] as const;
+    for (const pod of pods) await pod.prepare();
+    const clone = (CLONE_PASSWORD = "it's") =>
+      pods[0].finish('clone.sh', { DONORS: donor(source), CLONE_USER: 'mover', CLONE_PASSWORD });
+    await assert.rejects(clone('wrong'), /1045 .*Check the Secret that spec\.restore\.server names/);
+    await assert.rejects(clone(), /1227 .* Run there: GRANT BACKUP_ADMIN ON \*\.\* TO 'mover'@'%'$/);
+    await unlogged("GRANT BACKUP_ADMIN ON *.* TO 'mover'@'%'", 'UNINSTALL PLUGIN clone');
+    await assert.rejects(clone(), /1524 .* Run there: INSTALL PLUGIN clone SONAME 'mysql_clone\.so'$/);
+    await unlogged("INSTALL PLUGIN clone SONAME 'mysql_clone.so'");
+    await assert.rejects(
+      clone(),
+      /app\.log is a table of CSV, whose rows cannot be copied: ALTER TABLE app\.log ENGINE = InnoDB$/,
+    );
+    await unlogged('ALTER TABLE app.log ENGINE = InnoDB');
+    await assert.rejects(clone(), /app\.log has no primary key: give it one$/);
+    // as good as a primary key
+    await unlogged('ALTER TABLE app.log ADD UNIQUE (v)');
+    await clone();
+    await pods[0].finish('adopt.sh');
+
+    for (const pod of pods) {
+      pod.start();
+      await answers(pod);
+    }
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    assert.deepEqual(await pods[1].sql('SELECT v FROM app.t'), [{ v: 7 }]);
+    await pods[0].sql('INSERT INTO app.log VALUES (8)');
+    await operator.until('Healthy');
+    const channels = await pods[0].sql(
+      'SELECT CHANNEL_NAME AS name FROM performance_schema.replication_connection_configuration',
+    );
+    assert.ok(!channels.some(({ name }) => name === 'old'));
+    assert.deepEqual(await contentOf(pods[1]), await contentOf(pods[0]));
+  });
+});
+
+describe('adopt.sh', { skip }, () => {
+  let machine: Machine;
+  /** A Job that has copied a server. */
+  let copied: Pod;
+  before(async () => {
+    machine = await Machine.create();
+    const server = await serverWithData(machine);
+    copied = await jobFor(machine, server);
+    await copied.finish('clone.sh');
+    await machine.remove([server]);
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** A volume as `backup fetch` leaves it. */
+  async function fetched(): Promise<Pod> {
+    const pod = await machine.pod(0);
+    await pod.prepare();
+    await cp(at(copied, 'copy'), at(pod, 'copy'), { recursive: true });
+    await leave(pod, 'promised', (await factsOf(copied)).GTID_EXECUTED ?? '');
+    return pod;
+  }
+
+  test('may be killed at any moment: the next run goes on with what is there, and one more changes nothing', async () => {
+    const pod = await fetched();
+    for (const file of ['copy/auto.cnf', 'run/mysqld.sock']) {
+      await rm(at(pod, 'copy', 'auto.cnf'), { force: true });
+      pod.start('adopt.sh');
+      await eventually(file, 60, async () =>
+        existsSync(join(pod.folder, file.startsWith('run') ? '' : 'volume', file)),
+      );
+      await pod.kill();
+      assert.equal(existsSync(pod.data), false);
+    }
+    // the server of the data has more tables than are opened at once
+    await pod.finish('adopt.sh', { AT_ONCE: '10' });
+    const files = await readdir(pod.data);
+    // the pod was lost before anybody knew that it had done its work: the Job runs once more
+    await pod.finish('facts.sh');
+    await cp(at(copied, 'copy'), at(pod, 'copy'), { recursive: true });
+    await pod.finish('adopt.sh');
+    await pod.finish('clone.sh');
+    assert.deepEqual(await readdir(at(pod)), ['data', 'job']);
+    assert.deepEqual(await readdir(pod.data), files);
+    await machine.remove([pod]);
+  });
+
+  test('takes nothing but the promised transactions', async () => {
+    const pod = await fetched();
+    const uuid = '3e11fa47-71ca-11e1-9e33-c80aa9429562';
+    await leave(pod, 'promised', `${uuid}:1-5`);
+    await assert.rejects(
+      pod.finish('adopt.sh'),
+      new RegExp(`'${uuid}:1-5' are missing, and '[0-9a-f-]+:1-\\d+' were not expected$`),
+    );
+    assert.equal(existsSync(pod.data), false);
+    await machine.remove([pod]);
+  });
+
+  test('finds a table whose file is missing or damaged', async () => {
+    const pod = await fetched();
+    const file = at(pod, 'copy', 'app', 't.ibd');
+    await truncate(file, 3 * 16_384);
+    await assert.rejects(pod.finish('adopt.sh'), /mysqld failed on copy: .*app\/t/);
+    await rm(file);
+    await assert.rejects(pod.finish('adopt.sh'), /the server on copy says: ERROR 1812 .*`app`\.`t`/);
+    await machine.remove([pod]);
+  });
+
+  test('throws a copy away after the proof when it only verifies, and ends with what was prepared for it to say', async () => {
+    const pod = await fetched();
+    await leave(pod, 'outcome', '{"verified":{}}');
+    assert.equal(await pod.finish('adopt.sh', { ADOPT: 'verify' }), '{"verified":{}}');
+    assert.deepEqual(await readdir(at(pod)), ['job']);
+    await machine.remove([pod]);
+  });
+
+  test('and the scripts before it never touch data that no restore has brought', async () => {
+    const pod = await fetched();
+    await mkdir(pod.data);
+    await writeFile(join(pod.data, 'ibdata1'), 'somebody’s');
+    for (const script of ['facts.sh', 'clone.sh', 'adopt.sh'])
+      await assert.rejects(
+        pod.finish(script),
+        /the volume holds data already, and a restore never touches it/,
+      );
+    assert.deepEqual(await readdir(pod.data), ['ibdata1']);
+    await machine.remove([pod]);
+  });
+});

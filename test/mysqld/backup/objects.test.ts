@@ -1,0 +1,93 @@
+/** Any object under any name, through backup, archive and restore. As in the official image, no process has LANG. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { serveStore } from '../../../src/dev/fakes/store/index.ts';
+import { formatGtidSet } from '../../../src/mysql/gtid.ts';
+import { eventually } from '../../support/eventually.ts';
+import fc from '../../support/property.ts';
+import { Bucket } from '../support/bucket.ts';
+import { executedOn } from '../support/content.ts';
+import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { databases, id, objectsOn } from '../support/objects.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const skip = noMysqld || without('clone', '8.0.17');
+
+/** 250 bytes in a file name. */
+const LONGEST = '注'.repeat(50);
+const table = (name: string, options = ''): readonly string[] => [
+  `CREATE TABLE restored.${id(name)} (n INT PRIMARY KEY) ${options}`,
+  `INSERT INTO restored.${id(name)} VALUES (1)`,
+];
+/** What chance would hardly find. */
+const edges = (tag: string): readonly string[] => [
+  'CREATE DATABASE IF NOT EXISTS restored',
+  ...['a\nb', 'a\r\nb', 'a\\\nb', '..', 'x'.repeat(63), LONGEST].flatMap((name) => table(name + tag)),
+  `CREATE DATABASE ${LONGEST}${tag}`,
+  `CREATE TABLE ${LONGEST}${tag}.${LONGEST} (n INT PRIMARY KEY)`,
+  `INSERT INTO ${LONGEST}${tag}.${LONGEST} VALUES (1)`,
+  `CREATE TABLESPACE ${tag} ADD DATAFILE 'relay-${tag}.ibd'`,
+  ...table(`general ${tag}`, `TABLESPACE ${tag}`),
+  ...table(`discarded ${tag}`),
+  `ALTER TABLE restored.${id(`discarded ${tag}`)} DISCARD TABLESPACE`,
+];
+
+async function serve(pod: Pod): Promise<void> {
+  pod.start();
+  await answers(pod);
+  const expected = formatGtidSet(await executedOn(pod));
+  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected }, signal);
+  await eventually('it takes writes, and has enabled the events', 60, async () => {
+    const [{ waits } = assert.fail()] = await pod.sql(
+      "SELECT @@super_read_only + COUNT(*) AS waits FROM information_schema.EVENTS WHERE STATUS <> 'ENABLED'",
+    );
+    return Number(waits) === 0;
+  });
+}
+
+test('objects from before and after a backup are restored with their definitions and rows', {
+  skip,
+}, async () => {
+  const some = (tags: string) => fc.tuple(...[...tags].map(databases));
+  const roundTrip = fc.asyncProperty(some('abcd'), some('efgh'), async (before, after) => {
+    await using machine = await Machine.create();
+    await using bucket = new Bucket(await serveStore(), machine);
+    const source = await bucket.volume();
+    await serve(source);
+    const run = async (statements: readonly string[]) => {
+      await source
+        .sql(...statements)
+        .catch((error) => assert.fail(`${error.message}: ${JSON.stringify(error.sql)}`));
+    };
+    await run([...before.flatMap(({ create }) => create), ...edges('a')]);
+    await bucket.archive(source);
+    assert.match(await bucket.backUp(source), /"warning":"tables with a discarded tablespace \(1\)/);
+    await run([...edges('b'), ...after.flatMap(({ create }) => create)]);
+    await run([...before, ...after].flatMap(({ change }) => change));
+    await eventually('the agent has recorded the events', 60, async () => {
+      const recorded = await source.sql('SELECT 1 FROM mysql_operator.enabled_events');
+      return recorded.length === before.length + after.length;
+    });
+    await bucket.archive(source);
+    // MySQL stores grants on routines as Latin-1, so other names lose them whenever it reads them again
+    await source.sql('FLUSH LOCAL PRIVILEGES');
+    const wanted = await objectsOn(source);
+    assert.ok(Object.keys(wanted).length > 100);
+    await machine.remove([source]);
+
+    const { pod } = await bucket.restore({});
+    await serve(pod);
+    const restored = await objectsOn(pod);
+    for (const name of Object.keys({ ...wanted, ...restored }))
+      assert.deepEqual({ [name]: restored[name] }, { [name]: wanted[name] });
+  });
+  // a round trip takes too long for shrinking, and the difference names the object
+  const { failed, errorInstance } = await fc.check(roundTrip, {
+    numRuns: 1,
+    endOnFailure: true,
+    unbiased: true,
+  });
+  if (failed) throw errorInstance;
+});

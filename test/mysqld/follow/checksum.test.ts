@@ -1,0 +1,414 @@
+/** The checksum module on two plain servers: the original, of the series before where there is one, and its replica. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Connection, createConnection } from 'mysql2';
+import { verdictOf } from '../../../src/agent/adapters/unlogged/comparing.ts';
+import { compareServers } from '../../../src/mysql/checksum/compare.ts';
+import { catchUp } from '../../../src/mysql/checksum/compare-range.ts';
+import { queryable } from '../../../src/mysql/checksum/driver.ts';
+import { executedOf, prepareSession, type Queryable, quoteName } from '../../../src/mysql/checksum/query.ts';
+import { ranges } from '../../../src/mysql/checksum/ranges.ts';
+import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
+import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/sum.ts';
+import { describeTable } from '../../../src/mysql/checksum/tables.ts';
+import { count, parseGtidSet, subtract } from '../../../src/mysql/gtid.ts';
+import fc from '../../support/property.ts';
+import { DISTINCT_VALUES } from '../support/distinct-values.ts';
+import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { MOVER, Outside } from '../support/outside.ts';
+
+const TYPES = Object.entries(DISTINCT_VALUES);
+const numbers = (rows: number): string =>
+  `(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n WHERE i < ${rows}) SELECT i FROM n) AS numbers`;
+
+describe('a checksum', { skip: noMysqld || without('current names of statements', '8.0.26') }, () => {
+  const servers = new AsyncDisposableStack();
+  const connections: Connection[] = [];
+  let source: Outside;
+  let replica: Outside;
+  let original: Queryable;
+  let copy: Queryable;
+
+  async function open({ port }: Outside, user = 'root', password = ''): Promise<Queryable> {
+    const connection = createConnection({ host: '127.0.0.1', port, user, password });
+    connections.push(connection.on('error', () => undefined));
+    const db = queryable(connection);
+    await prepareSession(db);
+    return db;
+  }
+  async function run(db: Queryable, ...statements: string[]): Promise<void> {
+    for (const statement of statements) await db.query(statement, 60_000);
+  }
+  const pair = () => ({
+    original: { name: 'source', db: original },
+    copies: [{ name: 'replica', db: copy }],
+  });
+  const table = async (name: string, db = original) =>
+    (await describeTable(db, { schema: 'd', name })) ?? assert.fail(`no table ${name}`);
+  /** With the few privileges of a migration. */
+  const compare = async (schema: string, more = {}) =>
+    compareServers({
+      original: { name: 'source', db: await open(source, MOVER.username, MOVER.password) },
+      copies: [{ name: 'replica', db: await open(replica) }],
+      schema,
+      load: 1,
+      clock: { now: Date.now, sleep },
+      ...more,
+    });
+  /** Runs each statement again and again in a session of its own, until `work` is done. */
+  async function underWrites<Value>(
+    statements: (() => string)[],
+    work: () => Promise<Value>,
+  ): Promise<Value> {
+    const sessions = await Promise.all(statements.map(() => open(source)));
+    for (const session of sessions) await run(session, 'SET innodb_lock_wait_timeout = DEFAULT');
+    let isDone = false;
+    const writers = statements.map(async (statement, at) => {
+      for (let round = 0; round < 100_000 && !isDone; round++) {
+        await run(sessions[at] ?? assert.fail(), statement());
+        await sleep(15);
+      }
+    });
+    try {
+      return await work();
+    } finally {
+      isDone = true;
+      await Promise.all(writers);
+    }
+  }
+
+  before(async () => {
+    source = servers.use(await Outside.create());
+    replica = servers.use(await Outside.create(INSTALLED));
+    for (const server of [source, replica])
+      await server.sql('SET GLOBAL sync_binlog = 0, GLOBAL innodb_flush_log_at_trx_commit = 0');
+    await replica.sql(
+      'SET GLOBAL server_id = 2',
+      'DROP USER mover',
+      // what a checksum must not depend on
+      "SET GLOBAL time_zone = '+05:30', GLOBAL sql_mode = 'ANSI,PAD_CHAR_TO_FULL_LENGTH,NO_BACKSLASH_ESCAPES,TRADITIONAL'",
+      `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1`,
+      'START REPLICA',
+    );
+    [original, copy] = [await open(source), await open(replica)];
+    await run(original, 'CREATE DATABASE d CHARSET utf8mb4', 'USE d', 'SET cte_max_recursion_depth = 100000');
+  });
+  after(async () => {
+    for (const connection of connections) connection.destroy();
+    await servers.disposeAsync();
+  });
+
+  test('tells all values of a type apart, and is the same on both versions', async () => {
+    for (const [at, [type, values]] of TYPES.entries()) {
+      const all = [...values, 'NULL'];
+      await run(original, `CREATE TABLE v${at} (id INT PRIMARY KEY, v ${type} NULL)`);
+      const seen = new Map<string, string>();
+      const own = await table(`v${at}`);
+      for (const value of all) {
+        await run(original, `REPLACE INTO v${at} VALUES (0, ${value})`);
+        const sum = await sumOf(original, own);
+        assert.equal(seen.get(sum.checksum), undefined, `${type}: ${value}`);
+        seen.set(sum.checksum, value);
+        await catchUp(pair(), 60);
+        assert.deepEqual(await sumOf(copy, own), sum, `${type}: ${value}`);
+      }
+    }
+    assert.deepEqual(await compare('d'), { equal: TYPES.length, others: [] });
+  });
+
+  test('changes with any one value of a table that has every type', async () => {
+    await run(
+      original,
+      `CREATE TABLE wide (id INT PRIMARY KEY, ${TYPES.map(([type], at) => `c${at} ${type} NULL`)})`,
+    );
+    const wide = await table('wide');
+    const row = fc.tuple(...TYPES.map(([, values]) => fc.constantFrom('NULL', ...values)));
+    const rows = fc.array(row, { minLength: 1, maxLength: 4 });
+    const property = fc.asyncProperty(rows, row, fc.nat(), async (rows, others, chance) => {
+      const id = chance % rows.length;
+      await run(
+        original,
+        'DELETE FROM wide',
+        ...rows.map((values, at) => `INSERT INTO wide VALUES (${at}, ${values})`),
+      );
+      const before = await sumOfTable(original, wide);
+      for (const [column, other] of others.entries()) {
+        await run(original, 'BEGIN', `UPDATE wide SET c${column} = ${other} WHERE id = ${id}`);
+        const { checksum } = await sumOfTable(original, wide);
+        await run(original, 'ROLLBACK');
+        assert.equal(
+          checksum === before.checksum,
+          other === rows[id]?.[column],
+          `${TYPES[column]?.[0]}: ${other}`,
+        );
+      }
+    });
+    await fc.assert(property, { numRuns: 15, endOnFailure: true });
+  });
+
+  test('notices a value that moves to the next column or row, and the sign of zero', async () => {
+    await run(original, 'CREATE TABLE moved (a VARCHAR(9), b VARCHAR(9), f DOUBLE)');
+    const contents = [
+      "('a,', 'b', 0)",
+      "('a', ',b', 0)",
+      "('a', NULL, 0)",
+      "(NULL, 'a', 0)",
+      "(NULL, 'a', -0e0)",
+      "('a', 'b', 0), ('c', 'd', 0)",
+      "('a', 'd', 0), ('c', 'b', 0)",
+      "('a', 'b', 0), ('a', 'b', 0)",
+      "('c', 'd', 0), ('c', 'd', 0)",
+    ];
+    const sums = new Set<string>();
+    for (const rows of contents) {
+      await run(original, 'DELETE FROM moved', `INSERT INTO moved VALUES ${rows}`);
+      sums.add((await sumOfTable(original, await table('moved'))).checksum);
+    }
+    assert.equal(sums.size, contents.length);
+  });
+
+  test('covers a BLOB beyond max_allowed_packet, and refuses such a JSON value', async () => {
+    await run(original, 'CREATE TABLE big (id INT PRIMARY KEY, b LONGBLOB, j JSON)');
+    await run(copy, 'SET GLOBAL max_allowed_packet = 65536');
+    const small = await open(replica);
+    await run(copy, 'SET GLOBAL max_allowed_packet = DEFAULT');
+    await run(original, "INSERT INTO big VALUES (1, REPEAT('a', 200000), '[]')");
+    await catchUp(pair(), 60);
+    assert.deepEqual(
+      await sumOfTable(small, await table('big')),
+      await sumOfTable(original, await table('big')),
+    );
+    await run(original, "UPDATE big SET j = JSON_ARRAY(REPEAT('a', 200000))");
+    await catchUp(pair(), 60);
+    await assert.rejects(sumOfTable(small, await table('big')), /longer than max_allowed_packet/);
+  });
+
+  test('has each row in exactly one range, whatever the key', async () => {
+    const keys = TYPES.filter(([type]) => !/TEXT|BLOB|JSON|GEOMETRY/.test(type));
+    for (const [at, [type, values]] of keys.entries()) {
+      const order = at % 2 ? 'DESC' : 'ASC';
+      await run(original, `CREATE TABLE k${at} (v ${type}, n INT, PRIMARY KEY (v ${order}, n ${order}))`);
+      await run(
+        original,
+        `INSERT INTO k${at} VALUES ${values.flatMap((value, n) => [`(${value}, ${n})`, `(${value}, ${n + 50})`])}`,
+      );
+      const own = await table(`k${at}`);
+      let [total, parts] = [NO_ROWS, 0];
+      for await (const range of ranges(original, own, 1))
+        [total, parts] = [addSums(total, await sumOf(original, own, range)), parts + 1];
+      assert.deepEqual(total, await sumOf(original, own), type);
+      assert.equal(parts, /^(ENUM|SET)/.test(type) ? 1 : 2 * values.length, type);
+    }
+  });
+
+  for (const [charset, type, values] of [
+    ['tis620', 'CHAR(6)', ["''", "x'e9'", "'a'", "x'a1'", "x'a1e8'", "x'a1e9'", "x'e0a1'", "x'a2'"]],
+    ['utf8mb4', 'VARCHAR(6)', ["'a'", "_ucs2 x'0062d83dde00'", "'c'", "'d'", "'e'"]],
+  ] as const)
+    test(`has each row in one range where a key in ${charset} is no use as a bound`, async () => {
+      await run(
+        original,
+        `CREATE TABLE ${charset} (k ${type} CHARSET ${charset} PRIMARY KEY, n INT)`,
+        `INSERT INTO ${charset} VALUES ${values.map((value, n) => `(${value}, ${n})`)}`,
+      );
+      const own = await table(charset);
+      let total = NO_ROWS;
+      for await (const range of ranges(original, own, 1))
+        total = addSums(total, await sumOf(original, own, range));
+      assert.equal(total.rows, values.length);
+      assert.deepEqual(total, await sumOf(original, own));
+    });
+
+  test('covers a CHAR full of surrogates to its end, also in the first row of a range', async () => {
+    await run(
+      original,
+      'CREATE TABLE surrogates (id INT PRIMARY KEY, c CHAR(4) CHARSET utf8mb4)',
+      // the binary log would cut them too
+      'SET sql_log_bin = OFF',
+      `INSERT INTO surrogates VALUES ${[1, 2, 3].map((id) => `(${id}, _ucs2 x'd83dde00d83dde00')`)}`,
+    );
+    try {
+      const own = await table('surrogates');
+      let total = NO_ROWS;
+      for await (const range of ranges(original, own, 1))
+        total = addSums(total, await sumOf(original, own, range, true));
+      assert.deepEqual(await sumOf(original, own), total);
+      await run(original, "UPDATE surrogates SET c = _ucs2 x'd83dde00d83dde01' WHERE id = 1");
+      assert.notDeepEqual(await sumOf(original, own), total);
+    } finally {
+      await run(original, 'DELETE FROM surrogates', 'SET sql_log_bin = ON');
+    }
+  });
+
+  test('is taken at the transactions that a snapshot tells, under writes', async () => {
+    await run(original, 'CREATE TABLE counted (id INT AUTO_INCREMENT PRIMARY KEY)');
+    const start = parseGtidSet(await catchUp(pair(), 60));
+    const [locker, ...readers] = await Promise.all(
+      [1, 2, 3].map(() => open(source, MOVER.username, MOVER.password)),
+    );
+    const insert = () => 'INSERT INTO d.counted VALUES ()';
+    await underWrites([insert, insert], async () => {
+      for (let round = 0; round < 10; round++) {
+        const { executed } = await startSnapshot({ locker: locker ?? assert.fail(), readers, sleep });
+        await sleep(20);
+        for (const reader of readers) {
+          const { rows } = await sumOfTable(reader, await table('counted'));
+          assert.equal(rows, count(subtract(parseGtidSet(executed), start)));
+          await run(reader, 'COMMIT');
+        }
+      }
+    });
+  });
+
+  test('raises no alarm under writes, and finds one row among them', async () => {
+    await run(
+      original,
+      'CREATE DATABASE busy',
+      'CREATE TABLE busy.t (id INT PRIMARY KEY, n INT, f FLOAT, KEY (n))',
+      `INSERT INTO busy.t SELECT i, 0, 19999.99 FROM ${numbers(5_000)}`,
+      'CREATE TABLE busy.keyless (n INT)',
+      'INSERT INTO busy.keyless VALUES (0)',
+    );
+    let round = 0;
+    const writes = [
+      () => 'UPDATE busy.t SET n = n + 1 WHERE id = 4000',
+      () => `UPDATE busy.t SET n = n + 1 WHERE id = ${(round++ * 977) % 5_000}`,
+      () => `INSERT INTO busy.t VALUES (${5_001 + round++}, 0, 0)`,
+      () => 'UPDATE busy.keyless SET n = n + 1',
+    ];
+    await underWrites(writes, async () => {
+      for (let again = 0; again < 3; again++)
+        assert.deepEqual(await compare('busy'), { equal: 2, others: [] });
+      // on the replica, as a later update of the row would carry the value over
+      await run(copy, 'SET sql_log_bin = 0', 'INSERT INTO busy.t VALUES (-1, 0, 20000)');
+      const { equal, others } = await compare('busy');
+      assert.equal(equal, 1);
+      assert.partialDeepStrictEqual(others, [
+        { table: { name: 't' }, result: 'different', in: 'rows', servers: ['replica'] },
+      ]);
+    });
+  });
+
+  test('names a missing table and other columns, and says what it could not compare', async () => {
+    const odd = "n'u\\l`l à";
+    await run(
+      original,
+      'CREATE DATABASE drift',
+      ...['gone', 'altered', 'held', quoteName(odd)].map(
+        (name) => `CREATE TABLE drift.${name} (id INT PRIMARY KEY)`,
+      ),
+      'INSERT INTO drift.held VALUES (1)',
+    );
+    await catchUp(pair(), 60);
+    await run(
+      copy,
+      'SET sql_log_bin = 0',
+      'DROP TABLE drift.gone',
+      'ALTER TABLE drift.altered MODIFY id BIGINT',
+      'DELETE FROM drift.held',
+    );
+    await run(original, 'BEGIN', 'SELECT * FROM drift.held FOR UPDATE');
+    const { equal, others } = await compare('drift', {
+      clock: { now: Date.now, sleep: async () => undefined },
+    });
+    await run(original, 'ROLLBACK');
+    assert.equal(equal, 1);
+    assert.partialDeepStrictEqual(others, [
+      { table: { name: 'altered' }, result: 'different', in: 'columns' },
+      { table: { name: 'gone' }, result: 'different', in: 'existence' },
+      { table: { name: 'held' }, result: 'unknown', reason: 'a long transaction holds a lock on it' },
+    ]);
+  });
+
+  describe('of three servers', () => {
+    let third: Outside;
+    let control: Queryable;
+    before(async () => {
+      third = servers.use(await Outside.create(INSTALLED, 'sync_binlog=0', 'server_id=3'));
+      // it skips what the other tests have written
+      await third.sql(
+        `SET GLOBAL gtid_purged = '+${await executedOf(original)}'`,
+        `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1`,
+        'START REPLICA',
+      );
+      control = await open(third);
+      for (const db of [copy, control]) await run(db, 'SET sql_log_bin = 0');
+    });
+
+    async function create(schema: string): Promise<void> {
+      await run(
+        original,
+        `CREATE DATABASE ${schema}`,
+        `CREATE TABLE ${schema}.t (id INT PRIMARY KEY, n INT)`,
+        `INSERT INTO ${schema}.t SELECT i, 0 FROM ${numbers(25_000)}`,
+      );
+      await catchUp({ ...pair(), copies: [...pair().copies, { name: 'third', db: control }] }, 60);
+    }
+    const preceded = (db: Queryable, first: (sql: string) => Promise<void>): Queryable => ({
+      query: (sql, timeout) => first(sql).then(() => db.query(sql, timeout)),
+    });
+    /** `afterLock` runs once, when the first locked rows are free again. The third server applies whenever it is waited for. */
+    async function compareThree(schema: string, completesSums: boolean, afterLock?: () => Promise<void>) {
+      const pending = [afterLock];
+      const own = preceded(await open(source), async (sql) => {
+        if (sql === 'SET wait_timeout = 86400') await pending.pop()?.();
+      });
+      const lagging = preceded(await open(third), async (sql) => {
+        if (sql.includes('WAIT_FOR_EXECUTED')) await run(control, 'START REPLICA SQL_THREAD');
+      });
+      const comparison = await compare(schema, {
+        original: { name: 'source', db: own },
+        copies: [
+          { name: 'replica', db: await open(replica) },
+          { name: 'third', db: lagging },
+        ],
+        completesSums,
+        clock: { now: Date.now, sleep: async () => undefined },
+      });
+      await run(control, 'START REPLICA SQL_THREAD');
+      const verdict = verdictOf(comparison, new Map(['replica', 'third'].map((name) => [name, name])));
+      return { ...comparison, named: verdict.different.map(({ uuid }) => uuid), unknown: verdict.unknown };
+    }
+
+    test('does not name one that lags behind later rows, and gives it the sum of the original', async () => {
+      await create('lagging');
+      await run(copy, 'UPDATE lagging.t SET n = -1 WHERE id = 1');
+      for (const completesSums of [false, true]) {
+        const { named, unknown, others } = await compareThree('lagging', completesSums, async () => {
+          await run(control, 'STOP REPLICA SQL_THREAD');
+          await run(original, 'UPDATE lagging.t SET n = n + 1 WHERE id IN (900, 24000)');
+        });
+        assert.deepEqual([named, unknown], [['replica'], undefined]);
+        const sums = others[0]?.result === 'different' ? others[0].sums : assert.fail();
+        assert.deepEqual(sums[2], sums[0]);
+        assert.equal(sums[1]?.rows, completesSums ? 25_000 : undefined);
+      }
+    });
+
+    for (const [schema, change] of Object.entries({
+      later_rows: 'UPDATE later_rows.t SET n = -1',
+      later_columns: 'ALTER TABLE later_columns.t ADD more INT',
+    }))
+      test(`names one whose difference lies behind that of another: ${schema}`, async () => {
+        await create(schema);
+        await run(copy, change);
+        await run(control, `UPDATE ${schema}.t SET n = -1 WHERE id = 24000`);
+        const { named, unknown } = await compareThree(schema, false);
+        assert.deepEqual([named, unknown], [['replica', 'third'], undefined]);
+      });
+
+    test('keeps a proven difference, and says that the rest is unknown', async (t) => {
+      await create('partly');
+      await run(copy, 'UPDATE partly.t SET n = -1 WHERE id = 1');
+      await run(control, 'UPDATE partly.t SET n = -1 WHERE id = 900');
+      t.after(() => run(original, 'ROLLBACK'));
+      await run(original, 'BEGIN', 'SELECT * FROM partly.t WHERE id = 900 FOR UPDATE');
+      for (const completesSums of [false, true]) {
+        const { equal, named, unknown } = await compareThree('partly', completesSums);
+        assert.deepEqual([equal, named], [0, ['replica']]);
+        assert.match(unknown ?? '', /a long transaction holds a lock on it.*third/);
+      }
+    });
+  });
+});

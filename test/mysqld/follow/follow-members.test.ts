@@ -1,0 +1,102 @@
+/** A follower whose members die, change places and restart. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { AGENT_CONTAINER } from '../../../src/api/names.ts';
+import { promotionSource } from '../../../src/mysql/group/follower.ts';
+import { eventually } from '../../support/eventually.ts';
+import { aFollower, type Follower, noFollower } from '../support/follower.ts';
+
+describe('a follower of three members', { skip: noFollower }, () => {
+  let follower: Follower;
+  const follows = async () => {
+    await follower.site.until('db', 'Following');
+    await follower.replicates();
+    await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
+  };
+  before(async () => {
+    follower = await aFollower(3);
+  });
+  after(() => follower?.[Symbol.asyncDispose]());
+
+  test('goes on after all members were killed', async () => {
+    const { site } = follower;
+    await site.kill('db', await site.members('db'));
+    await follows();
+  });
+
+  test('hands over for spec.primary, for a deleted pod, and in a rolling update', async () => {
+    const { site } = follower;
+    const next = (await site.mysql('db')).status?.primary === 'db-1' ? 2 : 1;
+    await site.patch('db', { primary: next });
+    await site.until('db', 'Following', new RegExp(`^db-${next} `));
+    await follows();
+    await site.patch('db', { primary: null });
+    await site.until('db', 'Following');
+    await site.kubectl(['delete', 'pod', `db-${next}`, '--wait=false']);
+    await eventually('it hands over', 30, async () =>
+      /handing over to \S+ Primary server switched/.test(
+        await site.kubectl(['logs', `db-${next}`, '-c', AGENT_CONTAINER]),
+      ),
+    );
+    await site.until('db', 'Following', new RegExp(`^db-[^${next}] `));
+    await site.patch('db', { podTemplate: { labels: { turn: '2' } } });
+    await follows();
+    assert.equal(
+      (await site.kubectl(['get', 'pods', '-l', 'turn=2', '-o', 'name'])).match(/db-/g)?.length,
+      3,
+    );
+    assert.doesNotMatch(site.output, /(replica|slave) channel/i);
+  });
+
+  test('refuses root’s writes after a changed Secret, and after the fence was lifted by hand', async () => {
+    const { site } = follower;
+    await site.kubectl([
+      'patch',
+      'secret',
+      'db-credentials',
+      '-p',
+      '{"stringData":{"root-password":"another"}}',
+    ]);
+    const primary = String((await site.mysql('db')).status?.primary);
+    await eventually('the accounts are set', 30, async () =>
+      /accounts set again/.test(await site.kubectl(['logs', primary, '-c', AGENT_CONTAINER])),
+    );
+    await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
+    await follower.sql('SET GLOBAL read_only = OFF');
+    await eventually(
+      'it is fenced',
+      30,
+      async () => (await follower.sql('SELECT @@super_read_only AS fenced'))[0]?.fenced === 1,
+    );
+  });
+
+  test('follows again when its primary dies before the deciding transaction of a promotion', async () => {
+    await follower.sql(
+      "STOP REPLICA FOR CHANNEL 'follow'",
+      "RESET REPLICA ALL FOR CHANNEL 'follow'",
+      'SET GLOBAL super_read_only = OFF',
+    );
+    await follower.site.killPrimary('db');
+    await follows();
+  });
+
+  test('ends writable, and never follows again, when its primary dies right after that transaction', async () => {
+    const { site, source } = follower;
+    const marker = `${promotionSource(String((await site.mysql('db')).status?.groupName))}:1`;
+    // the function is away meanwhile
+    await site.patch('db', { paused: true });
+    await site.until('db', 'Paused');
+    await follower.sql('SET GLOBAL super_read_only = OFF', `SET gtid_next = '${marker}'`, 'BEGIN', 'COMMIT');
+    await site.killPrimary('db');
+    await site.patch('db', { paused: false });
+    await site.until('db', 'Healthy');
+    await follower.sql('INSERT INTO app.t VALUES (1000)');
+    await source.sql('INSERT INTO app.t VALUES (2000)');
+    await site.killPrimary('db');
+    await site.until('db', 'Healthy');
+    await follower.sql('INSERT INTO app.t VALUES (1001)');
+    assert.deepEqual((await follower.ids()).slice(-2), [1000, 1001]);
+    for (const port of await site.members('db'))
+      assert.deepEqual(await site.sql('db', ['SHOW REPLICA STATUS'], port), []);
+  });
+});

@@ -1,0 +1,225 @@
+/** A follower whose source misbehaves. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { AGENT_CONTAINER, ANNOTATION, NOT_COMPARED } from '../../../src/api/names.ts';
+import { eventually } from '../../support/eventually.ts';
+import { exits } from '../../support/plugin.ts';
+import { aFollower, type Follower, noFollower } from '../support/follower.ts';
+import { MOVER } from '../support/outside.ts';
+import { freePorts } from '../support/pod.ts';
+
+describe('a follower', { skip: noFollower }, () => {
+  let follower: Follower;
+  before(async () => {
+    const tables = [
+      'CREATE TABLE app.wide (id INT PRIMARY KEY, body LONGTEXT)',
+      'CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY DO DO 0',
+    ];
+    follower = await aFollower(1, tables, { storage: { size: '512Mi' } });
+  });
+  after(() => follower?.[Symbol.asyncDispose]());
+
+  test('keeps the threads of its channel when its agent is replaced', async () => {
+    const threads = () =>
+      follower.sql(
+        "SELECT THREAD_ID FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'follow'" +
+          " UNION SELECT THREAD_ID FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = 'follow'",
+      );
+    const reporting = async () => {
+      const [row] = await follower.sql(
+        "SELECT THREAD_ID AS id FROM performance_schema.user_variables_by_thread WHERE VARIABLE_NAME = 'agent_follow' AND VARIABLE_VALUE LIKE 'running %'",
+      );
+      return row?.id;
+    };
+    const [before, old] = [await threads(), await reporting()];
+    await follower.site.kubectl(['set', 'image', 'pod/db-0', `${AGENT_CONTAINER}=mysql-operator:next`]);
+    await eventually('a new agent reports', 60, async () => ((await reporting()) ?? old) !== old);
+    await follower.site.until('db', 'Following');
+    await follower.replicates();
+    assert.deepEqual(await threads(), before);
+  });
+
+  test('tells of a source that is away, with the time that it is complete up to, and heals', async () => {
+    const { site, source } = follower;
+    await source.kill();
+    const { status } = await site.until('db', 'FollowBroken', /cannot be reached.*error 2003/);
+    assert.equal(status?.follow?.channel, 'Broken');
+    assert.ok(Number(status?.follow?.lagSeconds) >= 10 && status?.follow?.caughtUpAt);
+    assert.equal(conditionOf(status, 'Degraded')?.status, 'True');
+    await exits(
+      0,
+      site.plugin('status', 'db'),
+      /Replication from 127.0.0.1: Broken, lag at least \d+ s, complete up to/,
+    );
+    await source.start();
+    await follower.replicates();
+    await site.until('db', 'Following');
+  });
+
+  test('tells of a changed password, and heals with the Secret', async () => {
+    const { site, source } = follower;
+    await source.sql("ALTER USER mover IDENTIFIED BY 'another'");
+    await site.until('db', 'FollowBroken', /refuses the login.*error 1045/);
+    await site.setSecret('old', { ...MOVER, password: 'another' });
+    await site.until('db', 'Following', /these differ by now: mover@%|read-only\.$/);
+    await follower.replicates();
+  });
+
+  test('stops at a transaction that is too large, shows none of its values, and applies it once spec.config allows', async () => {
+    const { site, source } = follower;
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 100_000 } });
+    await site.until('db', 'Following');
+    await source.sql("INSERT INTO app.wide VALUES (1, REPEAT('private', 100000))");
+    const { status } = await site.until('db', 'FollowBroken', /error 3100: [0-9a-f-]{36}:\d+ is too large/);
+    assert.doesNotMatch(JSON.stringify(status), /private/);
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT LENGTH(body) AS bytes FROM app.wide'), [{ bytes: 700_000 }]);
+  });
+
+  test('stops receiving while its relay log is large, and misses nothing', async () => {
+    const { source } = follower;
+    const HOLD = 'DO SLEEP(120)';
+    const holder = () => follower.sql(`SELECT id FROM information_schema.PROCESSLIST WHERE info = '${HOLD}'`);
+    const held = follower.sql('LOCK TABLES app.wide READ', HOLD).catch(() => undefined);
+    const { id } = await eventually('the applier is held up', 10, async () => (await holder())[0] ?? false);
+    await source.sql(
+      ...Array.from(
+        { length: 100 },
+        (_, n) => `INSERT INTO app.wide VALUES (${n + 2}, REPEAT('x', 1 << 20))`,
+      ),
+    );
+    await eventually('the receiver is stopped', 30, async () => {
+      const [status] = await follower.sql("SHOW REPLICA STATUS FOR CHANNEL 'follow'");
+      return status?.Replica_IO_Running === 'No' && status.Last_IO_Errno === 0;
+    });
+    await follower.sql(`KILL ${id}`);
+    await held;
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide'), [{ count: 101 }]);
+  });
+
+  test('keeps its relay log and the cap on it while it retries a transaction that the source has purged', async () => {
+    const { site, source } = follower;
+    const channel = async () =>
+      (await follower.sql("SHOW REPLICA STATUS FOR CHANNEL 'follow'"))[0] ?? assert.fail('no channel');
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 2_000_000 } });
+    await eventually('the limit is set', 30, async () => {
+      const [row] = await follower.sql('SELECT @@group_replication_transaction_size_limit AS bytes');
+      return row?.bytes === 2_000_000;
+    });
+    await source.sql("INSERT INTO app.wide VALUES (200, REPEAT('x', 3 << 20))", 'FLUSH BINARY LOGS');
+    await site.until('db', 'FollowBroken', /error 3100/);
+    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await eventually('the source has purged it', 30, async () => {
+      const logs = await source.sql(`PURGE BINARY LOGS TO '${newest}'`, 'SHOW BINARY LOGS');
+      return logs.length === 1;
+    });
+    await source.sql(
+      ...Array.from(
+        { length: 100 },
+        (_, n) => `INSERT INTO app.wide VALUES (${n + 201}, REPEAT('x', 1 << 20))`,
+      ),
+    );
+    const full = await eventually('the receiver is stopped at the cap', 60, async () => {
+      const status = await channel();
+      return status.Replica_IO_Running === 'No' && status.Last_SQL_Errno === 3100 && status;
+    });
+    assert.equal(full.Last_IO_Errno, 0);
+    const retried = await eventually('the transaction has failed once more', 90, async () => {
+      const status = await channel();
+      return (
+        status.Last_SQL_Errno === 3100 &&
+        status.Last_SQL_Error_Timestamp !== full.Last_SQL_Error_Timestamp &&
+        status
+      );
+    });
+    assert.deepEqual(
+      [retried.Replica_IO_Running, retried.Retrieved_Gtid_Set],
+      ['No', full.Retrieved_Gtid_Set],
+    );
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.wide WHERE id >= 200'), [
+      { count: 101 },
+    ]);
+    // a later test dumps this follower
+    await source.sql('TRUNCATE app.wide');
+  });
+
+  test('is not promoted by a source that is read-only because it is a replica, and a promotion can be called off', async () => {
+    const { site, source } = follower;
+    await source.sql(
+      `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${(await freePorts(1))[0]}, SOURCE_USER = 'nobody'`,
+      // its applier may have stopped at an error
+      'START REPLICA IO_THREAD',
+      'SET GLOBAL super_read_only = ON',
+    );
+    await site.patch('db', { follow: { promote: true } });
+    // an earlier test has changed its password
+    await site.until('db', 'Promoting', /is held.*account mover@%/);
+    await site.kubectl(['annotate', 'mysql', 'db', `${ANNOTATION.acceptDifferences}=${NOT_COMPARED}`]);
+    await site.until('db', 'Promoting', /replicates from another server/);
+    await site.patch('db', { follow: { promote: false } });
+    await site.until('db', 'Following');
+    await source.sql('STOP REPLICA', 'RESET REPLICA ALL', 'SET GLOBAL read_only = OFF', 'CREATE USER seen');
+    await follower.replicates();
+    // the events of a replica stay off, so the agent must have seen that it is none any more
+    await site.until('db', 'Following', /seen@%/);
+  });
+
+  test('serves reads when the source has purged what it needs, and its promotion waits', async () => {
+    const { site, source } = follower;
+    const before = await follower.ids();
+    await source.sql('ALTER USER mover ACCOUNT LOCK');
+    await site.until('db', 'FollowBroken');
+    for (const { id } of await source.sql(
+      "SELECT id FROM information_schema.PROCESSLIST WHERE user = 'mover'",
+    ))
+      await source.sql(`KILL ${id}`).catch(() => undefined);
+    await source.sql('INSERT INTO app.t VALUES ()', 'FLUSH BINARY LOGS');
+    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await source.sql(
+      `PURGE BINARY LOGS TO '${newest}'`,
+      'ALTER USER mover ACCOUNT UNLOCK',
+      'SET GLOBAL super_read_only = ON',
+    );
+    await site.patch('db', { follow: { promote: true } });
+    await site.until('db', 'FollowBroken', /has purged binary logs.*The promotion waits/);
+    assert.deepEqual(await follower.ids(), before);
+  });
+
+  test('does not count as fenced for a follower of its own, although it is read-only and has no channel', async () => {
+    const { site, source, follow } = follower;
+    await source.kill();
+    await site.until('db', 'FollowBroken', /cannot be reached/);
+    await follower.sql('STOP REPLICA');
+    await site.setSecret('copied', MOVER);
+    await site.apply('next', {
+      size: 1,
+      follow: { ...follow, port: await site.port('db'), credentialsSecret: 'copied', promote: true },
+    });
+    await site.kubectl(['annotate', 'mysql', 'next', `${ANNOTATION.acceptDifferences}=${NOT_COMPARED}`]);
+    await site.until('next', 'Promoting', /is a follower itself/);
+    await site.remove('next');
+  });
+
+  test('with its source gone is promoted only by the annotation, and enables the events that it knew of', async () => {
+    const { site } = follower;
+    await assert.rejects(follower.sql('INSERT INTO app.t VALUES ()'), { errno: 1290 });
+    await site.kubectl(['annotate', 'mysql', 'db', `${ANNOTATION.acceptDataLoss}=source`]);
+    await site.until('db', 'Healthy');
+    await follower.sql('INSERT INTO app.t VALUES ()');
+    await eventually(
+      'the annotation is gone',
+      30,
+      async () => !(await site.mysql('db')).metadata.annotations?.[ANNOTATION.acceptDataLoss],
+    );
+    await eventually(
+      'the event is enabled',
+      30,
+      async () => (await follower.sql('SHOW EVENTS FROM app'))[0]?.Status === 'ENABLED',
+    );
+  });
+});

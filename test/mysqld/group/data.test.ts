@@ -1,0 +1,149 @@
+/**
+ * Whole reconciles of the function over real servers and the embedded API: what happens to rows when members are lost and come back. In the model
+ * of Group Replication, two transactions with the same GTID are equal. On real servers they may differ.
+ */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { ANNOTATION } from '../../../src/api/names.ts';
+import type { Config } from '../../../src/mysql/config/options.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, answers, killWhileJoining, Machine, membersOf, stateOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { operatorOf } from '../support/operator.ts';
+import type { Pod } from '../support/pod.ts';
+
+describe('a member that was given up and comes back', { skip: noMysqld }, () => {
+  test('is kept out until it is cloned, because its rows differ from those of the group', async () => {
+    await using machine = await Machine.create();
+    const pods = [await machine.started(0), await machine.started(1)] as const;
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    const [first, second] = operator.primary() === 'db-0' ? pods : ([pods[1], pods[0]] as const);
+    await first.sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
+    await operator.until('Healthy');
+
+    await second.stop();
+    await first.sql("INSERT INTO app.t VALUES ('alone')");
+    await first.kill();
+    second.start();
+    await answers(second);
+    operator.apply({ [ANNOTATION.acceptDataLoss]: first.member.name });
+    await operator.until('Joining');
+    for (const value of ['new-1', 'new-2', 'new-3'])
+      await second.sql(`INSERT INTO app.t VALUES ('${value}')`);
+
+    first.start();
+    await answers(first);
+    const { message } = await operator.until('Errant');
+    assert.match(message, new RegExp(`${first.member.name} was declared lost`));
+    assert.equal(await rowsOf(first), 'alone');
+    operator.apply({ [ANNOTATION.rebuild]: first.member.name });
+    await operator.until('Healthy');
+    assert.equal(await rowsOf(first), 'new-1 new-2 new-3');
+    assert.equal(await rowsOf(second), 'new-1 new-2 new-3');
+  });
+});
+
+describe('members in ERROR', { skip: noMysqld }, () => {
+  test('join again without a person: two of three were paused, and the third gave up', async () => {
+    await using machine = await Machine.create();
+    const pods = [await machine.started(0), await machine.started(1), await machine.started(2)] as const;
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    const alone = operator.labelled() ?? assert.fail('no primary');
+    const paused = pods.filter((pod) => pod !== alone);
+    for (const pod of paused) await pod.signal('SIGSTOP');
+    await eventually('the third gives up', 90, async () => (await stateOf(alone)) === 'ERROR');
+    // they wake with the old view. Each may expel the other, which then is in ERROR, too
+    for (const pod of paused) await pod.signal('SIGCONT');
+    await operator.until('Healthy');
+    for (const pod of pods) assert.equal(await stateOf(pod), 'ONLINE');
+  });
+});
+
+describe('a primary that is alone when a joining member dies', {
+  skip: noMysqld || without('sign of a halted group', '8.1.0'),
+}, () => {
+  test('is started anew when that has halted its group, and every acknowledged write is there', async () => {
+    await using machine = await Machine.create();
+    const pods = [await machine.started(0), await machine.started(1)] as const;
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    const [alone, joiner] = operator.primary() === 'db-0' ? pods : ([pods[1], pods[0]] as const);
+    await alone.sql('CREATE DATABASE app', 'CREATE TABLE app.t (v VARCHAR(9) PRIMARY KEY)');
+    await joiner.replace();
+    await answers(joiner);
+    await alone.sql("INSERT INTO app.t VALUES ('before')");
+
+    const { signal } = new AbortController();
+    const members = membersOf(...pods);
+    await killWhileJoining(joiner, alone, () => members.join(joiner.member, ACCESS, [alone.member], signal));
+    await assert.rejects(alone.sql("INSERT INTO app.t VALUES ('halted')"));
+    await operator.until('Healthy');
+    await alone.sql("INSERT INTO app.t VALUES ('since')");
+    assert.equal(await rowsOf(alone), 'before since');
+  });
+});
+
+describe('a member that the group refuses every time', { skip: noMysqld }, () => {
+  test('is tried less and less often while the status tells the reason, so that the function may sleep; it joins once the cause is gone', async () => {
+    await using machine = await Machine.create();
+    const pods = [await machine.started(0), await machine.started(1)] as const;
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    const other = operator.primary() === 'db-0' ? pods[1] : pods[0];
+    await other.configure({ default_table_encryption: 'ON' });
+    await other.replace();
+    await answers(other);
+
+    const asleep = () =>
+      eventually('nothing is left to do', 120, async () => {
+        const result = await operator.until('Joining');
+        return !result.again && result;
+      });
+    const { message } = await asleep();
+    assert.match(message, /default_table_encryption option value '1' different from the group '0'/);
+    assert.equal((await asleep()).message, message);
+
+    await other.configure({});
+    await other.replace();
+    await operator.until('Healthy');
+  });
+});
+
+describe('a member that cannot start a group', { skip: noMysqld }, () => {
+  test('is tried less and less often while the status tells the reason', async () => {
+    await using machine = await Machine.create();
+    // one member alone would run without a group
+    const pods = [await machine.started(0), await machine.started(1)];
+    const restartWith = async (config: Config) => {
+      for (const pod of pods) {
+        await pod.configure(config);
+        await pod.replace();
+        await answers(pod);
+      }
+    };
+    const operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    await (operator.labelled() ?? assert.fail('no primary')).sql('CREATE DATABASE app');
+    await restartWith({ replica_preserve_commit_order: 'OFF' });
+    const { message } = await eventually('nothing is left to do', 120, async () => {
+      const result = await operator.until('FullOutage');
+      return !result.again && result;
+    });
+    assert.match(
+      message,
+      /^The group cannot be bootstrapped: .* requires replica-preserve-commit-order to be set to ON/,
+    );
+    await restartWith({});
+    await operator.until('Healthy');
+  });
+});
+
+const rowsOf = async (pod: Pod): Promise<string> =>
+  (await pod.sql('SELECT v FROM app.t ORDER BY v')).map(({ v }) => v).join(' ');

@@ -1,0 +1,235 @@
+/** What a planned change waits for on real servers, and what it ends. The tests share a group of two. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, test } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import { inSession } from '../../../src/agent/adapters/sql.ts';
+import type { Activity } from '../../../src/mysql/activity/activity.ts';
+import { type Change, GRACE_PERIOD_KEY } from '../../../src/mysql/activity/grace-period.ts';
+import type { MysqlMembers } from '../../../src/mysql/client/client.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
+import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
+import { connectAs, type Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const WRITE = 'INSERT INTO app.written VALUES ()';
+const isOpen = (session: Connection) =>
+  session.query('DO 0').then(
+    () => true,
+    () => false,
+  );
+const inWords = ({ user, kind, statement, isOwn, blocksReadOnly }: Activity) =>
+  [isOwn && 'own', user, kind, statement, blocksReadOnly && 'writes'].filter(Boolean).join(' ');
+
+describe('a planned change', { skip: noMysqld || without('timeout for a switchover', '8.0.29') }, () => {
+  let machine: Machine;
+  let members: MysqlMembers;
+  let primary: Pod;
+  let secondary: Pod;
+  const opened: Connection[] = [];
+
+  /** The last statement may go on running. */
+  async function session(pod: Pod | Connection, ...statements: string[]): Promise<Connection> {
+    const connection = 'port' in pod && 'member' in pod ? await connectAs('app', 'app', pod.port) : pod;
+    opened.push(connection);
+    for (const statement of statements.slice(0, -1)) await connection.query(statement);
+    connection.query(statements.at(-1) ?? 'DO 0').catch(() => undefined);
+    return connection;
+  }
+  async function shows(pod: Pod, ...expected: string[]): Promise<void> {
+    await eventually('it shows them', 20, async () => {
+      const [report] = await members.report([pod.member], ACCESS, signal);
+      assert.deepEqual(report?.answered && report.activities?.map(inWords).sort(), expected.sort());
+    });
+  }
+  const end = (gracePeriod: number, ...on: [Pod, Change][]) =>
+    members.endSessions(
+      { on: on.map(([{ member }, change]) => ({ member, change })), wait: { gracePeriod, waited: 0 } },
+      ACCESS,
+      signal,
+    );
+  const endForSwitchover = (gracePeriod: number) =>
+    end(gracePeriod, [secondary, 'promotion'], [primary, 'demotion']);
+  async function hasMoved(): Promise<void> {
+    // a new primary holds statements until the election is over
+    await eventually('the successor takes writes', 20, () => secondary.sql('SET wait_timeout = 2', WRITE));
+    [primary, secondary] = [secondary, primary];
+  }
+  async function switchOver(): Promise<void> {
+    const [{ uuid } = assert.fail()] = await secondary.sql('SELECT @@server_uuid AS uuid');
+    await members.setPrimary(primary.member, ACCESS, String(uuid), signal);
+    await hasMoved();
+  }
+
+  before(async () => {
+    machine = await Machine.create();
+    [primary, secondary] = await Promise.all([machine.started(0), machine.started(1)]);
+    members = membersOf(primary, secondary);
+    await members.bootstrap(primary.member, ACCESS, { expected: '' }, signal);
+    await eventually('it takes writes', 60, () => primary.sql('CREATE DATABASE app'));
+    await members.join(secondary.member, ACCESS, [primary.member], signal);
+    await eventually('it has joined', 90, async () => (await stateOf(secondary)) === 'ONLINE');
+    await primary.sql(
+      "CREATE USER app IDENTIFIED BY 'app'",
+      'GRANT ALL ON app.* TO app',
+      'GRANT SESSION_VARIABLES_ADMIN ON *.* TO app',
+      'CREATE TABLE app.written (id SERIAL PRIMARY KEY)',
+      ...['t', 'locked'].map((name) => `CREATE TABLE app.${name} (id SERIAL PRIMARY KEY, text LONGTEXT)`),
+      "INSERT INTO app.t (text) VALUES (REPEAT('x', 2000000)), (REPEAT('y', 2000000))",
+    );
+  });
+  afterEach(() => {
+    for (const connection of opened.splice(0)) connection.destroy();
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  test('waits for transactions, locks and long statements while others write, and then ends them', async () => {
+    const idle = await session(primary, 'BEGIN', "INSERT INTO app.t (text) VALUES ('secret')");
+    await session(primary, 'SET autocommit = 0', 'SELECT 1 FROM app.t');
+    await session(primary, 'BEGIN', 'INSERT INTO app.t (text) VALUES (SLEEP(60))');
+    await session(primary, "SELECT SLEEP(60), 'secret' FROM app.t");
+    await session(primary, 'LOCK TABLES app.locked WRITE');
+    const pooled = await session(primary, 'BEGIN', WRITE, 'COMMIT');
+    await shows(
+      primary,
+      'app transaction',
+      'app transaction',
+      'app transaction INSERT writes',
+      'app statement SELECT',
+      'app lock writes',
+    );
+    assert.deepEqual(await endForSwitchover(600), { ended: [], isClear: false });
+    await primary.sql(WRITE);
+    const { ended, isClear } = await endForSwitchover(0);
+    assert.deepEqual([ended[0]?.activities.length, isClear], [5, true]);
+    assert.deepEqual([await isOpen(idle), await isOpen(pooled)], [false, true]);
+    await switchOver();
+    assert.deepEqual(await primary.sql("SELECT id FROM app.t WHERE text = 'secret'"), []);
+  });
+
+  test('waits for a mysqldump of either kind', { skip: !MYSQLDUMP }, async () => {
+    for (const [option, kind] of [
+      ['--single-transaction', 'transaction'],
+      ['--lock-tables', 'lock'],
+    ] as const) {
+      const options = [
+        '--no-defaults',
+        '-h127.0.0.1',
+        `-P${primary.port}`,
+        '-uapp',
+        '-papp',
+        '--no-tablespaces',
+      ];
+      // nobody reads its output, so it stays in the middle
+      const dump = execFile(MYSQLDUMP ?? '', [...options, '--set-gtid-purged=OFF', option, 'app', 't']);
+      dump.stdout?.pause();
+      try {
+        const { ended } = await eventually('it is ended', 20, async () => {
+          const ending = await endForSwitchover(1);
+          return ending.ended.length > 0 && ending;
+        });
+        assert.equal(ended[0]?.activities[0]?.kind, kind);
+      } finally {
+        dump.kill();
+      }
+    }
+  });
+
+  test('never ends DDL, also not as a prepared statement', async () => {
+    const alter = 'ALTER TABLE app.locked ADD COLUMN added INT';
+    const reader = await session(primary, 'BEGIN', 'SELECT 1 FROM app.locked', 'DO 0');
+    await session(primary, alter);
+    await shows(primary, 'app transaction', 'app ddl ALTER TABLE writes');
+    await session(primary, "PREPARE later FROM 'ALTER TABLE app.locked DROP COLUMN added'", 'EXECUTE later');
+    await shows(primary, 'app transaction', 'app ddl ALTER TABLE writes', 'app ddl EXECUTE SQL writes');
+    assert.deepEqual(await endForSwitchover(0), { ended: [], isClear: false });
+    await reader.query('COMMIT');
+    await shows(primary);
+  });
+
+  test('waits for a successor that cannot apply, and ends only the lock in its way', async () => {
+    const reader = await session(secondary, 'BEGIN', 'SELECT 1 FROM app.locked', 'DO 0');
+    await session(secondary, 'LOCK TABLES app.written READ', 'DO 0');
+    await primary.sql(WRITE);
+    await shows(secondary, 'app transaction', 'app lock', 'own replication backlog writes');
+    assert.deepEqual((await endForSwitchover(0)).ended[0]?.activities.map(inWords), ['app lock']);
+    await primary.sql('ALTER TABLE app.locked ADD COLUMN applied INT');
+    await shows(secondary, 'app transaction', 'own replication ddl ALTER TABLE writes');
+    assert.deepEqual(await endForSwitchover(0), { ended: [], isClear: false });
+    await reader.query('COMMIT');
+    await shows(secondary);
+  });
+
+  test("tells the operator's and the agent's sessions from those of a person in the pod", async () => {
+    const own = () => connectAs(ACCESS.operator.user, ACCESS.operator.password, primary.port);
+    const snapshot = await session(await own(), 'START TRANSACTION WITH CONSISTENT SNAPSHOT');
+    await session(await own(), 'SELECT SLEEP(5) FROM app.t LIMIT 1');
+    const socket = join(primary.folder, 'run', 'mysqld.sock');
+    const client = primary.image?.mysql ?? assert.fail();
+    execFile(
+      client,
+      ['--no-defaults', `--socket=${socket}`, '--user=mysql', '-e', 'DO SLEEP(30)'],
+      () => undefined,
+    );
+    await inSession({ socketPath: socket, user: 'mysql', timeout: 10_000 }, async (agent) => {
+      await agent.results('BEGIN');
+      await shows(primary, 'own mysql_operator transaction', 'own mysql transaction', 'mysql statement DO');
+      assert.deepEqual(await endForSwitchover(0), { ended: [], isClear: false });
+    });
+    assert.ok(await isOpen(snapshot));
+    await snapshot.query('COMMIT');
+    await eventually('the person is ended', 20, async () => (await endForSwitchover(0)).isClear);
+    await shows(primary);
+  });
+
+  test('keeps a prepared XA transaction, which commits on the new primary', async () => {
+    for (const detaches of ['ON', 'OFF']) {
+      const xa = [
+        "XA START 'x'",
+        `INSERT INTO app.t (text) VALUES ('${detaches}')`,
+        "XA END 'x'",
+        "XA PREPARE 'x'",
+      ];
+      await session(primary, `SET xa_detach_on_prepare = ${detaches}`, ...xa, 'DO 0');
+      await shows(primary, 'app transaction');
+      assert.ok((await endForSwitchover(0)).isClear);
+      await switchOver();
+      await primary.sql("XA COMMIT 'x'");
+      const row = `SELECT id FROM app.t WHERE text = '${detaches}'`;
+      await eventually('the old primary has it', 20, async () => (await secondary.sql(row)).length === 1);
+    }
+  });
+
+  test('is not held up by what has begun since the last check', async () => {
+    await session(primary, 'BEGIN', WRITE, 'DO 0');
+    await session(primary, 'LOCK TABLES app.locked WRITE', 'DO 0');
+    await session(primary, 'SELECT SLEEP(60) FROM app.t');
+    await switchOver();
+  });
+
+  test('fences beside a long write, and leaves a reader', async () => {
+    const reader = await session(primary, 'BEGIN', 'SELECT 1 FROM app.t', 'DO 0');
+    await session(primary, 'INSERT INTO app.t (text) VALUES (SLEEP(60))');
+    await shows(primary, 'app transaction', 'app statement INSERT writes');
+    await members.setReadOnly(primary.member, ACCESS, 'untilRestart', signal);
+    await shows(primary, 'app transaction');
+    await assert.rejects(primary.sql(WRITE), { errno: 1290 });
+    assert.ok(await isOpen(reader));
+    await eventually('it is writable', 20, () => members.setReadOnly(primary.member, ACCESS, false, signal));
+  });
+
+  test('by the agent of a terminating primary follows the same rule', async () => {
+    await writeFile(join(primary.folder, 'config', GRACE_PERIOD_KEY), '4');
+    await session(primary, 'BEGIN', WRITE, 'DO 0');
+    await session(secondary, 'LOCK TABLES app.locked READ', 'DO 0');
+    await primary.run('stop.sh');
+    assert.match(
+      primary.log,
+      /Ended on 127: table locks of app.*Ended on db-\d: an idle transaction of app/s,
+    );
+    await hasMoved();
+  });
+});

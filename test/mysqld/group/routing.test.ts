@@ -1,0 +1,201 @@
+/** An elected primary moves the role labels: real servers and agents, the embedded API, and no function. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { json } from 'node:stream/consumers';
+import { after, before, describe, test } from 'node:test';
+import { routingPort } from '../../../src/agent/adapters/routing.ts';
+import { Server } from '../../../src/agent/adapters/server.ts';
+import { settingsFrom } from '../../../src/agent/adapters/settings.ts';
+import { Tools } from '../../../src/agent/adapters/tools.ts';
+import { claimLabels } from '../../../src/agent/tasks/relabel.ts';
+import { LABEL } from '../../../src/api/names.ts';
+import { agentRole } from '../../../src/controller/features/agent/desired.ts';
+import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { handlerFor, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { eventually } from '../../support/eventually.ts';
+import { applyMysql, editObject } from '../../support/hands.ts';
+import { PAIR } from '../../support/pair.ts';
+import { aMysql } from '../../support/settings.ts';
+import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const DB = { namespace: 'shop', name: 'db' };
+const SPEC = { size: 3, image: 'mysql:8.4' };
+const skip = noMysqld || without('recovery endpoints', '8.0.21');
+
+describe('member routing', { skip }, () => {
+  const cluster = new EmbeddedCluster();
+  const requests: string[] = [];
+  /** While this is a list, patches are refused and kept in it. */
+  let withheld: { name: string; patch: JsonObject }[] | undefined;
+  let declaredLost: readonly string[] = [];
+  const server = createServer({ key: PAIR.key, cert: PAIR.certificate }, async (request, response) => {
+    const { method, url = '', headers } = request;
+    if (headers.authorization !== 'Bearer the-token') return void response.writeHead(401).end();
+    requests.push(`${method} ${url}`);
+    const [, pod] = /\/pods\/([\w-]+)/.exec(url) ?? [];
+    const [rule] = agentRole(aMysql(), { replicas: 3 }, declaredLost).rules ?? [];
+    if (pod && !rule?.resourceNames?.includes(pod)) return void response.writeHead(403).end();
+    if (!withheld || method !== 'PATCH') return handlerFor(cluster.api)(request, response);
+    if (!url.includes('dryRun'))
+      withheld.push({ name: pod ?? '', patch: (await json(request)) as JsonObject });
+    response.writeHead(503).end();
+  });
+  let machine: Machine;
+  let pods: [Pod, Pod, Pod];
+
+  const labels = () =>
+    cluster.api
+      .list(cluster.api.kindOf('v1', 'Pod'))
+      .map((pod) =>
+        [LABEL.role, LABEL.reads].flatMap((key) => textAt(pod, 'metadata', 'labels', key) ?? []).join('+'),
+      )
+      .join();
+  const labelled = (wanted: string) => eventually(wanted, 90, async () => labels() === wanted);
+  const edit = (name: string, patch: JsonObject) => editObject(cluster, 'v1', 'Pod', { ...DB, name }, patch);
+  const publishes = (pod: Pod, wanted: RegExp) =>
+    eventually(`${wanted}`, 90, async () => {
+      const [report] = await membersOf(...pods).report([pod.member], ACCESS, signal);
+      return report?.answered === true && wanted.test(report.agent?.routing ?? '');
+    });
+  async function sees(pod: Pod, state: string, ticks = 1) {
+    const seen = new Set<string>();
+    await eventually(`the agent sees ${state}`, 120, async () => {
+      const line = await readFile(join(pod.folder, 'run', 'state'), 'utf8');
+      return line.includes(state) && seen.add(line).size >= ticks;
+    });
+  }
+  async function promote(pod: Pod) {
+    await sees(pod, 'ONLINE SECONDARY');
+    await pod.sql('SELECT group_replication_set_as_primary(@@server_uuid)');
+  }
+  /** What its agent would do right after an election. */
+  async function claim({ folder, member, variables }: Pod) {
+    const env = { ...variables, POD_NAMESPACE: 'shop', CLUSTER: 'db', POD_NAME: member.name };
+    const settings = settingsFrom({ ...env, RUN: join(folder, 'run') });
+    const own = new Server(settings.socket, assert.fail);
+    await own.status();
+    const port = routingPort({ ...settings, server: own, tools: new Tools(settings.folders.run) });
+    const group = (await port.group().finally(() => own.close())) ?? assert.fail();
+    const claimant = { ...port, group, stamp: () => 'test', provenView: () => port.provenView(signal) };
+    return port.withApi(signal, (api) => claimLabels(api, claimant));
+  }
+
+  before(async () => {
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    cluster.installCrd();
+    cluster.applyYaml('{ apiVersion: v1, kind: Namespace, metadata: { name: shop } }');
+    applyMysql(cluster, DB, SPEC);
+    machine = await Machine.create();
+    await writeFile(join(machine.folder, 'token'), 'the-token');
+    await writeFile(join(machine.folder, 'ca.crt'), PAIR.authority);
+    pods = [await machine.prepared(0), await machine.prepared(1), await machine.prepared(2)];
+    for (const pod of pods) {
+      const { name } = pod.member;
+      const metadata = { ...DB, name, labels: { [LABEL.cluster]: 'db', [LABEL.role]: 'secondary' } };
+      const spec = { schedulerName: 'nobody', containers: [{ name: 'mysqld', image: SPEC.image }] };
+      cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec }));
+      await writeFile(join(pod.folder, 'config', 'member-routing'), 'on');
+      // the group knows each by its pod's name, and reaches it on loopback.
+      pod.settings = [`loose_group_replication_advertise_recovery_endpoints = 127.0.0.1:${pod.port}`];
+      pod.variables = {
+        HOST_NAME: `${name}.localhost`,
+        POD_IP: '127.0.0.1',
+        AGENT_TOKEN: machine.folder,
+        KUBERNETES_SERVICE_HOST: '127.0.0.1',
+        KUBERNETES_SERVICE_PORT: `${(server.address() as AddressInfo).port}`,
+      };
+      pod.start();
+    }
+    const [first] = pods;
+    for (const pod of pods) {
+      await answers(pod);
+      if (pod === first) await membersOf(...pods).bootstrap(pod.member, ACCESS, { expected: '' }, signal);
+      else await membersOf(...pods).join(pod.member, ACCESS, [first.member], signal);
+      await sees(pod, 'ONLINE');
+    }
+  });
+  after(async () => {
+    await machine?.[Symbol.asyncDispose]();
+    server.close().closeAllConnections();
+  });
+
+  test('is confirmed by each member, leaves a bootstrapped group to the function, and asks nothing at rest', async () => {
+    for (const pod of pods) await publishes(pod, /^ok$/);
+    requests.length = 0;
+    await sees(pods[0], 'ONLINE PRIMARY', 7);
+    assert.deepEqual([requests, labels()], [[], 'secondary,secondary,secondary']);
+  });
+
+  test('follows a switchover, and leaves the last word to the function', async () => {
+    await promote(pods[1]);
+    await labelled('secondary+true,primary,secondary+true');
+    edit('db-1', { metadata: { labels: { [LABEL.role]: 'secondary' } } });
+    await sees(pods[1], 'ONLINE PRIMARY', 3);
+    assert.equal(labels(), 'secondary+true,secondary,secondary+true');
+  });
+
+  test('changes nothing while the Mysql is paused', async () => {
+    const before = labels();
+    applyMysql(cluster, DB, { ...SPEC, paused: true });
+    assert.equal(await claim(pods[1]), 'declined');
+    assert.equal(labels(), before);
+    applyMysql(cluster, DB, SPEC);
+  });
+
+  test('changes nothing from a primary that was given up', async () => {
+    declaredLost = ['db-1', 'db-2'];
+    requests.length = 0;
+    await assert.rejects(claim(pods[1]), { status: 403 });
+    declaredLost = [];
+    assert.deepEqual(
+      requests.filter((one) => !one.startsWith('GET')),
+      [],
+    );
+  });
+
+  test('reports a failure and tries again, and then no late patch of an earlier primary is taken', async () => {
+    withheld = [];
+    await promote(pods[0]);
+    await publishes(pods[0], /HTTP 503/);
+    const late = [...withheld];
+    await promote(pods[2]);
+    await publishes(pods[2], /HTTP 503/);
+    withheld = undefined;
+    await publishes(pods[2], /^ok$/);
+    await labelled('secondary+true,secondary+true,primary');
+    assert.ok(late.length >= 3);
+    for (const { name, patch } of late) assert.throws(() => edit(name, patch), /has been modified/, name);
+  });
+
+  test('follows an election that happened while the member had no agent', async () => {
+    await sees(pods[1], 'ONLINE SECONDARY');
+    await pods[1].stopAgent();
+    await promote(pods[1]);
+    pods[1].startAgent();
+    await labelled('secondary+true,primary,secondary+true');
+    await promote(pods[2]);
+    await labelled('secondary+true,secondary+true,primary');
+  });
+
+  test('follows a failover', async () => {
+    await pods[2].kill();
+    await eventually('a survivor has the label', 90, async () =>
+      /^(primary,secondary\+true|secondary\+true,primary),$/.test(labels()),
+    );
+  });
+
+  test('is refused to a primary that cannot prove its role through the majority', async () => {
+    const [primary, other] = labels().startsWith('primary') ? pods : [pods[1], pods[0]];
+    edit(primary.member.name, { metadata: { labels: { [LABEL.role]: null } } });
+    await other.signal('SIGSTOP');
+    assert.equal(await claim(primary), 'retry');
+    assert.doesNotMatch(labels(), /primary/);
+  });
+});

@@ -1,0 +1,73 @@
+/** One member without Group Replication, through whole reconciles. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { eventually } from '../../support/eventually.ts';
+import { contentOf } from '../support/content.ts';
+import { answers, Machine, stateOf } from '../support/group.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { type Operator, operatorOf } from '../support/operator.ts';
+import { type Pod, sqlAs } from '../support/pod.ts';
+
+describe('a Mysql that is created with one member', { skip: noMysqld || without('clone', '8.0.17') }, () => {
+  let machine: Machine;
+  let first: Pod;
+  let second: Pod;
+  let operator: Operator;
+  const INSERT = 'INSERT INTO app.shelf (book) SELECT COUNT(*) FROM app.shelf';
+
+  before(async () => {
+    machine = await Machine.create();
+    [first, second] = await Promise.all([machine.prepared(0), machine.started(1)]);
+    first.settings = ['loose_group_replication_transaction_size_limit = 100000'];
+    first.start('run.sh', { TICK_SECONDS: '0.2' });
+    await answers(first);
+    operator = operatorOf([first, second]);
+    operator.apply({}, { size: 1 });
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  test('is ready, and takes tables without a key and transactions above the limit of a group', async () => {
+    assert.equal((await operator.until('Healthy')).message, 'db-0 is ONLINE and accepts writes.');
+    assert.equal(operator.labelled(), first);
+    await eventually('its probe passes', 30, () => first.run('probe.sh'));
+    await first.sql(
+      'CREATE DATABASE app',
+      'CREATE TABLE app.shelf (book INT NOT NULL, body LONGTEXT)',
+      INSERT,
+      "UPDATE app.shelf SET body = REPEAT('x', 1000000)",
+    );
+    assert.equal(await stateOf(first), 'OFFLINE');
+  });
+
+  test('keeps serving and names the table that prevents a group, also across a crash', async () => {
+    const namesIt = () =>
+      eventually('the table is named', 60, async () =>
+        /keeps serving alone.*shelf/.test(String((await operator.reconcile(operator.ports())).message)),
+      );
+    operator.apply({}, { size: 2 });
+    await namesIt();
+    await first.signal('SIGKILL');
+    await answers(first);
+    await assert.rejects(first.sql(INSERT), { errno: 1290 }, 'only the operator lets it serve');
+    await namesIt();
+    await first.sql(INSERT);
+  });
+
+  test('stays writable when a password changes', async () => {
+    const secret = join(first.folder, 'credentials', 'user-root-password');
+    await writeFile(secret, 'another');
+    await eventually('the accounts are set', 60, async () => /accounts set again/.test(first.log));
+    await sqlAs('root', 'another', first.port, [INSERT]);
+    await rm(secret);
+    await eventually('the password is back', 60, () => first.sql(INSERT));
+  });
+
+  test('grows once the table has a key, with the rows that were written without one', async () => {
+    await first.sql('ALTER TABLE app.shelf ADD PRIMARY KEY (book)');
+    assert.match(String((await operator.until('Healthy')).message), /^2 members are ONLINE/);
+    assert.deepEqual(await contentOf(second), await contentOf(first));
+    assert.deepEqual(await second.sql('SELECT COUNT(*) AS books FROM app.shelf'), [{ books: 4 }]);
+  });
+});

@@ -1,0 +1,257 @@
+/** `kubectl mysql import`, `export` and `checksum` on a real group. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readdir, readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
+import type { Comparison } from '../../../src/plugin/checksum.ts';
+import { eventually } from '../../support/eventually.ts';
+import { dumpFixture, exits } from '../../support/plugin.ts';
+import { requiresKubectl } from '../../support/requires.ts';
+import { MYSQLDUMP, noMysqld, without } from '../support/installation.ts';
+import { aPluginGroup, type PluginGroup } from '../support/plugin-group.ts';
+
+const HEADER = `-- MySQL dump 10.13${' '.repeat(512)}\n`;
+const withDump = { skip: !MYSQLDUMP && 'there is no mysqldump beside mysqld' };
+
+describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock', '8.0.17') }, () => {
+  let group: PluginGroup;
+  before(async () => {
+    group = await aPluginGroup();
+  });
+  after(() => group?.[Symbol.asyncDispose]());
+
+  const load = (database: string, input?: string | Buffer) =>
+    group.plugin(['import', 'db', '-', '--database', database], input);
+  const executed = async () => (await group.primary.sql('SELECT @@gtid_executed AS gtids'))[0]?.gtids;
+  const replicated = async (query: string) =>
+    (await group.secondary.sql(`DO WAIT_FOR_EXECUTED_GTID_SET('${await executed()}', 60)`, query)).map(
+      Object.values,
+    );
+  const waiting = (state: string) =>
+    eventually(state, 60, async () =>
+      (await group.primary.sql('SHOW PROCESSLIST')).some(({ State }) => State === state),
+    );
+
+  async function assertShop(database: string): Promise<void> {
+    assert.deepEqual(
+      await replicated(`SELECT id, name, HEX(data), CONCAT(made) FROM ${database}.things ORDER BY id`),
+      [
+        [0, 'zero', '', '0000-00-00'],
+        [1, 'à 商 🐬 \\ \' "', '000A0D0A1A22275C3B60E25CFFC327', '2020-02-29'],
+        [2, ';\r\nSET SQL_LOG_BIN=0; ENGINE=MyISAM DEFINER=`a`@`b` /* -- #', null, null],
+      ],
+    );
+    assert.deepEqual(await replicated(`SELECT mood, old FROM ${database}.parents ORDER BY id`), [
+      ['good', 'é'],
+      ['', ''],
+    ]);
+    const programs = `SELECT DEFINER FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = '${database}'
+      UNION ALL SELECT DEFINER FROM information_schema.EVENTS WHERE EVENT_SCHEMA = '${database}'`;
+    assert.deepEqual(await replicated(programs), [['app@%'], ['app@%']]);
+  }
+
+  for (const [name, changes] of Object.entries({
+    'mysql-5.7': /SQL_LOG_BIN.*MyISAM.*NO_AUTO_CREATE_USER/s,
+    phpmyadmin: /moved keys/,
+    mariadb: /only for MariaDB.*Aria.*uca1400/s,
+  }))
+    test(`a dump of ${name} reaches the secondary with the same rows`, async () => {
+      await group.primary.sql('DROP DATABASE IF EXISTS shop');
+      await exits(0, group.plugin(['import', 'db', dumpFixture(name), '--database', 'shop']), changes);
+      await assertShop('shop');
+      assert.deepEqual(await replicated('SELECT COUNT(*), shop.two() FROM shop.named'), [[3, 2]]);
+    });
+
+  test('an import and a checksum take no rows of the statement digests, unless the dump may bypass the binary log', async () => {
+    const table = 'CREATE TABLE IF NOT EXISTS undigested (id INT PRIMARY KEY);';
+    const digests = `SELECT DIGEST_TEXT FROM performance_schema.events_statements_summary_by_digest WHERE DIGEST_TEXT LIKE '%undigested%'`;
+    await exits(0, load('quiet', `${table} INSERT INTO undigested VALUES (1);`));
+    await exits(0, group.plugin(['checksum', 'db', '--database=quiet']));
+    assert.deepEqual(await group.primary.sql(digests), []);
+    // its applier runs the DDL as a statement
+    assert.deepEqual(await group.secondary.sql(`${digests} AND DIGEST_TEXT NOT LIKE 'CREATE TABLE%'`), []);
+    await exits(0, load('quiet', `${table} PREPARE s FROM 'DO 0'; EXECUTE s;`));
+    assert.notDeepEqual(await group.primary.sql(digests), []);
+    await group.primary.sql('DROP DATABASE quiet');
+  });
+
+  test("MariaDB's foreign key to a part of a key reaches the secondary", async () => {
+    await exits(0, load('adapted', await readFile(dumpFixture('mariadb-adapted'))));
+    const keys =
+      "SELECT TABLE_NAME FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA = 'adapted'";
+    assert.deepEqual(await replicated(keys), [['child']]);
+    await group.primary.sql('DROP DATABASE adapted');
+  });
+
+  test('a dump of all databases with GTIDs leaves the accounts alone', withDump, async () => {
+    const login = ['--no-defaults', '-u', 'mysql', '-S', join(group.primary.folder, 'run/mysqld.sock')];
+    const { stdout } = await promisify(execFile)(
+      MYSQLDUMP ?? '',
+      [...login, '-A', '-R', '-E', '--flush-privileges'],
+      { encoding: 'buffer', maxBuffer: 1e8 },
+    );
+    await group.primary.sql('DROP DATABASE shop', 'CREATE USER later');
+    const accounts = await group.primary.sql('SELECT * FROM mysql.user');
+    await exits(
+      0,
+      group.plugin(['import', 'db', '-'], gzipSync(stdout)),
+      /GTID_PURGED.*system schema mysql/s,
+    );
+    await assertShop('shop');
+    assert.deepEqual(await group.primary.sql('SELECT * FROM mysql.user'), accounts);
+  });
+
+  test('an export loads under another name, and replaces no file', withDump, async () => {
+    const file = join(group.folder, 'shop.sql.gz');
+    await exits(0, group.plugin(['export', 'db', file, '--database', 'shop']));
+    await exits(1, group.plugin(['export', 'db', file]), /exists/);
+    await exits(0, load('copy', gunzipSync(await readFile(file))));
+    await assertShop('copy');
+    const all = await exits(0, group.plugin(['export', 'db', '-']));
+    assert.deepEqual([...new Set(`${all.stdout}`.match(/^USE .*/gm))], ['USE `copy`;', 'USE `shop`;']);
+    const one = await exits(0, group.plugin(['export', 'db', '-', '--database=shop', '--table=parents']));
+    assert.deepEqual(`${one.stdout}`.match(/DROP .*/g), ['DROP TABLE IF EXISTS `parents`;']);
+  });
+
+  test('an import under another name changes no other database', withDump, async () => {
+    await group.primary.sql(
+      'CREATE DATABASE old CHARACTER SET latin1',
+      'CREATE PROCEDURE old.p() SELECT 1',
+      'ALTER DATABASE old CHARACTER SET utf8mb4 COLLATE utf8mb4_general_ci',
+    );
+    const { stdout } = await exits(0, group.plugin(['export', 'db', '-', '--database', 'old']));
+    await group.primary.sql('ALTER DATABASE old COLLATE utf8mb4_bin');
+    await exits(0, load('young', stdout), /changed ALTER DATABASE old to young/);
+    const collations = `SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA
+      WHERE SCHEMA_NAME IN ('old', 'young') ORDER BY SCHEMA_NAME`;
+    assert.deepEqual(await replicated(collations), [['utf8mb4_bin'], ['utf8mb4_general_ci']]);
+
+    const before = await executed();
+    const script = 'CREATE TABLE t (id INT PRIMARY KEY);\nDROP TABLE IF EXISTS old.t;';
+    await exits(1, load('scratch', script), /line 2: .*database old, not to scratch.*Nothing was imported/s);
+    assert.equal(await executed(), before);
+  });
+
+  test('every pair of bytes arrives, also unescaped', async () => {
+    const bytes = Buffer.from(Uint16Array.from({ length: 65_536 }, (_, pair) => pair).buffer);
+    const raw = bytes.toString('latin1');
+    const script = `CREATE TABLE t (id INT PRIMARY KEY, v LONGBLOB); INSERT INTO t VALUES (1, '${raw.replace(/['\\]/g, '\\$&')}');
+      SET sql_mode = NO_BACKSLASH_ESCAPES; INSERT INTO t VALUES (2, _binary '${raw.replaceAll("'", "''")}');`;
+    await exits(0, load('bytes', Buffer.from(script, 'latin1')));
+    assert.deepEqual(
+      (await replicated('SELECT v FROM bytes.t')).map(([value]) => bytes.equals(value)),
+      [true, true],
+    );
+  });
+
+  test('a value that does not fit stops the import at its line', async () => {
+    const script = `SET sql_mode = '';\nSET @@GLOBAL.GTID_PURGED='a,\nb';\nCREATE TABLE t (id INT PRIMARY KEY, v CHAR(1));
+      INSERT INTO t VALUES\n(1, 'a'); INSERT INTO t VALUES\n(2, 'bb');\nINSERT INTO t VALUES (3, 'c');`;
+    await exits(
+      1,
+      load('stops', script),
+      /standard input: line 6: ERROR 1406 \(22001\): Data too long.*incomplete/s,
+    );
+    assert.deepEqual(await replicated('SELECT id FROM stops.t'), [[1]]);
+    const lax = Buffer.from("SET sql_mode = '';\nINSERT INTO t VALUES (4, ''), (5, '\xe9');", 'latin1');
+    await exits(1, load('stops', lax), /line 2: .*did not store.*encoding/s);
+    await exits(1, load('stops', "BEGIN; INSERT INTO t VALUES (6, 'a');"), /ends inside a transaction/);
+  });
+
+  test('a quote that only the client sees as open is an error, not a wait', async () => {
+    await exits(
+      1,
+      load('stops', "SET sql_mode = UPPER(CONCAT('NO_BACKSLASH', '_ESCAPES'));\nDO '\\'';"),
+      /line 2: ERROR 1064/,
+    );
+  });
+
+  test('a truncated file or a table without a key changes nothing', async () => {
+    const whole = await readFile(dumpFixture('mysql-5.7'));
+    const [file, gtids] = [join(group.folder, 'bad.sql'), await executed()];
+    for (const [content, why] of [
+      [whole.subarray(0, whole.indexOf('INSERT')), /truncated/],
+      [gzipSync(whole).subarray(0, -4), /truncated/],
+      ['CREATE TABLE heap (v INT); INSERT INTO heap VALUES (1);', /line 1: .*no primary key in shop.heap/],
+    ] as const) {
+      await writeFile(file, content);
+      await exits(1, group.plugin(['import', 'db', file, '--database=shop']), why);
+    }
+    assert.equal(await executed(), gtids);
+  });
+
+  test('a connection that ends early is no success', async (t) => {
+    const holder = await group.primary.connect();
+    t.after(() => holder.destroy());
+    await holder.query("DO GET_LOCK('held', 0)");
+    const importing = load('shop', `${HEADER}DO GET_LOCK('held', 60);\n-- Dump completed\n`);
+    await waiting('User lock');
+    group.cut();
+    await exits(1, importing, /line 2: no connection to db-0/);
+    if (!MYSQLDUMP) return;
+    await holder.query('LOCK TABLES shop.things WRITE');
+    const exporting = group.plugin(['export', 'db', join(group.folder, 'cut.sql'), '--database=shop']);
+    await waiting('Waiting for table metadata lock');
+    group.cut();
+    await exits(1, exporting, /ended early/);
+    assert.deepEqual(
+      (await readdir(group.folder)).filter((name) => name.startsWith('cut')),
+      [],
+    );
+  });
+
+  test('checksum raises no alarm under writes', async () => {
+    const tables = ['a', 'b', 'c', 'd'].map((name) => `shop.busy_${name}`);
+    for (const table of tables)
+      await group.primary.sql(
+        `CREATE TABLE ${table} (id INT PRIMARY KEY, n INT)`,
+        `INSERT INTO ${table} VALUES (1, 0)`,
+      );
+    const run = group.plugin(['checksum', 'db']);
+    await Promise.all(
+      tables.map(async (table) => {
+        const writer = await group.primary.connect();
+        while (run.child.exitCode === null && !run.child.killed)
+          await writer.query(`UPDATE ${table} SET n = n + 1`);
+        writer.destroy();
+      }),
+    );
+    await exits(0, run, /tables equal and 0 different on db-0, db-1/);
+  });
+
+  test('checksum names what was changed outside the binary log', async () => {
+    const changes = {
+      float: 'f = 1.0000001',
+      json: "j = '[2]'",
+      "n'u\\l\tl à": "v = ''",
+      point: 'g = POINT(2, 1)',
+    };
+    await group.primary.sql('CREATE DATABASE drift');
+    for (const [name, change] of Object.entries({ ...changes, same: 'f = 1' }))
+      await group.primary.sql(
+        'USE drift',
+        `CREATE TABLE \`${name}\` (id INT PRIMARY KEY, f FLOAT, j JSON, v TEXT, g POINT, b BIT(3))`,
+        `INSERT INTO \`${name}\` VALUES (1, 1, '[1]', NULL, POINT(1, 2), 5)`,
+        'SET sql_log_bin = 0',
+        `UPDATE \`${name}\` SET ${change}`,
+      );
+    await group.primary.sql(
+      'USE drift',
+      'CREATE TABLE gone LIKE same',
+      'SET sql_log_bin = 0',
+      'RENAME TABLE gone TO extra',
+    );
+    const gtids = await executed();
+    const { stdout } = await exits(1, group.plugin(['checksum', 'db', '--database=drift', '-o', 'json']));
+    const { equal, different, notCompared }: Comparison = JSON.parse(`${stdout}`);
+    assert.deepEqual([equal, notCompared], [1, []]);
+    assert.deepEqual(
+      different.map(({ table }) => table.slice('drift.'.length)).sort(),
+      [...Object.keys(changes), 'gone', 'extra'].sort(),
+    );
+    assert.equal(await executed(), gtids);
+  });
+});

@@ -1,0 +1,44 @@
+/** The npm package as a user installs and runs it, with real servers. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { after, before, describe, test } from 'node:test';
+import { temporaryFolder } from '../../support/folder.ts';
+import { installIn, USER_ENV } from '../../support/installed.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { Start } from '../support/start.ts';
+
+describe('the installed tarball with real servers', { skip: noMysqld || without('clone', '8.0.17') }, () => {
+  const folder = temporaryFolder();
+  class Installed extends Start {
+    protected static override launch(args: readonly string[]): ChildProcess {
+      return spawn('node_modules/.bin/mysql-operator', args, {
+        cwd: folder.path,
+        env: USER_ENV,
+        stdio: ['ignore', 'pipe', 'inherit'],
+      });
+    }
+  }
+  let start: Start;
+  before(async () => {
+    await installIn(folder.path);
+    start = new Installed();
+  });
+  after(async () => {
+    await start?.end('SIGINT');
+    folder[Symbol.dispose]();
+  });
+
+  test('brings the sample to Ready', async () => {
+    // the port for SQL is announced only once the Mysql is Ready
+    const online = "SELECT 1 FROM performance_schema.replication_group_members WHERE member_state = 'ONLINE'";
+    assert.equal((await start.sql('mysql-sample', online)).length, 3);
+  });
+
+  test('backs it up and restores it', async () => {
+    await start.sql('mysql-sample', 'CREATE DATABASE shop', 'CREATE TABLE shop.t (id INT PRIMARY KEY)');
+    await start.sql('mysql-sample', 'INSERT INTO shop.t VALUES (1)');
+    await start.press('backup');
+    await start.press('restore');
+    assert.deepEqual(await start.sql('mysql-copy', 'SELECT id FROM shop.t'), [{ id: 1 }]);
+  });
+});

@@ -1,0 +1,128 @@
+/** spec.pooler with a real Router and a real server. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { connect as dial } from 'node:net';
+import { after, afterEach, before, describe, test } from 'node:test';
+import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
+import { eventually } from '../../support/eventually.ts';
+import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';
+import { Site } from '../support/site.ts';
+
+describe('a pooler before a server with 40 connections', { skip: noPooler }, () => {
+  let site: Site;
+  let login: ConnectionOptions;
+  const open: Connection[] = [];
+  before(async () => {
+    site = await Site.create();
+    login = await applyPooled(site);
+  });
+  afterEach(() => {
+    for (const client of open.splice(0)) client.destroy();
+  });
+  after(() => site?.[Symbol.asyncDispose]());
+
+  async function connect(options: ConnectionOptions = {}) {
+    const client = await createConnection({ ...login, connectTimeout: 60_000, ...options });
+    open.push(client.on('error', () => undefined));
+    return client;
+  }
+  const value = async (client: Connection, sql: string) =>
+    ((await client.query({ sql, rowsAsArray: true }))[0] as unknown[][])[0]?.[0];
+  const sessions = async () =>
+    (await site.sql('db', ["SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'app'"])).length;
+  const untilIdle = () => eventually('no session', 30, async () => (await sessions()) === 0);
+  const verifying = async (host: string) => ({
+    host,
+    stream: dial(Number(login.port), '127.0.0.1'),
+    ssl: { ca: await site.secret('db-app', 'ca.crt'), verifyIdentity: true },
+  });
+
+  test('serves 150 clients, each with its own session variables, and keeps no session for idle ones', async () => {
+    const numbers = Array.from({ length: 150 }, (_, index) => index + 1);
+    const clients = await Promise.all(numbers.map(() => connect()));
+    await Promise.all(clients.map((one, index) => one.query(`SET lock_wait_timeout = ${index + 1}`)));
+    await untilIdle();
+    assert.deepEqual(
+      await Promise.all(clients.map((one) => value(one, 'SELECT @@lock_wait_timeout'))),
+      numbers,
+    );
+  });
+
+  test('lets clients beyond its share wait, while direct clients get in', async () => {
+    await untilIdle();
+    const waiting = await connect();
+    await untilIdle();
+    for (let count = 0; count < 16; count += 1) await (await connect()).execute('SELECT 1');
+    const served = value(waiting, 'SELECT 1');
+    const direct = await connect({ port: await site.port('db') });
+    assert.equal(await Promise.race([served, value(direct, 'SELECT SLEEP(1)')]), 0);
+    await open[1]?.end();
+    assert.equal(await served, 1);
+  });
+
+  test('serves a client of the old password after a rotation', async () => {
+    const client = await connect();
+    await site.setSecret('db-credentials', { 'password.app': 'Second-2' });
+    await eventually(
+      'the new password',
+      60,
+      async () => (await site.secret('db-app', 'password')) === 'Second-2',
+    );
+    await untilIdle();
+    assert.equal(await value(client, 'SELECT 1'), 1);
+    login = { ...login, password: 'Second-2' };
+    await connect();
+    await assert.rejects(connect({ password: 'wrong' }), { errno: 1045 });
+  });
+
+  test('presents a new certificate, while the old pod serves its clients until they leave', async () => {
+    const pods = async () => (await site.kubectl(['get', 'pods', '-o', 'name'])).match(/db-pooler/g)?.length;
+    const client = await connect(await verifying('db-pooler.default.svc'));
+    await site.patch('db', { certificate: { dnsNames: ['shop.test'] } });
+    await eventually('the old pod is deleted', 60, async () =>
+      (await site.kubectl(['get', 'pods', '-o', 'json'])).includes('deletionTimestamp'),
+    );
+    await connect(await verifying('shop.test'));
+    assert.deepEqual([await value(client, 'SELECT SLEEP(8)'), await pods()], [0, 2]);
+    await client.end();
+    await eventually('the old pod ends', 30, async () => (await pods()) === 1);
+  });
+
+  test('maxConnections limits a user, also during a change of it, until it is removed', async () => {
+    const port = await site.port('db');
+    const limit = async (maxConnections?: number) => {
+      await site.patch('db', { users: [{ name: 'app', owner: ['shop'], maxConnections }] });
+      await eventually('the limit', 30, async () => {
+        const [row] = await site.sql('db', [
+          "SELECT max_user_connections AS n FROM mysql.user WHERE user = 'app'",
+        ]);
+        return row?.n === (maxConnections ?? 0);
+      });
+    };
+    await limit(1);
+    await untilIdle();
+    await connect({ port });
+    await assert.rejects(connect({ port }), { errno: 1226 });
+    await assert.rejects(connect(), { errno: 1226 });
+    await limit();
+    await connect();
+  });
+
+  test('requires TLS when the server does', async () => {
+    await site.patch('db', { config: { require_secure_transport: 'ON' } });
+    await eventually('no client without TLS', 60, () =>
+      assert.rejects(connect(), /SSL is required/).then(() => true),
+    );
+    await connect(await verifying('db-pooler'));
+  });
+
+  test('refuses a server of another CA, and the status does not say that it serves', async () => {
+    await site.sql('db', [
+      "SET GLOBAL ssl_ca = 'ca.pem', GLOBAL ssl_cert = 'server-cert.pem', GLOBAL ssl_key = 'server-key.pem'",
+      'ALTER INSTANCE RELOAD TLS',
+    ]);
+    await untilIdle();
+    await assert.rejects(connect(await verifying('db-pooler')), /certificate verify failed/);
+    await site.kubectl(['annotate', 'mysql', 'db', 'looked-at=now']);
+    await poolerSays(site, /^NotChecked/);
+  });
+});

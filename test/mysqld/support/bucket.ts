@@ -1,0 +1,114 @@
+/** Backups, archive and restores of real servers. */
+import assert from 'node:assert/strict';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { refOf } from '../../../src/api/names.ts';
+import { readFrom } from '../../../src/backup/archiver/function.ts';
+import { type Shipment, ship } from '../../../src/backup/archiver/ship.ts';
+import { sourcesIn } from '../../../src/backup/archiver/sources.ts';
+import { Catalogue } from '../../../src/backup/repository/catalogue.ts';
+import { keyFrom } from '../../../src/backup/repository/encryption.ts';
+import { LogCatalogue } from '../../../src/backup/repository/log-catalogue.ts';
+import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
+import { storeFrom } from '../../../src/backup/store/from-env.ts';
+import { backupJob } from '../../../src/controller/features/backup/desired.ts';
+import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
+import type { FakeStore } from '../../../src/dev/fakes/store/index.ts';
+import { aCluster } from '../../support/cluster.ts';
+import { ACCESS, type Machine, membersOf } from './group.ts';
+import { runJob } from './job.ts';
+import type { Pod } from './pod.ts';
+
+const { signal } = new AbortController();
+const IMAGE = 'operator:1';
+const KEY = 'the key of the backups';
+
+/** What the log does not tell, although it depends on this what a statement does. */
+export const CONFIG = { innodb_ft_min_token_size: '2', partial_revokes: 'ON' };
+
+export type Requested = NonNullable<MysqlSpec['restore']>;
+
+/** A bucket, and what the Jobs and the archive of one cluster do with it. */
+export class Bucket implements AsyncDisposable {
+  readonly fake: FakeStore;
+  readonly #machine: Machine;
+
+  constructor(fake: FakeStore, machine: Machine) {
+    this.fake = fake;
+    this.#machine = machine;
+  }
+
+  get #store() {
+    return { bucket: 'backups', endpoint: this.fake.url, credentialsSecret: 's3' };
+  }
+
+  /** A pod with an empty volume, and with the key of the backups. */
+  async volume(): Promise<Pod> {
+    const pod = await this.#machine.pod(0);
+    await pod.prepare();
+    await pod.configure(CONFIG);
+    await mkdir(join(pod.folder, 'keys'));
+    await writeFile(join(pod.folder, 'keys', 'key'), KEY);
+    return pod;
+  }
+
+  /** Resolves with the termination message. */
+  async backUp(...members: readonly Pod[]): Promise<string> {
+    const backup = { store: this.#store };
+    const { spec } = backupJob(aCluster({ backup }).observed().mysql, backup, IMAGE);
+    const pod = await this.volume();
+    const said = await runJob(pod, spec?.jobTemplate.spec, this.fake.env, {
+      DONORS: members.map(({ port }) => `127.0.0.1:${port}`).join(),
+    });
+    await this.#machine.remove([pod]);
+    return said;
+  }
+
+  /** The Job of a restore. */
+  job(request: Requested): JobSpec {
+    const restore = { store: this.#store, ...request };
+    return restoreJob(aCluster({ restore }).observed().mysql, restore, IMAGE).spec ?? assert.fail('no Job');
+  }
+
+  /** Runs it. Resolves with its volume and with what it says of the data. */
+  async restore(request: Requested): Promise<{ readonly pod: Pod; readonly message: string }> {
+    const pod = await this.volume();
+    const outcome = parseTerminationMessage(await runJob(pod, this.job(request), this.fake.env));
+    assert.ok(outcome && 'restored' in outcome, pod.log);
+    return { pod, message: outcome.restored.message };
+  }
+
+  /** Brings to the bucket what is new in the log. `times`: that many functions do it at once. `others`: the rest of its group. */
+  async archive(source: Pod, times = 1, others: readonly Pod[] = []): Promise<void> {
+    const { member, port } = source;
+    const members = [member, ...others.map((pod) => pod.member)];
+    const cluster = refOf(aCluster().observed().mysql);
+    const store = storeFrom(this.fake.env);
+    const read = readFrom(() => port);
+    const reconcile = async () => {
+      const ask = async () =>
+        sourcesIn(members, await membersOf(source, ...others).report(members, ACCESS, signal));
+      const shipment: Shipment = {
+        cluster,
+        store,
+        key: keyFrom(Buffer.from(KEY)),
+        log: new LogCatalogue(store, cluster),
+        backups: new Catalogue(store, cluster),
+        sources: (await ask()) ?? assert.fail('there is no group'),
+        ask,
+        read: (_, ...rest) => read(member, ACCESS, ...rest),
+        clock: () => new Date(),
+        around: new Date(),
+        mayLeaveGap: true,
+      };
+      assert.ok((await ship(shipment, signal)).isDone);
+    };
+    await Promise.all(Array.from({ length: times }, reconcile));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.fake.close();
+  }
+}

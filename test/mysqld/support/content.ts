@@ -1,0 +1,21 @@
+/** What servers hold. */
+import assert from 'node:assert/strict';
+import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
+import { formatGtidSet, type GtidSet, parseGtidSet } from '../../../src/mysql/gtid.ts';
+import type { Pod } from './pod.ts';
+
+export async function executedOn(pod: Pod): Promise<GtidSet> {
+  const [{ executed } = assert.fail()] = await pod.sql('SELECT @@global.gtid_executed AS executed');
+  return parseGtidSet(String(executed));
+}
+
+/** What two servers must have in common to hold the same data. They may belong to different timelines. */
+export async function contentOf(pod: Pod): Promise<unknown> {
+  const [{ tables } = assert.fail()] = await pod.sql(
+    'SET SESSION group_concat_max_len = 1000000',
+    "SELECT GROUP_CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.', sys.quote_identifier(TABLE_NAME) ORDER BY TABLE_SCHEMA, TABLE_NAME) AS tables FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')",
+  );
+  const executed = formatGtidSet(withoutMarkers(await executedOn(pod)));
+  const accounts = await pod.sql('SELECT USER AS name, HOST AS host FROM mysql.user ORDER BY name, host');
+  return { executed, accounts, checksums: await pod.sql(`CHECKSUM TABLE ${tables}`) };
+}

@@ -1,0 +1,98 @@
+/** The application's side of a migration: steady writes, the cutover, and what it finds afterwards. */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import { eventually } from '../../support/eventually.ts';
+import { exits } from '../../support/plugin.ts';
+import { sysbench, TABLES, USER } from '../../support/sysbench.ts';
+import { sqlAs } from './pod.ts';
+import type { Rows, Site } from './site.ts';
+
+export const ROWS = 10_000;
+const asApplication = (port: number, statement: string): Promise<Rows> => sqlAs(USER, '', port, [statement]);
+
+export async function fill(
+  asRoot: (statements: string[]) => Promise<Rows>,
+  port: number,
+  rows = ROWS,
+): Promise<void> {
+  await asRoot([
+    'CREATE DATABASE sbtest',
+    'CREATE TABLE sbtest.probe (id INT AUTO_INCREMENT PRIMARY KEY, site CHAR(3))',
+    `CREATE USER ${USER}`,
+    `GRANT ALL ON sbtest.* TO ${USER}`,
+  ]);
+  await sysbench(port, rows, ['oltp_write_only', 'prepare']);
+}
+
+/** Writes until it is disposed of, and connects again as an application does. */
+export function load(port: number, rows = ROWS): AsyncDisposable {
+  let isOver = false;
+  const running = (async () => {
+    for (let turn = 0; !isOver && turn < 1_000; turn += 1)
+      await sysbench(port, rows, ['oltp_write_only', '--threads=4', '--rate=50', '--time=3', 'run']).catch(
+        () => pause(500),
+      );
+  })();
+  return {
+    async [Symbol.asyncDispose]() {
+      isOver = true;
+      await running;
+    },
+  };
+}
+
+/** Of the server at this port; without what was written at the new site. */
+export async function checksumsAt(port: number): Promise<Rows> {
+  const tables = Array.from({ length: TABLES }, (_, index) => `sbtest.sbtest${index + 1}`);
+  return [
+    ...(await asApplication(port, `CHECKSUM TABLE ${tables}`)),
+    ...(await asApplication(port, "SELECT COUNT(*), SUM(id) FROM sbtest.probe WHERE site = 'old'")),
+  ];
+}
+
+export async function assertEqualData(site: Site, name: string, source: number): Promise<void> {
+  const expected = await checksumsAt(source);
+  const members = await site.members(name);
+  assert.equal(members.length, (await site.mysql(name)).spec.size);
+  for (const port of members)
+    await eventually('equal checksums', 20, async () => assert.deepEqual(await checksumsAt(port), expected));
+}
+
+/** Promotes with the plugin, and fences the source when that is awaited. Resolves with the seconds from its last write to the first one here. */
+export async function cutOver(
+  site: Site,
+  name: string,
+  source: number,
+  fence: () => Promise<unknown>,
+  ...flags: string[]
+): Promise<number> {
+  const plugin = site.plugin('promote', name, ...flags);
+  let said = '';
+  plugin.child.stderr.on('data', (text) => {
+    said += text;
+  });
+  await site.until(name, 'Promoting', /to become read-only/, 180);
+  await eventually('the plugin tells what it waits for', 30, async () => /to become read-only/.test(said));
+  const port = await site.port(name);
+  const write = (at: number, where: string) =>
+    asApplication(at, `INSERT INTO sbtest.probe (site) VALUES ('${where}')`);
+  await assert.rejects(write(port, 'new'), { errno: 1290 });
+  let last = performance.now();
+  await write(source, 'old');
+  await Promise.all([
+    fence(),
+    eventually('the source refuses writes', 60, async () => {
+      const began = performance.now();
+      const isRefused = await write(source, 'old').then(
+        () => false,
+        ({ errno }) => errno === 1290,
+      );
+      if (!isRefused) last = began;
+      return isRefused;
+    }),
+  ]);
+  await eventually('the first write', 60, () => write(port, 'new'));
+  const seconds = (performance.now() - last) / 1_000;
+  await exits(0, plugin, /is promoted: \S+ accepts writes/);
+  return seconds;
+}

@@ -1,0 +1,236 @@
+/** Real servers on this machine, each run by the scripts of its pod, and a group of three of them. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { MysqlMembers } from '../../../src/mysql/client/client.ts';
+import type { Access, Member } from '../../../src/mysql/members.ts';
+import { GROUP_NAME, type Group } from '../../contract/group.ts';
+import { eventually } from '../../support/eventually.ts';
+import { CERTIFICATES } from '../../support/pair.ts';
+import { INSTALLED, type Installation } from './installation.ts';
+import { freePorts, Pod, podFolder, removeFolder } from './pod.ts';
+import { sharedTemplate } from './template.ts';
+
+const ROOT_PASSWORD = 'the root’s "own" $word';
+
+/** The accounts that the operator makes. Their passwords hold the characters that are hard to quote. */
+export const ACCESS: Access = {
+  operator: { user: 'mysql_operator', password: `o'p"e\\r $ätor` },
+  replication: { user: 'mysql_replication', password: `r'e"p\\l $ï/` },
+  groupName: GROUP_NAME,
+  certificates: CERTIFICATES,
+};
+
+/** The passwords of another cluster. */
+export const OTHER_ACCESS: Access = {
+  operator: { user: 'mysql_operator', password: 'other operator' },
+  replication: { user: 'mysql_replication', password: 'other replication' },
+  groupName: GROUP_NAME,
+  certificates: CERTIFICATES,
+};
+
+/** Makes pods in one folder. Only the first one of a run initialises a data directory; the others begin with a copy. */
+export class Machine implements AsyncDisposable {
+  readonly folder: string;
+  readonly #pods: Pod[] = [];
+  readonly #image: Installation | undefined;
+  readonly access: Access;
+  #template: Promise<string> | undefined;
+
+  private constructor(folder: string, image: Installation | undefined, access: Access) {
+    this.folder = folder;
+    this.#image = image;
+    this.access = access;
+  }
+
+  /** `image`: what its pods run at first. `access`: the passwords in their Secret. */
+  static async create(
+    image: Installation | undefined = INSTALLED,
+    access: Access = ACCESS,
+  ): Promise<Machine> {
+    return new Machine(await podFolder(), image, access);
+  }
+
+  async pod(ordinal: number, notifyUrl?: string): Promise<Pod> {
+    const [port = assert.fail(), xcomPort = assert.fail()] = await freePorts(2);
+    const pod = new Pod({
+      folder: join(this.folder, `${this.#pods.length}`),
+      ordinal,
+      port,
+      xcomPort,
+      access: this.access,
+      rootPassword: ROOT_PASSWORD,
+      ...(notifyUrl ? { notifyUrl } : {}),
+    });
+    pod.image = this.#image;
+    this.#pods.push(pod);
+    return pod;
+  }
+
+  /** A pod whose data directory is made. */
+  async prepared(ordinal: number, notifyUrl?: string): Promise<Pod> {
+    // each process has a certificate of its own, which is not in the data
+    const recipe = [this.#image, { ...this.access, certificates: [] }];
+    this.#template ??= sharedTemplate(recipe, () => this.#makeTemplate());
+    const pod = await this.pod(ordinal, notifyUrl);
+    await pod.prepare(await this.#template);
+    return pod;
+  }
+
+  /** The same, and its server answers. */
+  async started(ordinal: number, notifyUrl?: string): Promise<Pod> {
+    const pod = await this.prepared(ordinal, notifyUrl);
+    pod.start();
+    await answers(pod);
+    return pod;
+  }
+
+  /** A data directory as mysqld makes it, that no server has run on. */
+  async emptyData(): Promise<string> {
+    const { mysqld, options } = this.#image ?? assert.fail('there is no mysqld');
+    const data = join(this.folder, 'empty');
+    const all = [...options.map((option) => `--${option}`), `--datadir=${data}`];
+    await promisify(execFile)(mysqld, ['--no-defaults', '--initialize-insecure', ...all]);
+    return data;
+  }
+
+  async #makeTemplate(): Promise<string> {
+    const pod = await this.pod(0);
+    await pod.prepare();
+    pod.start();
+    await answers(pod);
+    await pod.stop();
+    // without this file, each copy gives itself a server_uuid
+    await rm(join(pod.data, 'auto.cnf'));
+    return pod.data;
+  }
+
+  /** Ends these pods and removes their data. */
+  async remove(pods: readonly Pod[]): Promise<void> {
+    for (const pod of pods) await pod.kill();
+    for (const pod of pods) await removeFolder(pod.folder);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const pod of this.#pods) await pod.kill();
+    await removeFolder(this.folder);
+  }
+}
+
+export async function answers(pod: Pod, seconds = 60): Promise<void> {
+  await eventually(`${pod.member.name} answers`, seconds, async () => {
+    if (!pod.running) throw new Error(`it ended:\n${pod.log}`);
+    return (await pod.sql('SELECT 1')).length === 1;
+  });
+}
+
+/** What a member says of itself. */
+export async function stateOf(pod: Pod): Promise<unknown> {
+  const [own] = await pod.sql(
+    'SELECT MEMBER_STATE AS state FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid',
+  );
+  return own?.state ?? 'OFFLINE';
+}
+
+/** The function's own calls. All servers share this machine, so they may need longer than in a cluster. */
+export const membersOf = (...pods: readonly Pod[]): MysqlMembers => {
+  const podOf = ({ ordinal }: Member) => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
+  return new MysqlMembers({
+    portOf: (member) => podOf(member).port,
+    xcomPortOf: (member) => podOf(member).xcomPort,
+    deadline: 5_000,
+  });
+};
+
+/**
+ * Kills a member when the group of `alone` counts it for the majority and does not show it yet. This takes only a few tenths of a second, so the
+ * member is made to join in small steps, and after each step the group is given the time to agree on something without it.
+ */
+export const killWhileJoining = (joiner: Pod, alone: Pod, join: () => Promise<void>): Promise<true> =>
+  eventually(`${joiner.member.name} is killed while it joins`, 240, async () => {
+    join().catch(() => undefined);
+    await pause(40);
+    await joiner.signal('SIGSTOP');
+    const needed = !(await agrees(alone));
+    const [{ members } = assert.fail()] = await alone.sql(
+      'SELECT COUNT(*) AS members FROM performance_schema.replication_group_members',
+    );
+    await joiner.signal(needed && members === 1 ? 'SIGKILL' : 'SIGCONT');
+    if (members !== 1) await joiner.sql('STOP GROUP_REPLICATION');
+    return needed && members === 1 && !(await agrees(alone));
+  });
+
+/** Whether the group of this member agrees on anything within three seconds from now. An idle group does so every second. */
+function agrees(pod: Pod): Promise<boolean> {
+  const began = performance.now();
+  return eventually('it is known whether the group agrees', 30, async () => {
+    const [{ seconds } = assert.fail()] = await pod.sql(
+      'SELECT TIMESTAMPDIFF(MICROSECOND, VARIABLE_VALUE, UTC_TIMESTAMP(6)) / 1e6 AS seconds' +
+        " FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Gr_last_consensus_end_timestamp'",
+    );
+    const passed = (performance.now() - began) / 1_000;
+    if (Number(seconds) < passed) return { agreed: true };
+    return passed > 3 && { agreed: false };
+  }).then(({ agreed }) => agreed);
+}
+
+export async function realGroup(machine: Machine): Promise<Group> {
+  const pods = await Promise.all([machine.started(0), machine.started(1), machine.started(2)]);
+  const podOf = (member: Member): Pod => pods[member.ordinal] ?? assert.fail(member.name);
+  let written = 0;
+  const transaction = () => `CREATE DATABASE written_${++written}`;
+  return {
+    members: membersOf(...pods),
+    access: ACCESS,
+    all: [pods[0].member, pods[1].member, pods[2].member],
+    kill: (member) => podOf(member).signal('SIGKILL'),
+    killWhileCloning: async (member, order) => {
+      const pod = podOf(member);
+      // without this limit, a small data directory would be copied within a moment
+      await pod.sql('SET GLOBAL clone_max_data_bandwidth = 10');
+      const ordered = order();
+      await eventually('it copies files', 60, async () => {
+        const [stage] = await pod.sql(
+          "SELECT STATE AS state FROM performance_schema.clone_progress WHERE STAGE = 'FILE COPY'",
+        );
+        return stage?.state === 'In Progress';
+      });
+      await pod.signal('SIGKILL');
+      await ordered;
+    },
+    killWhileJoining: async (member, alone, order) => {
+      await killWhileJoining(podOf(member), podOf(alone), order);
+    },
+    pause: (member) => podOf(member).signal('SIGSTOP'),
+    resume: (member) => podOf(member).signal('SIGCONT'),
+    write: (member) =>
+      Promise.race([
+        podOf(member)
+          .sql(transaction())
+          .then(
+            () => true,
+            () => false,
+          ),
+        pause(5_000, false),
+      ]),
+    writeErrant: async (member) => {
+      await podOf(member).sql(
+        'SET GLOBAL super_read_only = OFF',
+        transaction(),
+        'SET GLOBAL super_read_only = ON',
+      );
+    },
+    blockDdl: async (primary) => {
+      const pod = podOf(primary);
+      await pod.sql('CREATE DATABASE held', 'CREATE TABLE held.t (id INT PRIMARY KEY)');
+      const holder = await pod.connect();
+      for (const statement of ['BEGIN', 'INSERT INTO held.t VALUES (1)']) await holder.query(statement);
+      pod.sql('ALTER TABLE held.t ADD COLUMN added INT').catch(() => undefined);
+    },
+    until: eventually,
+    [Symbol.asyncDispose]: () => machine.remove(pods),
+  };
+}

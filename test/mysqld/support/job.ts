@@ -1,0 +1,99 @@
+/** Runs the Jobs of the operator on this machine: their containers one after the other, with the commands and the environment of the manifest. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFile } from 'node:child_process';
+import { readFile, rm, writeFile } from 'node:fs/promises';
+import { basename, join } from 'node:path';
+import { promisify } from 'node:util';
+import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
+import type { Container } from 'kubernetes-types/core/v1.d.ts';
+import { JOB_SERVER_CONTAINER } from '../../../src/controller/desired/job-step.ts';
+import type { Pod } from './pod.ts';
+
+const FUNCTIONS = join(import.meta.dirname, '../../../functions');
+
+export type Environment = Readonly<Record<string, string>>;
+
+/**
+ * `pod` has the volume and the Secret. `secrets`: what the variables get that come from other Secrets, by their keys. `places`: what lies somewhere
+ * else than in a cluster. Resolves with the termination message of the last container, and throws that of the one that failed.
+ */
+export async function runJob(
+  pod: Pod,
+  spec: JobSpec | undefined,
+  secrets: Environment,
+  places: Environment = {},
+): Promise<string> {
+  const { initContainers = [], containers } = spec?.template.spec ?? assert.fail('no pod');
+  let said = '';
+  const run = (container: Container): Promise<string> => {
+    const env = { ...environmentOf(container, secrets), ...places };
+    const [program, path = '', ...args] = container.command ?? assert.fail('no command');
+    return program === 'bash' ? pod.finish(basename(path), env) : ofOperator(pod, path, args, env);
+  };
+  const all = [...initContainers, ...containers];
+  const server = all.find(({ name }) => name === JOB_SERVER_CONTAINER);
+  const steps = all.filter((container) => container !== server);
+  // a new pod has an empty run folder
+  await rm(join(pod.folder, 'run', 'serve'), { recursive: true, force: true });
+  for (const step of steps) {
+    const beside = server && step === steps.at(-1) ? run(server) : undefined;
+    const [own, other] = await Promise.allSettled([run(step), beside]);
+    if (own.status === 'rejected') throw own.reason;
+    if (other.status === 'rejected') throw other.reason;
+    said = own.value;
+  }
+  return said;
+}
+
+const environmentOf = ({ env = [] }: Container, secrets: Environment): Environment =>
+  Object.fromEntries(
+    env.flatMap(({ name, value, valueFrom }): [string, string][] => {
+      const key = valueFrom?.secretKeyRef?.key;
+      const given = key === undefined ? value : secrets[key];
+      return given === undefined ? [] : [[name, given]];
+    }),
+  );
+
+/** A program of the operator's image as a process of its own. BACKUP_PROGRAM or SEED_PROGRAM names a built one. */
+async function ofOperator(
+  pod: Pod,
+  path: string,
+  args: readonly string[],
+  env: Environment,
+): Promise<string> {
+  const at = (name: string) => join(pod.folder, name);
+  const program = basename(path, '.cjs');
+  const reported = at('program-termination-log');
+  await writeFile(reported, '');
+  const all = {
+    PATH: process.env.PATH,
+    VOLUME: at('volume'),
+    RUN: at('run'),
+    CONFIG: at('config'),
+    CREDENTIALS: at('credentials'),
+    TRUST: at('tls'),
+    BACKUP_KEYS: at('keys'),
+    TERMINATION_LOG: reported,
+    PROGRESS_PORT: '0',
+    PROGRESS_HOST: '127.0.0.1',
+    ...env,
+  };
+  const file = env[`${program.toUpperCase()}_PROGRAM`] ?? join(FUNCTIONS, program, 'main.ts');
+  const running = promisify(execFile)(process.execPath, [file, ...args], { env: all });
+  programs.set(pod, running.child);
+  for (const stream of [running.child.stdout, running.child.stderr])
+    stream?.on('data', (text) => {
+      pod.log += text;
+    });
+  try {
+    await running;
+  } catch (cause) {
+    throw new Error((await readFile(reported, 'utf8')) || String(cause), { cause });
+  }
+  return readFile(reported, 'utf8');
+}
+
+const programs = new WeakMap<Pod, ChildProcess>();
+
+/** The program that the last Job of this pod has started. */
+export const programOf = (pod: Pod): ChildProcess | undefined => programs.get(pod);

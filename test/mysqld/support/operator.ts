@@ -1,0 +1,123 @@
+/** Whole reconciles of the function over real servers. The Kubernetes API is the embedded one, and its pods stand for those of this machine. */
+import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { MysqlSpec, MysqlStatus } from '../../../src/api/mysql.ts';
+import { API_VERSION, configMapName, KIND, LABEL, podName } from '../../../src/api/names.ts';
+import { type Ports, reconcile } from '../../../src/controller/reconcile.ts';
+import type { ReconcileResult } from '../../../src/controller/result.ts';
+import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { handlerFor, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { KubernetesClient } from '../../../src/kubernetes/client.ts';
+import { MysqlMembers } from '../../../src/mysql/client/client.ts';
+import type { Member, Members } from '../../../src/mysql/members.ts';
+import { applyMysql } from '../../support/hands.ts';
+import { sendTo } from '../../support/in-process.ts';
+import { samePair } from '../../support/pair.ts';
+import { someSettings } from '../../support/settings.ts';
+import { REF } from '../../support/stage.ts';
+import { ACCESS } from './group.ts';
+import type { Pod } from './pod.ts';
+
+export interface Operator {
+  /** Makes or changes the Mysql, as a user does. */
+  apply(annotations?: Readonly<Record<string, string>>, spec?: Partial<MysqlSpec>): void;
+  /** `status.primary`. */
+  primary(): string | undefined;
+  status(): MysqlStatus | undefined;
+  /** The pod to which the primary's Service leads. */
+  labelled(): Pod | undefined;
+  /** What a new process of the function works with. */
+  ports(): Ports;
+  reconcile(ports: Ports): Promise<ReconcileResult>;
+  /** Runs reconciles until one reports this state and writes nothing. */
+  until(state: string): Promise<ReconcileResult>;
+}
+
+/** Where a pod is reached: `inside` by other members, `outside` by the function. */
+type Front = (pod: Pod) => { readonly inside: number; readonly outside: number };
+
+/** One Mysql whose members are these pods. */
+export function operatorOf(
+  pods: readonly Pod[],
+  front: Front = ({ port }) => ({ inside: port, outside: port }),
+): Operator {
+  const clock = () => new Date();
+  const cluster = new EmbeddedCluster({ clock });
+  cluster.installCrd();
+  const { api } = cluster;
+  const live = () => api.find(api.kindOf(API_VERSION, KIND), REF.namespace, REF.name);
+  const ports = (): Ports => ({
+    cluster: new KubernetesClient({ send: sendTo(handlerFor(api)), clock, instance: 'test' }),
+    members: onRealServers(pods, front),
+    clock,
+    issue: samePair,
+    ownImage: async () => 'operator:1',
+    settings: someSettings(),
+  });
+  let mounted = '';
+  const reconcileOnce = async (with_: Ports): Promise<ReconcileResult> => {
+    const done = await reconcile(REF, with_, AbortSignal.timeout(30_000));
+    cluster.settle();
+    const config = api.find(api.kindOf('v1', 'ConfigMap'), REF.namespace, configMapName(REF.name));
+    const request = (config && textAt(config, 'data', 'member-comparison')) ?? '';
+    if (request !== mounted) await Promise.all(pods.map((pod) => pod.requestComparison(request)));
+    mounted = request;
+    return done;
+  };
+  const own = ports();
+  return {
+    apply: (annotations = {}, spec = {}) =>
+      applyMysql(cluster, REF, { size: pods.length, image: 'mysql:8.4', ...spec }, annotations),
+    primary: () => (live()?.status as { primary?: string } | undefined)?.primary,
+    status: () => live()?.status as MysqlStatus | undefined,
+    labelled: () =>
+      pods.find((_, ordinal) => {
+        const object = api.find(api.kindOf('v1', 'Pod'), REF.namespace, podName(REF.name, ordinal));
+        return object && textAt(object, 'metadata', 'labels', LABEL.role) === 'primary';
+      }),
+    ports,
+    reconcile: reconcileOnce,
+    until: async (state) => {
+      let last: ReconcileResult | undefined;
+      for (const end = performance.now() + 120_000; performance.now() < end; await pause(200)) {
+        last = await reconcileOnce(own);
+        if (last.state === state && last.writes === 0) return last;
+      }
+      throw new Error(`not ${state}, but ${last?.state}: ${last?.message}`);
+    },
+  };
+}
+
+/** Sends every call to the real servers: the embedded cluster has its own addresses and accounts for these pods. */
+function onRealServers(pods: readonly Pod[], front: Front): Members {
+  const podOf = ({ ordinal }: Member): Pod => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
+  const real = (member: Member): Member => podOf(member).member;
+  const through = (side: 'inside' | 'outside') =>
+    new MysqlMembers({
+      portOf: (member) => front(podOf(member))[side],
+      xcomPortOf: (member) => podOf(member).xcomPort,
+      deadline: 5_000,
+    });
+  // a command to join names other members, by the port that members know
+  const commands = through('inside');
+  const reports = through('outside');
+  return {
+    report: (all, _, ...rest) => reports.report(all.map(real), ACCESS, ...rest),
+    bootstrap: (member, _, data, signal) => commands.bootstrap(real(member), ACCESS, data, signal),
+    join: (member, _, seeds, signal) => commands.join(real(member), ACCESS, seeds.map(real), signal),
+    rebuild: (member, _, donor, signal) => commands.rebuild(real(member), ACCESS, real(donor), signal),
+    leave: (member, _, signal) => commands.leave(real(member), ACCESS, signal),
+    cancel: (member, _, signal) => commands.cancel(real(member), ACCESS, signal),
+    endSessions: ({ on, wait }, _, signal) =>
+      commands.endSessions(
+        { on: on.map((one) => ({ ...one, member: real(one.member) })), wait },
+        ACCESS,
+        signal,
+      ),
+    setPrimary: (via, _, target, signal) => commands.setPrimary(real(via), ACCESS, target, signal),
+    setReadOnly: (primary, _, readOnly, signal) =>
+      commands.setReadOnly(real(primary), ACCESS, readOnly, signal),
+    // it also logs in as these users, as only clients from outside do
+    setUsers: (primary, _, wanted, signal) => reports.setUsers(real(primary), ACCESS, wanted, signal),
+  };
+}

@@ -1,0 +1,332 @@
+/**
+ * A member's pod as processes of this machine: the scripts of the ConfigMap around a real mysqld, and the agent. Each pod has its own port on loopback. That
+ * is enough for a group, because Group Replication skips a seed only when both address and port are its own.
+ */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type Connection, createConnection } from 'mysql2/promise';
+import { passwordKey } from '../../../src/api/secrets.ts';
+import type { Pair } from '../../../src/controller/desired/pair.ts';
+import { scriptKeys } from '../../../src/controller/desired/script-keys.ts';
+import { Container } from '../../../src/dev/fakes/processes/index.ts';
+import { programPath } from '../../../src/dev/paths.ts';
+import { initCnf, myCnf } from '../../../src/mysql/config/config.ts';
+import type { Config } from '../../../src/mysql/config/options.ts';
+import type { Access, Member } from '../../../src/mysql/members.ts';
+import { readScripts } from '../../../src/mysql/scripts.ts';
+import { PAIR } from '../../support/pair.ts';
+import type { Cgroup } from './cgroup.ts';
+import { INSTALLED, type Installation } from './installation.ts';
+
+/** Small servers, because several of them share one machine. */
+const SMALL = ['innodb_buffer_pool_size=32M', 'loose_innodb_redo_log_capacity=16M', 'max_connections=40'];
+
+/** Or each agent would strip the types of its source anew. */
+const NODE_COMPILE_CACHE = join(tmpdir(), 'node-compile-cache');
+
+/** What a pod gets from its volume claim, ConfigMap, Secret and environment. */
+export interface PodOptions {
+  /** Holds all files of this pod. Its path must be short: the path of a socket has at most 107 bytes. */
+  readonly folder: string;
+  readonly ordinal: number;
+  readonly port: number;
+  readonly xcomPort: number;
+  readonly access: Access;
+  readonly rootPassword: string;
+  readonly notifyUrl?: string;
+}
+
+export class Pod {
+  readonly member: Member;
+  readonly folder: string;
+  readonly port: number;
+  readonly xcomPort: number;
+  readonly #options: PodOptions;
+  /** What its image holds. Another one takes effect with the next start. */
+  image: Installation | undefined = INSTALLED;
+  /** What limits its memory from the next start on. The scripts then size its server as in a container. */
+  cgroup: Cgroup | undefined;
+  /** Lines of my.cnf that only this pod has. */
+  settings: readonly string[] = [];
+  /** Environment variables that only this pod has. */
+  variables: NodeJS.ProcessEnv = {};
+  /** What `startAgent` runs. */
+  agentProgram: string = programPath('agent');
+  /** Everything that the scripts, the server and the agent have printed. */
+  log = '';
+  #container: Container | undefined;
+  #agent: Container | undefined;
+
+  constructor(options: PodOptions) {
+    const { ordinal, folder, port, xcomPort } = options;
+    this.#options = options;
+    this.folder = folder;
+    this.port = port;
+    this.xcomPort = xcomPort;
+    // on one host, the loopback address stands for the stable name; members differ by port
+    this.member = { name: `db-${ordinal}`, ordinal, address: '127.0.0.1', host: '127.0.0.1' };
+  }
+
+  /** The data directory on the pod's volume. The kubelet mounts a new volume empty. */
+  get data(): string {
+    return join(this.folder, 'volume', 'data');
+  }
+
+  get running(): boolean {
+    return this.#container?.running ?? false;
+  }
+
+  /** Of the first process of its container. */
+  get pid(): number | undefined {
+    return this.#container?.pid;
+  }
+
+  /** Creates the mounts. With `template`, the volume begins with a copy of that data directory instead of empty. */
+  async prepare(template?: string): Promise<void> {
+    const { access, rootPassword, notifyUrl = 'http://127.0.0.1:9/' } = this.#options;
+    for (const name of ['config', 'credentials', 'tls', 'volume', 'run', 'tmp'])
+      await mkdir(join(this.folder, name), { recursive: true });
+    await this.#mount({ ...scriptKeys(readScripts()), 'nudge-url': notifyUrl });
+    await writeFile(join(this.folder, 'termination-log'), '');
+    await this.configure({});
+    await this.setSecret(access.operator.password, access.replication.password, rootPassword);
+    await this.setPair(PAIR);
+    if (template) await cp(template, this.data, { recursive: true });
+  }
+
+  /** What the Secret `<name>-certificate` brings. The kubelet changes all files at once, and a rename of their folder does so here. */
+  async setPair({ certificate, key, authority }: Pair): Promise<void> {
+    const next = join(this.folder, 'tls.next');
+    await mkdir(next);
+    for (const [name, text] of Object.entries({
+      'tls.crt': certificate,
+      'tls.key': key,
+      'ca.crt': authority,
+    }))
+      await writeFile(join(next, name), text);
+    await rm(join(this.folder, 'tls'), { recursive: true });
+    await rename(next, join(this.folder, 'tls'));
+  }
+
+  /** Its role label. Until this is called, it is a pod without the downward API. */
+  async setRole(role: 'primary' | 'secondary' | ''): Promise<void> {
+    await writeFile(join(this.folder, 'role.next'), role);
+    await rename(join(this.folder, 'role.next'), join(this.folder, 'role'));
+  }
+
+  async setSecret(operator: string, replication: string, root: string): Promise<void> {
+    const values = {
+      'operator-password': operator,
+      'replication-password': replication,
+      'root-password': root,
+    };
+    for (const [key, value] of Object.entries(values))
+      await writeFile(join(this.folder, 'credentials', key), value);
+  }
+
+  /** That of a user of the spec, in the same Secret. */
+  async setUserPassword(user: string, password: string): Promise<void> {
+    await writeFile(join(this.folder, 'credentials', passwordKey(user)), password);
+  }
+
+  get #environment(): NodeJS.ProcessEnv {
+    const at = (name: string) => join(this.folder, name);
+    const { mysqld, mysql, options } = this.image ?? assert.fail('there is no mysqld');
+    return {
+      PATH: process.env.PATH,
+      CONFIG: at('config'),
+      CREDENTIALS: at('credentials'),
+      TLS: at('tls'),
+      TRUST: at('tls'),
+      POD_INFO: this.folder,
+      VOLUME: at('volume'),
+      RUN: at('run'),
+      TMPDIR: at('tmp'),
+      POD_NAME: this.member.name,
+      POD_NAMESPACE: 'shop',
+      CLUSTER: 'db',
+      NODES_SERVICE: 'db-nodes',
+      HOST_NAME: '127.0.0.1',
+      SQL_PORT: String(this.port),
+      XCOM_PORT: String(this.xcomPort),
+      MYSQLD: mysqld,
+      MYSQL: mysql,
+      MYSQLD_INIT_OPTIONS: options.map((option) => `--${option}`).join(' '),
+      EXTRA_CONFIG: [
+        ...options,
+        'bind_address=127.0.0.1',
+        ...(this.cgroup ? [] : SMALL),
+        ...this.settings,
+      ].join('\n'),
+      CGROUP: this.cgroup?.mount ?? at('no-cgroup'),
+      TERMINATION_LOG: at('termination-log'),
+      ...this.variables,
+    };
+  }
+
+  /** Starts the container: that of a member, or one of a Job that has this volume. */
+  start(name = 'run.sh', environment: NodeJS.ProcessEnv = {}): void {
+    this.#container = new Container({
+      command: ['bash', join(this.folder, 'config', 'start.sh'), name],
+      // a Job has no certificate
+      env: { ...this.#environment, ...(name === 'run.sh' ? {} : { TLS: '/none' }), ...environment },
+      log: (text) => {
+        this.log += text;
+      },
+      cgroup: this.cgroup?.processes,
+    });
+    if (name === 'run.sh') this.startAgent(environment);
+  }
+
+  /** Kills the agent that runs, if any. The server runs on. */
+  startAgent(environment: NodeJS.ProcessEnv = {}): void {
+    void this.#agent?.kill();
+    this.#agent = new Container({
+      command: [process.execPath, this.agentProgram],
+      env: { NODE_COMPILE_CACHE, ...this.#environment, ...environment },
+      log: (text) => {
+        this.log += text;
+      },
+    });
+  }
+
+  /** Resolves with its exit code. */
+  async stopAgent(name: 'SIGTERM' | 'SIGKILL' = 'SIGKILL'): Promise<number | null> {
+    this.#agent?.signal(name);
+    return (await this.#agent?.ended) ?? null;
+  }
+
+  get agentPid(): number | undefined {
+    return this.#agent?.pid;
+  }
+
+  /** Runs the container of a Job to its end. Resolves with what the kubelet then reads as the reason; throws it when the script failed. */
+  async finish(name: string, environment?: NodeJS.ProcessEnv): Promise<string> {
+    const reported = join(this.folder, 'termination-log');
+    await writeFile(reported, '');
+    this.start(name, environment);
+    return this.finished();
+  }
+
+  /** The same for one that has started. */
+  async finished(): Promise<string> {
+    const code = await this.#container?.ended;
+    const reason = await readFile(join(this.folder, 'termination-log'), 'utf8');
+    if (code !== 0) throw new Error(reason || `it ended without a reason:\n${this.log}`);
+    return reason;
+  }
+
+  /** Writes these settings into the ConfigMap. Without a stamp, only the next pod takes them. */
+  configure(config: Config, stamp?: string): Promise<void> {
+    return this.#mount({
+      'init.cnf': initCnf(config),
+      'my.cnf': myCnf(this.#options.access.groupName, config, stamp),
+    });
+  }
+
+  /** The key `member-comparison` of the ConfigMap. */
+  requestComparison(comparison: string): Promise<void> {
+    return this.#mount({ 'member-comparison': comparison });
+  }
+
+  async #mount(config: Readonly<Record<string, string>>): Promise<void> {
+    for (const [name, text] of Object.entries(config)) {
+      // the agent must never read half a file
+      await writeFile(join(this.folder, 'config', `${name}.next`), text);
+      await rename(join(this.folder, 'config', `${name}.next`), join(this.folder, 'config', name));
+    }
+  }
+
+  /** Puts another pod in its place. The new pod keeps the volume and loses the files that were made at run time. */
+  async replace(): Promise<void> {
+    await this.stop();
+    await rm(join(this.folder, 'run'), { recursive: true });
+    await mkdir(join(this.folder, 'run'));
+    this.start();
+  }
+
+  /** Runs one of the scripts, as the kubelet does for a probe or a hook. */
+  run(script: string, ...args: string[]): Promise<{ stdout: string; stderr: string }> {
+    const path = join(this.folder, 'run', 'scripts', script);
+    return promisify(execFile)('bash', [path, ...args], { env: this.#environment, timeout: 60_000 });
+  }
+
+  /** Sends a signal to mysqld itself. PID 1 of the pod keeps running. */
+  async signal(name: 'SIGKILL' | 'SIGSTOP' | 'SIGCONT'): Promise<void> {
+    process.kill(await this.mysqldPid(), name);
+  }
+
+  async mysqldPid(): Promise<number> {
+    return Number(await readFile(join(this.folder, 'run', 'mysqld.pid'), 'utf8'));
+  }
+
+  /** Sends a signal to PID 1 and resolves with its exit code. */
+  async stop(name: 'SIGTERM' | 'SIGINT' = 'SIGTERM'): Promise<number | null> {
+    this.#container?.signal(name);
+    const code = (await this.#container?.ended) ?? null;
+    await this.#agent?.kill();
+    return code;
+  }
+
+  /** Kills every process at once, as when a container dies. */
+  async kill(): Promise<void> {
+    await Promise.all([this.#container?.kill(), this.#agent?.kill()]);
+  }
+
+  /** A connection of root's. */
+  connect(): Promise<Connection> {
+    return connectAs('root', this.#options.rootPassword, this.port);
+  }
+
+  /** Runs the statements one after the other on one connection, as root. Returns the rows of the last one. */
+  async sql(...statements: string[]): Promise<Record<string, unknown>[]> {
+    return sqlAs('root', this.#options.rootPassword, this.port, statements);
+  }
+}
+
+/** The same as any user who may connect. */
+export async function sqlAs(
+  user: string,
+  password: string,
+  port: number,
+  statements: readonly string[],
+  connectTimeout?: number,
+): Promise<Record<string, unknown>[]> {
+  const server = await connectAs(user, password, port, connectTimeout);
+  try {
+    let last: unknown;
+    for (const statement of statements) [last] = await server.query(statement);
+    return Array.isArray(last) ? (last as Record<string, unknown>[]) : [];
+  } finally {
+    server.destroy();
+  }
+}
+
+export async function connectAs(
+  user: string,
+  password: string,
+  port: number,
+  connectTimeout = 1_000,
+): Promise<Connection> {
+  const server = await createConnection({
+    host: '127.0.0.1',
+    port,
+    user,
+    password,
+    connectTimeout,
+    ssl: { rejectUnauthorized: false },
+  });
+  server.on('error', () => undefined);
+  return server;
+}
+
+/** Makes a folder for pods, with a short path. */
+export const podFolder = (): Promise<string> => mkdtemp('/tmp/mysqld-');
+
+export { freePorts } from '../../../src/dev/fakes/processes/index.ts';
+
+export const removeFolder = (folder: string): Promise<void> => rm(folder, { recursive: true, force: true });

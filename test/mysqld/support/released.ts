@@ -1,0 +1,81 @@
+/** The embedded cluster with real servers, first under the reconciler of the released build and then under this one. */
+import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import type { MysqlRef } from '../../../src/api/names.ts';
+import type { ReconcileResult } from '../../../src/controller/result.ts';
+import { Buckets } from '../../../src/dev/fakes/backup/index.ts';
+import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
+import { EventSources } from '../../../src/dev/fakes/event-sources.ts';
+import { serveCluster } from '../../../src/dev/fakes/served.ts';
+import { parseOptions } from '../../../src/dev/local/options.ts';
+import { realServers, type Servers } from '../../../src/dev/local/servers.ts';
+import { Show } from '../../../src/dev/local/show/show.ts';
+import { readConfig } from '../../../src/runtime/config.ts';
+import { checkOut, RELEASED } from '../../support/release.ts';
+import { ROOT } from '../../support/run-files.ts';
+
+export interface Released extends AsyncDisposable {
+  readonly cluster: EmbeddedCluster;
+  readonly servers: Servers;
+  /** The running reconciler's last reconcile of each Mysql. */
+  readonly reconciles: ReadonlyMap<string, ReconcileResult>;
+  upgrade(): Promise<void>;
+}
+
+/** What makes a reconciler, with its scripts and its SQL. The Kubernetes client comes along, because its errors are classes of that build. */
+type Build = typeof import('../../../src/controller/function.ts') &
+  typeof import('../../../src/dev/fakes/client.ts') &
+  typeof import('../../../src/dev/fakes/processes/members.ts') &
+  typeof import('../../../src/runtime/config.ts');
+
+async function buildIn(root: string): Promise<Build> {
+  const files = ['controller/function', 'dev/fakes/client', 'dev/fakes/processes/members', 'runtime/config'];
+  const modules = files.map((file) => import(pathToFileURL(join(root, `src/${file}.ts`)).href));
+  return Object.assign({}, ...(await Promise.all(modules)));
+}
+
+/** `mysqld`: the folder of the server. */
+export async function aReleasedOperator(mysqld: string): Promise<Released> {
+  await using stack = new AsyncDisposableStack();
+  const show = new Show(true, () => undefined);
+  const buckets = new Buckets();
+  const servers = stack.use(await realServers(parseOptions(['--mysqld', mysqld]), buckets, show));
+  if (!servers) throw new Error(`there is no mysqld in ${mysqld}`);
+  const { cluster, api } = stack.use(await serveCluster({ buckets, processes: servers.processes }));
+  const reconciles = new Map<string, ReconcileResult>();
+  const start = async (root: string, image: string, port: number) => {
+    const build = await buildIn(root);
+    reconciles.clear();
+    const onReconcile = ({ name }: MysqlRef, result: ReconcileResult) => void reconciles.set(name, result);
+    return build.startFunction({
+      config: build.readConfig({ PORT: `${port}`, OPERATOR_IMAGE: image }, undefined),
+      cluster: build.clientOf(api.url),
+      members: build.membersHere(servers.processes.book),
+      progress: servers.progress,
+      doorbell: servers.doorbell,
+      log: show.log,
+      host: '127.0.0.1',
+      onReconcile,
+      // the same callback, by its name in the released build
+      ...{ onPass: onReconcile },
+    });
+  };
+  let running = await start(checkOut(RELEASED, join(ROOT, '.cache')), 'mysql-operator:released', 0);
+  stack.defer(async () => void (await running.close()));
+  const { port } = running;
+  const sink = `http://127.0.0.1:${port}/`;
+  servers.connect(cluster.api, { [readConfig({}, undefined).notifyUrl]: sink });
+  stack.defer(new EventSources(cluster, { source: api.url, sink }).run());
+  stack.defer(cluster.run());
+  const owned = stack.move();
+  return {
+    cluster,
+    servers,
+    reconciles,
+    async upgrade() {
+      await running.close();
+      running = await start(ROOT, 'mysql-operator:next', port);
+    },
+    [Symbol.asyncDispose]: () => owned.disposeAsync(),
+  };
+}

@@ -1,0 +1,179 @@
+/** One Kubernetes cluster with the whole operator and real servers (`npm start`), driven as a user drives it. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFile } from 'node:fs/promises';
+import { promisify } from 'node:util';
+import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { conditionOf, type Mysql, type MysqlSpec } from '../../../src/api/mysql.ts';
+import { API_VERSION, KIND, LABEL } from '../../../src/api/names.ts';
+import { KubernetesClient } from '../../../src/kubernetes/client.ts';
+import { kubeconfigCredentials } from '../../../src/kubernetes/credentials.ts';
+import { sender } from '../../../src/kubernetes/request.ts';
+import { eventually } from '../../support/eventually.ts';
+import { type PluginRun, runPlugin } from '../../support/plugin.ts';
+import { requires } from '../../support/requires.ts';
+import { noMysqld, without } from './installation.ts';
+import { sqlAs } from './pod.ts';
+import { Start } from './start.ts';
+
+export const noSite: string | false =
+  noMysqld || without('followers', '8.0.27') || requires('kubectl', 'version', '--client');
+
+export type Rows = Record<string, unknown>[];
+
+export class Site implements AsyncDisposable {
+  readonly #start: Start;
+  readonly #kubeconfig: string;
+  readonly #client: KubernetesClient;
+
+  private constructor(start: Start, kubeconfig: string, client: KubernetesClient) {
+    [this.#start, this.#kubeconfig, this.#client] = [start, kubeconfig, client];
+  }
+
+  static async create(...options: string[]): Promise<Site> {
+    const start = new Start('--no-sample', ...options);
+    const kubeconfig = String((await start.reported('kubeconfig')).kubeconfig);
+    const send = sender(await kubeconfigCredentials(kubeconfig));
+    return new Site(
+      start,
+      kubeconfig,
+      new KubernetesClient({ send, clock: () => new Date(), instance: 'test' }),
+    );
+  }
+
+  /** What the operator has printed: events, reconciles and their failures. */
+  get output(): string {
+    return JSON.stringify(this.#start.lines);
+  }
+
+  async kubectl(args: readonly string[], input = ''): Promise<string> {
+    const run = promisify(execFile)('kubectl', [`--kubeconfig=${this.#kubeconfig}`, ...args], {
+      maxBuffer: 2 ** 26,
+    });
+    run.child.stdin?.on('error', () => undefined).end(input);
+    return (await run).stdout;
+  }
+
+  plugin(...args: string[]): PluginRun {
+    return runPlugin([`--kubeconfig=${this.#kubeconfig}`, ...args], '');
+  }
+
+  async apply(name: string, spec: Partial<MysqlSpec>): Promise<void> {
+    await this.#apply({
+      apiVersion: API_VERSION,
+      kind: KIND,
+      metadata: { name },
+      spec: { size: 3, image: 'mysql', ...spec },
+    });
+  }
+
+  async setSecret(name: string, stringData: Readonly<Record<string, string>>): Promise<void> {
+    await this.#apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name }, stringData });
+  }
+
+  #apply(object: object): Promise<string> {
+    return this.kubectl(['apply', '--server-side', '--force-conflicts', '-f', '-'], JSON.stringify(object));
+  }
+
+  async put(...items: object[]): Promise<void> {
+    for (const item of items) await this.#apply(item);
+  }
+
+  async patch(name: string, spec: object): Promise<void> {
+    await this.kubectl(['patch', 'mysql', name, '--type=merge', '-p', JSON.stringify({ spec })]);
+  }
+
+  /** With its volumes. Its Secret is retained. */
+  async remove(name: string): Promise<void> {
+    await this.kubectl(['delete', 'mysql', name]);
+    await this.kubectl(['delete', 'pod,pvc', '-l', `${LABEL.cluster}=${name}`, '--force']);
+  }
+
+  async mysql(name: string): Promise<Mysql> {
+    return (
+      (await this.#client.get('Mysql', 'default', name, AbortSignal.timeout(10_000))) ?? assert.fail(name)
+    );
+  }
+
+  async secret(name: string, key: string): Promise<string> {
+    const secret: Secret | undefined = await this.#client.get(
+      'Secret',
+      'default',
+      name,
+      AbortSignal.timeout(10_000),
+    );
+    return Buffer.from(secret?.data?.[key] ?? assert.fail(key), 'base64').toString();
+  }
+
+  /** Until the newest spec has this state, and such a message. */
+  async until(name: string, state: string, message = /./, seconds = 90): Promise<Mysql> {
+    let last = '';
+    return eventually(state, seconds, async () => {
+      const mysql = await this.mysql(name);
+      const ready = conditionOf(mysql.status, 'Ready');
+      last = `${ready?.reason}: ${ready?.message}`;
+      const isCurrent = mysql.status?.observedGeneration === mysql.metadata.generation;
+      return isCurrent && ready?.reason === state && message.test(ready.message) && mysql;
+    }).catch(async (cause: unknown) => {
+      throw new Error(`${name} is not ${state} ${message}, but ${last}\n${await this.#logs()}`, { cause });
+    });
+  }
+
+  async #logs(): Promise<string> {
+    const pods = (await this.kubectl(['get', 'pods', '-o', 'name'])).split('\n').filter(Boolean);
+    const logs = pods.map(async (pod) => {
+      const log = await this.kubectl(['logs', pod, '--all-containers']).catch(String);
+      return `--- ${pod}\n${log
+        .split('\n')
+        .filter((line) => !/unreachable$|\[System\]|MY-010235/.test(line))
+        .slice(-10)
+        .join('\n')}`;
+    });
+    return (await Promise.all(logs)).join('\n');
+  }
+
+  /** Of the Service. Known once the Mysql has been Ready. */
+  async port(name: string): Promise<number> {
+    return Number((await this.#start.reported('client', ({ client }) => client === `default/${name}`)).port);
+  }
+
+  /** As root, once; through the Service, or on the member at this port. */
+  async sql(name: string, statements: readonly string[], port?: number): Promise<Rows> {
+    const password = await this.secret(`${name}-credentials`, 'root-password');
+    return sqlAs('root', password, port ?? (await this.port(name)), statements);
+  }
+
+  /** The ports of the members, the primary's first. */
+  async members(name: string): Promise<number[]> {
+    const members = await eventually('its members are listed', 60, () =>
+      this.sql(name, [
+        'SELECT MEMBER_PORT AS port FROM performance_schema.replication_group_members ORDER BY MEMBER_ROLE',
+      ]),
+    );
+    return members.map(({ port }) => Number(port));
+  }
+
+  /** Of the server at this port. */
+  async pidAt(name: string, port: number): Promise<number> {
+    const [row] = await this.sql(name, ['SELECT @@pid_file AS file'], port);
+    return Number(await readFile(String(row?.file), 'utf8'));
+  }
+
+  /** SIGKILL for the servers at these ports. Returns once the status has noticed. */
+  async kill(name: string, ports: readonly number[]): Promise<void> {
+    const pids = await Promise.all(ports.map((port) => this.pidAt(name, port)));
+    for (const pid of pids) process.kill(pid, 'SIGKILL');
+    await eventually('the loss is noticed', 60, async () => {
+      const { spec, status } = await this.mysql(name);
+      return (status?.nodes?.length ?? 0) < spec.size;
+    });
+  }
+
+  async killPrimary(name: string): Promise<void> {
+    await this.kill(name, (await this.members(name)).slice(0, 1));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.#start.end('SIGINT');
+  }
+}

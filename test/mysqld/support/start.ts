@@ -1,0 +1,71 @@
+/** `npm start` with real servers, as a process of its own. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { dirname } from 'node:path';
+import { createInterface } from 'node:readline';
+import { eventually } from '../../support/eventually.ts';
+import { INSTALLED } from './installation.ts';
+import { sqlAs } from './pod.ts';
+
+const MAIN = new URL('../../../src/dev/local/main.ts', import.meta.url).pathname;
+
+type Line = Readonly<Record<string, unknown>>;
+
+export class Start {
+  readonly lines: Line[] = [];
+  readonly #child: ChildProcess;
+
+  /** A subclass may start another build. */
+  protected static launch(args: readonly string[]): ChildProcess {
+    return spawn(process.execPath, [MAIN, ...args], { stdio: ['ignore', 'pipe', 'inherit'] });
+  }
+
+  constructor(...args: string[]) {
+    const options = [
+      '--json',
+      '--mysqld',
+      dirname(INSTALLED?.mysqld ?? ''),
+      '--port',
+      '0',
+      '--page-port',
+      '0',
+    ];
+    this.#child = new.target.launch([...options, ...args]);
+    if (this.#child.stdout)
+      createInterface(this.#child.stdout).on('line', (line) => this.lines.push(JSON.parse(line) as Line));
+  }
+
+  get pid(): number {
+    return this.#child.pid ?? assert.fail('it did not start');
+  }
+
+  /** The value that the first line with this key has. */
+  reported(key: string, isIt: (line: Line) => boolean = () => true): Promise<Line> {
+    return eventually(`a line with ${key}`, 150, async () => {
+      assert.equal(this.#child.exitCode, null, 'it has ended');
+      return this.lines.find((line) => key in line && isIt(line)) ?? false;
+    });
+  }
+
+  async sql(mysql: string, ...statements: string[]): Promise<Record<string, unknown>[]> {
+    const { port, password } = await this.reported('client', ({ client }) => client === `default/${mysql}`);
+    return eventually('an answer', 90, () => sqlAs('root', String(password), Number(port), statements));
+  }
+
+  /** Presses a button of the page. */
+  async press(button: string): Promise<void> {
+    const { page } = await this.reported('page');
+    await eventually(`${button} is possible`, 120, async () => {
+      const answer = await fetch(`${page}do/${button}`, { method: 'POST', body: 'default/mysql-sample' });
+      return answer.ok;
+    });
+  }
+
+  async end(signal: NodeJS.Signals): Promise<void> {
+    if (this.#child.exitCode !== null || this.#child.signalCode !== null) return;
+    const ended = once(this.#child, 'exit');
+    this.#child.kill(signal);
+    await ended;
+  }
+}

@@ -1,0 +1,27 @@
+/** An upgrade of the operator changes the scripts in the ConfigMap under running pods. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { readScripts } from '../../../src/mysql/scripts.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
+import { noMysqld } from '../support/installation.ts';
+
+test('a pod keeps its scripts until it is replaced', { skip: noMysqld }, async () => {
+  await using machine = await Machine.create();
+  const pod = await machine.started(0);
+  for (const [name, text] of Object.entries(readScripts()))
+    await writeFile(join(pod.folder, 'config', `script.${name}`), `echo NEXT >&2\n${text}`);
+  await pod.stop();
+  pod.start();
+  await answers(pod);
+  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, AbortSignal.timeout(60_000));
+  const probed = await eventually('it is ready', 60, () => pod.run('probe.sh'));
+  assert.doesNotMatch(pod.log + probed.stderr + (await pod.run('stop.sh')).stderr, /NEXT/);
+
+  await pod.replace();
+  await answers(pod);
+  assert.match(pod.log, /NEXT/);
+  await assert.rejects(pod.run('probe.sh'), { stderr: /NEXT/ });
+});
