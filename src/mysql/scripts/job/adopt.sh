@@ -18,7 +18,7 @@ if restored; then
 fi
 [ -d "$COPY/mysql" ] || give_up "$COPY holds no copy of a server"
 
-new_mark() { # new_mark GTID_SET: sets `mark`, the GTID with which the history of these data begins (src/mysql/timeline.ts)
+new_mark() { # new_mark GTID_SET: sets `mark`, the GTID with which the history of these data begins (src/mysql/group/timeline.ts)
   local source number newest=0 random
   for source in ${1//,/ }; do # a mark is greater than all before it. Its UUID, of version 7, begins with the milliseconds since 1970
     [[ $source =~ ^([0-9a-f]{8})-([0-9a-f]{4})-7[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{12}:1$ ]] || continue

@@ -7,7 +7,7 @@ JOB=$VOLUME/job   # where the containers of a Job leave each other what they fou
 COPY=$VOLUME/copy # the data, until it is whole
 LOG=$RUN/mysqld.log
 . "$SCRIPTS/replay.sh"
-# What a statement does depends on these, and the binary log does not carry them (src/mysql/replay-settings.ts)
+# What a statement does depends on these, and the binary log does not carry them (src/mysql/config/replay-settings.ts)
 REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
   innodb_default_row_format innodb_ft_enable_stopword innodb_ft_max_token_size innodb_ft_min_token_size innodb_ft_server_stopword_table
   innodb_ft_user_stopword_table ngram_token_size partial_revokes)

@@ -17,8 +17,8 @@ HOST=${HOST_NAME:-$POD_NAME.$NODES_SERVICE.$POD_NAMESPACE.svc}
 PORT=${SQL_PORT:-3306}
 XCOM_PORT=${XCOM_PORT:-33061}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log} # the kubelet makes this file and tells its content as the reason of the container's end
-IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: it serves without a group (src/mysql/standalone.ts)
-follower_group() { # the group's name if this Mysql was created with spec.follow, otherwise nothing (src/mysql/follower.ts)
+IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: it serves without a group (src/mysql/group/standalone.ts)
+follower_group() { # the group's name if this Mysql was created with spec.follow, otherwise nothing (src/mysql/group/follower.ts)
   [[ ! $(<"$CONFIG/my.cnf") =~ group_name\ =\ ([0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f-]{21}) ]] || echo "${BASH_REMATCH[1]}"
 }
 say() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }

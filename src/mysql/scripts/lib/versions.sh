@@ -118,7 +118,7 @@ resume_replay() { # resume_replay TABLES: without the changes to these. UNTIL an
 }
 end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
 
-# --- fencing (src/mysql/fence.ts): without this member action, an elected primary stays read-only
+# --- fencing (src/mysql/group/fence.ts): without this member action, an elected primary stays read-only
 FENCE_ACTION=mysql_disable_super_read_only_if_primary
 is_fenced() { # an expression
   if at_least 8.0.26; then echo "EXISTS (SELECT 1 FROM performance_schema.replication_group_member_actions WHERE name = '$FENCE_ACTION' AND NOT enabled)"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # What mysqld needs of spec.config before any agent runs. The agent applies later changes (src/agent/tasks/config).
-SPEC_HEADING=$'\n# spec.config' # in the shared my.cnf (src/mysql/config.ts)
+SPEC_HEADING=$'\n# spec.config' # in the shared my.cnf (src/mysql/config/config.ts)
 
 # To mysqld, a switch with the value "" or "yes" is off, some switches take no value at all, and an option that lacks its value
 # swallows the next line. Which options are switches, only `mysqld --verbose --help` tells
