@@ -1,18 +1,12 @@
 /** The suites that need no cluster. */
-import { globSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
+import { filesOf, SUITES } from './suites.ts';
 import { temporaryFolder } from './support/folder.ts';
-import { conclude, ROOT, runFiles } from './support/run-files.ts';
+import { conclude, runFiles } from './support/run-files.ts';
 
-const SUITES: Readonly<Record<string, readonly string[]>> = {
-  unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
-  integration: ['test/{integration,gitops}/**/*.test.ts'],
-  mysqld: ['test/mysqld/*/*.test.ts'],
-  apps: ['test/apps/*.test.ts'],
-  register: ['test/linearizability/*.test.ts'],
-  tools: ['test/bench/*.test.ts'],
-};
+/** The suites on the fakes alone. `--only` finds a file of either under both names. */
+const ON_FAKES = ['unit', 'simulation'];
 
 /**
  * The unit tests that share a process: each file is in that of the first pattern that it matches. Alone, a file spends up to three seconds on
@@ -36,7 +30,7 @@ const atOnce = (suite: string): string => (suite === 'unit' ? '3' : '2');
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
-Runs ${SUITES[suite]?.join(' and ')}. Fails when a tool that a test needs is missing.
+Runs ${SUITES[suite]?.join(' and ')}${suite === 'unit' ? ', except the files of test:simulation' : ''}. Fails when a tool that a test needs is missing.
 
   --only NAME,...    only files called NAME.test.ts
   --name PATTERN     only tests whose name matches
@@ -55,8 +49,10 @@ const OPTIONS = {
 } as const;
 
 async function main({ suite, only, name, concurrency, verbose }: Values<typeof OPTIONS>): Promise<number> {
-  const all = SUITES[suite]?.flatMap((pattern) => globSync(pattern, { cwd: ROOT }).sort());
-  if (!all) throw new Misused(`--suite is one of ${Object.keys(SUITES).join(', ')}, not ${suite}`);
+  if (!Object.hasOwn(SUITES, suite))
+    throw new Misused(`--suite is one of ${Object.keys(SUITES).join(', ')}, not ${suite}`);
+  const isOnFakes = ON_FAKES.includes(suite);
+  const all = isOnFakes && only !== undefined ? ON_FAKES.flatMap(filesOf) : filesOf(suite);
   const chosen = only?.split(',').flatMap((one) => {
     const files = all.filter((file) => file.endsWith(`/${one}.test.ts`));
     if (files.length === 0) throw new Misused(`--only: this suite has no file ${one}.test.ts`);
@@ -69,7 +65,7 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
   process.env.TEST_TEMPLATES = templates.path;
   const code = conclude(
     await runFiles({
-      files: suite === 'unit' && name === undefined ? together(files) : files,
+      files: isOnFakes && name === undefined ? together(files) : files,
       concurrency: wholeNumber('concurrency', concurrency ?? atOnce(suite)),
       pattern: name,
       timeout: 900_000,
@@ -77,7 +73,9 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
     }),
   );
   if (suite === 'unit' && !process.send)
-    console.log('Left out: integration tests, benchmarks, real servers and the cluster (npm run test:all)');
+    console.log(
+      'Left out: most of the simulation, integration tests, benchmarks, real servers and the cluster (npm run test:all)',
+    );
   return code;
 }
 

@@ -1,0 +1,28 @@
+/** Which test files each suite without a cluster has. */
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+
+const ROOT = join(import.meta.dirname, '..');
+
+export const SUITES: Readonly<Record<string, readonly string[]>> = {
+  unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
+  // hours of virtual time with the whole operator, which take too long for `npm test`
+  simulation: [
+    'test/simulation/runner/scenarios.test.ts',
+    'test/simulation/pairs/*.test.ts',
+    'src/controller/**/reconcile.{sleep,stopped}.test.ts',
+  ],
+  integration: ['test/{integration,gitops}/**/*.test.ts'],
+  mysqld: ['test/mysqld/*/*.test.ts'],
+  apps: ['test/apps/*.test.ts'],
+  register: ['test/linearizability/*.test.ts'],
+  tools: ['test/bench/*.test.ts'],
+};
+
+/** Paths from the repository's root; none for an unknown suite. No file is in two suites. */
+export function filesOf(suite: string): readonly string[] {
+  const taken = new Set(suite === 'unit' ? filesOf('simulation') : []);
+  return (SUITES[suite] ?? [])
+    .flatMap((pattern) => globSync(pattern, { cwd: ROOT }).sort())
+    .filter((file) => !taken.has(file));
+}
