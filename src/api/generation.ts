@@ -2,7 +2,7 @@
  * Notes on each owned object from which generation of the spec it was applied. A reconcile reads the Mysql first and its objects later. When
  * another reconcile applies a newer spec in between, the first reconcile would undo that, and no precondition of its writes would stop it.
  */
-import type { KubernetesObject } from './live.ts';
+import { controllerOf, type KubernetesObject } from './live.ts';
 import type { Mysql } from './mysql.ts';
 import { ANNOTATION } from './names.ts';
 
@@ -15,10 +15,10 @@ export function withGeneration<T extends KubernetesObject>(
   return { ...object, metadata: { ...object.metadata, annotations } };
 }
 
-const generationOn = (object: KubernetesObject | undefined, uid: string | undefined): number =>
-  object?.metadata?.ownerReferences?.some((owner) => owner.controller && owner.uid === uid)
-    ? Number(object.metadata.annotations?.[ANNOTATION.generation])
-    : Number.NaN;
+function generationOn(object: KubernetesObject | undefined, uid: string): number {
+  const isOwned = object && controllerOf(object)?.uid === uid;
+  return isOwned ? Number(object.metadata?.annotations?.[ANNOTATION.generation]) : Number.NaN;
+}
 
 /** Whether it was applied from the present spec of this very Mysql. */
 export const isOfGeneration = ({ metadata: { uid, generation } }: Mysql, object: KubernetesObject): boolean =>

@@ -1,4 +1,6 @@
 /** How a promotion is asked for, and the words of status.follow that the operator writes and the plugin reads. */
+
+import { andMore } from '../util/and-more.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from './names.ts';
 
@@ -31,8 +33,8 @@ export type ReportedComparison = NonNullable<NonNullable<MysqlStatus['follow']>[
 type Listed = ReportedComparison['differences'];
 
 function named(listed: Listed = [], count = 0): string {
-  const more = count > listed.length ? ` and ${count - listed.length} more` : '';
-  return `${listed.map(({ kind, name }) => `${kind} ${name}`).join(', ')}${more}`;
+  const names = listed.map(({ kind, name }) => `${kind} ${name}`);
+  return andMore(names, count);
 }
 
 /** Sentences with the names of what differs and of what is unknown, each after a space. */

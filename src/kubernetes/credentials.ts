@@ -3,6 +3,7 @@ import type { RequestOptions } from 'node:https';
 import { delimiter, join } from 'node:path';
 import type { KubeConfig } from '@kubernetes/client-node/dist/config.js';
 import { Permanent } from '../errors.ts';
+import { messageOf } from '../util/message-of.ts';
 
 /** What the environment says about the API server. */
 export interface ApiAccess {
@@ -82,7 +83,7 @@ export async function kubeconfigCredentials(files: string | undefined): Promise<
 }
 
 const unusable = (what: string, cause: unknown): Permanent =>
-  new Permanent(`cannot use ${what}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+  new Permanent(`cannot use ${what}: ${messageOf(cause)}`, { cause });
 
 function credentialsOf(config: KubeConfig): Credentials {
   const cluster = config.getCurrentCluster();

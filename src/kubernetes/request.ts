@@ -6,6 +6,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type Failure, Permanent, Retryable } from '../errors.ts';
+import { messageOf } from '../util/message-of.ts';
 import type { Credentials } from './credentials.ts';
 
 export interface Request {
@@ -57,11 +58,7 @@ export function sender(credentials: Credentials): Send {
       return JSON.parse(answer.text);
     } catch (cause) {
       if (cause instanceof Permanent || cause instanceof Retryable) throw cause;
-      const why = signal.aborted
-        ? 'deadline exceeded'
-        : cause instanceof Error
-          ? cause.message
-          : String(cause);
+      const why = signal.aborted ? 'deadline exceeded' : messageOf(cause);
       throw new Retryable(`${what}: ${why}`, { cause });
     }
   };
@@ -139,7 +136,7 @@ const RETRYABLE: ReadonlySet<number> = new Set([401, 408, 409, 410, 425, 429]);
 
 /** Retryable for these statuses and for 5xx, Permanent for all others, and for a field that the schema does not know. */
 export function toFailure(what: string, status: number, body: string): Failure {
-  const message = `${what}: ${status} ${messageOf(body)}`;
+  const message = `${what}: ${status} ${statusMessageOf(body)}`;
   // measured: when a field is not in the schema, server-side apply answers 500 and not 422
   const unknownField = status === 500 && body.includes('field not declared in schema');
   return RETRYABLE.has(status) || (status >= 500 && !unknownField)
@@ -147,7 +144,7 @@ export function toFailure(what: string, status: number, body: string): Failure {
     : new Permanent(message, { code: status });
 }
 
-function messageOf(body: string): string {
+function statusMessageOf(body: string): string {
   try {
     const parsed: unknown = JSON.parse(body);
     if (typeof parsed === 'object' && parsed && 'message' in parsed) return String(parsed.message);

@@ -1,6 +1,7 @@
 /** Reads the environment variables, all in one place, and checks them before anything starts. */
 import { parseArgs } from 'node:util';
 import type { ApiAccess } from '../kubernetes/credentials.ts';
+import { messageOf } from '../util/message-of.ts';
 
 /** What every function that takes events has. */
 interface ServingConfig extends ApiAccess {
@@ -416,7 +417,7 @@ export function readFlags<Flag extends string>(
     const options = Object.fromEntries(flags.map((flag) => [flag, { type: 'boolean' }] as const));
     return new Set(Object.keys(parseArgs({ args: [...args], options }).values));
   } catch (cause) {
-    const why = cause instanceof Error ? cause.message : String(cause);
+    const why = messageOf(cause);
     throw new InvalidConfig(`${why} (--help lists what there is)`, { cause });
   }
 }

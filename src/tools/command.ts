@@ -1,5 +1,6 @@
 /** How the commands of package.json treat whoever types them, all alike: the help, one sentence about a mistake, and the exit code. */
 import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
+import { messageOf } from '../util/message-of.ts';
 
 /** The person who typed the command can mend it: the message says what is wrong and the way out, and nothing else is shown. */
 export class Misused extends Error {
@@ -42,7 +43,7 @@ function read<Options extends ParseArgsOptionsConfig>(options: Options): Values<
   try {
     return parseArgs({ options: { ...options, help: { type: 'boolean', short: 'h' } } }).values;
   } catch (cause) {
-    const [why] = (cause as Error).message.split(/\.\s/);
+    const [why] = messageOf(cause).split(/\.\s/);
     throw new Misused(`${why} (--help lists what there is)`, { cause });
   }
 }

@@ -22,7 +22,7 @@ const rowOf = (path: string): string => (path in MAY_IMPORT || path === '.' ? pa
 
 function isAllowed(from: string, to: string): boolean {
   const target = rowOf(to);
-  if (to === 'errors.ts' || target === rowOf(from)) return true;
+  if (to === 'errors.ts' || target === 'util' || target === rowOf(from)) return true;
   return (MAY_IMPORT[rowOf(from)] ?? '')
     .split(' ')
     .some((row) => (row.endsWith('/*') ? `${target}/`.startsWith(row.slice(0, -1)) : row === target));

@@ -2,9 +2,10 @@ import { dirname } from 'node:path';
 
 /**
  * Who may import whom, by folder of `src`. A row covers the folders below it that have no row of their own, and `x/*` is `x` with all rows below
- * it. Everybody may import `errors.ts`. Tests may import anything.
+ * it. Everybody may import `errors.ts` and `util`. Tests may import anything.
  */
 export const MAY_IMPORT: Readonly<Record<string, string>> = {
+  util: '',
   api: '',
   kubernetes: 'api',
   mysql: 'api',
@@ -55,6 +56,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 
 /** These use no files, network or processes. */
 export const PURE = [
+  'util',
   'agent/tasks',
   'controller/desired',
   'controller/facts',

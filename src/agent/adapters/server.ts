@@ -6,9 +6,10 @@ import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { StatusPort } from '../tasks/loop.ts';
 import type { PublishPort } from '../tasks/publisher.ts';
-import { Disconnected, messageOf, type Status } from '../tasks/task.ts';
+import { Disconnected, type Status } from '../tasks/task.ts';
 import { inSession, literal, type Row, Session, type Sql } from './sql.ts';
 
 /** Milliseconds for a statement of a tick, and by default for one in the background. */

@@ -1,7 +1,7 @@
 /** The mounted certificate, and the statements that load it. */
 import { PAIR_KEY } from '../../api/secrets.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
-import { messageOf } from '../tasks/task.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { TlsPort } from '../tasks/tls.ts';
 import { digestOf } from './digest.ts';
 import { readText } from './files.ts';

@@ -5,8 +5,9 @@
 import { describeEnded, endOverdue, type ServerSessions } from '../../mysql/activity/ending.ts';
 import { inTheWayOf, LONGEST_BEFORE_STOP } from '../../mysql/activity/grace-period.ts';
 import { canHandOver } from '../../mysql/dialect.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { Sessions } from './sessions.ts';
-import { type Context, lacksMajority, messageOf, type Status, type Task } from './task.ts';
+import { type Context, lacksMajority, type Status, type Task } from './task.ts';
 
 export interface Secondary {
   readonly uuid: string;

@@ -1,5 +1,7 @@
 /** One tick of the agent: read the server's status, then run each task in turn. */
-import { type Context, Disconnected, messageOf, type Status, type Task, type Tick } from './task.ts';
+
+import { messageOf } from '../../util/message-of.ts';
+import { type Context, Disconnected, type Status, type Task, type Tick } from './task.ts';
 
 export interface StatusPort {
   /** Never rejects. */

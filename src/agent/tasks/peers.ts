@@ -2,8 +2,10 @@
  * A member of an earlier release has no time zones, and log_bin_trust_function_creators off. Its applier would stop at a statement that this member
  * accepts as the primary. So this member gives it both as soon as they share a group (docs/adr/0030).
  */
+
+import { messageOf } from '../../util/message-of.ts';
 import { Background } from './background.ts';
-import { type Context, doubled, messageOf, type Task } from './task.ts';
+import { type Context, doubled, type Task } from './task.ts';
 
 export interface Peer {
   readonly host: string;

@@ -3,6 +3,7 @@
  * access and publishes `routing`.
  */
 import { dialectFor } from '../../mysql/dialect.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { Background, type Result } from './background.ts';
 import {
   ApiError,
@@ -12,7 +13,7 @@ import {
   type ProvenView,
   type RoutingApi,
 } from './relabel.ts';
-import { type Context, doubled, isPrimary, messageOf, type Task, type Tick } from './task.ts';
+import { type Context, doubled, isPrimary, type Task, type Tick } from './task.ts';
 
 export interface RoutingPort {
   readonly cluster: string;

@@ -71,5 +71,3 @@ export const doubled = (backoff: number): number => Math.min(2 * backoff, LONGES
 export class Disconnected extends Error {
   override readonly name = 'Disconnected';
 }
-
-export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));

@@ -1,5 +1,6 @@
 /** How a run ended, in the form in which Kubernetes keeps it. */
 import { Permanent, Retryable } from '../../errors.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { FailureReason, TerminationMessage } from '../status/termination-message.ts';
 import { StoreError } from '../store/store.ts';
 
@@ -15,7 +16,7 @@ export const isExpected = (error: unknown): boolean =>
 /** `otherwise`: the reason when the store is not the one to blame. */
 export function failureOf(error: unknown, otherwise: FailureReason): Failed {
   const reason = error instanceof StoreError && error.reason === 'refused' ? 'StoreRefused' : otherwise;
-  return { failed: { reason, message: error instanceof Error ? error.message : String(error) } };
+  return { failed: { reason, message: messageOf(error) } };
 }
 
 /** Still valid JSON when a message is too long. */

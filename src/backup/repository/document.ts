@@ -1,5 +1,6 @@
 /** Reads what lies in a bucket as JSON and tells of other objects. Others may write to the bucket, so nothing is believed before it is checked. */
 import { Permanent } from '../../errors.ts';
+import { isRecord } from '../../util/is-record.ts';
 
 interface Document {
   readonly format: 1;
@@ -35,8 +36,6 @@ export const parserOf =
     return document.name === name ? document : refuse(`belongs to another ${of}, ${document.name}`);
   };
 
-export const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 export const isText: Check = (value) => typeof value === 'string';
 export const isFilled: Check = (value) => typeof value === 'string' && value !== '';
 export const isLength: Check = (value) => Number.isSafeInteger(value) && Number(value) >= 0;

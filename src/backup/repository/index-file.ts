@@ -6,13 +6,13 @@
 import { microsOf } from '../../api/timestamp.ts';
 import type { Unsafe } from '../../mysql/binlog/unsafe.ts';
 import { type GtidSet, isGtidSet, parseGtidSet, union } from '../../mysql/gtid.ts';
+import { isRecord } from '../../util/is-record.ts';
 import {
   type Check,
   isEncryption,
   isFilled,
   isHash,
   isLength,
-  isRecord,
   isTime,
   isVersion,
   matches,

@@ -1,12 +1,12 @@
 /** What a backup says about itself. The manifest is written last: a folder without one is no backup. */
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { isRecord } from '../../util/is-record.ts';
 import {
   type Check,
   isEncryption,
   isFilled,
   isHash,
   isLength,
-  isRecord,
   isText,
   isTime,
   isVersion,

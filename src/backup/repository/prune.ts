@@ -1,5 +1,6 @@
 /** Deletes what need not be kept: backups that the policy gives up, the log of the time before them, and what killed runs have left. */
 
+import { messageOf } from '../../util/message-of.ts';
 import type { Catalogue, Run } from './catalogue.ts';
 import type { LogCatalogue } from './log-catalogue.ts';
 import { expired, windowStart } from './retention.ts';
@@ -29,7 +30,7 @@ export async function prune(
     try {
       return await work();
     } catch (error) {
-      warnings.push(`${trouble}: ${error instanceof Error ? error.message : error}`);
+      warnings.push(`${trouble}: ${messageOf(error)}`);
       return undefined;
     }
   };

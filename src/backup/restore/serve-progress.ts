@@ -1,6 +1,7 @@
 /** Tells the function how far a restore is, so that the status of the Mysql can. */
 import { once } from 'node:events';
 import { createServer } from 'node:http';
+import { messageOf } from '../../util/message-of.ts';
 
 /** Answers every request with `{"percent": 42}`. When the port cannot be had, a person is told, and the work goes on. */
 export async function serveProgress(
@@ -15,7 +16,7 @@ export async function serveProgress(
   try {
     await once(server.listen({ port, ...(host && { host }) }), 'listening');
   } catch (error) {
-    say(`cannot serve the progress endpoint: ${error instanceof Error ? error.message : error}`);
+    say(`cannot serve the progress endpoint: ${messageOf(error)}`);
   }
   return {
     [Symbol.asyncDispose]: async () => {

@@ -1,4 +1,5 @@
 import { Permanent } from '../../errors.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { StoreError } from '../store/store.ts';
 
 /** A backup or a segment of the log is of no use for this restore. There may be another way to the same data. */
@@ -27,6 +28,6 @@ export async function* orUnusable(
   } catch (cause) {
     signal.throwIfAborted();
     if (cause instanceof StoreError && cause.reason !== 'missing') throw cause;
-    throw new Unusable(what, inWords(cause instanceof Error ? cause.message : String(cause)), cause);
+    throw new Unusable(what, inWords(messageOf(cause)), cause);
   }
 }

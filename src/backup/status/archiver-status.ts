@@ -55,13 +55,13 @@ export const archiverStatusOn = (cronJob: Live<CronJob> | undefined): ArchiverSt
 export function parseArchiverStatus(text: string | undefined): ArchiverStatus | undefined {
   try {
     const found: unknown = JSON.parse(text ?? '');
-    return isRecord(found) ? found : undefined;
+    return isArchiverStatus(found) ? found : undefined;
   } catch {
     return undefined;
   }
 }
 
-function isRecord(found: unknown): found is ArchiverStatus {
+function isArchiverStatus(found: unknown): found is ArchiverStatus {
   if (!hasTexts(found, ['history', 'since', 'last', 'gtids', 'at'])) return false;
   const { since, last, gtids, at, failed, recovery, unsafe } = found;
   if (unsafe !== undefined && !isUnsafe(unsafe)) return false;

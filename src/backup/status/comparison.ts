@@ -1,4 +1,5 @@
 /** What a verification with spec.backup.compareRows has found. Its times are those of the checksums of the live data. */
+import { andMore } from '../../util/and-more.ts';
 
 export interface Equal {
   readonly time: string;
@@ -31,7 +32,7 @@ export function firstNames(names: readonly string[]): readonly string[] {
 
 export function namesInWords(first: readonly string[], count: number): string {
   if (first.length === 0) return `${count} ${count === 1 ? 'table' : 'tables'}`;
-  return first.join(', ') + (count > first.length ? ` and ${count - first.length} more` : '');
+  return andMore(first, count);
 }
 
 export const differenceInWords = ({ backup, time, tables, count }: Difference): string =>

@@ -7,6 +7,7 @@ import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import type { EndedSessions } from '../../mysql/activity/ending.ts';
 import { memberOf } from '../../mysql/pods.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { Action } from '../actions/action.ts';
 import { type Connections, definitionOfCommand, isCommand } from '../actions/commands.ts';
 import type { Safeguards } from '../actions/safeguards.ts';
@@ -84,8 +85,7 @@ export async function apply(
 
 const isWrite = (action: Action): action is Write => !isCommand(action);
 
-const unexpected = (cause: unknown): Retryable =>
-  new Retryable(`unexpected: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+const unexpected = (cause: unknown): Retryable => new Retryable(`unexpected: ${messageOf(cause)}`, { cause });
 
 function refuseWhenStale(observed: Observed, { clock }: Sources): void {
   const age = clock().getTime() - observed.at.getTime();

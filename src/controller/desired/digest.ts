@@ -6,6 +6,7 @@ import { createHmac, hash } from 'node:crypto';
 import type { KubernetesObject } from '../../api/live.ts';
 import { ANNOTATION } from '../../api/names.ts';
 import { quantity } from '../../kubernetes/quantity.ts';
+import { isRecord } from '../../util/is-record.ts';
 
 /** Short and stable: object keys are sorted, arrays keep their order. */
 export const digest = (value: unknown): string => hash('sha256', canonical(value), 'hex').slice(0, 16);
@@ -67,9 +68,6 @@ const isEmpty = (value: unknown): boolean =>
 
 const isNamed = (value: unknown): value is { readonly name: unknown } =>
   isRecord(value) && !isEmpty(value.name);
-
-const isRecord = (value: unknown): value is Record<string, unknown> =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
 
 function sameQuantity(a: unknown, b: unknown): boolean {
   if (typeof a === typeof b && typeof a !== 'string') return false;

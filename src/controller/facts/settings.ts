@@ -5,12 +5,12 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
-import { shorten } from '../../api/shorten.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { type Entry, unsafeEntries } from '../../mysql/config/options.ts';
 import { BINLOG_OPTIONS } from '../../mysql/config/settings.ts';
 import { currentName, type Harm, isUnsafe, unsafeByName } from '../../mysql/config/unsafe.ts';
 import type { ServerSettings } from '../../mysql/server-settings.ts';
+import { shorten } from '../../util/shorten.ts';
 import { configDigest } from '../desired/config-digest.ts';
 import type { Good } from '../features/backup/desired-due.ts';
 import { unloggedAfter } from '../features/unlogged/desired.ts';

@@ -3,9 +3,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
-import { shorten } from '../../api/shorten.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';

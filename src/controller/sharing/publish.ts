@@ -1,9 +1,9 @@
 /** Gives the MysqlDatabases of a Mysql their Secrets and their status. */
 import { type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { bindingName } from '../../api/names.ts';
-import { shorten } from '../../api/shorten.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import type { TenantOutcome, Verdict } from '../../mysql/tenants/port.ts';
+import { shorten } from '../../util/shorten.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { eachAtOnce } from '../observe/at-once.ts';
 import type { Sources } from '../observe/observe.ts';

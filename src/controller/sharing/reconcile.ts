@@ -8,6 +8,7 @@ import { type Failure, Retryable } from '../../errors.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { byConsent, type Consent, readDatabases } from '../../kubernetes/databases.ts';
 import type { Tenants } from '../../mysql/tenants/port.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { apply } from '../apply/apply.ts';
 import type { Decision } from '../decide/decision.ts';
 import { keyedDigest } from '../desired/digest.ts';
@@ -77,7 +78,7 @@ export async function reconcileSharing(
 
 /** A Permanent one would degrade the Mysql. */
 const toRetry = (cause: unknown): Retryable =>
-  new Retryable(`MysqlDatabases: ${cause instanceof Error ? cause.message : cause}`, { cause });
+  new Retryable(`MysqlDatabases: ${messageOf(cause)}`, { cause });
 
 /** Made at the first need, so that an upgrade changes no Secret. */
 async function sharingKey(

@@ -3,6 +3,7 @@
  * another name first and then renamed, so that a crash leaves no half of it.
  */
 import { existsSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { messageOf } from '../../util/message-of.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { type Snapshot, Store } from './kubernetes/index.ts';
 import type { SavedVolume } from './mysql/index.ts';
@@ -32,7 +33,7 @@ export function restoreFrom(file: string): Restored {
     return { store, volumes };
   } catch (cause) {
     throw new Error(
-      `${file} holds no embedded cluster: ${(cause as Error).message}. Remove it, or name another file.`,
+      `${file} holds no embedded cluster: ${messageOf(cause)}. Remove it, or name another file.`,
       { cause },
     );
   }

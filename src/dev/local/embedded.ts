@@ -13,6 +13,7 @@ import { sender } from '../../kubernetes/request.ts';
 import { readArchiveConfig, readConfig } from '../../runtime/config.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { poster } from '../../runtime/event/post.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { archiveOn } from '../fakes/archive.ts';
 import { Buckets } from '../fakes/backup/index.ts';
 import type { EmbeddedCluster } from '../fakes/cluster.ts';
@@ -188,7 +189,7 @@ function locked(file: string): () => void {
   try {
     return lock(file);
   } catch (cause) {
-    throw new InvalidOption(`--data ${(cause as Error).message}`, { cause });
+    throw new InvalidOption(`--data ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -197,7 +198,7 @@ function restored(file: string): Restored & { readonly kubeconfig: string } {
   try {
     return { ...restoreFrom(file), kubeconfig: resolve(`${file}.kubeconfig`) };
   } catch (cause) {
-    throw new InvalidOption(`--data ${(cause as Error).message}`, { cause });
+    throw new InvalidOption(`--data ${messageOf(cause)}`, { cause });
   }
 }
 
@@ -206,7 +207,7 @@ export function applyFile(cluster: EmbeddedCluster, file: string): JsonObject[] 
   try {
     return cluster.applyYaml(readFileSync(file, 'utf8')).filter((object) => object.kind === KIND);
   } catch (cause) {
-    throw new InvalidOption(`--file ${file}: ${(cause as Error).message}`, { cause });
+    throw new InvalidOption(`--file ${file}: ${messageOf(cause)}`, { cause });
   }
 }
 

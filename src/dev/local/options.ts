@@ -1,6 +1,7 @@
 /** The command line of `npm start`. */
 import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
+import { messageOf } from '../../util/message-of.ts';
 import { samplePath } from '../paths.ts';
 import { USAGE } from './invocation.ts';
 
@@ -136,6 +137,6 @@ function parse(args: readonly string[]) {
       },
     }).values;
   } catch (error) {
-    throw new InvalidOption(`${(error as Error).message.split('. ')[0]} (--help lists what there is)`);
+    throw new InvalidOption(`${messageOf(error).split('. ')[0]} (--help lists what there is)`);
   }
 }

@@ -11,6 +11,7 @@ import { logInThrough } from '../../mysql/accounts/pooler-login.ts';
 import type { Members } from '../../mysql/members.ts';
 import { mysqlTenants } from '../../mysql/tenants/client.ts';
 import type { Tenants } from '../../mysql/tenants/port.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { Buckets } from '../fakes/backup/index.ts';
 import type { Api } from '../fakes/kubernetes/index.ts';
 import {
@@ -151,8 +152,8 @@ export async function realServers(
     });
     return servers;
   } catch (error) {
-    if (options.mysqld !== undefined) throw new InvalidOption(`--mysqld: ${(error as Error).message}`);
-    show.say(`The MySQL servers are modelled, because ${(error as Error).message}.`, { mysqld: null });
+    if (options.mysqld !== undefined) throw new InvalidOption(`--mysqld: ${messageOf(error)}`);
+    show.say(`The MySQL servers are modelled, because ${messageOf(error)}.`, { mysqld: null });
     return undefined;
   }
 }

@@ -1,5 +1,5 @@
 /** A login through a pooler's pod. A pod that is ready has only proven that it listens. */
-import { shorten } from '../../api/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { Access } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import { inSession } from '../sql/session.ts';

@@ -1,5 +1,5 @@
 /** The tables of a server, and what a checksum needs to know of each. */
-import { groupBy } from '../../api/group-by.ts';
+import { groupBy } from '../../util/group-by.ts';
 import { shownName } from '../identifier.ts';
 import { QUERY_TIMEOUT, type Queryable, quoteName, quoteText } from './query.ts';
 

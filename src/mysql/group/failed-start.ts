@@ -2,7 +2,7 @@
  * Why the last command to bootstrap or join failed. The failure may come after its reconcile has ended, and the function may be gone before the
  * next one, so the member keeps the note: in its seeds, like the standalone marker. A restart resets them, and each start overwrites them.
  */
-import { shorten } from '../../api/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { StartKind } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import { rows, type Session } from '../sql/session.ts';

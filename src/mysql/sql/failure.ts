@@ -1,6 +1,7 @@
 /** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
-import { shorten } from '../../api/shorten.ts';
+
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { shorten } from '../../util/shorten.ts';
 import type { MemberSilence } from '../members.ts';
 import { Unproven } from './connect.ts';
 

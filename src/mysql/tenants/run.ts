@@ -1,5 +1,5 @@
 /** Carries out a plan, so that no request's failure holds up another. */
-import { shorten } from '../../api/shorten.ts';
+import { shorten } from '../../util/shorten.ts';
 import { PASSING } from '../accounts/users.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Plan, RequestPlan, Step } from './plan.ts';

@@ -1,6 +1,8 @@
 /** Reads the event from an HTTP request: a CloudEvent 1.0 in binary or structured mode, but not a batch. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { CloudEvent, HTTP } from 'cloudevents';
+import { isRecord } from '../../util/is-record.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { ReceivedEvent } from './concern.ts';
 
 /** Thrown when a request is not a valid CloudEvent. The message is for whoever runs the sender; it goes to the log, never into the answer. */
@@ -50,7 +52,7 @@ function structuredEvent(body: string): CloudEvent<unknown> {
   } catch (cause) {
     throw new Malformed('the body of a structured event is no JSON', { cause });
   }
-  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) {
+  if (!isRecord(parsed)) {
     throw new Malformed('the body of a structured event must be one JSON object');
   }
   const attributes = new Map(Object.entries(parsed));
@@ -72,7 +74,7 @@ function toEvent(headers: IncomingHttpHeaders, body: string | undefined): CloudE
   try {
     event = HTTP.toEvent({ headers, body });
   } catch (cause) {
-    throw new Malformed(`no CloudEvent: ${cause instanceof Error ? cause.message : String(cause)}`, {
+    throw new Malformed(`no CloudEvent: ${messageOf(cause)}`, {
       cause,
     });
   }

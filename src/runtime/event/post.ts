@@ -3,6 +3,7 @@ import * as http from 'node:http';
 import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { NOTIFICATION, RESYNC } from './concern.ts';
 import { eventHeaders } from './headers.ts';
 
@@ -57,7 +58,7 @@ export function poster({
         if (!MAY_PASS.has(status)) return why;
         if (retryAfter > 0) wait = retryAfter * 1_000;
       } catch (error) {
-        why = error instanceof Error ? error.message : String(error);
+        why = messageOf(error);
       }
       if (tried === tries || signal.aborted) return why;
       await pause(wait, undefined, { signal }).catch(() => undefined);

@@ -2,6 +2,7 @@
 import express, { type ErrorRequestHandler, type Express, type Request, type Response } from 'express';
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { type Concern, concernOf, DATABASES } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
 import { type Outcome, RETRY_AFTER, STATUS } from './outcome.ts';
@@ -118,7 +119,7 @@ const refuse =
   (error: unknown, request, response, _next) => {
     const status = typeof error === 'object' && error && 'status' in error ? Number(error.status) : 0;
     if (error instanceof Malformed || (status >= 400 && status < 500)) {
-      const why = error instanceof Error ? error.message : String(error);
+      const why = messageOf(error);
       log.warn({ why, path: request.path }, 'request refused');
       answer(response, 'malformed');
     } else {

@@ -1,8 +1,9 @@
 /** The preflight of spec.follow: whether a source can be copied and followed, before anything is copied. */
-import { shorten } from '../../api/shorten.ts';
+
 import { prepareSession, type Queryable } from '../../mysql/checksum/query.ts';
 import { excludedSchemasOf } from '../../mysql/source/providers.ts';
 import { canBeSource } from '../../mysql/source/versions.ts';
+import { shorten } from '../../util/shorten.ts';
 import { findingsOf } from './checks/checks.ts';
 import { type Facts, type OwnServer, type Variables, valueIn } from './checks/facts.ts';
 import type { Finding } from './checks/finding.ts';

@@ -1,7 +1,7 @@
 /** SET GLOBAL, and what the server's answer to it means. */
 import { serverError } from '../../../mysql/sql/failure.ts';
+import { messageOf } from '../../../util/message-of.ts';
 import type { Assignments, SetResult } from '../../tasks/config/port.ts';
-import { messageOf } from '../../tasks/task.ts';
 import { literal, type Sql } from '../sql.ts';
 
 const WRONG_TYPE = 1232;

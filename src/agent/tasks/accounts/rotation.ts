@@ -1,6 +1,8 @@
 /** Sets this member's own accounts again when the Secret has changed. Only for a running server: each start takes the Secret as it is then. */
+
+import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
-import { type Context, doubled, messageOf, type Remembered, type Task, type Tick } from '../task.ts';
+import { type Context, doubled, type Remembered, type Task, type Tick } from '../task.ts';
 
 export interface RotationPort {
   /** A digest of the passwords of this member's own accounts. */

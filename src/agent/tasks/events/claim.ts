@@ -1,5 +1,7 @@
 /** Makes the primary the one member that runs an event. Its ALTER EVENT turns off the copies of all others, and that of a restore which replays it. */
-import { type Context, messageOf } from '../task.ts';
+
+import { messageOf } from '../../../util/message-of.ts';
+import type { Context } from '../task.ts';
 import type { Fingerprint, PrimaryEvents, ScheduledEvent } from './port.ts';
 
 /** When the time of an event is over, nobody knows whether it has run. */

@@ -2,8 +2,10 @@
  * Scheduled events follow the primary (docs/adr/0028). A secondary stores enabled and disabled events alike. So the primary records the enabled ones
  * in a replicated table, and its successor enables those.
  */
+
+import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
-import { type Context, doubled, messageOf, type Task, type Tick } from '../task.ts';
+import { type Context, doubled, type Task, type Tick } from '../task.ts';
 import { claimEvents } from './claim.ts';
 import type { EventsPort } from './port.ts';
 

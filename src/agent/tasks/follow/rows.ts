@@ -1,7 +1,8 @@
 /** Compares the rows of a follower's primary with its source in the background, and again those that differed. */
 import type { TableName } from '../../../mysql/checksum/tables.ts';
+import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
-import { type Context, doubled, messageOf } from '../task.ts';
+import { type Context, doubled } from '../task.ts';
 import type { Connection, Finding, RowsPort } from './port.ts';
 
 /** Milliseconds from the end of a comparison of all rows. Only a write outside the log can outdate it, and nothing here would notice one. */

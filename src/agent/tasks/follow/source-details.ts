@@ -5,7 +5,8 @@ import { MAX_DIFFERING_ACCOUNTS } from '../../../mysql/protocol/follow.ts';
 import { differingAccounts } from '../../../mysql/source/accounts.ts';
 import { planEvents, schedules } from '../../../mysql/source/events.ts';
 import { differingSettings } from '../../../mysql/source/settings.ts';
-import { type Context, Disconnected, messageOf, type Remembered } from '../task.ts';
+import { messageOf } from '../../../util/message-of.ts';
+import { type Context, Disconnected, type Remembered } from '../task.ts';
 import type { Connection, FollowPort, Source, SourceSetup } from './port.ts';
 
 /** In units of `repeat`: a minute. */

@@ -1,6 +1,7 @@
 /** Carries out the plan of a purge. It runs in the background, and a new agent simply begins again. */
 import type { Held } from '../../../mysql/protocol/storage.ts';
-import { type Context, messageOf } from '../task.ts';
+import { messageOf } from '../../../util/message-of.ts';
+import type { Context } from '../task.ts';
 import { dueCount, type Obstacles, type PurgeInput, type PurgePlan, planPurge } from './purge-plan.ts';
 import { MIB, type Volume } from './volume.ts';
 

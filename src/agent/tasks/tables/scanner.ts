@@ -1,8 +1,9 @@
 /** Scans the table definitions in the background after DDL, and knows for which transactions a scan holds. */
 import { isDeepStrictEqual } from 'node:util';
 import type { DatedDefinitions, Definitions, Incompatible } from '../../../mysql/protocol/tables.ts';
+import { messageOf } from '../../../util/message-of.ts';
 import { Background } from '../background.ts';
-import { type Context, Disconnected, doubled, messageOf } from '../task.ts';
+import { type Context, Disconnected, doubled } from '../task.ts';
 import type { TableFindings } from './findings.ts';
 
 /** GTID sets are text without white space. */

@@ -3,8 +3,9 @@
  * starts from the beginning.
  */
 import { type ComparisonRequest, comparisonRequest, type Verdict } from '../../../mysql/protocol/unlogged.ts';
+import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
-import { type Context, doubled, messageOf, type Task } from '../task.ts';
+import { type Context, doubled, type Task } from '../task.ts';
 
 export interface ComparingPort {
   /** The name of this pod. */

@@ -11,6 +11,7 @@ import {
   type Verdict,
 } from '../../../mysql/protocol/unlogged.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
+import { andMore } from '../../../util/and-more.ts';
 import { digest } from '../../desired/digest.ts';
 import type { Claim } from '../../facts/claims.ts';
 import { type Answering, isAnswering, type MemberView } from '../../facts/member-view.ts';
@@ -202,8 +203,7 @@ function differencesAfter(
   );
 }
 
-const listOf = ({ tables, count }: DifferingMember): string =>
-  `${tables.join(', ')}${count > tables.length ? ` and ${count - tables.length} more` : ''}`;
+const listOf = ({ tables, count }: DifferingMember): string => andMore(tables, count);
 
 /** The binary log and its archive lack such writes, so only a later backup has them. */
 export function protectionDespite(

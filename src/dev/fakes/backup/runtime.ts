@@ -4,6 +4,7 @@ import { LABEL } from '../../../api/names.ts';
 import { failureOf, formatTerminationMessage } from '../../../backup/job/failure.ts';
 import type { FailureReason, TerminationMessage } from '../../../backup/status/termination-message.ts';
 import { Retryable } from '../../../errors.ts';
+import { messageOf } from '../../../util/message-of.ts';
 import {
   type Ended,
   type Environments,
@@ -227,11 +228,10 @@ class Run implements Running {
       if (step.next && !this.#isOver) this.#begin(step.next);
       else this.#end(outcome && 'failed' in outcome ? 1 : 0, tell(outcome));
     } catch (error) {
-      say((error as Error).message);
+      say(messageOf(error));
       const mayRetry = model.now - this.#begun < this.#scaled(step.timeout ?? 0);
       if (error instanceof Retryable && mayRetry) this.#after(PAUSE, step);
-      else
-        this.#end(1, isProgram ? tell(failureOf(error, failure)) : `${name}.sh: ${(error as Error).message}`);
+      else this.#end(1, isProgram ? tell(failureOf(error, failure)) : `${name}.sh: ${messageOf(error)}`);
     }
   }
 

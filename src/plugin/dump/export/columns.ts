@@ -1,8 +1,8 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
 
-import { groupBy } from '../../../api/group-by.ts';
 import { quoteName } from '../../../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { groupBy } from '../../../util/group-by.ts';
 import { Trouble } from '../../client/kubectl.ts';
 import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import type { RowOptions } from './options.ts';

@@ -112,8 +112,8 @@ export const apiWrites: readonly Guard[] = [
     name: 'generation-of-same-mysql',
     against: 'objects of an earlier Mysql of the same name cost every reconcile one more read',
     file: 'src/api/generation.ts',
-    find: 'owner.controller && owner.uid === uid',
-    replace: 'owner.controller',
+    find: 'controllerOf(object)?.uid === uid',
+    replace: 'controllerOf(object)',
     killers: ['src/api/generation.test.ts'],
   },
   {

@@ -1,6 +1,7 @@
 /** Reads from query, headers and body what a client asks for. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { parse as parseYaml } from 'yaml';
+import { messageOf } from '../../../../util/message-of.ts';
 import type { PatchType, WriteOptions } from './api.ts';
 import type { DeleteOptions } from './deletion.ts';
 import { isObject, type Json, type JsonObject, textAt } from './json.ts';
@@ -63,7 +64,7 @@ export class Inquiry {
     try {
       return /^\s*[{[]/.test(text) ? JSON.parse(text) : parseYaml(text);
     } catch (error) {
-      throw new StatusError('BadRequest', `error decoding the body: ${(error as Error).message}`);
+      throw new StatusError('BadRequest', `error decoding the body: ${messageOf(error)}`);
     }
   }
 

@@ -1,12 +1,12 @@
 /** Plain JSON. The API server takes objects of any kind and trusts nothing in them that it has not checked. */
+import { isRecord } from '../../../../util/is-record.ts';
 
 export type Json = null | boolean | number | string | Json[] | JsonObject;
 export interface JsonObject {
   [key: string]: Json;
 }
 
-export const isObject = (value: unknown): value is JsonObject =>
-  typeof value === 'object' && value !== null && !Array.isArray(value);
+export const isObject = (value: unknown): value is JsonObject => isRecord(value);
 
 /** The value at a path of field names; undefined: there is none. */
 export function at(value: Json | undefined, ...path: readonly string[]): Json | undefined {

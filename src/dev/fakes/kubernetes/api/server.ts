@@ -10,6 +10,7 @@ import {
 import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { messageOf } from '../../../../util/message-of.ts';
 import { send } from './answer.ts';
 import type { Api } from './api.ts';
 import { coreVersions, group, groupList, resourceList, version } from './discovery.ts';
@@ -160,10 +161,7 @@ function sendError(response: ServerResponse, error: unknown): void {
   const status =
     error instanceof StatusError
       ? error
-      : new StatusError(
-          'InternalError',
-          `Internal error occurred: ${error instanceof Error ? error.message : String(error)}`,
-        );
+      : new StatusError('InternalError', `Internal error occurred: ${messageOf(error)}`);
   if (response.headersSent) response.destroy();
   else send(response, status.code, status.toJson());
 }

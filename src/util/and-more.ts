@@ -1,0 +1,3 @@
+/** Lists the first few of `total` names and counts the rest: "a, b and 3 more". */
+export const andMore = (first: readonly string[], total: number): string =>
+  first.join(', ') + (total > first.length ? ` and ${total - first.length} more` : '');
