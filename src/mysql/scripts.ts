@@ -1,13 +1,23 @@
 /** The bash scripts of members and Jobs, as text for the ConfigMap. A pod has them all in one folder, so each file name is unique. */
 import { existsSync, globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { stripComments } from './strip-comments.ts';
 
 /** By file name. */
 export type Scripts = Readonly<Record<string, string>>;
 
 /** A build writes `scriptsIn` of the source into this file, beside the bundle. */
 export const BUILT_SCRIPTS = 'scripts.json';
+
+/** Here-documents and continued lines, in which blanks count. */
+const VERBATIM = /<<'?(?<end>[A-Z]+)\b[\s\S]*?\n\k<end>$|\\\n +/;
+const COMMENT = /(?:^| +)#(?: .*)?$/;
+const STRIPPED = new RegExp(`(${VERBATIM.source})|${COMMENT.source}|^ +`, 'gm');
+
+/**
+ * Blanks comments and indentation, a third of the text. Lines keep their numbers, for bash's errors. Quotes
+ * are not parsed, so a test lets bash compare each script before and after.
+ */
+export const stripComments = (script: string): string => script.replace(STRIPPED, '$1');
 
 /** Without comments. Throws when there are none: a function without its scripts must not start. */
 export function scriptsIn(folder: string): Scripts {

@@ -4,36 +4,25 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { readScripts } from './scripts.ts';
-import { stripComments } from './strip-comments.ts';
+import { readScripts, stripComments } from './scripts.ts';
 
 test('comments and indentation go, and lines keep their numbers', () => {
   for (const [script, stripped] of [
-    ["#!/bin/bash\n# it's\nf() { # why\n  a;# b\n}\n", '#!/bin/bash\n\nf() {\na;\n}\n'],
-    ['a="$(\n  b # c )\n) # d" # e', 'a="$(\nb\n) # d"'],
-    ['a="$(case b in c) d " # e";; esac)" # f', 'a="$(case b in c) d " # e";; esac)"'],
-    ['cat <<A <<-B # c\n  # d\nA\n\t# e\n\tB\n# f', 'cat <<A <<-B\n  # d\nA\n\t# e\n\tB\n'],
+    ["#!/bin/bash\n# it's\n#\nf() { # why\n  a\n}\n", '#!/bin/bash\n\n\nf() {\na\n}\n'],
+    ['cat <<A\n  # d\nA\n  # f', 'cat <<A\n  # d\nA\n'],
     ['((a << 2)); b <<<c # d\n# e', '((a << 2)); b <<<c\n'],
-    ['a \\  # b', 'a \\ '],
   ] as const)
     assert.equal(stripComments(script), stripped);
 });
 
-test('a # that begins no comment stays, and so does all within quotes', () => {
+test('a # within a word stays, and so do here-documents and continued lines', () => {
   for (const script of [
     'echo $# ${#a} ${a#b} ${a## #} ${a:-"} #"} a#b \\# a\\ #b $(a)#b ""#b',
     'echo $((16#ff << (1 + 1))) `a " #"`',
-    'echo \' #\' $\'\\\' #\' "\\" #" "it\'s" " #"',
-    'echo "a\n  # b" \'c\n  # d\'',
     "read -r a <<'SQL' || :\n  it's # a \"b\nSQL\n",
     'a\\\n  b',
   ])
     assert.equal(stripComments(script), script);
-});
-
-test('what does not end is an error', () => {
-  for (const script of ['"a', "'a", '$(a', '${a', 'cat <<A\nb\n', 'cat <<$A\n$A\n'])
-    assert.throws(() => stripComments(script), /not end|missing|plain word/, script);
 });
 
 test('bash reads each script that ships as it reads its source', () => {
