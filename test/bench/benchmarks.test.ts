@@ -8,7 +8,7 @@ import { noSite } from '../mysqld/support/site.ts';
 import { noTmpfs } from '../mysqld/support/small-volume.ts';
 import { lastLineOf } from '../support/npm.ts';
 import { noSysbench } from '../support/sysbench.ts';
-import { noReplay } from './replay.ts';
+import { noReplay } from './recovery-by-hand.ts';
 
 const leavesOf = (value: unknown): unknown[] =>
   typeof value === 'object' && value ? Object.values(value).flatMap(leavesOf) : [value];

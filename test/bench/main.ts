@@ -21,7 +21,7 @@ import {
   start,
   startWith,
 } from './processes.ts';
-import { noReplay, type Replayed, replays } from './replay.ts';
+import { noReplay } from './recovery-by-hand.ts';
 import { countRequests } from './requests.ts';
 import { resyncOf } from './resync.ts';
 import { monotonic, subjectOf } from './stub.ts';
@@ -37,7 +37,7 @@ the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside m
   --quick         one fifth of the work, for a look
   --smoke         the least work: shows that it runs, and its figures mean nothing
   --only boot     only the boot and its memory
-  --only replay   only the binary log
+  --only replay   only the binary log: a short run of bench:recovery
   --json          one JSON object instead of a table
   --help          this text`;
 
@@ -71,12 +71,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   };
   const replayed = () => {
     progress('replay of a binary log');
-    return replays(100_000 / share, Math.min(rounds, 3));
+    return Array.from({ length: Math.min(rounds, 3) }, () => replayOnce(100_000 / share));
   };
   if (values.only !== undefined && values.only !== 'boot') {
     if (values.only !== 'replay') throw new Misused(`--only knows boot and replay, not ${values.only}`);
     if (noReplay) throw new Misused(noReplay);
-    const replay = await replayed();
+    const replay = replayed();
     tell({ replay }, () => replayRows(replay));
     return;
   }
@@ -110,12 +110,26 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       ['reconcile', 'resync'].map((name) => [name, statSync(join(root, `dist/${name}.bundle.cjs`)).size]),
     );
     if (noReplay) progress(`no binary log is replayed: ${noReplay}`);
-    const replay = noReplay ? [] : await replayed();
+    const replay = noReplay ? [] : replayed();
     const result = { node: process.version, boot, warm, load, requests, resync, bytes, replay };
     tell(result, () => rowsOf(result));
   } finally {
     rmSync(account, { recursive: true, force: true });
   }
+}
+
+interface Replayed {
+  readonly transactions: number;
+  /** Seconds of a restore's replay, and of `mysqlbinlog | mysql`. */
+  readonly byChannel: number;
+  readonly byText: number;
+}
+
+function replayOnce(transactions: number): Replayed {
+  const args = ['test/bench/recovery.ts', '--data=1', `--log=${transactions}`, '--seconds=1'];
+  const output = execFileSync(process.execPath, args, { cwd: root, encoding: 'utf8' });
+  const { replay, piped } = JSON.parse(output.trim().split('\n').at(-1) ?? '');
+  return { transactions, byChannel: replay, byText: piped };
 }
 
 const WITH_MEMBERS = 'function, three members';
@@ -310,11 +324,9 @@ function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): 
 }
 
 const replayRows = (rounds: readonly Replayed[]): readonly Row[] =>
-  rounds.map(({ transactions, megabytes, read, sieved, byChannel, byText }) => ({
-    what: `log of ${transactions} transactions, ${megabytes} MB`,
-    value:
-      `read in ${read.toFixed(1)} s, cut in ${sieved.toFixed(1)} s, replayed in ${byChannel.toFixed(1)} s, ` +
-      `by mysqlbinlog | mysql in ${byText.toFixed(1)} s: ${(byText / byChannel).toFixed(1)}×`,
+  rounds.map(({ transactions, byChannel, byText }) => ({
+    what: `log of ${transactions} transactions`,
+    value: `replayed in ${byChannel} s, by mysqlbinlog | mysql in ${byText} s`,
   }));
 
 function print(rows: readonly Row[]): void {

@@ -4,8 +4,13 @@ import { execFile } from 'node:child_process';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { MYSQLBINLOG, MYSQLDUMP } from '../mysqld/support/installation.ts';
+import { MYSQLBINLOG, MYSQLDUMP, noMysqld } from '../mysqld/support/installation.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
+import { missing } from '../support/requires.ts';
+
+/** The reason why nothing can be replayed here, or false. */
+export const noReplay: string | false =
+  noMysqld || (MYSQLBINLOG === undefined && missing('mysqlbinlog beside mysqld'));
 
 const SCRIPT = `set -euo pipefail
 . "$RUN/scripts/env.sh"; . "$SCRIPTS/versions.sh"; . "$SCRIPTS/job.sh"

@@ -15,9 +15,8 @@ import { INSTALLED } from '../mysqld/support/installation.ts';
 import { runJob } from '../mysqld/support/job.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { aCluster } from '../support/cluster.ts';
-import { closedLogs, loadDump, pipeLogs } from './recovery-by-hand.ts';
+import { closedLogs, loadDump, noReplay, pipeLogs } from './recovery-by-hand.ts';
 import { fill, write } from './recovery-load.ts';
-import { noReplay } from './replay.ts';
 
 const HELP = `npm run bench:recovery -- [options]
 
