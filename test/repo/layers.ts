@@ -31,7 +31,7 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   seed: 'mysql private-server backup/status backup/job seed/*',
 
   'controller/desired': 'api kubernetes mysql backup/status backup/repository',
-  'controller/observe': 'api kubernetes mysql controller/desired',
+  'controller/observe': 'api kubernetes mysql runtime controller/desired',
   'controller/facts': 'api kubernetes mysql backup/status controller/desired controller/observe',
   'controller/actions': 'api kubernetes mysql',
   'controller/decide': 'api kubernetes mysql controller/desired controller/facts controller/actions',

@@ -1,44 +1,31 @@
-/** Posts a CloudEvent about this member's Mysql, in binary mode, where the headers are the whole event. The SDK would double the agent's memory. */
+/** Posts a CloudEvent about this member's Mysql. */
 import { randomUUID } from 'node:crypto';
-import { request } from 'node:http';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
+import { eventHeaders } from '../../runtime/event/headers.ts';
+import { NotConnected, send } from '../../runtime/http.ts';
 import { type NotifyPort, Unreachable } from '../tasks/notify.ts';
 import { readLine } from './files.ts';
 import type { Settings } from './settings.ts';
 
 /** To the address under this key of the ConfigMap. Resolves with the HTTP status if that is 2xx. */
-export function post(
+export async function post(
   { folders, namespace, cluster, pod }: Settings,
   key: 'nudge-url' | 'archive-url',
-  timeout: number,
+  timeoutMs: number,
   signal: AbortSignal,
 ): Promise<number> {
-  const headers = {
-    'ce-specversion': '1.0',
-    'ce-type': NOTIFICATION,
-    'ce-source': `/mysql/${namespace}/${cluster}/${pod}`,
-    'ce-id': `${namespace}-${pod}-${randomUUID()}`,
-    'ce-subject': `${namespace}/${cluster}`,
-    'content-length': 0,
-  };
-  let timer: NodeJS.Timeout | undefined;
-  return new Promise<number>((resolve, reject) => {
-    const options = { method: 'POST', agent: false, headers, signal };
-    const sent = request(readLine(folders.config, key), options, (response) => {
-      const { statusCode = 0 } = response;
-      response.destroy();
-      if (statusCode >= 200 && statusCode < 300) resolve(statusCode);
-      else reject(new Error(`the answer was ${statusCode}`));
-    });
-    timer = setTimeout(() => sent.destroy(new Error(`no answer within ${timeout / 1_000} s`)), timeout);
-    let isConnected = false;
-    sent.once('socket', (socket) =>
-      socket.once('connect', () => {
-        isConnected = true;
-      }),
-    );
-    sent.on('error', (error) => reject(isConnected ? error : new Unreachable(error.message))).end();
-  }).finally(() => clearTimeout(timer));
+  const headers = eventHeaders({
+    type: NOTIFICATION,
+    source: `/mysql/${namespace}/${cluster}/${pod}`,
+    id: `${namespace}-${pod}-${randomUUID()}`,
+    subject: `${namespace}/${cluster}`,
+  });
+  const url = new URL(readLine(folders.config, key));
+  const { ok, status } = await send(url, { method: 'POST', headers, timeoutMs, signal }).catch((error) => {
+    throw error instanceof NotConnected ? new Unreachable(error.message) : error;
+  });
+  if (!ok) throw new Error(`the answer was ${status}`);
+  return status;
 }
 
 export const notifyPort = (settings: Settings): NotifyPort => ({

@@ -1,7 +1,7 @@
 /** How far a restore has come. Its pod tells over HTTP while it downloads. */
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { PROGRESS_PORT } from '../../api/names.ts';
-import { askPod } from './http.ts';
+import { askPod } from './ask-pod.ts';
 
 /** The share that is done, in percent; undefined when nobody answers. */
 export type Progress = (address: string, signal: AbortSignal) => Promise<number | undefined>;

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
+import { eventHeaders } from '../../runtime/event/headers.ts';
 import type { ModelledAgents } from './agent/index.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
@@ -55,14 +56,10 @@ export class EventSources {
 }
 
 /** The headers that a real agent sends (src/agent/adapters/post.ts). */
-export const notificationHeaders = (
-  namespace: string,
-  cluster: string,
-  id: string,
-): Record<string, string> => ({
-  'ce-specversion': '1.0',
-  'ce-type': NOTIFICATION,
-  'ce-source': `/mysql/${namespace}/${cluster}`,
-  'ce-id': id,
-  'ce-subject': `${namespace}/${cluster}`,
-});
+export const notificationHeaders = (namespace: string, cluster: string, id: string): Record<string, string> =>
+  eventHeaders({
+    type: NOTIFICATION,
+    source: `/mysql/${namespace}/${cluster}`,
+    id,
+    subject: `${namespace}/${cluster}`,
+  });

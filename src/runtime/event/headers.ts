@@ -1,5 +1,5 @@
 /** Builds a CloudEvent without data in binary mode, where the headers are the whole event. */
-import { CloudEvent, HTTP } from 'cloudevents';
+import { randomUUID } from 'node:crypto';
 
 export interface Attributes extends Readonly<Record<string, string>> {
   readonly type: string;
@@ -7,11 +7,8 @@ export interface Attributes extends Readonly<Record<string, string>> {
   readonly subject: string;
 }
 
-/** The SDK adds an id and the time where they are missing. */
+/** Adds an id where none is given. The CloudEvents SDK is not used: it would double the agent's memory. */
 export function eventHeaders(attributes: Attributes): Record<string, string> {
-  // not strict: a SinkBinding's extension with a name like my-team must not stop the resync
-  const { headers } = HTTP.binary(new CloudEvent(attributes, false));
-  // the SDK announces JSON even when there is no body
-  const sent = Object.entries(headers).filter(([name]) => name !== 'content-type');
-  return Object.fromEntries(sent.map(([name, value]) => [name, String(value)]));
+  const all = { specversion: '1.0', id: randomUUID(), ...attributes };
+  return Object.fromEntries(Object.entries(all).map(([name, value]) => [`ce-${name}`, value]));
 }

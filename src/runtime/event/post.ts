@@ -1,9 +1,8 @@
 /** Posts the event for one Mysql to a function, and tries again when that may help. */
-import * as http from 'node:http';
-import * as https from 'node:https';
 import { setTimeout as pause } from 'node:timers/promises';
 import { type MysqlRef, refKey } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
+import { connectionPool, type HttpRequest, send } from '../http.ts';
 import type { NOTIFICATION, RESYNC } from './concern.ts';
 import { eventHeaders } from './headers.ts';
 
@@ -36,8 +35,7 @@ export function poster({
   tries = 3,
   timeout = 15_000,
 }: PostOptions): Post {
-  const { Agent, request } = sink.protocol === 'https:' ? https : http;
-  const agent = new Agent({ keepAlive: true });
+  const pool = connectionPool(sink);
 
   return async (ref, signal) => {
     // built once, so that all tries have the same id
@@ -49,34 +47,28 @@ export function poster({
       time: clock().toISOString(),
     });
     for (let tried = 1; ; tried += 1) {
-      let why: string;
-      let wait = DEFAULT_PAUSE_MS;
-      try {
-        const { status, retryAfter } = await once(headers, signal);
-        if (status >= 200 && status < 300) return undefined;
-        why = `the answer was ${status}`;
-        if (!MAY_PASS.has(status)) return why;
-        if (retryAfter > 0) wait = retryAfter * 1_000;
-      } catch (error) {
-        why = messageOf(error);
-      }
-      if (tried === tries || signal.aborted) return why;
-      await pause(wait, undefined, { signal }).catch(() => undefined);
+      const failure = await attempt(sink, { method: 'POST', headers, pool, signal, timeoutMs: timeout });
+      if (failure?.retryInMs === undefined || tried === tries || signal.aborted) return failure?.why;
+      await pause(failure.retryInMs, undefined, { signal }).catch(() => undefined);
     }
   };
+}
 
-  function once(headers: http.OutgoingHttpHeaders, signal: AbortSignal) {
-    return new Promise<{ status: number; retryAfter: number }>((resolve, reject) => {
-      const options = { method: 'POST', agent, headers, signal, timeout: timeout };
-      const sent = request(sink, options, (response) => {
-        const status = response.statusCode ?? 0;
-        const retryAfter = Number(response.headers['retry-after'] ?? 0);
-        response.resume().on('end', () => resolve({ status, retryAfter }));
-        response.on('error', reject);
-      });
-      sent.on('timeout', () => sent.destroy(new Error(`no answer within ${timeout / 1_000} s`)));
-      sent.on('error', reject);
-      sent.end();
-    });
+interface FailedAttempt {
+  readonly why: string;
+  /** Undefined: another try would fail too. */
+  readonly retryInMs?: number;
+}
+
+async function attempt(sink: URL, request: HttpRequest): Promise<FailedAttempt | undefined> {
+  try {
+    const { ok, status, headers } = await send(sink, request);
+    if (ok) return undefined;
+    const why = `the answer was ${status}`;
+    if (!MAY_PASS.has(status)) return { why };
+    const seconds = Number(headers['retry-after']);
+    return { why, retryInMs: seconds > 0 ? seconds * 1_000 : DEFAULT_PAUSE_MS };
+  } catch (error) {
+    return { why: messageOf(error), retryInMs: DEFAULT_PAUSE_MS };
   }
 }

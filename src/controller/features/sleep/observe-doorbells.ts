@@ -6,7 +6,7 @@ import type { DoorbellAnswer, SleepNote } from '../../../api/sleep.ts';
 import type { Live } from '../../../kubernetes/cluster.ts';
 import type { MemberReport } from '../../../mysql/members.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
-import { askPod } from '../../observe/http.ts';
+import { askPod } from '../../observe/ask-pod.ts';
 
 /** `check`: it also tries to reach the primary and the function. Undefined: no answer. */
 export type AskDoorbell = (
