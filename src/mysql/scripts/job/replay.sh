@@ -27,7 +27,7 @@ stopped_at_memory_table() { # sets `table`, as SQL
   local pattern="Could not execute [A-Za-z_]+ event on table ([^;]+); (Can't find record|Duplicate entry)"
   [[ $(<"$LOG") =~ $pattern ]] || return
   own "SELECT MIN(CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')) FROM information_schema.TABLES
-    WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAVING MIN(ENGINE <=> 'MEMORY')"
+WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAVING MIN(ENGINE <=> 'MEMORY')"
   table=$answer
   [ -n "$table" ]
 }
