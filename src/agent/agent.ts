@@ -4,7 +4,7 @@ import { clock } from './adapters/clock.ts';
 import { rememberedIn } from './adapters/files.ts';
 import type { Pod } from './adapters/pod.ts';
 import { Server } from './adapters/server.ts';
-import type { Settings } from './adapters/settings.ts';
+import type { AgentSettings } from './adapters/settings.ts';
 import { Tools } from './adapters/tools.ts';
 import { checkUid } from './adapters/uid.ts';
 import { memberOf } from './member.ts';
@@ -12,7 +12,11 @@ import { ticking } from './tasks/loop.ts';
 import { Publisher } from './tasks/publisher.ts';
 import type { Context } from './tasks/task.ts';
 
-export async function runAgent(settings: Settings, log: Context['log'], ending: AbortSignal): Promise<void> {
+export async function runAgent(
+  settings: AgentSettings,
+  log: Context['log'],
+  ending: AbortSignal,
+): Promise<void> {
   const { folders, socket, duration } = settings;
   checkUid(folders.run, process.geteuid?.());
   const pod: Pod = { ...settings, server: new Server(socket, log), tools: new Tools(folders.run) };

@@ -10,7 +10,7 @@ import { eventually } from '../../test/support/eventually.ts';
 import { askDoorbellAt } from '../controller/features/sleep/observe-doorbells.ts';
 import { concernOf } from '../runtime/event/concern.ts';
 import { startDoorbell } from './doorbell.ts';
-import { type Settings, settingsFrom } from './settings.ts';
+import { type DoorbellSettings, settingsFrom } from './settings.ts';
 
 const host = '127.0.0.1';
 async function portOf(server: Server): Promise<number> {
@@ -19,7 +19,7 @@ async function portOf(server: Server): Promise<number> {
 }
 
 /** A primary that greets and echoes once it is `up`, and a function that refuses the first notification. */
-async function aDoorbell(settings: Partial<Settings> = {}) {
+async function aDoorbell(settings: Partial<DoorbellSettings> = {}) {
   const world = { up: false, dials: 0, notifications: [] as IncomingHttpHeaders[] };
   const primary = createServer((socket) => {
     world.dials += 1;

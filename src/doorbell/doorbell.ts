@@ -7,7 +7,7 @@ import { Bell } from './bell.ts';
 import { notify, reachesFunction } from './function.ts';
 import { hold, refuse } from './hold.ts';
 import { Primary } from './primary.ts';
-import type { Settings } from './settings.ts';
+import type { DoorbellSettings } from './settings.ts';
 
 const TIMEOUT = 120_000;
 const MOST_HELD = 1_000;
@@ -19,7 +19,10 @@ export interface Doorbell extends AsyncDisposable {
   readonly clients: number;
 }
 
-export async function startDoorbell(settings: Settings, log: (message: string) => void): Promise<Doorbell> {
+export async function startDoorbell(
+  settings: DoorbellSettings,
+  log: (message: string) => void,
+): Promise<Doorbell> {
   const { mysql, host, timeout = TIMEOUT, mostHeld = MOST_HELD } = settings;
   const primary = new Primary(settings.primary);
   const bell = new Bell({ greets: () => primary.greets(), notify: () => notify(settings), timeout, log });

@@ -2,14 +2,14 @@
 import { NOTIFICATION } from '../runtime/event/concern.ts';
 import { eventHeaders } from '../runtime/event/headers.ts';
 import { type HttpRequest, send } from '../runtime/http.ts';
-import type { Settings } from './settings.ts';
+import type { DoorbellSettings } from './settings.ts';
 
 /** Enough for a cold start. */
 const NOTIFY_TIMEOUT_MS = 10_000;
 /** It is the function that asks, so it runs. */
 const CHECK_TIMEOUT_MS = 1_000;
 
-export const notify = ({ notifyUrl, mysql }: Settings): Promise<boolean> =>
+export const notify = ({ notifyUrl, mysql }: DoorbellSettings): Promise<boolean> =>
   succeeds(new URL(notifyUrl), {
     method: 'POST',
     headers: eventHeaders({ type: NOTIFICATION, source: `/mysql/${mysql}/doorbell`, subject: mysql }),
@@ -17,7 +17,7 @@ export const notify = ({ notifyUrl, mysql }: Settings): Promise<boolean> =>
   });
 
 /** No notification: its answer would wait for the reconcile that asks. */
-export const reachesFunction = ({ notifyUrl }: Settings): Promise<boolean> =>
+export const reachesFunction = ({ notifyUrl }: DoorbellSettings): Promise<boolean> =>
   succeeds(new URL('/healthz', notifyUrl), { timeoutMs: CHECK_TIMEOUT_MS });
 
 const succeeds = (url: URL, request: HttpRequest): Promise<boolean> =>

@@ -6,7 +6,7 @@ export interface Address {
   readonly port: number;
 }
 
-export interface Settings {
+export interface DoorbellSettings {
   /** `namespace/name` of the Mysql. */
   readonly mysql: string;
   /** The Service that leads to the primary, or to nobody. */
@@ -21,7 +21,7 @@ export interface Settings {
   readonly mostHeld?: number;
 }
 
-export function settingsFrom(env: NodeJS.ProcessEnv): Settings {
+export function settingsFrom(env: NodeJS.ProcessEnv): DoorbellSettings {
   const required = (name: string): string => {
     const value = env[name];
     if (!value)

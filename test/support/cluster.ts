@@ -81,7 +81,7 @@ export class ClusterBuilder {
   #mysql: Mysql;
   readonly #members: MemberDraft[] = [];
   #replicas: number | undefined;
-  #noted: number | undefined;
+  #sizeBeforeStop: number | undefined;
   #rolledOut = true;
   #children: Partial<Children> = {};
   #jobs: Jobs = {
@@ -128,8 +128,8 @@ export class ClusterBuilder {
   }
 
   /** A hibernated StatefulSet's note of its members. */
-  noted(members: number): this {
-    this.#noted = members;
+  sizeBeforeStop(members: number): this {
+    this.#sizeBeforeStop = members;
     return this;
   }
 
@@ -315,10 +315,10 @@ export class ClusterBuilder {
   observed(): Observed {
     const mysql = this.#mysql;
     const replicas = this.#replicas ?? 0;
-    const noted = this.#noted === undefined ? {} : { noted: this.#noted };
+    const sizeBeforeStop = this.#sizeBeforeStop === undefined ? {} : { sizeBeforeStop: this.#sizeBeforeStop };
     const made = convergedChildren({
       mysql,
-      membership: { replicas, ...noted },
+      membership: { replicas, ...sizeBeforeStop },
       settings,
       groupName: undefined,
       image: this.#jobs.image,

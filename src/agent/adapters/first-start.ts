@@ -2,9 +2,9 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { FirstStartPort } from '../tasks/first-start.ts';
-import type { Settings } from './settings.ts';
+import type { AgentSettings } from './settings.ts';
 
-export const firstStartPort = ({ folders, socket }: Settings): FirstStartPort => ({
+export const firstStartPort = ({ folders, socket }: AgentSettings): FirstStartPort => ({
   hasPredecessor: () => existsSync(join(folders.run, 'state')),
   hasSocket: () => existsSync(socket),
 });

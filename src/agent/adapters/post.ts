@@ -5,11 +5,11 @@ import { eventHeaders } from '../../runtime/event/headers.ts';
 import { NotConnected, send } from '../../runtime/http.ts';
 import { type NotifyPort, Unreachable } from '../tasks/notify.ts';
 import { readLine } from './files.ts';
-import type { Settings } from './settings.ts';
+import type { AgentSettings } from './settings.ts';
 
 /** To the address under this key of the ConfigMap. Resolves with the HTTP status if that is 2xx. */
 export async function post(
-  { folders, namespace, cluster, pod }: Settings,
+  { folders, namespace, cluster, pod }: AgentSettings,
   key: 'nudge-url' | 'archive-url',
   timeoutMs: number,
   signal: AbortSignal,
@@ -28,6 +28,6 @@ export async function post(
   return status;
 }
 
-export const notifyPort = (settings: Settings): NotifyPort => ({
+export const notifyPort = (settings: AgentSettings): NotifyPort => ({
   notifyOperator: async (timeout, signal) => void (await post(settings, 'nudge-url', timeout, signal)),
 });

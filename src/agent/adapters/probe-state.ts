@@ -2,9 +2,9 @@
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Task } from '../tasks/task.ts';
-import type { Settings } from './settings.ts';
+import type { AgentSettings } from './settings.ts';
 
-export function writingProbeState({ folders }: Settings): Task {
+export function writingProbeState({ folders }: AgentSettings): Task {
   const path = join(folders.run, 'state');
   return ({ state, role = '-', unreachable, total }) => {
     const status = `${state} ${role} ${unreachable} ${total}`;

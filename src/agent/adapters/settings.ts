@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { SQL_PORT } from '../../api/names.ts';
 
-export interface Settings {
+export interface AgentSettings {
   readonly namespace: string;
   /** The name of the Mysql. */
   readonly cluster: string;
@@ -35,7 +35,7 @@ export interface Folders {
   readonly run: string;
 }
 
-export function settingsFrom(env: NodeJS.ProcessEnv): Settings {
+export function settingsFrom(env: NodeJS.ProcessEnv): AgentSettings {
   const required = (name: string): string => {
     const value = env[name];
     if (!value)

@@ -11,7 +11,7 @@ import { readAnswer } from '../../mysql/report/answer.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
 import { silenceOf } from '../../mysql/sql/failure.ts';
 import { inSession, rows } from '../../mysql/sql/session.ts';
-import type { Address, Settings } from '../job/settings.ts';
+import type { Address, BackupJobSettings } from '../job/settings.ts';
 import type { Reply } from './donors.ts';
 
 /** Milliseconds for each member. */
@@ -21,7 +21,7 @@ const DEADLINE = 10_000;
 const SERVING =
   "SELECT COUNT(*) AS clones FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'clone'";
 
-type Secrets = Pick<Settings, 'credentials' | 'trust'>;
+type Secrets = Pick<BackupJobSettings, 'credentials' | 'trust'>;
 
 export async function askMembers(
   names: readonly Address[],

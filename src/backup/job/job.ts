@@ -1,9 +1,9 @@
 /** What each command of the program works with. */
 import type { Store } from '../store/store.ts';
-import type { Settings } from './settings.ts';
+import type { BackupJobSettings } from './settings.ts';
 
 export interface Job {
-  readonly settings: Settings;
+  readonly settings: BackupJobSettings;
   readonly store: Store;
   readonly clock: () => Date;
   /** One line in the log of the pod. */

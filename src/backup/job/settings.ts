@@ -10,7 +10,7 @@ export interface Address {
   readonly port: number;
 }
 
-export interface Settings {
+export interface BackupJobSettings {
   /** Whose backups. */
   readonly cluster: MysqlRef;
   /** Where they are, in words. */
@@ -46,7 +46,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 export const volumeIn = (env: Environment): string => env.VOLUME || '/var/lib/mysql';
 
 /** Throws Permanent with the variable or the field to correct. */
-export function readSettings(env: Environment): Settings {
+export function readSettings(env: Environment): BackupJobSettings {
   const required = (name: string): string => {
     const value = env[name];
     if (!value) throw new Permanent(`${name} is not set (backup --help lists the variables)`);

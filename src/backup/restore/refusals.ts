@@ -5,7 +5,7 @@ import { Permanent } from '../../errors.ts';
 import { type Unsafe, whatItDid } from '../../mysql/binlog/unsafe.ts';
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import type { GtidSet } from '../../mysql/gtid.ts';
-import type { Settings } from '../job/settings.ts';
+import type { BackupJobSettings } from '../job/settings.ts';
 import type { Manifest } from '../repository/manifest.ts';
 import type { Chain } from './chain.ts';
 import type { Cutoff } from './cutoff.ts';
@@ -22,7 +22,7 @@ export const inFuture = (target: number, asked: Date): Permanent =>
 
 /** `neighbours`: other clusters that have backups there. */
 export function noBackups(
-  { place, storeField, verify }: Pick<Settings, 'place' | 'storeField' | 'verify'>,
+  { place, storeField, verify }: Pick<BackupJobSettings, 'place' | 'storeField' | 'verify'>,
   neighbours: readonly string[],
 ): Permanent {
   const none = `there are no backups in ${place}`;

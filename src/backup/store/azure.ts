@@ -11,7 +11,7 @@ import { type Store, type StoredObject, StoreError, type StoreOptions } from './
 export type AzureOptions = ContainerAccess & StoreOptions;
 
 /** Characters of a blob's name, as Azure limits them. */
-const LONGEST = 1_024;
+const MAX_NAME_CHARS = 1_024;
 
 export class AzureStore implements Store {
   readonly #options: AzureOptions;
@@ -153,7 +153,7 @@ export class AzureStore implements Store {
 }
 
 function objectOf({ name, properties }: BlobItem, prefix: string): StoredObject {
-  if (!name.startsWith(prefix) || name.length > LONGEST)
+  if (!name.startsWith(prefix) || name.length > MAX_NAME_CHARS)
     throw new Error('the name cannot be in this listing');
   return {
     key: name.slice(prefix.length),

@@ -16,7 +16,7 @@ const JOIN_SILENCE = 10 * 60_000;
 /** Milliseconds for removing the parts of an upload that failed. */
 const CLEAN_UP = 10_000;
 /** Characters of a key, as S3 limits them, and of an ETag. */
-const LONGEST = 1_024;
+const MAX_KEY_CHARS = 1_024;
 
 export class S3Store implements Store {
   readonly #options: S3Options;
@@ -102,7 +102,7 @@ export class S3Store implements Store {
 
   async sweep(prefix: string, before: Date, signal: AbortSignal): Promise<void> {
     const input = { ...BUCKET, EncodingType: 'url', Prefix: this.#options.prefix + prefix } as const;
-    // the first page is enough: what it leaves is on that of the next time
+    // the next sweep handles further pages
     const page = await this.#ask((sdk) => new sdk.ListMultipartUploadsCommand(input), signal, {
       most: MOST_PAGE_BYTES,
     });
@@ -145,7 +145,7 @@ export class S3Store implements Store {
   #keyOf(listed: unknown, encoding: string | undefined): string {
     if (typeof listed !== 'string') throw this.#malformed('list');
     const key = encoding === 'url' ? decoded(listed.replaceAll('+', ' ')) : listed;
-    if (key.length > LONGEST) throw this.#malformed('list');
+    if (key.length > MAX_KEY_CHARS) throw this.#malformed('list');
     return key.slice(this.#options.prefix.length);
   }
 
@@ -175,7 +175,7 @@ export class S3Store implements Store {
   ): Promise<string> {
     const input = { ...this.#at(key), UploadId: uploadId, PartNumber: number, Body: body };
     const { ETag = '' } = await this.#ask((sdk) => new sdk.UploadPartCommand(input), signal);
-    if (ETag.length > LONGEST) throw this.#malformed('upload a part to');
+    if (ETag.length > MAX_KEY_CHARS) throw this.#malformed('upload a part to');
     return ETag;
   }
 

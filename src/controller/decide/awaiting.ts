@@ -9,7 +9,7 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
  * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops requeueing.
  */
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
-  const overdue = facts.longOut && !missing.some((view) => isOnItsWay(view, facts.at));
+  const overdue = facts.isLongOutage && !missing.some((view) => isOnItsWay(view, facts.at));
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }

@@ -58,7 +58,7 @@ export const fencingLost: Rule = (facts) => {
 
 /** From ERROR, MySQL could rejoin a survivor to the group of the members that were declared lost, and bring it their data. */
 export const stoppingRejoins: Rule = (facts) => {
-  const starter = facts.beginning?.starter;
+  const starter = facts.bootstrapPlan?.starter;
   if (!starter || !facts.members.some(({ declaredLost }) => declaredLost)) return undefined;
   const rejoining = facts.members
     .filter(isAnswering)
@@ -74,7 +74,7 @@ export const stoppingRejoins: Rule = (facts) => {
 
 /** Every other member was declared lost after the starter, so its data count again. With its mark it would be stopped at once. */
 export const unmarkingStarter: Rule = (facts) => {
-  const name = facts.beginning?.starter?.name;
+  const name = facts.bootstrapPlan?.starter?.name;
   const claim = facts.claims.find((one) => one.name === name && one.declaredLostAt !== undefined);
   return (
     claim && {

@@ -23,7 +23,7 @@ import { isStartingReplication, startsStandalone } from './standalone.ts';
 
 /** A silent member may hold the last writes. */
 export const silentMembers: Rule = (facts) => {
-  if (!facts.beginning || facts.silent.length === 0) return undefined;
+  if (!facts.bootstrapPlan || facts.silent.length === 0) return undefined;
   const { transitional, wayOut } = awaiting(facts, facts.silent);
   const why = isWaking(facts.observed)
     ? 'The members start after their sleep'
@@ -37,7 +37,7 @@ export const silentMembers: Rule = (facts) => {
 
 /** A member that is being cloned or deleted has not had its last word. */
 export const busyMembers: Rule = (facts) => {
-  if (!facts.beginning) return undefined;
+  if (!facts.bootstrapPlan) return undefined;
   // once its loss is accepted, a member that is being deleted and does not answer is no longer waited for
   const busy = facts.members.filter(
     ({ name, deleting, answer }) =>
@@ -57,7 +57,7 @@ export const busyMembers: Rule = (facts) => {
  * begin with an empty database, and there may be a better way.
  */
 export const lostWrites: Rule = (facts) => {
-  const { lost = [], isEmpty } = facts.beginning ?? {};
+  const { lost = [], isEmpty } = facts.bootstrapPlan ?? {};
   if (lost.length === 0) return undefined;
   const acceptance = acceptLossOf(facts, lost);
   const message = isEmpty
@@ -77,7 +77,7 @@ function wayBack({ spec, observed }: Facts): string {
 
 /** No member answers with any data of its own. */
 export const nothingLeft: Rule = (facts) => {
-  if (facts.beginning?.counted.length !== 0) return undefined;
+  if (facts.bootstrapPlan?.counted.length !== 0) return undefined;
   const half = facts.members.filter((view) => view.halfCloned);
   const unasked = facts.claims.filter(
     ({ name }) => !facts.members.some((one) => one.name === name && one.answer),
@@ -101,8 +101,8 @@ export const nothingLeft: Rule = (facts) => {
 
 /** Members hold transactions that no single member has: only the user can say which ones may be lost. */
 export const divergedMembers: Rule = (facts) => {
-  if (!facts.beginning || facts.beginning.starter) return undefined;
-  const { counted, everything } = facts.beginning;
+  if (!facts.bootstrapPlan || facts.bootstrapPlan.starter) return undefined;
+  const { counted, everything } = facts.bootstrapPlan;
   const lacks = counted.map(
     ({ name, transactions }) => `${name} lacks ${formatGtidSet(subtract(everything, transactions))}`,
   );
@@ -118,7 +118,7 @@ export const divergedMembers: Rule = (facts) => {
  * recognised when it comes back.
  */
 export const notingLost: Rule = (facts) => {
-  const starter = facts.beginning?.starter;
+  const starter = facts.bootstrapPlan?.starter;
   const notes = starter ? missingNotes(facts, starter) : [];
   return starter && notes.length > 0
     ? {
@@ -132,9 +132,9 @@ export const notingLost: Rule = (facts) => {
 
 /** The choice is recorded before anybody acts on it, so that two functions cannot start two groups, nor begin two timelines. */
 export const choosingStarter: Rule = (facts) => {
-  const starter = facts.beginning?.starter;
+  const starter = facts.bootstrapPlan?.starter;
   if (!starter) return undefined;
-  const record = facts.record?.member === starter.name ? facts.record : undefined;
+  const record = facts.bootstrapRecord?.member === starter.name ? facts.bootstrapRecord : undefined;
   // no group has run since a timeline was chosen for this member: it may have committed the timeline marker already
   const timeline = record?.history ?? timelineToBegin(facts, starter);
   if (record?.executed === starter.answer.executed && record.history === timeline && !record.done)
@@ -173,13 +173,13 @@ function wentBack({ archive }: Facts, transactions: GtidSet): boolean {
  * accept. A pod of an old template is replaced, as its successor may have the cure.
  */
 export const refusedStart: Rule = (facts) => {
-  const starter = facts.beginning?.starter;
+  const starter = facts.bootstrapPlan?.starter;
   if (!starter || !isRefused(starter, facts)) return undefined;
   if (starter.isNewest === false)
     return replace(starter, 'cannot bootstrap the group and is outdated: replacing it');
   return {
     state: withoutGroup(facts),
-    message: `${facts.record?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([starter])}. Retrying every few minutes.`,
+    message: `${facts.bootstrapRecord?.standalone ? 'The standalone server cannot start' : 'The group cannot be bootstrapped'}: ${troubles([starter])}. Retrying every few minutes.`,
     transitional: false,
     actions: mustWait(starter.answer) ? [] : [bootstrap(starter, facts)],
   };
@@ -187,11 +187,11 @@ export const refusedStart: Rule = (facts) => {
 
 /** The recorded member has every transaction: it starts the group. */
 export const startingGroup: Rule = (facts) => {
-  const starter = facts.beginning?.starter;
+  const starter = facts.bootstrapPlan?.starter;
   return (
     starter && {
       state: starting(facts),
-      message: `${starter.name} ${facts.record?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(starter, facts)}`,
+      message: `${starter.name} ${facts.bootstrapRecord?.standalone ? 'starts as a standalone server' : 'bootstraps the group'}.${lastFailure(starter, facts)}`,
       transitional: true,
       actions: [bootstrap(starter, facts)],
     }
@@ -204,30 +204,31 @@ const lastFailure = (starter: Answering, facts: Facts): string =>
     ? ` The last attempt failed: ${troubles([starter])}.`
     : '';
 
-const kindOfStart = ({ record }: Facts): StartKind => (record?.standalone ? 'standalone' : 'group');
+const kindOfStart = ({ bootstrapRecord }: Facts): StartKind =>
+  bootstrapRecord?.standalone ? 'standalone' : 'group';
 
 const starting = (facts: Facts): State => (isStartingReplication(facts) ? 'ScalingUp' : withoutGroup(facts));
 
-const bootstrap = ({ member, answer }: Answering, { record, users, readOnly, observed }: Facts) =>
+const bootstrap = ({ member, answer }: Answering, { bootstrapRecord, users, readOnly, observed }: Facts) =>
   ({
     do: 'bootstrap',
     member,
     data: {
       expected: answer.executed,
-      history: record?.history,
-      ...(record?.standalone ? { standalone: record.standalone } : {}),
+      history: bootstrapRecord?.history,
+      ...(bootstrapRecord?.standalone ? { standalone: bootstrapRecord.standalone } : {}),
       ...(readOnly ? { readOnly } : {}),
       ...(observed.sleepNote && users ? { logins: users.wanted.users } : {}),
     },
   }) as const;
 
 /** Refusals that are older than the choice came from attempts to join, so they do not count. */
-function isRefused({ answer }: Answering, { record, at }: Facts): boolean {
+function isRefused({ answer }: Answering, { bootstrapRecord, at }: Facts): boolean {
   const { refused } = answer;
-  if (!refused || !record || !isRefusedAgainAndAgain(answer)) return false;
+  if (!refused || !bootstrapRecord || !isRefusedAgainAndAgain(answer)) return false;
   // nor do those of a group keep a member from serving alone
-  if (record.standalone && refused.failed !== 'standalone') return false;
+  if (bootstrapRecord.standalone && refused.failed !== 'standalone') return false;
   // a growth has its own pauses, in which the member serves; the log still counts its earlier attempts
-  if (record.growth && !refused.failed) return false;
-  return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(record.at);
+  if (bootstrapRecord.growth && !refused.failed) return false;
+  return at.getTime() - refused.secondsAgo * 1_000 >= Date.parse(bootstrapRecord.at);
 }

@@ -22,8 +22,10 @@ export const hasAppliedAll = ({ answer, transactions }: Answering): boolean =>
   contains(parseGtidSet(answer.executed), transactions);
 
 /** Failures under another spec do not count. */
-const ofThisSpec = ({ record, observed }: Facts): Growth | undefined =>
-  record?.growth?.generation === observed.mysql.metadata.generation ? record?.growth : undefined;
+const ofThisSpec = ({ bootstrapRecord, observed }: Facts): Growth | undefined =>
+  bootstrapRecord?.growth?.generation === observed.mysql.metadata.generation
+    ? bootstrapRecord?.growth
+    : undefined;
 
 export const nextAttempt = (facts: Facts): Growth => ({
   generation: facts.observed.mysql.metadata.generation ?? 0,
@@ -56,12 +58,17 @@ export const givingUpStop: Rule = (facts) =>
  * group come up after all, it stays: the member takes no command to start while one is running.
  */
 export const givingUpGrowth: Rule = (facts) => {
-  const { record, size, beginning, at } = facts;
-  const starter = beginning?.starter;
-  if (!record?.growth || record.standalone || starter?.name !== record.member || !hasAppliedAll(starter))
+  const { bootstrapRecord, size, bootstrapPlan, at } = facts;
+  const starter = bootstrapPlan?.starter;
+  if (
+    !bootstrapRecord?.growth ||
+    bootstrapRecord.standalone ||
+    starter?.name !== bootstrapRecord.member ||
+    !hasAppliedAll(starter)
+  )
     return undefined;
   if (size <= 1) {
-    const { growth: _, ...rest } = record;
+    const { growth: _, ...rest } = bootstrapRecord;
     return servingAlone({ ...rest, standalone: true }, 'spec.size is 1 again');
   }
   const { refused } = starter.answer;
@@ -69,7 +76,8 @@ export const givingUpGrowth: Rule = (facts) => {
   // a start that cannot listen logs its error at once, and fails a minute later
   const isOfThisAttempt =
     refused &&
-    (refused.failed || at.getTime() - refused.secondsAgo * 1_000 >= millisOf(record.growth.at) - 1_000);
+    (refused.failed ||
+      at.getTime() - refused.secondsAgo * 1_000 >= millisOf(bootstrapRecord.growth.at) - 1_000);
   return isOfThisAttempt
     ? failed(facts, starter.trouble.replace(/[.\s]+$/, ''), false)
     : failed(
@@ -79,17 +87,17 @@ export const givingUpGrowth: Rule = (facts) => {
       );
 };
 
-const isOverdue = ({ record, at }: Facts): boolean =>
-  record?.growth !== undefined && at.getTime() - millisOf(record.growth.at) > TIMEOUT;
+const isOverdue = ({ bootstrapRecord, at }: Facts): boolean =>
+  bootstrapRecord?.growth !== undefined && at.getTime() - millisOf(bootstrapRecord.growth.at) > TIMEOUT;
 
-function failed({ record, at }: Facts, message: string, isTimeout: boolean): Conclusion | undefined {
-  if (!record?.growth) return undefined;
-  const { failures } = record.growth;
+function failed({ bootstrapRecord, at }: Facts, message: string, isTimeout: boolean): Conclusion | undefined {
+  if (!bootstrapRecord?.growth) return undefined;
+  const { failures } = bootstrapRecord.growth;
   // a single timeout may only mean that the reconciler was away
   const pause = isTimeout && failures === 0 ? 0 : Math.min(SHORTEST_PAUSE * 2 ** failures, LONGEST_PAUSE);
   const retryAt = timestamp(new Date(at.getTime() + pause));
-  const growth = { ...record.growth, failures: failures + 1, message, retryAt };
-  return servingAlone({ ...record, standalone: true, growth }, message);
+  const growth = { ...bootstrapRecord.growth, failures: failures + 1, message, retryAt };
+  return servingAlone({ ...bootstrapRecord, standalone: true, growth }, message);
 }
 
 const servingAlone = (bootstrap: BootstrapRecord, why: string): Conclusion => ({

@@ -7,11 +7,11 @@ import { names } from './sentences.ts';
  * are restarted (docs/adr/0038). Never beside a group that may live: it could be counting on them for its majority.
  */
 export const restartingHung: Rule = (facts) => {
-  const { beginning, silent } = facts;
-  if (!beginning) return undefined;
+  const { bootstrapPlan, silent } = facts;
+  if (!bootstrapPlan) return undefined;
   // the silent ones may be that group
   if (silent.some(({ busy }) => !busy)) return undefined;
-  const { starter } = beginning;
+  const { starter } = bootstrapPlan;
   const leaving = silent.filter(({ busy }) => busy === 'leaving');
   const hung = [...leaving, ...(starter?.answer.joining ? [starter] : [])].filter(({ agent }) => agent);
   if (hung.length === 0) return undefined;

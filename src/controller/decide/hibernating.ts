@@ -11,7 +11,7 @@ const TIMEOUT = 120_000;
  * (Starting).
  */
 export const hibernating: Rule = (facts) => {
-  const { size, replicas, noted = 0, memberViews } = facts;
+  const { size, replicas, sizeBeforeStop = 0, memberViews } = facts;
   if (size !== 0) return undefined;
   if (replicas > 0) {
     const { waitsFor, ...step } = shutdownStep(facts, TIMEOUT);
@@ -25,7 +25,7 @@ export const hibernating: Rule = (facts) => {
       message: `Stopping ${replicas} members; their volumes stay.`,
       transitional: true,
       // an earlier, higher note stays: replicas that somebody raised by hand meanwhile say nothing about the data
-      membership: { replicas: 0, noted: Math.max(replicas, noted) },
+      membership: { replicas: 0, sizeBeforeStop: Math.max(replicas, sizeBeforeStop) },
     };
   }
   const stuck = memberViews.filter((view) => view.stuck);

@@ -73,14 +73,14 @@ describe('a hibernated cluster', () => {
   });
 
   test('waits for pods that are still ending', () => {
-    const { decision } = aCluster({ size: 0 }).replicas(2).stopped().noted(2).decide();
+    const { decision } = aCluster({ size: 0 }).replicas(2).stopped().sizeBeforeStop(2).decide();
     assert.equal(decision.state, 'Hibernating');
     assert.match(decision.message, /^Waiting for db-0 and db-1 to end\.$/);
     assert.equal(decision.transitional, true);
   });
 
   test('says how many members it keeps, and nothing is written', () => {
-    const { decision } = aCluster({ size: 0 }).noted(3).bootstrapped().decide();
+    const { decision } = aCluster({ size: 0 }).sizeBeforeStop(3).bootstrapped().decide();
     assert.equal(decision.state, 'Hibernated');
     assert.match(decision.message, /3 members/);
     assert.deepEqual(decision.actions, []);
@@ -90,7 +90,7 @@ describe('a hibernated cluster', () => {
   test('wakes with as many members as it had, whatever spec.size asks for', () => {
     // The same apply removes the note.
     for (const size of [1, 3, 5]) {
-      const { decision } = aCluster({ size }).replicas(0).noted(3).bootstrapped().decide();
+      const { decision } = aCluster({ size }).replicas(0).sizeBeforeStop(3).bootstrapped().decide();
       assert.equal(decision.state, 'WaitingForPods');
       assert.equal(writtenSet(decision)?.spec?.replicas, 3);
       assert.equal(writtenSet(decision)?.metadata?.annotations?.[ANNOTATION.members], undefined);
@@ -98,7 +98,7 @@ describe('a hibernated cluster', () => {
   });
 
   test('keeps its note when somebody raises the replicas by hand', () => {
-    const { decision } = aCluster({ size: 0 }).replicas(1).noted(3).decide();
+    const { decision } = aCluster({ size: 0 }).replicas(1).sizeBeforeStop(3).decide();
     assert.equal(writtenSet(decision)?.metadata?.annotations?.[ANNOTATION.members], '3');
   });
 });

@@ -22,7 +22,8 @@ export const invalidBut =
     const faults = faultsOf(facts);
     if (faults.length === 0) return undefined;
     const message = `${faults.join('; ')}.`;
-    const isOut = facts.record !== undefined && !facts.group && facts.spec.size > 0 && facts.replicas > 0;
+    const isOut =
+      facts.bootstrapRecord !== undefined && !facts.group && facts.spec.size > 0 && facts.replicas > 0;
     const repair = isOut ? firstOf(outage, facts) : undefined;
     return repair
       ? { ...repair, message: `${repair.message} Besides, ${message}`, allowedWork: 'noObjects' }
@@ -91,10 +92,10 @@ function refusedUpgrade({ spec, image, oldestVersion }: Facts): readonly string[
 }
 
 /** With less, the kernel kills the members, some only after hours. A limit that the StatefulSet has already is not judged: its pods are there. */
-function refusedMemory({ spec, memoryLimit, record, standalone }: Facts): readonly string[] {
+function refusedMemory({ spec, memoryLimit, bootstrapRecord, standalone }: Facts): readonly string[] {
   const wanted = spec.resources?.limits?.memory;
-  const isStandalone = standalone || record?.standalone === true;
-  const staysAlone = spec.size <= 1 && !spec.follow && (isStandalone || !record);
+  const isStandalone = standalone || bootstrapRecord?.standalone === true;
+  const staysAlone = spec.size <= 1 && !spec.follow && (isStandalone || !bootstrapRecord);
   const least = staysAlone ? LEAST_STANDALONE_MEMORY : LEAST_MEMORY;
   if (wanted === undefined || isEnough(wanted, least)) return [];
   const isGrowing = isStandalone && spec.size > 1;

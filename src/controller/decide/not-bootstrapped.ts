@@ -9,7 +9,7 @@ import { troubles } from './sentences.ts';
  * cluster may be among them. Once all answer, the rules of the full outage start the group (full-outage.ts).
  */
 export const notBootstrapped: Rule = (facts) =>
-  facts.beginning && facts.silent.length > 0 && isNew(facts)
+  facts.bootstrapPlan && facts.silent.length > 0 && isNew(facts)
     ? {
         state: 'NotBootstrapped',
         message: `No member is in a group, and all must answer before it can be bootstrapped. Still missing: ${troubles(facts.silent)}.`,
@@ -18,8 +18,8 @@ export const notBootstrapped: Rule = (facts) =>
     : undefined;
 
 /** False when there is something to recover. A silent member of a cluster that once had a group may hold all of it. */
-const isNew = ({ members, silent, record }: Facts): boolean =>
-  !members.some(holdsData) && (silent.length === 0 || record === undefined);
+const isNew = ({ members, silent, bootstrapRecord }: Facts): boolean =>
+  !members.some(holdsData) && (silent.length === 0 || bootstrapRecord === undefined);
 
 /** The word for a cluster without a group. */
 export const withoutGroup = (facts: Facts): State => (isNew(facts) ? 'NotBootstrapped' : 'FullOutage');

@@ -88,10 +88,10 @@ describe('a primary that cannot commit', () => {
       .offline(1)
       .offline(2);
     const first = reconcile(lost);
-    assert.deepEqual([first.facts.longOut, first.available?.lastTransitionTime], [false, secondsAgo(0)]);
+    assert.deepEqual([first.facts.isLongOutage, first.available?.lastTransitionTime], [false, secondsAgo(0)]);
     lost.status(first.status);
     assert.deepEqual(
-      [reconcile(lost, {}, 20).facts.longOut, reconcile(lost, {}, 40).facts.longOut],
+      [reconcile(lost, {}, 20).facts.isLongOutage, reconcile(lost, {}, 40).facts.isLongOutage],
       [false, true],
     );
     assert.equal(reconcile(since({ 0: FULL }).lockedOut(1).lockedOut(2)).available?.status, 'Unknown');

@@ -11,10 +11,10 @@ import { names, troubles } from './sentences.ts';
  * nothing: a group without a majority acknowledges no write.
  */
 export const quorumLost: Rule = (facts) => {
-  const { group, sayInGroup, silent, longOut } = facts;
+  const { group, sayInGroup, silent, isLongOutage } = facts;
   if (group || sayInGroup.length === 0) return undefined;
   const who = `${names(sayInGroup)} cannot form a majority`;
-  const unsure = mayReform(sayInGroup) && !longOut;
+  const unsure = mayReform(sayInGroup) && !isLongOutage;
   if (silent.length > 0) {
     const { transitional, wayOut } = awaiting(facts, silent);
     return {

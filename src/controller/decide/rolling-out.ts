@@ -17,7 +17,7 @@ import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
  * must serve before it is replaced. In an outage it may hold the last writes.
  */
 export const replacingBroken: Rule = (facts) => {
-  const mayTouchRunning = facts.group ? isProven(facts) : !facts.record;
+  const mayTouchRunning = facts.group ? isProven(facts) : !facts.bootstrapRecord;
   const broken = facts.memberViews.find((view) => {
     const { outdated, isNewest, deleting, stuck, state, answer } = view;
     if (deleting) return false;

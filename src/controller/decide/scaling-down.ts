@@ -44,7 +44,7 @@ function wayOutOf(listed: readonly MemberView[]): string {
  */
 export const shrinkingUnstarted: Rule = (facts) => {
   const { size, claims } = facts;
-  if (facts.group || facts.record) return undefined;
+  if (facts.group || facts.bootstrapRecord) return undefined;
   const doomed = facts.members.filter((view) => view.ordinal >= size);
   const mayHoldData = claims.some(
     ({ ordinal, hasHistory }) => hasHistory && doomed.some((one) => one.ordinal === ordinal),

@@ -20,7 +20,7 @@ function awaitsImage(facts: Facts): boolean {
 
 /** More members are wanted before there ever was a group. This is always safe: every member must answer before one starts the group. */
 export const growingUnstarted: Rule = (facts) =>
-  !facts.group && !facts.record && facts.replicas > 0 && facts.size > facts.replicas
+  !facts.group && !facts.bootstrapRecord && facts.replicas > 0 && facts.size > facts.replicas
     ? growing(facts)
     : undefined;
 

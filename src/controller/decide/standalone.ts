@@ -17,17 +17,18 @@ import { unsafe } from './unsafe.ts';
 
 export function startsStandalone(facts: Facts, starter: Answering): boolean {
   const { ordinal, answer, pod } = starter;
-  const { record, size, replicas } = facts;
+  const { bootstrapRecord, size, replicas } = facts;
   if (ordinal !== 0 || !hasAppliedAll(starter)) return false;
   if (isFollowerGroup(facts.observed.access?.groupName)) return false;
-  if (record) return record.standalone === true;
+  if (bootstrapRecord) return bootstrapRecord.standalone === true;
   return size === 1 && replicas === 1 && canClone(answer.version) && hasOwnScripts(pod?.spec);
 }
 
 /** The member has been made read-only in order to start its group, or is on its way back from that: this is no outage. */
-export const isStartingReplication = ({ record, size, replicas, observed }: Facts): boolean =>
-  record !== undefined &&
-  (record.growth !== undefined || (replicas === 1 && size > 1 !== (record.standalone === true))) &&
+export const isStartingReplication = ({ bootstrapRecord, size, replicas, observed }: Facts): boolean =>
+  bootstrapRecord !== undefined &&
+  (bootstrapRecord.growth !== undefined ||
+    (replicas === 1 && size > 1 !== (bootstrapRecord.standalone === true))) &&
   conditionOf(observed.mysql.status, 'Ready')?.reason === 'ScalingUp';
 
 /**
@@ -35,17 +36,17 @@ export const isStartingReplication = ({ record, size, replicas, observed }: Fact
  * outage start the group. Until the group runs, the decision can be taken back (growth.ts).
  */
 export const growingStandalone: Rule = (facts) => {
-  const { primary, record, size } = facts;
-  if (!facts.standalone || !primary?.member || !record) return undefined;
+  const { primary, bootstrapRecord, size } = facts;
+  if (!facts.standalone || !primary?.member || !bootstrapRecord) return undefined;
   const staying =
     size > 1
       ? (failingAgents(facts) ?? obstacle(facts) ?? backingOff(facts))
       : (unreadySidecars(facts) ??
         unsafe(facts) ??
         failingAgents(facts) ??
-        (record.standalone ? startingToSleep(facts) : undefined) ??
+        (bootstrapRecord.standalone ? startingToSleep(facts) : undefined) ??
         healthy(facts));
-  const { standalone, growth, ...rest } = record;
+  const { standalone, growth, ...rest } = bootstrapRecord;
   if (staying) {
     const kept = size > 1 && growth ? { growth } : {};
     const isRecorded = standalone && kept.growth === growth;

@@ -82,7 +82,7 @@ describe('members whose tables differ', () => {
     assert.equal(reconcile(reported()).state, 'TablesDiffer');
     assert.equal(reconcile(reported(), FORCED.with(0, has(13, 11))).state, 'TablesDiffer');
     assert.equal(
-      reconcile(reported().spec({ size: 0 }).replicas(0).noted(3)).status.differingTables?.length,
+      reconcile(reported().spec({ size: 0 }).replicas(0).sizeBeforeStop(3)).status.differingTables?.length,
       3,
     );
     const { state, status } = reconcile(reported(), [has(0), has(0), has(0)]);

@@ -185,7 +185,7 @@ describe('Protected', () => {
   test('stays False while no member runs', () => {
     const cluster = backedUp(1);
     reconcile(cluster, { ...SAFE, persisted: { binlog_error_action: 'IGNORE_ERROR' } });
-    assert.equal(protection(cluster.spec({ size: 0 }).replicas(0).noted(1)), 'UnloggedWrites');
+    assert.equal(protection(cluster.spec({ size: 0 }).replicas(0).sizeBeforeStop(1)), 'UnloggedWrites');
   });
 });
 

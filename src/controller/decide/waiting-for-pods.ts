@@ -10,7 +10,7 @@ export const UNKNOWN_AGENT_IMAGE =
  * missing pod is a matter of QuorumLost or FullOutage, which name the same causes and the way out.
  */
 export const waitingForPods: Rule = (facts) => {
-  const { group, record, replicas, staying, members, acceptedLosses, observed } = facts;
+  const { group, bootstrapRecord, replicas, staying, members, acceptedLosses, observed } = facts;
   if (waitsForLeftovers(facts)) {
     return {
       state: 'WaitingForPods',
@@ -23,7 +23,7 @@ export const waitingForPods: Rule = (facts) => {
     const message = canCreate ? 'The StatefulSet is being created.' : UNKNOWN_AGENT_IMAGE;
     return { state: 'WaitingForPods', message, transitional: true };
   }
-  if (!group && record) return undefined;
+  if (!group && bootstrapRecord) return undefined;
   const needed = group ? staying : members.filter((one) => !acceptedLosses.has(one.name));
   const waiting = needed.filter(({ state }) => state === 'Missing' || state === 'NotReady');
   return waiting.length === 0

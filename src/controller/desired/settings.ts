@@ -19,10 +19,10 @@ export interface DesiredSettings {
   readonly newPassword: () => string;
 }
 
-/** How many members the StatefulSet has (replicas) and, while it has none, how many it will have again (noted). */
+/** How many members the StatefulSet has (replicas) and, while it has none, how many it will have again (sizeBeforeStop). */
 export interface Membership {
   readonly replicas: number;
-  readonly noted?: number;
+  readonly sizeBeforeStop?: number;
 }
 
 /** What the installer has chosen for pods whose Mysql is silent about it. A change restarts no member. */

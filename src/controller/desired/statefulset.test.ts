@@ -42,7 +42,8 @@ describe('the StatefulSet', () => {
 
   test('notes the number of members while it has none', () => {
     const set =
-      statefulSet(aMysql({ size: 0 }), { replicas: 0, noted: 3 }, undefined, 'operator:1') ?? assert.fail();
+      statefulSet(aMysql({ size: 0 }), { replicas: 0, sizeBeforeStop: 3 }, undefined, 'operator:1') ??
+      assert.fail();
     assert.deepEqual([set.spec?.replicas, set.metadata?.annotations?.[ANNOTATION.members]], [0, '3']);
   });
 

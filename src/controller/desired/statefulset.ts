@@ -50,7 +50,9 @@ export function statefulSet(
       annotations: {
         ...(revisions && { [ANNOTATION.revisions]: revisions }),
         ...(minimum && { [ANNOTATION.containerMinimum]: minimumNote(minimum) }),
-        ...(membership.noted === undefined ? {} : { [ANNOTATION.members]: `${membership.noted}` }),
+        ...(membership.sizeBeforeStop === undefined
+          ? {}
+          : { [ANNOTATION.members]: `${membership.sizeBeforeStop}` }),
       },
     }),
     spec: {

@@ -21,24 +21,24 @@ import { type Follow, followOf } from '../features/follow/facts.ts';
 import { type Pooler, poolerOf } from '../features/pooler/facts.ts';
 import { protectionDespite, type Unlogged, unloggedOf } from '../features/unlogged/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { type Beginning, beginningOf } from './beginning.ts';
+import { type BootstrapPlan, bootstrapPlanOf } from './bootstrap-plan.ts';
 import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { initSqlOf } from './init-sql.ts';
 import { type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
-import { membershipOf, notedMembers } from './membership.ts';
-import { isLongOut } from './outage.ts';
+import { membershipOf, sizeBeforeStopOn } from './membership.ts';
+import { isLongOutage } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
 import { withEndNoted } from './preferred-starter.ts';
-import { type Settings, settingsOf } from './settings.ts';
+import { type SettingsFacts, settingsOf } from './settings.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
 import { type Users, usersOf } from './users.ts';
 import { writtenOf } from './written.ts';
 
 export interface Facts {
-  /** What the facts were derived from. The non-disruptive steps and the report need it; of the rules only newSpec does. */
+  /** The objects and reports that the facts were derived from. Rules read it for what no fact covers. */
   readonly observed: Observed;
   /** When it was observed. */
   readonly at: Date;
@@ -49,7 +49,7 @@ export interface Facts {
   /** Replicas of the live StatefulSet: the durable membership. 0 without one. */
   readonly replicas: number;
   /** The number of members that a hibernated or sleeping cluster has; undefined while it has replicas. */
-  readonly noted: number | undefined;
+  readonly sizeBeforeStop: number | undefined;
   /** What the StatefulSet gets, unless a rule changes it. */
   readonly membership: Membership;
   /** By ordinal: the membership, and pods beyond it that are not gone yet. */
@@ -79,11 +79,11 @@ export interface Facts {
   /** The member that spec.primary names, when it is to stay. */
   readonly preferredPrimary: MemberView | undefined;
   /** While no group has a majority: what a new group would begin with. */
-  readonly beginning: Beginning | undefined;
+  readonly bootstrapPlan: BootstrapPlan | undefined;
   /** The member that was chosen last to start the group; undefined when there never was a group. Recorded before the group starts. */
-  readonly record: BootstrapRecord | undefined;
+  readonly bootstrapRecord: BootstrapRecord | undefined;
   /** No member has accepted writes for so long that a start or a failover does not explain it. */
-  readonly longOut: boolean;
+  readonly isLongOutage: boolean;
   /** Volume claims by ordinal, also of members that are gone. */
   readonly claims: readonly Claim[];
   readonly foreign: readonly Foreign[];
@@ -99,7 +99,7 @@ export interface Facts {
   readonly unlogged: Unlogged;
   /** Members that are known to have other tables or rows than the primary. */
   readonly differing: readonly MemberView[];
-  readonly settings: Settings;
+  readonly settings: SettingsFacts;
   /** Undefined: no restore is asked for, or it is done. */
   readonly restore: Restore | undefined;
   readonly pendingJobs: readonly PendingJob[];
@@ -129,8 +129,8 @@ export function factsOf(observed: Observed): Facts {
   const { size } = spec;
   const replicas = children.statefulSet?.spec?.replicas ?? 0;
   const container = children.statefulSet?.spec?.template.spec?.containers[0];
-  const noted =
-    notedMembers(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
+  const sizeBeforeStop =
+    sizeBeforeStopOn(children.statefulSet) ?? (replicas === 0 ? observed.sleepNote?.members : undefined);
   const reports = observed.reports.map(legible);
   const claims = observed.claims.flatMap((claim) => claimFrom(mysql, claim) ?? []);
   const declaredLost = lostMembers(claims, reports);
@@ -147,7 +147,7 @@ export function factsOf(observed: Observed): Facts {
   const staying = members.filter((view) => view.ordinal < (standalone ? Math.min(size, 1) : size));
   const online = memberViews.filter((view) => view.inGroup && view.state === 'ONLINE');
   const primary = online.find((view) => view.role === 'PRIMARY');
-  const present = { members, primary, size: Math.max(replicas, noted ?? 0) };
+  const present = { members, primary, size: Math.max(replicas, sizeBeforeStop ?? 0) };
   const tables = tablesOf({ ...present, status });
   const settings = settingsOf(observed);
   const unlogged = unloggedOf({ ...present, observed, staying, claims, tables, settings });
@@ -170,8 +170,8 @@ export function factsOf(observed: Observed): Facts {
     spec,
     size,
     replicas,
-    noted,
-    membership: membershipOf({ size, replicas, noted, claims }),
+    sizeBeforeStop,
+    membership: membershipOf({ size, replicas, sizeBeforeStop, claims }),
     memberViews,
     members,
     staying,
@@ -186,15 +186,15 @@ export function factsOf(observed: Observed): Facts {
     silent: members.filter((view) => !view.answer && !acceptedLosses.has(view.name)),
     donor: donors.find((view) => view.role === (unlogged.isSuspected ? 'PRIMARY' : 'SECONDARY')) ?? donors[0],
     preferredPrimary: staying.find((view) => view.ordinal === spec.primary),
-    beginning:
+    bootstrapPlan:
       group || members.length === 0
         ? undefined
-        : beginningOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
-    record: withEndNoted(
+        : bootstrapPlanOf({ members, claims, acceptedLosses, status, primary: spec.primary }),
+    bootstrapRecord: withEndNoted(
       group ? begun(status?.bootstrap ?? recordFor(primary, observed.at), standalone) : status?.bootstrap,
       { spec, replicas, memberViews },
     ),
-    longOut: isLongOut(observed),
+    isLongOutage: isLongOutage(observed),
     claims,
     foreign: foreignObjects(observed),
     archive,

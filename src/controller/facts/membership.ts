@@ -9,15 +9,17 @@ import type { Membership } from '../desired/settings.ts';
 import type { Claim } from './claims.ts';
 
 /** The number of members that a hibernated cluster has. Written and removed together with the replicas, by the same apply. */
-export function notedMembers(set: Live<StatefulSet> | undefined): number | undefined {
-  const noted = Number(set?.metadata.annotations?.[ANNOTATION.members]);
-  return Number.isInteger(noted) && noted > 0 ? Math.min(noted, MOST_MEMBERS) : undefined;
+export function sizeBeforeStopOn(set: Live<StatefulSet> | undefined): number | undefined {
+  const sizeBeforeStop = Number(set?.metadata.annotations?.[ANNOTATION.members]);
+  return Number.isInteger(sizeBeforeStop) && sizeBeforeStop > 0
+    ? Math.min(sizeBeforeStop, MOST_MEMBERS)
+    : undefined;
 }
 
 interface Known {
   readonly size: number;
   readonly replicas: number;
-  readonly noted: number | undefined;
+  readonly sizeBeforeStop: number | undefined;
   readonly claims: readonly Claim[];
 }
 
@@ -26,9 +28,9 @@ interface Known {
  * deleted by hand. It starts with the noted members, or with every member that has a volume: a kept volume may hold transactions that no other
  * volume has, so its member must be asked.
  */
-export function membershipOf({ size, replicas, noted, claims }: Known): Membership {
-  if (size === 0 && noted !== undefined) return { replicas, noted };
+export function membershipOf({ size, replicas, sizeBeforeStop, claims }: Known): Membership {
+  if (size === 0 && sizeBeforeStop !== undefined) return { replicas, sizeBeforeStop };
   if (size === 0 || replicas > 0) return { replicas };
   const withVolumes = Math.max(0, ...claims.map(({ ordinal }) => ordinal + 1));
-  return { replicas: noted ?? Math.max(size, Math.min(withVolumes, MOST_MEMBERS)) };
+  return { replicas: sizeBeforeStop ?? Math.max(size, Math.min(withVolumes, MOST_MEMBERS)) };
 }

@@ -17,7 +17,7 @@ export const hasBlockedPrimary = (reason: string | undefined): boolean =>
  * degraded. A cluster that only lacked a member was degraded, but took writes. A group that was started within the last 30 s may run before
  * the status says so.
  */
-export function isLongOut({ mysql: { status }, at }: Observed): boolean {
+export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
   const isOverdue = (since: string) => isLongAgo(since, at);
   const hasStood = (type: string, value: 'True' | 'False') => {
     const condition = status?.conditions?.find((one) => one.type === type);

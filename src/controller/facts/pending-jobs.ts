@@ -10,13 +10,13 @@ import { sentence } from './sentence.ts';
 
 export type PendingJob = NonNullable<MysqlStatus['pendingJobs']>[number];
 
-/** Characters; an admission webhook may quote the whole pod. */
-const LONGEST = 800;
+/** An admission webhook may quote the whole pod. */
+const MAX_OBSTACLE_CHARS = 800;
 
 export const pendingJobsOf = (observed: Observed): readonly PendingJob[] =>
   observed.jobs.idle.flatMap((idle) => {
     const { name } = idle.job.metadata;
-    const why = obstacleOf(idle, observed)?.slice(0, LONGEST);
+    const why = obstacleOf(idle, observed)?.slice(0, MAX_OBSTACLE_CHARS);
     return why ? [{ name, message: sentence(`The Job ${name} ${why}`) }] : [];
   });
 

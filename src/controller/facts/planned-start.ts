@@ -4,13 +4,21 @@ import type { Facts } from './facts.ts';
 import { holdsData } from './member-view.ts';
 
 /** Once it is recorded who bootstraps, this looks like any outage. So the status remembers it, until there is a group or an outage is reported. */
-export function isPlannedStart({ group, spec, size, replicas, noted, members, observed }: Facts): boolean {
+export function isPlannedStart({
+  group,
+  spec,
+  size,
+  replicas,
+  sizeBeforeStop,
+  members,
+  observed,
+}: Facts): boolean {
   const { phase } = observed.sleepNote ?? {};
   if (group || size === 0 || phase === 'Asleep') return false;
   const { status } = observed.mysql;
   const before = conditionOf(status, 'Ready')?.reason;
   const wakes =
-    (replicas === 0 && noted !== undefined) ||
+    (replicas === 0 && sizeBeforeStop !== undefined) ||
     before === 'Hibernated' ||
     before === 'Asleep' ||
     before === 'Waking';

@@ -5,9 +5,9 @@
 import type { MemberAnswer } from '../../mysql/members.ts';
 
 const AT_ONCE = 3;
-/** Seconds. The longest is below the five minutes after which the agent in the pod wakes the function again (LONGEST_BACKOFF in src/agent/tasks/task.ts). */
-const SHORTEST = 10;
-const LONGEST = 240;
+/** The longest pause is below the five minutes after which the agent in the pod wakes the function again (LONGEST_BACKOFF in src/agent/tasks/task.ts). */
+const MIN_PAUSE_SECONDS = 10;
+const MAX_PAUSE_SECONDS = 240;
 
 /** Refused so often that the cause will not pass by itself within seconds. */
 export const isRefusedAgainAndAgain = (answer: MemberAnswer | undefined): boolean =>
@@ -16,5 +16,8 @@ export const isRefusedAgainAndAgain = (answer: MemberAnswer | undefined): boolea
 /** It was refused again and again, and the pause since its last try is not over. */
 export function mustWait(answer: MemberAnswer | undefined): boolean {
   const { times, secondsAgo } = answer?.refused ?? { times: 0, secondsAgo: 0 };
-  return times > AT_ONCE && secondsAgo < Math.min(SHORTEST * 2 ** (times - AT_ONCE - 1), LONGEST);
+  return (
+    times > AT_ONCE &&
+    secondsAgo < Math.min(MIN_PAUSE_SECONDS * 2 ** (times - AT_ONCE - 1), MAX_PAUSE_SECONDS)
+  );
 }

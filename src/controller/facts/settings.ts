@@ -16,12 +16,12 @@ import type { Good } from '../features/backup/desired-due.ts';
 import { unloggedAfter } from '../features/unlogged/desired.ts';
 import type { Observed } from '../observe/observed.ts';
 import { configOn } from './config.ts';
-import { notedMembers } from './membership.ts';
+import { sizeBeforeStopOn } from './membership.ts';
 
 type Status = NonNullable<MysqlStatus['settings']>;
 export type Finding = NonNullable<Status['unsafe']>[number];
 
-export interface Settings {
+export interface SettingsFacts {
   readonly status: Status | undefined;
   readonly findings: readonly Finding[];
   /** Unsafe entries of spec.config that the members have been given. */
@@ -36,7 +36,7 @@ export interface Settings {
 }
 
 /** Characters of a value that the status keeps. */
-const LONGEST = 100;
+const MAX_VALUE_CHARS = 100;
 
 export const harmOf = ({ name }: { readonly name: string }): Harm | undefined => unsafeByName(name)?.harm;
 
@@ -49,11 +49,11 @@ export function isRolledOut({ line }: Entry, { mysql, children }: Observed): boo
   );
 }
 
-export function settingsOf(observed: Observed): Settings {
+export function settingsOf(observed: Observed): SettingsFacts {
   const { mysql, children, reports, sleepNote, at } = observed;
   const before = mysql.status?.settings ?? {};
   const set = children.statefulSet;
-  const size = set?.spec?.replicas || (notedMembers(set) ?? sleepNote?.members ?? 0);
+  const size = set?.spec?.replicas || (sizeBeforeStopOn(set) ?? sleepNote?.members ?? 0);
   const members = Array.from({ length: size }, (_, ordinal) => {
     const name = podName(mysql.metadata.name, ordinal);
     const report = reports.find((one) => one.name === name);
@@ -80,7 +80,7 @@ export function settingsOf(observed: Observed): Settings {
   const unloggedUntil = hasEnded ? timestamp(at) : before.unloggedUntil;
   const unsafe = [
     ...findings,
-    ...unseen.map(({ name, value }) => ({ name, value: shorten(value, LONGEST) })),
+    ...unseen.map(({ name, value }) => ({ name, value: shorten(value, MAX_VALUE_CHARS) })),
   ];
   const status = {
     ...(unsafe.length > 0 && { unsafe }),
@@ -115,7 +115,7 @@ function findingsOn(member: string, said: ServerSettings, earlier: readonly Find
   const unsafeIn = (values: ServerSettings['running']): readonly Finding[] =>
     Object.entries(values)
       .filter(([name, value]) => isUnsafe(name, value))
-      .map(([name, value]) => ({ member, name, value: shorten(value, LONGEST) }));
+      .map(([name, value]) => ({ member, name, value: shorten(value, MAX_VALUE_CHARS) }));
   const all = [
     ...unsafeIn(said.persisted).map((finding) => ({ ...finding, persisted: true })),
     ...unsafeIn(said.running),

@@ -6,8 +6,8 @@ import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { eachAtOnce } from './at-once.ts';
 
-/** Bytes: the limit of caching_sha2_password. */
-const LONGEST = 256;
+/** The limit of caching_sha2_password. */
+const MAX_PASSWORD_BYTES = 256;
 
 /** Has no entry for a user without a passwordSecret. */
 export async function readPasswords<U extends Pick<User, 'passwordSecret'>>(
@@ -40,6 +40,9 @@ function passwordIn(secret: Secret | 'forbidden' | undefined, name: string, key:
   if (secret.data?.[SECRET_KEY.operator]) return fault('holds the credentials of a Mysql');
   // an editor adds these to a file
   const password = textIn(secret, key).replace(/^\uFEFF|[\r\n]{1,9}$/g, '');
-  const isText = password && Buffer.byteLength(password) <= LONGEST && !/[\p{Cc}\uFFFD]/u.test(password);
-  return isText ? { password } : fault(`needs a key ${key} with one line of UTF-8, of 1 to ${LONGEST} bytes`);
+  const isText =
+    password && Buffer.byteLength(password) <= MAX_PASSWORD_BYTES && !/[\p{Cc}\uFFFD]/u.test(password);
+  return isText
+    ? { password }
+    : fault(`needs a key ${key} with one line of UTF-8, of 1 to ${MAX_PASSWORD_BYTES} bytes`);
 }

@@ -76,7 +76,7 @@ describe('the four conditions that speak of the members, of', () => {
   });
 
   test('a hibernated cluster, which is ready because it is as asked for', () => {
-    assert.deepEqual(inWords(aCluster({ size: 0 }).replicas(0).noted(3)), [
+    assert.deepEqual(inWords(aCluster({ size: 0 }).replicas(0).sizeBeforeStop(3)), [
       'Ready=True Hibernated',
       'Available=False NoPrimary',
       'Progressing=False Settled',

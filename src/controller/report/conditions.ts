@@ -114,15 +114,15 @@ function refusal({ observed, users }: Facts, failures: readonly Failure[]): stri
     ...Object.entries(users?.refused ?? {}).map(([field, why]) => `${field}: ${why}`),
   ]
     .join('; ')
-    .slice(0, LONGEST);
+    .slice(0, MAX_MESSAGE_CHARS);
   const before = conditionOf(observed.mysql.status, 'Degraded');
   return before?.reason === 'Refused' && withoutIds(before.message) === withoutIds(now)
     ? before.message
     : now;
 }
 
-/** Characters; a refusal may quote the whole object. */
-const LONGEST = 2_000;
+/** A refusal may quote the whole object. */
+const MAX_MESSAGE_CHARS = 2_000;
 
 const withoutIds = (text: string): string =>
   text.replace(/\b(?=[0-9a-f-]*\d)[0-9a-f-]{8,}\b|\d+:\d+:\d+(?:\.\d+)?/gi, '#');

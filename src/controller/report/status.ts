@@ -18,7 +18,7 @@ import { routingOf } from './routing.ts';
 
 export function statusOf(facts: Facts, decision: Decision, failures: readonly Failure[]): MysqlStatus {
   const { mysql, pods } = facts.observed;
-  const bootstrap = decision.bootstrap ?? facts.record;
+  const bootstrap = decision.bootstrap ?? facts.bootstrapRecord;
   const volumes = volumesWithData(facts);
   const routing = routingOf(facts);
   const sleep = sleepStatus(facts, decision.state);
@@ -57,13 +57,13 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
   });
 }
 
-/** Characters. Many texts quote a server. */
-const LONGEST = 4_096;
+/** Many texts quote a server. */
+const MAX_TEXT_CHARS = 4_096;
 
 /** The GTID sets of a bootstrap and a shutdown are compared later, so they stay whole. */
 const withShortTexts = (status: MysqlStatus): MysqlStatus =>
   JSON.parse(JSON.stringify(status), (key, value: unknown) =>
-    typeof value === 'string' && key !== 'executed' ? shorten(value, LONGEST) : value,
+    typeof value === 'string' && key !== 'executed' ? shorten(value, MAX_TEXT_CHARS) : value,
   );
 
 /** Volumes that hold the data: those of the members that are ONLINE together. While there is no group, the last ones stand. */

@@ -41,8 +41,8 @@ interface Seen {
 }
 
 /** An election or a wake is over in seconds, and is not worth two writes for each object. */
-const isBetweenPrimaries = ({ facts: { primary, record, longOut }, decision }: Seen): boolean =>
-  !primary?.answer && decision.transitional && record !== undefined && !longOut;
+const isBetweenPrimaries = ({ facts: { primary, bootstrapRecord, isLongOutage }, decision }: Seen): boolean =>
+  !primary?.answer && decision.transitional && bootstrapRecord !== undefined && !isLongOutage;
 
 /** Never throws. */
 export async function reconcileSharing(

@@ -61,8 +61,7 @@ const MOST_FAILURES = 3;
 const MOST_REFUSALS = 60;
 /** Factor from one pause to the next: half a second grows to five seconds in about 150 requeues, which take five minutes. */
 const GROWTH = 1.015;
-/** Milliseconds. */
-const LONGEST = 5_000;
+const MAX_PAUSE_MS = 5_000;
 
 /** Milliseconds. Such requeues are not counted. */
 const URGENT = 50;
@@ -81,7 +80,7 @@ export function nextRequeue(
     return { ...NO_REQUEUES, requeues: so.requeues, after: Math.min(URGENT, requeueAfter) };
   const pause = failures > 0 ? requeueAfter * 2 ** (failures - 1) : requeueAfter * GROWTH ** so.requeues;
   return {
-    after: Math.min(pause, Math.max(LONGEST, requeueAfter)),
+    after: Math.min(pause, Math.max(MAX_PAUSE_MS, requeueAfter)),
     requeues: so.requeues + 1,
     failures,
     refusals,

@@ -16,7 +16,7 @@ const { signal } = new AbortController();
 const skip = noMysqld || without('clone', '8.0.17');
 
 /** 250 bytes in a file name. */
-const LONGEST = '注'.repeat(50);
+const LONGEST_NAME = '注'.repeat(50);
 const table = (name: string, options = ''): readonly string[] => [
   `CREATE TABLE restored.${id(name)} (n INT PRIMARY KEY) ${options}`,
   `INSERT INTO restored.${id(name)} VALUES (1)`,
@@ -24,10 +24,10 @@ const table = (name: string, options = ''): readonly string[] => [
 /** What chance would hardly find. */
 const edges = (tag: string): readonly string[] => [
   'CREATE DATABASE IF NOT EXISTS restored',
-  ...['a\nb', 'a\r\nb', 'a\\\nb', '..', 'x'.repeat(63), LONGEST].flatMap((name) => table(name + tag)),
-  `CREATE DATABASE ${LONGEST}${tag}`,
-  `CREATE TABLE ${LONGEST}${tag}.${LONGEST} (n INT PRIMARY KEY)`,
-  `INSERT INTO ${LONGEST}${tag}.${LONGEST} VALUES (1)`,
+  ...['a\nb', 'a\r\nb', 'a\\\nb', '..', 'x'.repeat(63), LONGEST_NAME].flatMap((name) => table(name + tag)),
+  `CREATE DATABASE ${LONGEST_NAME}${tag}`,
+  `CREATE TABLE ${LONGEST_NAME}${tag}.${LONGEST_NAME} (n INT PRIMARY KEY)`,
+  `INSERT INTO ${LONGEST_NAME}${tag}.${LONGEST_NAME} VALUES (1)`,
   `CREATE TABLESPACE ${tag} ADD DATAFILE 'relay-${tag}.ibd'`,
   ...table(`general ${tag}`, `TABLESPACE ${tag}`),
   ...table(`discarded ${tag}`),

@@ -8,7 +8,7 @@ import { Lag } from './lag.ts';
 import { Parallelism } from './parallelism.ts';
 import { type Connection, type FollowPort, type Member, type Source, SourceError } from './port.ts';
 import { Promotion } from './promotion.ts';
-import type { Proof } from './proof.ts';
+import type { PromotionGate } from './promotion-gate.ts';
 import { isRelayLogFull } from './relay-log.ts';
 import { Reporter, STARTING, type Trouble } from './report.ts';
 import { hasNewTimeline, isAhead, sharesIdentity } from './source.ts';
@@ -36,7 +36,7 @@ export class Follower {
   readonly #parallelism: Parallelism;
   readonly #channel: ChannelKeeper;
   readonly #promotion: Promotion;
-  readonly #proof: Proof;
+  readonly #gate: PromotionGate;
   readonly #details: SourceDetails;
   readonly #lag: Lag;
   readonly #reporter: Reporter;
@@ -44,11 +44,17 @@ export class Follower {
   #wasFenced = false;
 
   /** `before` is what was last reported of this primary, by an earlier agent or before a check has failed. */
-  constructor(context: Context, port: FollowPort, group: string, before: Channel | undefined, proof: Proof) {
+  constructor(
+    context: Context,
+    port: FollowPort,
+    group: string,
+    before: Channel | undefined,
+    gate: PromotionGate,
+  ) {
     this.#context = context;
     this.#port = port;
     this.#group = group;
-    this.#proof = proof;
+    this.#gate = gate;
     this.#workers = new Workers(context, port.channel);
     this.#parallelism = new Parallelism(context, port, this.#workers);
     this.#channel = new ChannelKeeper(context, port.channel, this.#workers, before);
@@ -70,7 +76,7 @@ export class Follower {
     if (member.role === 'other') return this.#end('secondary');
     if (!settings) return this.#end('noSettings');
     await this.#keepFenced(member);
-    if (!settings.proof) this.#proof.end();
+    if (!settings.proof) this.#gate.end();
     // before the source is asked: a join must not depend on it
     await this.#parallelism.adjust(member, this.#lag.seconds > 0);
 
@@ -99,7 +105,7 @@ export class Follower {
       awaited,
       differingAccounts: this.#details.differingAccounts,
     });
-    if (isOfOtherData(this.report)) this.#proof.end();
+    if (isOfOtherData(this.report)) this.#gate.end();
 
     const isAsked = settings.mode === 'promote' || settings.mode === 'force';
     const isReady = member.role === 'primary' && !awaited && isProven;
@@ -108,7 +114,7 @@ export class Follower {
       return 'promoted';
     }
     if (this.#reporter.isTroubleLasting) return PAUSE.resting;
-    if (this.#proof.report.state === 'different') return PAUSE.resting;
+    if (this.#gate.report.state === 'different') return PAUSE.resting;
     if (isAsked) return isProven ? PAUSE.promoting : PAUSE.starting;
     return trouble ? PAUSE.starting : PAUSE.resting;
   }
@@ -120,10 +126,10 @@ export class Follower {
     { isCutover, trouble }: { readonly isCutover: boolean; readonly trouble: Trouble | undefined },
   ): Promise<boolean> {
     const original = { connection, uuid: source.uuid };
-    const hasRows = this.#proof.hasRowsOf(original);
-    if ((hasRows && isCutover) || this.#proof.awaitsDetails) await this.#details.read(connection);
-    const isProven = this.#proof.judge(request, this.#details.differences);
-    this.#proof.compare(original, !trouble && this.#lag.seconds < TOO_FAR_BEHIND);
+    const hasRows = this.#gate.hasRowsOf(original);
+    if ((hasRows && isCutover) || this.#gate.awaitsDetails) await this.#details.read(connection);
+    const isProven = this.#gate.judge(request, this.#details.differences);
+    this.#gate.compare(original, !trouble && this.#lag.seconds < TOO_FAR_BEHIND);
     return isProven;
   }
 

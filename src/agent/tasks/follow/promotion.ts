@@ -6,23 +6,23 @@ import { formatGtidSet, subtract } from '../../../mysql/gtid.ts';
 import type { Channel } from '../../../mysql/protocol/follow.ts';
 import type { Context } from '../task.ts';
 import { type Connection, type FollowPort, type Source, SourceError } from './port.ts';
+import { QuiescenceCheck } from './quiescence.ts';
 import { hasUnapplied } from './relay-log.ts';
 import { writeStateOf } from './source.ts';
-import { Stillness } from './stillness.ts';
 import type { Workers } from './workers.ts';
 
 export class Promotion {
   readonly #context: Context;
   readonly #port: FollowPort;
   readonly #workers: Workers;
-  readonly #stillness: Stillness;
+  readonly #quiescence: QuiescenceCheck;
   #sourceState = '';
 
   constructor(context: Context, port: FollowPort, workers: Workers) {
     this.#context = context;
     this.#port = port;
     this.#workers = workers;
-    this.#stillness = new Stillness(context.clock, port.member);
+    this.#quiescence = new QuiescenceCheck(context.clock, port.member);
   }
 
   /**
@@ -32,13 +32,13 @@ export class Promotion {
   async awaited(source: Source | undefined, writersStoppedSeconds?: number): Promise<Channel['awaited']> {
     const writes = source && writeStateOf(source, writersStoppedSeconds !== undefined);
     const state = `${writes} ${source?.uuid} ${source?.isReadOnly}`;
-    if (state !== this.#sourceState) this.#stillness.reset();
+    if (state !== this.#sourceState) this.#quiescence.reset();
     this.#sourceState = state;
     if (!source) return 'channel';
     if (writes !== 'fenced') return writes;
     if (!(await this.#port.member.awaitExecuted(source.executed))) return 'applying';
     const seconds = source.isReadOnly ? 0 : (writersStoppedSeconds ?? 0);
-    return (await this.#stillness.check(seconds)) ? undefined : 'moving';
+    return (await this.#quiescence.check(seconds)) ? undefined : 'moving';
   }
 
   /** The last check. The comparisons since `awaited` have taken time, and nothing keeps an administrator from writing, or anybody without read_only. */

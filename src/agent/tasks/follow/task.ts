@@ -7,7 +7,7 @@ import type { Context, Task, Tick } from '../task.ts';
 import { killingIfDeadlocked } from './deadlock.ts';
 import { type End, Follower } from './follower.ts';
 import type { FollowPort } from './port.ts';
-import { Proof } from './proof.ts';
+import { PromotionGate } from './promotion-gate.ts';
 
 /** Milliseconds. A shorter pause does not wait for a tick. */
 const TICK = 1_000;
@@ -18,7 +18,7 @@ export function following(context: Context, port: FollowPort): Task {
   const remembered = context.remembered<string>('follow');
   const lastReport = () => follow.read(remembered.get() ?? '');
   /** It outlives a check that fails, as it may have taken hours. */
-  const proof = new Proof(context, port.rows);
+  const gate = new PromotionGate(context, port.rows);
   const watchForDeadlock = killingIfDeadlocked(context, port);
   let group: string | undefined;
   let connection = 0;
@@ -47,12 +47,12 @@ export function following(context: Context, port: FollowPort): Task {
     else if (report) {
       remembered.set(follow.write(report));
       context.publish('follow', report, true);
-      context.publish('comparison', proof.report, true);
+      context.publish('comparison', gate.report, true);
     }
   }
 
   function forget(isNews = false): void {
-    proof.end();
+    gate.end();
     remembered.set(undefined);
     context.publish('follow', undefined, isNews);
     context.publish('comparison', undefined);
@@ -65,9 +65,9 @@ export function following(context: Context, port: FollowPort): Task {
       // the status keeps what differed at the cutover
       if (role === 'PRIMARY') {
         context.publish('follow', lastReport());
-        context.publish('comparison', proof.report);
+        context.publish('comparison', gate.report);
       }
-      proof.end();
+      gate.end();
       context.notify();
       return;
     }
@@ -107,7 +107,7 @@ export function following(context: Context, port: FollowPort): Task {
     if (checks.isRunning || !isDue(tick)) return;
 
     if (!follower) [ended, checkedAs] = [undefined, tick.role];
-    const one = follower ?? new Follower(context, port, group, lastReport(), proof);
+    const one = follower ?? new Follower(context, port, group, lastReport(), gate);
     [follower, settings, startedAt] = [one, port.settings(), tick.now];
     membership = membershipAt(tick);
     checks.start((signal) => check(one, signal));

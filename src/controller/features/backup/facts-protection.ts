@@ -149,7 +149,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {
     const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings } = outcome.backup;
-    const warning = outcome.warning?.slice(0, LONGEST);
+    const warning = outcome.warning?.slice(0, MAX_MESSAGE_CHARS);
     return {
       ...seen,
       firstRecoverabilityPoint: outcome.first,
@@ -171,14 +171,14 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
     return { ...seen, lastVerified: { name: outcome.verified.name, time, ...(place && { place }) } };
   if ('restored' in outcome) return status;
   const { reason, message } = outcome.failed;
-  const failure = { time, reason, message: message.slice(0, LONGEST), ...(place && { place }) };
+  const failure = { time, reason, message: message.slice(0, MAX_MESSAGE_CHARS), ...(place && { place }) };
   return reason === 'VerifyFailed'
     ? { ...seen, lastFailedVerification: failure }
     : { ...seen, lastFailedBackup: failure };
 }
 
 /** Characters of a failure that the status keeps. */
-const LONGEST = 1_000;
+const MAX_MESSAGE_CHARS = 1_000;
 
 const isLater = (a: string, b: string): boolean => Date.parse(a) > Date.parse(b);
 const isEmpty = (status: BackupStatus): boolean => Object.keys(status).length === 0;

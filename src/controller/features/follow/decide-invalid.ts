@@ -10,17 +10,17 @@ const LOSSY: readonly string[] = [
   ),
 ];
 
-export function refusedFollow({ spec, follow, record, observed }: Facts): readonly string[] {
+export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts): readonly string[] {
   if (!spec.follow)
     return follow && !follow.isPromoted
       ? ['spec.follow may be removed only after the promotion: put it back, with promote: true']
       : [];
   if (spec.restore) return ['spec.follow and spec.restore both bring the first data: remove one'];
-  if (!follow && record && observed.access)
+  if (!follow && bootstrapRecord && observed.access)
     return ['spec.follow is for a new Mysql, and this one has data: remove it'];
   // The manifest of a finished cutover starts with its data. A promotion that is asked for later is meant for the source's data of today
   const wasCreatedPromoted = spec.follow.promote === true && observed.mysql.metadata.generation === 1;
-  if (follow?.isPromoted && !record && !wasCreatedPromoted)
+  if (follow?.isPromoted && !bootstrapRecord && !wasCreatedPromoted)
     return [
       'spec.follow: the volumes hold an earlier Mysql that was promoted, and cannot follow again. To start with their data, remove spec.follow. ' +
         'Only if that was a rehearsal, delete this Mysql and its volume claims and apply it again: that loses every write since the promotion',

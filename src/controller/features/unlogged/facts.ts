@@ -15,7 +15,7 @@ import { andMore } from '../../../util/and-more.ts';
 import { digest } from '../../desired/digest.ts';
 import type { Claim } from '../../facts/claims.ts';
 import { type Answering, isAnswering, type MemberView } from '../../facts/member-view.ts';
-import { harmOf, type Settings } from '../../facts/settings.ts';
+import { harmOf, type SettingsFacts } from '../../facts/settings.ts';
 import { copyOf, isReplaced, type Tables } from '../../facts/tables.ts';
 import type { Observed } from '../../observe/observed.ts';
 import type { Protection } from '../backup/facts-protection.ts';
@@ -54,7 +54,7 @@ interface Input {
   readonly size: number;
   readonly claims: readonly Claim[];
   readonly tables: Tables;
-  readonly settings: Settings;
+  readonly settings: SettingsFacts;
 }
 
 export const NO_AGENT = 'the pods are of a release whose agent cannot compare';

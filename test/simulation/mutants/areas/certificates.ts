@@ -38,8 +38,8 @@ export const certificates: readonly Guard[] = [
     name: 'group-stays-group',
     against: 'an existing group of one loses its group at the next restart',
     file: 'src/controller/decide/standalone.ts',
-    find: '  if (record) return record.standalone === true;\n',
-    replace: '  if (record?.standalone) return true;\n',
+    find: '  if (bootstrapRecord) return bootstrapRecord.standalone === true;\n',
+    replace: '  if (bootstrapRecord?.standalone) return true;\n',
     killers: ['src/controller/reconcile.standalone.test.ts'],
   },
   {

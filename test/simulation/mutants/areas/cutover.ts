@@ -1,7 +1,7 @@
 /** Guards: when a follower's source counts as still, and what besides rows is compared. */
 import type { Guard } from './guard.ts';
 
-const STILLNESS = ['src/agent/tasks/follow/stillness.test.ts'];
+const QUIESCENCE = ['src/agent/tasks/follow/quiescence.test.ts'];
 const DETAILS = ['src/agent/tasks/follow/source-details.test.ts'];
 const ACCOUNTS = ['src/mysql/source/accounts.test.ts'];
 
@@ -17,18 +17,18 @@ export const cutover: readonly Guard[] = [
   {
     name: 'cutover-stated-time',
     against: 'a pause of the writers of a writable source passes for their end',
-    file: 'src/agent/tasks/follow/stillness.ts',
+    file: 'src/agent/tasks/follow/quiescence.ts',
     find: ' && provenMs >= 1_000 * seconds',
     replace: '',
-    killers: STILLNESS,
+    killers: QUIESCENCE,
   },
   {
     name: 'cutover-unseen-time',
     against: 'the time in which a source was away counts as a time without writes',
     file: 'src/agent/tasks/follow/promotion.ts',
-    find: 'if (state !== this.#sourceState) this.#stillness.reset();',
+    find: 'if (state !== this.#sourceState) this.#quiescence.reset();',
     replace: '',
-    killers: STILLNESS,
+    killers: QUIESCENCE,
   },
   {
     name: 'cutover-last-check',
@@ -36,7 +36,7 @@ export const cutover: readonly Guard[] = [
     file: 'src/agent/tasks/follow/promotion.ts',
     find: '(await this.awaited(source, writersStoppedSeconds)) === undefined',
     replace: 'true',
-    killers: STILLNESS,
+    killers: QUIESCENCE,
   },
   {
     name: 'cutover-scheduler-off',

@@ -151,7 +151,7 @@ export const followers: readonly Guard[] = [
     name: 'follower-promoted-volumes',
     against: 'after a rehearsal, a follower starts writable on stale data and counts as promoted',
     file: 'src/controller/features/follow/decide-invalid.ts',
-    find: 'follow?.isPromoted && !record',
+    find: 'follow?.isPromoted && !bootstrapRecord',
     replace: 'false',
     killers: ['src/controller/features/follow/decide.test.ts'],
   },

@@ -22,8 +22,8 @@ export const starts: readonly Guard[] = [
     name: 'growth-relay-log',
     against: 'a member serves alone without the writes that its group has received',
     file: 'src/controller/decide/growth.ts',
-    find: ' || !hasAppliedAll(starter)',
-    replace: '',
+    find: '!hasAppliedAll(starter)',
+    replace: 'false',
     killers: ['src/controller/decide/growth.test.ts'],
   },
   {

@@ -8,7 +8,7 @@ import type { LogPosition, MemberPort } from './port.ts';
 /** Checks in a row, a quarter of a second apart, without a write: the source's last commits may still be under way. */
 const STILL_CHECKS = 3;
 
-export class Stillness {
+export class QuiescenceCheck {
   readonly #clock: Clock;
   readonly #member: MemberPort;
   #position: LogPosition | undefined;
@@ -26,7 +26,10 @@ export class Stillness {
     this.#position = undefined;
   }
 
-  /** Call it once all is applied that the source had at a time after the last call. */
+  /**
+   * True if the source had no write for `seconds`. Before each call, read the source's GTID set again and
+   * wait until that is applied.
+   */
   async check(seconds: number): Promise<boolean> {
     const { position, hasWrites } = await this.#member.logSince(this.#position);
     const now = this.#clock.now();

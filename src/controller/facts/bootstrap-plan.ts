@@ -6,7 +6,7 @@ import type { Claim } from './claims.ts';
 import { type Answering, holdsData, isAnswering, type MemberView } from './member-view.ts';
 import { preferredStarter } from './preferred-starter.ts';
 
-export interface Beginning {
+export interface BootstrapPlan {
   /** The members whose transactions must not be lost. */
   readonly counted: readonly MemberView[];
   /** All transactions that they hold together. */
@@ -28,7 +28,7 @@ interface Known {
   readonly primary: number | undefined;
 }
 
-export function beginningOf(known: Known): Beginning {
+export function bootstrapPlanOf(known: Known): BootstrapPlan {
   const counted = countedMembers(known);
   const holders = counted.filter(holdsData);
   const everything = union(...(holders.length > 0 ? holders : counted).map((view) => view.transactions));
@@ -75,7 +75,7 @@ function starterOf(
  * Members of the last group whose volumes are gone, or were emptied for a clone that did not end. More than half of a group holds a write
  * before it is acknowledged, so any half of the volumes has all acknowledged writes: only the loss of more than half may lose one.
  */
-function lostMembers({ members, claims, acceptedLosses, status }: Known): Beginning['lost'] {
+function lostMembers({ members, claims, acceptedLosses, status }: Known): BootstrapPlan['lost'] {
   const last = Object.entries(status?.volumes ?? {});
   const gone = last.filter(
     ([name, volume]) =>

@@ -26,7 +26,7 @@ const keyOf = ({ kind, name, detail, version = '', isUnknown }: Finding): string
 const idOf = (keys: readonly string[]): string =>
   keys.length === 0 ? '' : hash('sha256', keys.toSorted().join(), 'hex').slice(0, ID_LENGTH);
 
-export class Proof {
+export class PromotionGate {
   report: Comparison = IDLE;
   readonly #context: Context;
   readonly #rows: RowComparison;
