@@ -11,7 +11,7 @@ import { haltingRollout } from '../../decide/sidecars.ts';
 import { wayOut } from '../../decide/tables-differ.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { following } from '../follow/decide.ts';
-import { NO_AGENT } from './facts.ts';
+import { NO_AGENT } from './facts-comparison.ts';
 import { deferralInWords } from './facts-series.ts';
 import { type Sign, type Suspicion, signsOn } from './facts-signs.ts';
 

@@ -1,0 +1,111 @@
+/** The comparison of the members' rows that follows a sign of unlogged writes. */
+import { type ComparisonRequest, comparisonRequest, type Verdict } from '../../../mysql/protocol/unlogged.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
+import { andMore } from '../../../util/and-more.ts';
+import { digest } from '../../desired/digest.ts';
+import { type Answering, isAnswering, type MemberView } from '../../facts/member-view.ts';
+import { copyOf, isReplaced } from '../../facts/tables.ts';
+import type { Observed } from '../../observe/observed.ts';
+import type { Input, Round } from './facts-round.ts';
+import type { UnloggedStatus } from './facts-signs.ts';
+
+export type Difference = NonNullable<UnloggedStatus['differences']>[number];
+
+export const NO_AGENT = 'the pods are of a release whose agent cannot compare';
+
+/**
+ * - needless: there is no sign and no difference, or only one member
+ * - waiting: for a session to end, for a member, or for an agent that can compare
+ * - running: an agent is asked, and has no verdict on this request yet
+ * - equal: all tables agree, and no member can have an unread sign
+ * - different: all tables were compared, and some differ
+ * - incomplete: some tables or signs were not read, so only a difference counts
+ */
+type ComparisonState = 'needless' | 'waiting' | 'running' | 'equal' | 'different' | 'incomplete';
+
+export interface MemberComparison {
+  readonly state: ComparisonState;
+  /** All known differences. That of a member that was scaled away stays: it may return with its volume. */
+  readonly recorded: Difference[];
+  readonly request?: ComparisonRequest;
+  readonly compared?: readonly Answering[];
+  readonly obstacle?: string | undefined;
+}
+
+export function comparisonOf(
+  input: Input,
+  before: UnloggedStatus,
+  round: Round,
+  comparer: MemberView | undefined,
+): MemberComparison {
+  const { observed, members, size } = input;
+  const known = (before.differences ?? []).filter((entry) => !isReplaced(entry, members));
+  const isWanted = size > 1 && (round.signs.length > 0 || ofPresentMembers(known, input).length > 0);
+  if (!isWanted) return { state: 'needless', recorded: known };
+  if (!comparer) return { state: 'waiting', recorded: known, obstacle: missingAgents(input) };
+
+  const compared = comparedMembers(input);
+  if (round.state === 'open' || compared.length < 2) return { state: 'waiting', recorded: known };
+
+  const request = requestFor(observed, round.number, comparer, compared);
+  const report = readValue(comparer.answer?.agent, 'member_comparison');
+  const verdict = report?.id === request.id ? report.verdict : undefined;
+  if (!verdict) return { state: 'running', recorded: known, request, compared };
+
+  const found = differencesIn(verdict, compared);
+  const state = stateAfter(verdict, found, input);
+  const superseded = state === 'incomplete' ? found : compared;
+  const kept = known.filter((entry) => !superseded.some(({ name }) => name === entry.name));
+  const recorded = [...kept, ...found].sort((a, b) => a.name.localeCompare(b.name));
+  return { state, recorded, request, compared, obstacle: verdict.unknown ?? undefined };
+}
+
+function stateAfter(verdict: Verdict, found: readonly Difference[], input: Input): ComparisonState {
+  if (verdict.unknown !== undefined) return 'incomplete';
+  if (found.length > 0) return 'different';
+  return verdict.different.length === 0 && unreadMembers(input).length === 0 ? 'equal' : 'incomplete';
+}
+
+const differencesIn = ({ different }: Verdict, compared: readonly Answering[]): Difference[] =>
+  compared.flatMap(({ name, answer }) => {
+    const member = different.find(({ uuid }) => uuid === answer.uuid);
+    if (!member) return [];
+    const tables = andMore(member.tables, member.count);
+    return [{ name, ...copyOf(answer), from: compared[0]?.name ?? '', tables }];
+  });
+
+export const ofPresentMembers = (differences: readonly Difference[], { members }: Input): Difference[] =>
+  differences.filter(({ name }) => members.some((member) => member.name === name));
+
+export const unreadMembers = ({ members }: Input): MemberView[] =>
+  members.filter(({ steady, answer, blocker }) => steady && !blocker && answer?.unlogged === 'late');
+
+const missingAgents = ({ members, primary }: Input): string | undefined =>
+  !primary || members.some(({ agent }) => agent && !agent.failure) ? undefined : NO_AGENT;
+
+/** Picks the member that compares: the one already asked, else the primary, else any whose agent can. */
+export function comparerOf(
+  { members, primary }: Input,
+  { request = '' }: UnloggedStatus,
+): MemberView | undefined {
+  const able = members.filter(({ steady, answer }) => steady && readValue(answer?.agent, 'unlogged'));
+  const asked = comparisonRequest.read(request)?.by;
+  return able.find(({ name }) => name === asked) ?? able.find((member) => member === primary) ?? able[0];
+}
+
+/** The primary first. None while a member that stays is away: it may be the one with the rows. */
+function comparedMembers({ members, staying, primary }: Input): Answering[] {
+  if (!primary?.steady || !staying.every(({ steady }) => steady)) return [];
+  return [...new Set([primary, ...members])].filter(isAnswering).filter(({ steady }) => steady);
+}
+
+/** A verdict is about one round, and one copy of the data on each member. */
+function requestFor(
+  { mysql }: Observed,
+  round: number,
+  comparer: MemberView,
+  compared: readonly Answering[],
+): ComparisonRequest {
+  const id = digest([mysql.metadata.uid, round, compared.map(({ answer }) => copyOf(answer))]);
+  return { id, by: comparer.name, members: compared.map(({ answer }) => answer.uuid) };
+}

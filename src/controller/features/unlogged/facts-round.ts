@@ -1,0 +1,83 @@
+/** Gathers the signs of unlogged writes into rounds. A new round voids the comparison and the backup. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Claim } from '../../facts/claims.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+import { harmOf, type SettingsFacts } from '../../facts/settings.ts';
+import type { Tables } from '../../facts/tables.ts';
+import type { Observed } from '../../observe/observed.ts';
+import type { Series } from './facts-series.ts';
+import { isTooSoon, seriesAfter } from './facts-series.ts';
+import type { NewSigns } from './facts-signs.ts';
+import { isSameSign, newSigns, type Suspicion, type UnloggedStatus } from './facts-signs.ts';
+
+export interface Input {
+  readonly observed: Observed;
+  readonly members: readonly MemberView[];
+  readonly staying: readonly MemberView[];
+  readonly primary: MemberView | undefined;
+  /** Of the membership, also while it hibernates. */
+  readonly size: number;
+  readonly claims: readonly Claim[];
+  readonly tables: Tables;
+  readonly settings: SettingsFacts;
+}
+
+/**
+ * - quiet: nothing bypasses the binary log now, so a comparison can disprove the signs
+ * - open: a session has the binary log off, so a comparison would prove nothing
+ * - deferred: signs keep coming; a comparison can find a difference, but disproves no sign
+ */
+type RoundState = 'quiet' | 'open' | 'deferred';
+
+export interface Round {
+  readonly state: RoundState;
+  /** 0 before the first sign. */
+  readonly number: number;
+  readonly isNew: boolean;
+  /** The recorded signs and the new ones. */
+  readonly signs: Suspicion[];
+  readonly marks: NewSigns['marks'];
+  readonly openOn: readonly string[];
+  readonly series: Series | undefined;
+  /** Members that the last comparison left out, and that have not returned. */
+  readonly away: string[];
+}
+
+export function roundOf(input: Input, before: UnloggedStatus, hasComparer: boolean): Round {
+  const { observed, members, size } = input;
+  const found = newSigns(members, before);
+  const { marks = [], openOn = [] } = isTooSoon(before.series, observed.at) ? before : found;
+  const series = seriesAfter(before, found.signs.length > 0, observed.at);
+  const deferredUntil = series?.deferredUntil;
+  const { away, returned } = leftOutBefore(input, before);
+  const others = [...returned, ...(hasComparer && size > 1 ? endedTroubles(input) : [])];
+  const hasNews = before.series?.deferredUntil
+    ? !deferredUntil
+    : found.signs.length > 0 || !isDeepStrictEqual(openOn, before.openOn ?? []);
+  const isNew = hasNews || others.length > 0;
+  const signs = [...(before.signs ?? []), ...found.signs, ...others].filter(
+    (one, at, all) => all.findIndex((other) => isSameSign(one, other)) === at,
+  );
+  const state = deferredUntil ? 'deferred' : openOn.length > 0 ? 'open' : 'quiet';
+  return { state, number: (before.round ?? 0) + Number(isNew), isNew, signs, marks, openOn, series, away };
+}
+
+function leftOutBefore(
+  { claims, staying }: Input,
+  { leftOut = [] }: UnloggedStatus,
+): { away: string[]; returned: Suspicion[] } {
+  const kept = leftOut.filter((name) => claims.some((claim) => claim.name === name));
+  const away = kept.filter((name) => !staying.some((member) => member.name === name));
+  return { away, returned: away.length < kept.length ? [{ sign: 'returned' }] : [] };
+}
+
+/** Signs for troubles that have just ended, as the rows may still differ. Other rules name lasting ones. */
+function endedTroubles({ observed: { mysql }, tables, settings }: Input): Suspicion[] {
+  const skips = (all: readonly { name: string }[] = []) => all.some((one) => harmOf(one) === 'skipped');
+  const hasStoppedSkipping = skips(mysql.status?.settings?.unsafe) && !skips(settings.status?.unsafe);
+  return [
+    ...(mysql.status?.differingTables && !tables.record ? [{ sign: 'definitions' }] : []),
+    ...(hasStoppedSkipping ? [{ sign: 'skipped' }] : []),
+    ...(mysql.status?.settings?.membersMayDiffer && !settings.membersMayDiffer ? [{ sign: 'filtered' }] : []),
+  ];
+}
