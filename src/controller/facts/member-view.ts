@@ -107,20 +107,10 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
   const deleting = pod?.metadata.deletionTimestamp !== undefined;
   const trouble = troubleOf(pod, observed);
   const saidBefore = observed.mysql.status?.members?.find((one) => one.name === name);
-  const revision = pod?.metadata.labels?.['controller-revision-hash'];
-  const set = pod && observed.children.statefulSet;
-  const asAsked = set && revisionsAsAsked(set);
-  const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
-  const template = asAsked && set?.spec?.template;
   const isStuck = trouble?.stuck ?? false;
   const anyPublishes = reports.some((one) => one.answered && hasPublished(one));
   const agent = pod && agentOf(pod, answer, observed.at, anyPublishes);
-  const awaitsAgent = agent !== undefined && (agent.isAway || (answer?.state === 'ONLINE' && !agent.isUp));
-  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, awaitsAgent });
   const blocker = report && blockerOf(report, observed, agent);
-  const said = report?.answered === false ? report.why : (answer?.trouble ?? '');
-  // the blocker of a member that is just silent is only remembered
-  const isBlockerSeen = blocker && (report.answered || report.crowded);
   // a container that crashes refuses connections too
   const busy = report?.answered === false && (deleting ? !isStuck : !trouble) ? report.busy : undefined;
   return {
@@ -144,13 +134,38 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
     errantTransactions: group && !listing ? subtract(transactions, groupHas) : EMPTY,
     declaredLost,
     halfCloned,
-    isNewest: asAsked && revision === asAsked[0],
-    outdated: isReplaced || config?.is === 'restart',
-    config,
-    trouble: trouble?.why ?? (isBlockerSeen ? BLOCKED[blocker] : said),
+    ...revisionOf({ pod, answer, agent }, isStuck, observed),
+    trouble: trouble?.why ?? reportedTrouble(report, blocker),
     stuck: isStuck,
     crashed: trouble?.crashed ?? false,
   };
+}
+
+/** How the pod and its configuration compare with the StatefulSet's template. */
+function revisionOf(
+  { pod, answer, agent }: Pick<MemberView, 'pod' | 'answer' | 'agent'>,
+  isStuck: boolean,
+  observed: Observed,
+): Pick<MemberView, 'isNewest' | 'outdated' | 'config'> {
+  const revision = pod?.metadata.labels?.['controller-revision-hash'];
+  const set = pod && observed.children.statefulSet;
+  const asAsked = set && revisionsAsAsked(set);
+  const isReplaced = asAsked !== undefined && !asAsked.includes(revision ?? '');
+  const template = asAsked && set?.spec?.template;
+  const awaitsAgent = agent !== undefined && (agent.isAway || (answer?.state === 'ONLINE' && !agent.isUp));
+  const config = pod && template && memberConfig(pod, template, answer, { isStuck, isReplaced, awaitsAgent });
+  return {
+    isNewest: asAsked && revision === asAsked[0],
+    outdated: isReplaced || config?.is === 'restart',
+    config,
+  };
+}
+
+function reportedTrouble(report: MemberReport | undefined, blocker: MemberView['blocker']): string {
+  if (!report) return '';
+  // the blocker of a member that is just silent is only remembered
+  if (blocker && (report.answered || report.crowded)) return BLOCKED[blocker];
+  return report.answered ? (report.trouble ?? '') : report.why;
 }
 
 export const transactionsOf = (answer: MemberAnswer): GtidSet =>

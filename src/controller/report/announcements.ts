@@ -17,9 +17,19 @@ export function announcements(
   decision: Decision,
   status: MysqlStatus,
 ): readonly Announcement[] {
+  return [
+    ...ofState(facts, decision),
+    ...ofRoles(facts, decision, status),
+    ...ofWarnings(facts, status),
+    ...ofAgents(facts),
+    ...ofBackups(facts),
+    ...ofRestore(facts, decision.state),
+  ];
+}
+
+function ofState(facts: Facts, decision: Decision): Announcement[] {
   const { mysql } = facts.observed;
   const stateBefore = conditionOf(mysql.status, 'Ready')?.reason;
-  const refused = refusedIn(status);
   const all: Announcement[] = [];
   const { mayLast, isOutage } = TRAITS[decision.state];
   const needsPerson = !decision.transitional && !mayLast;
@@ -36,6 +46,13 @@ export function announcements(
       note: decision.message,
     });
   }
+  return all;
+}
+
+/** A new primary, and a follower's promotion. */
+function ofRoles(facts: Facts, decision: Decision, status: MysqlStatus): Announcement[] {
+  const { mysql } = facts.observed;
+  const all: Announcement[] = [];
   if (status.primary && status.primary !== mysql.status?.primary && decision.state !== 'Waking') {
     const before = mysql.status?.primary;
     all.push({
@@ -58,6 +75,13 @@ export function announcements(
     const note = whyHeld(comparison);
     all.push({ regarding: mysql, type: 'Warning', reason: 'PromotionHeld', action: 'Promote', note });
   }
+  return all;
+}
+
+function ofWarnings(facts: Facts, status: MysqlStatus): Announcement[] {
+  const { mysql } = facts.observed;
+  const all: Announcement[] = [];
+  const refused = refusedIn(status);
   if (refused && refused !== refusedIn(mysql.status)) {
     all.push({ regarding: mysql, type: 'Warning', reason: 'Refused', action: 'Apply', note: refused });
   }
@@ -83,7 +107,6 @@ export function announcements(
     if (mysql.status?.pendingJobs?.some((reported) => reported.name === name)) continue;
     all.push({ regarding: mysql, type: 'Warning', reason: 'JobPending', action: 'Reconcile', note: message });
   }
-  all.push(...ofAgents(facts), ...ofBackups(facts), ...ofRestore(facts, decision.state));
   return all;
 }
 

@@ -62,21 +62,8 @@ export function tenantsOf(
     return taken;
   }
 
-  function tenantOf(object: MysqlDatabase): Tenant {
-    const { namespace, uid, generation } = object.metadata;
-    const database = databaseName(object);
-    // once, or it would drop a later database of this name when that one's object is deleted
-    const decided = dropOf(object);
-    if (decided) return { object, trouble: decided === 'Dropped' ? DROPPED : NOT_DROPPED };
-    if (!fitsGrant(database))
-      return {
-        object,
-        trouble: {
-          reason: 'Refused',
-          message:
-            'spec.name may have 64 characters, and each "_" counts twice: create it with a shorter one.',
-        },
-      };
+  function usersOf(object: MysqlDatabase, database: string) {
+    const { namespace } = object.metadata;
     const [users, untouched, troubles]: [WantedUser[], string[], Verdict[]] = [[], [], []];
     for (const user of object.spec.users) {
       const { name, access = 'owner' } = user;
@@ -108,6 +95,25 @@ export function tenantsOf(
       if (password) users.push({ ...wanted, digest: keyedDigest(key, wanted) });
       else untouched.push(name);
     }
+    return { users, untouched, troubles };
+  }
+
+  function tenantOf(object: MysqlDatabase): Tenant {
+    const { namespace, uid, generation } = object.metadata;
+    const database = databaseName(object);
+    // once, or it would drop a later database of this name when that one's object is deleted
+    const decided = dropOf(object);
+    if (decided) return { object, trouble: decided === 'Dropped' ? DROPPED : NOT_DROPPED };
+    if (!fitsGrant(database))
+      return {
+        object,
+        trouble: {
+          reason: 'Refused',
+          message:
+            'spec.name may have 64 characters, and each "_" counts twice: create it with a shorter one.',
+        },
+      };
+    const { users, untouched, troubles } = usersOf(object, database);
     const request = {
       id: `${uid} ${generation}`,
       namespace,

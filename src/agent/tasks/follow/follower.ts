@@ -28,6 +28,13 @@ interface Reached {
   readonly connection: Connection;
 }
 
+interface Progress {
+  readonly trouble: Trouble | undefined;
+  readonly awaited?: Channel['awaited'];
+  /** Undefined: the promotion gate was not asked. */
+  readonly isProven?: boolean;
+}
+
 export class Follower {
   readonly #context: Context;
   readonly #port: FollowPort;
@@ -82,24 +89,7 @@ export class Follower {
 
     const found = await this.#checkSource(settings, member);
     const reached = 'source' in found ? found : undefined;
-    let trouble = 'state' in found ? found : undefined;
-    let awaited: Channel['awaited'];
-    let isProven = !settings.proof;
-    if (member.role === 'elected') trouble ??= STARTING;
-    else if (settings.mode === 'force') awaited = await this.#promotion.awaitedByForce(isReceiving(member));
-    else {
-      trouble = await this.#keepChannel(member, found);
-      if (settings.mode === 'promote') {
-        if (reached && isAhead(member.executed, reached.source, this.#group)) trouble = { state: 'ahead' };
-        awaited = await this.#promotion.awaited(
-          trouble?.state === 'ahead' ? undefined : reached?.source,
-          settings.writersStoppedSeconds,
-        );
-        if (reached && settings.proof)
-          isProven = await this.#prove(settings.proof, reached, { isCutover: !awaited, trouble });
-        else if (reached && !awaited) await this.#details.read(reached.connection);
-      }
-    }
+    const { trouble, awaited, isProven = !settings.proof } = await this.#advance(settings, member, found);
     this.#lag.measure(member);
     this.#reporter.update(trouble, this.#lag, {
       awaited,
@@ -117,6 +107,29 @@ export class Follower {
     if (this.#gate.report.state === 'different') return PAUSE.resting;
     if (isAsked) return isProven ? PAUSE.promoting : PAUSE.starting;
     return trouble ? PAUSE.starting : PAUSE.resting;
+  }
+
+  /** Keeps the channel, and takes the next step of a promotion that is asked for. */
+  async #advance(settings: FollowSettings, member: Member, found: Reached | Trouble): Promise<Progress> {
+    const ofSource = 'state' in found ? found : undefined;
+    if (member.role === 'elected') return { trouble: ofSource ?? STARTING };
+    if (settings.mode === 'force')
+      return { trouble: ofSource, awaited: await this.#promotion.awaitedByForce(isReceiving(member)) };
+    let trouble = await this.#keepChannel(member, found);
+    if (settings.mode !== 'promote') return { trouble };
+
+    const reached = 'source' in found ? found : undefined;
+    if (reached && isAhead(member.executed, reached.source, this.#group)) trouble = { state: 'ahead' };
+    const awaited = await this.#promotion.awaited(
+      trouble?.state === 'ahead' ? undefined : reached?.source,
+      settings.writersStoppedSeconds,
+    );
+    if (reached && settings.proof) {
+      const isProven = await this.#prove(settings.proof, reached, { isCutover: !awaited, trouble });
+      return { trouble, awaited, isProven };
+    }
+    if (reached && !awaited) await this.#details.read(reached.connection);
+    return { trouble, awaited };
   }
 
   /** Rows are compared while the source takes writes. Accounts, settings and events are quick to read, and are read again at the cutover. */

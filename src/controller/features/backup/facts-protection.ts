@@ -118,13 +118,8 @@ function judged(
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (shortfall) return shortfall;
   if (good) {
-    const log = status.continuousSince
-      ? ' The binary log since then is in the bucket, too.'
-      : due && !archive
-        ? ' Later writes reach the bucket with the next scheduled backup.'
-        : '';
     const warning = good.warning ? ` ${sentence(good.warning)}` : '';
-    const message = `${last}${log}${warning}`;
+    const message = `${last}${laterWritesInWords(status, due, archive)}${warning}`;
     const doubt = notComparedIn(observed.mysql, status);
     if (doubt) return { holds: undefined, reason: 'NotCompared', message: `${doubt} ${message}` };
     return { holds: true, reason: 'Fresh', message };
@@ -135,6 +130,15 @@ function judged(
       ? 'The first backup has not finished. It starts once all members are ONLINE.'
       : 'The operator does not know its own image, which the Jobs run: set OPERATOR_IMAGE on it.',
   );
+}
+
+function laterWritesInWords(
+  status: BackupStatus,
+  due: Date | undefined,
+  archive: Archive | undefined,
+): string {
+  if (status.continuousSince) return ' The binary log since then is in the bucket, too.';
+  return due && !archive ? ' Later writes reach the bucket with the next scheduled backup.' : '';
 }
 
 /** Why a backup failed. The status may have a word of another version of this operator. */
