@@ -1,7 +1,7 @@
 /** Requests to the function. */
 import { NOTIFICATION } from '../runtime/event/concern.ts';
 import { eventHeaders } from '../runtime/event/headers.ts';
-import { type HttpRequest, send } from '../runtime/http.ts';
+import { type HttpRequest, send } from '../runtime/http/send.ts';
 import type { DoorbellSettings } from './settings.ts';
 
 /** Enough for a cold start. */

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
-import { NotConnected, send } from '../../runtime/http.ts';
+import { NotConnected, send } from '../../runtime/http/send.ts';
 import { type NotifyPort, Unreachable } from '../tasks/notify.ts';
 import { readLine } from './files.ts';
 import type { AgentSettings } from './settings.ts';

@@ -1,5 +1,5 @@
 /** Asks one of the operator's own programs in a tenant's pod. Tenants can replace those, so the answer is bounded in size and time. */
-import { send } from '../../runtime/http.ts';
+import { send } from '../../runtime/http/send.ts';
 
 const MAX_ANSWER_BYTES = 1_024;
 

@@ -2,7 +2,7 @@
  * Knative ends a pod that has had no request for 30 s, with the requeues that it has planned. A request to the function's own Service counts as
  * traffic. One that fails costs only time: the resync takes over.
  */
-import { send } from '../http.ts';
+import { send } from '../http/send.ts';
 
 const EVERY_MS = 5_000;
 

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { connectionPool, NotConnected, send } from './http.ts';
+import { connectionPool, NotConnected, send } from './send.ts';
 
 const timeoutMs = 20_000;
 
