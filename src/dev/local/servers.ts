@@ -21,6 +21,7 @@ import {
   installationIn,
   membersHere,
   Processes,
+  podsFolder,
   portsOf,
   type ServicePort,
 } from '../fakes/processes/index.ts';
@@ -49,8 +50,7 @@ export interface Servers extends AsyncDisposable {
 
 /** A port of its own for the primary of each Mysql, from this one on. */
 const FIRST_PORT = 13_306;
-/** The paths of sockets begin with it, and may not be long. */
-const FOLDER = '/tmp/mysql-operator-';
+const FOLDER = join(podsFolder(), 'mysql-operator-');
 
 /** `data`: the file of the cluster. Then the volumes are kept beside it. */
 async function startServers(
@@ -117,8 +117,8 @@ async function startServers(
 
 /** Removes what processes have left that were killed. */
 function removeLeftovers(): void {
-  for (const name of readdirSync('/tmp')) {
-    const path = join('/tmp', name);
+  for (const name of readdirSync(podsFolder())) {
+    const path = join(podsFolder(), name);
     const pid = path.startsWith(FOLDER) ? Number(path.slice(FOLDER.length)) : Number.NaN;
     if (!Number.isInteger(pid) || isRunning(pid)) continue;
     try {

@@ -24,7 +24,7 @@ describe('the memory of a session', {
   let machine: Machine;
   let pod: Pod;
   before(async () => {
-    machine = await Machine.create();
+    machine = await Machine.onDisk();
     pod = await machine.prepared(0);
     pod.cgroup = new Cgroup(1_024 - AGENT_MIB);
     pod.variables = { ...AGENT_SHARE, TICK_SECONDS: '0.05' };

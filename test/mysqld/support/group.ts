@@ -54,6 +54,11 @@ export class Machine implements AsyncDisposable {
     return new Machine(await podFolder(), image, access);
   }
 
+  /** For pods with a memory limit, against which files in a tmpfs would count. */
+  static async onDisk(): Promise<Machine> {
+    return new Machine(await podFolder('/var/tmp'), INSTALLED, ACCESS);
+  }
+
   async pod(ordinal: number, notifyUrl?: string): Promise<Pod> {
     const [port = assert.fail(), xcomPort = assert.fail()] = await freePorts(2);
     const pod = new Pod({

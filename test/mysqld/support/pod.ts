@@ -12,7 +12,7 @@ import { type Connection, createConnection } from 'mysql2/promise';
 import { passwordKey } from '../../../src/api/secrets.ts';
 import type { Pair } from '../../../src/controller/desired/pair.ts';
 import { scriptKeys } from '../../../src/controller/desired/script-keys.ts';
-import { Container } from '../../../src/dev/fakes/processes/index.ts';
+import { Container, podsFolder } from '../../../src/dev/fakes/processes/index.ts';
 import { programPath } from '../../../src/dev/paths.ts';
 import { initCnf, myCnf } from '../../../src/mysql/config/config.ts';
 import type { Config } from '../../../src/mysql/config/options.ts';
@@ -26,7 +26,7 @@ import { INSTALLED, type Installation } from './installation.ts';
 const SMALL = ['innodb_buffer_pool_size=32M', 'loose_innodb_redo_log_capacity=16M', 'max_connections=40'];
 
 /** Or each agent would strip the types of its source anew. */
-const NODE_COMPILE_CACHE = join(tmpdir(), 'node-compile-cache');
+const NODE_COMPILE_CACHE = process.env.NODE_COMPILE_CACHE ?? join(tmpdir(), 'node-compile-cache');
 
 /** What a pod gets from its volume claim, ConfigMap, Secret and environment. */
 export interface PodOptions {
@@ -325,7 +325,7 @@ export async function connectAs(
 }
 
 /** Makes a folder for pods, with a short path. */
-export const podFolder = (): Promise<string> => mkdtemp('/tmp/mysqld-');
+export const podFolder = (within = podsFolder()): Promise<string> => mkdtemp(join(within, 'mysqld-'));
 
 export { freePorts } from '../../../src/dev/fakes/processes/index.ts';
 

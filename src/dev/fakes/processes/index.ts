@@ -1,5 +1,6 @@
 /** Real MySQL servers in the pods of the embedded cluster: processes of this machine. */
 export { Container } from './container.ts';
+export { podsFolder } from './folder.ts';
 export { type Installation, installationIn } from './installation.ts';
 export { membersHere } from './members.ts';
 export { freePorts, HERE } from './ports.ts';

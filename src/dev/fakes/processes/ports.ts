@@ -3,7 +3,7 @@
  * some systems have no other.
  */
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer } from 'node:net';
+import { type AddressInfo, connect, createServer, type Server } from 'node:net';
 
 export const HERE = '127.0.0.1';
 
@@ -13,12 +13,38 @@ export interface Ports {
   readonly progress: number;
 }
 
-/** Ports that are free at this moment. */
+/** Below the ephemeral ports of Linux and macOS, which any process may get while a server is down. */
+const [FIRST_PORT, LAST_PORT] = [20_000, 29_999];
+const BLOCK_PORTS = 50;
+
+function listenOn(port: number): Promise<Server | undefined> {
+  const server = createServer((socket) => socket.destroy()).listen(port, HERE);
+  return once(server, 'listening').then(
+    () => server,
+    () => undefined,
+  );
+}
+
+/** A process owns a block of ports for as long as it listens on the first of them. */
+async function* ownPorts(): AsyncGenerator<number, undefined> {
+  for (let first = FIRST_PORT; first < LAST_PORT; first += BLOCK_PORTS) {
+    if (!(await listenOn(first))?.unref()) continue;
+    for (let port = first + 1; port < first + BLOCK_PORTS; port += 1) yield port;
+  }
+}
+const unused = ownPorts();
+
+/** Free ports that no other caller gets, also in another process. When those are used up, the system chooses. */
 export async function freePorts(count: number): Promise<number[]> {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, HERE));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => (server.address() as AddressInfo).port);
-  await Promise.all(servers.map((server) => once(server.close(), 'close')));
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const { value: port = 0 } = await unused.next();
+    const server = await listenOn(port);
+    if (!server && port === 0) throw new Error(`there is no free port on ${HERE}`);
+    if (!server) continue;
+    ports.push((server.address() as AddressInfo).port);
+    await once(server.close(), 'close');
+  }
   return ports;
 }
 
