@@ -1,13 +1,12 @@
 /** The programs that test/env/apps.sh has fetched. */
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { missing } from '../support/requires.ts';
-import { ROOT } from '../support/run-files.ts';
+import { TEST_TOOLS } from '../support/tools.ts';
 
-export const fetched = (path: string): string =>
-  resolve(process.env.TEST_TOOLS ?? join(ROOT, '.cache/env'), 'apps', path);
+export const fetched = (path: string): string => resolve(TEST_TOOLS, 'apps', path);
 
 /** For `skip`. */
 export const notFetched = (name: string): string | false =>

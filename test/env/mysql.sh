@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
-# Fetches real MySQL servers from conda-forge into FOLDER/8.0, FOLDER/8.4 and FOLDER/9. Needs no root and starts nothing.
+# Fetches the MySQL servers of versions.json into FOLDER/SERIES/bin. Needs no root and starts nothing.
 # Usage: test/env/mysql.sh [SERIES...]      FOLDER is $TEST_TOOLS, or .cache/env
+# 9.7 comes from Debian. The series 9 is conda-forge's 9.6, for other systems.
 set -euo pipefail
+here=$(dirname "$0")
 # shellcheck source=test/env/conda.sh
-. "$(dirname "$0")/conda.sh"
-[ $# -gt 0 ] || set -- 8.0 8.4 9
+. "$here/conda.sh"
+[ $# -gt 0 ] || set -- 5.7 8.0 8.4 "$(if grep -qsx ID=debian /etc/os-release; then echo 9.7; else echo 9; fi)"
 for series; do
+  version=$(sed -n "s/.*\"$series\": \"\(.*\)\".*/\1/p" "$here/versions.json")
   case $series in
-    8.0) version=8.0.33 ;;
-    8.4) version=8.4.2 ;;
-    9) version=9.6.0 ;;
-    *) echo "the series are 8.0, 8.4 and 9, not $series" >&2; exit 2 ;;
+    5.7) "$here/mysql-57.sh" "$version" ;;
+    8.0 | 8.4) fetch "$series" "mysql-server=$version" "mysql-client=$version" ;;
+    9) fetch 9 mysql-server=9.6.0 mysql-client=9.6.0 ;;
+    9.7) "$here/mysql-debian.sh" "$version" ;;
+    *) echo "the series are 5.7, 8.0, 8.4, 9 and 9.7, not $series" >&2; exit 2 ;;
   esac
-  fetch "$series" "mysql-server=$version" "mysql-client=$version"
   echo "MYSQLD_DIR=$TEST_TOOLS/$series/bin"
 done

@@ -15,10 +15,10 @@ import {
 import { freePorts } from '../../src/dev/fakes/processes/index.ts';
 import { eventually } from './eventually.ts';
 import { missing } from './requires.ts';
-import { ROOT } from './run-files.ts';
 import type { StoreServer } from './stores.ts';
+import { TEST_TOOLS } from './tools.ts';
 
-const FOLDER = resolve(process.env.TEST_TOOLS ?? join(ROOT, '.cache/env'), 'azurite');
+const FOLDER = resolve(TEST_TOOLS, 'azurite');
 const ACCOUNT = 'shop';
 const KEY = Buffer.alloc(64, 'key').toString('base64');
 const CONTAINER = 'backups';

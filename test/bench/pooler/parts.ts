@@ -17,6 +17,7 @@ import { primaryOf, switchTo } from '../../e2e/support/members.ts';
 import { onNode } from '../../e2e/support/tools.ts';
 import { spreadOf } from '../../support/spread.ts';
 import { transactionsIn, WORKLOADS } from '../../support/sysbench.ts';
+import { TEST_TOOLS } from '../../support/tools.ts';
 
 type Part = (at: E2eTest, rounds: number, tell: (text: string) => void) => Promise<object>;
 
@@ -103,7 +104,7 @@ const asleep: Part = async (at) => {
   await at.apply(...POOLS.map((name) => pooledMysql(name, { sleep: { afterIdle: '1h' } })));
   const load = await loadsOn(at);
   const uris = await Promise.all(POOLS.map((name) => untilPooled(at, name)));
-  const jars = resolve(process.env.TEST_TOOLS ?? '.cache/env', 'apps/hikari/*');
+  const jars = resolve(TEST_TOOLS, 'apps/hikari/*');
   const java = ['java', '-cp', jars, join(import.meta.dirname, 'IdlePool.java')];
   return Promise.all(
     POOLS.map(async (name, index) => {

@@ -1,0 +1,34 @@
+#!/usr/bin/env bash
+# mysql-debian.sh VERSION, for mysql.sh. Unpacks Debian unstable's server with all its libraries, and leaves the system's packages alone.
+# Unstable keeps one version only. For an earlier one, set DEBIAN_MIRROR to a dated snapshot of Debian's archive.
+set -euo pipefail
+# shellcheck source=test/env/conda.sh
+. "$(dirname "$0")/conda.sh"
+version=$1 folder=$TEST_TOOLS/${1%.*}/bin
+[ "$(cat "$folder/.fetched" 2>/dev/null)" != "$version" ] || exit 0
+fail() { echo "MySQL $version: $1. Set DEBIAN_MIRROR to a Debian archive whose unstable has it" >&2; exit 1; }
+
+# shellcheck disable=SC2016 # apt's own placeholder
+mirror=${DEBIAN_MIRROR:-$(apt-get indextargets --no-release-info --format '$(REPO_URI)' | sed -n '\,/debian/$,p' | tail -n 1)} || :
+[ -n "$mirror" ] || fail 'this system has no apt with a Debian mirror'
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+mkdir -p "$work"/{lists,archives}/partial
+echo "deb [check-valid-until=no signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror unstable main" >"$work/unstable.list"
+# with an empty status, apt takes nothing for installed and downloads every dependency
+apt=(apt-get -qq -o Dir::State::status=/dev/null -o Dir::State="$work" -o Dir::Cache="$work" -o Debug::NoLocking=true
+  -o Dir::Etc::SourceList="$work/unstable.list" -o Dir::Etc::SourceParts=/dev/null -o APT::Sandbox::User="$(id -un)")
+echo "fetching mysql-server-core=$version" >&2
+"${apt[@]}" update >&2
+"${apt[@]}" install --download-only --no-install-recommends mysql-{server,client}-core="$version-*" >&2 || fail 'it cannot be downloaded'
+
+rm -rf "$folder"
+mkdir -p "$folder"
+for package in "$work"/archives/*.deb; do dpkg-deb --extract "$package" "$folder/root"; done
+# the programs need a newer libc than the system has, so they start through their own loader
+libraries=$folder/root/usr/lib/$(uname -m)-linux-gnu
+for program in "$folder"/root/usr/{sbin/mysqld,bin/mysql,bin/mysql_tzinfo_to_sql}; do
+  printf '#!/bin/sh\nexec %q --library-path %q %q "$@"\n' "$libraries"/ld-linux-*.so.? "$libraries" "$program" |
+    install /dev/stdin "$folder/${program##*/}"
+done
+echo "$version" >"$folder/.fetched"
