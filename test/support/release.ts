@@ -1,15 +1,19 @@
 /** An earlier state of this repository as somebody installed it: its manifests, its samples and an image of its own. */
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Misused } from '../../src/tools/command.ts';
+import { TEST_TOOLS } from './tools.ts';
 
 const ROOT = fileURLToPath(new URL('../..', import.meta.url));
 /** The release from which upgrades are tested. */
-export const RELEASED = '3b61ee4';
-/** The oldest releases whose volumes, Secrets and objects, and whose buckets, every later one must open. */
-export const FIRST_RELEASE_OF = { volumes: '256a944', bucket: '78f6dde' } as const;
+export const RELEASED = 'ab5f151';
+/**
+ * The oldest releases whose state every later one must open. `modes`: standalone, sleeping and following
+ * Mysqls, and what a running pod's agent publishes.
+ */
+export const FIRST_RELEASE_OF = { volumes: '256a944', bucket: '78f6dde', modes: '3b61ee4' } as const;
 const STDIO = ['ignore', 2, 2] as const;
 
 /** Throws Misused when this repository does not have it. */
@@ -27,21 +31,23 @@ export function commitOf(ref: string): string {
   }
 }
 
-/** Puts the files of `ref` below `work`, with the libraries that it asks for; returns their folder. */
-export function checkOut(ref: string, work: string): string {
+/** The folder with the files of `ref` and the libraries that it asks for. It is made once, beside the other tools. */
+export function checkOut(ref: string): string {
   const commit = commitOf(ref);
-  const folder = join(work, `release-${commit}`);
-  if (existsSync(join(folder, 'node_modules'))) return folder;
-  mkdirSync(folder, { recursive: true });
-  execFileSync('sh', ['-c', 'git archive "$1" | tar -x -C "$2"', 'sh', commit, folder], {
-    cwd: ROOT,
-    stdio: [...STDIO],
-  });
-  const lock = 'package-lock.json';
-  if (readFileSync(join(folder, lock), 'utf8') === readFileSync(join(ROOT, lock), 'utf8')) {
-    symlinkSync(join(ROOT, 'node_modules'), join(folder, 'node_modules'));
-  } else {
-    execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: folder, stdio: [...STDIO] });
+  const folder = join(TEST_TOOLS, `release-${commit}`);
+  if (existsSync(folder)) return folder;
+  mkdirSync(TEST_TOOLS, { recursive: true });
+  const whole = mkdtempSync(`${folder}-`);
+  try {
+    execFileSync('sh', ['-c', 'git archive "$1" | tar -x -C "$2"', 'sh', commit, whole], {
+      cwd: ROOT,
+      stdio: [...STDIO],
+    });
+    execFileSync('npm', ['ci', '--no-audit', '--no-fund'], { cwd: whole, stdio: [...STDIO] });
+    // unless another process was quicker
+    if (!existsSync(folder)) renameSync(whole, folder);
+  } finally {
+    rmSync(whole, { recursive: true, force: true });
   }
   return folder;
 }

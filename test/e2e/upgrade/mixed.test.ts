@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { agentContainerOf } from '../../../src/api/agent-container.ts';
 import { STANDBY_USER } from '../../mysqld/support/standby.ts';
+import { FIRST_RELEASE_OF } from '../../support/release.ts';
 import { sleepersOn, untilState, WRITE } from '../faults/sleepers.ts';
 import { type E2eTest, e2eTest } from '../support/e2e.ts';
 import { eventually } from '../support/kubectl.ts';
@@ -34,7 +35,7 @@ async function renewSecondary(at: E2eTest, name: string, size: number, state: st
 e2eTest(
   'a mixed group fails over in both directions, falls asleep and wakes',
   async (at) => {
-    await installReleased();
+    await installReleased(FIRST_RELEASE_OF.modes);
     const visit = await sleepersOn(at, { nap: 3 }, { afterIdle: '1h' });
     await install(suite().overlay);
     await allSettled(at, ['nap']);
@@ -77,7 +78,7 @@ e2eTest(
 e2eTest(
   'a mixed follower moves its channel from a released pod to a new one, and is promoted',
   async (at) => {
-    await installReleased();
+    await installReleased(FIRST_RELEASE_OF.modes);
     await at.apply(realMysql('east', { size: 1, users: [STANDBY_USER] }));
     await at.until('east', 'Healthy', 180);
     await local(at, 'east-0', 'CREATE DATABASE app; CREATE TABLE app.t (id INT PRIMARY KEY)');

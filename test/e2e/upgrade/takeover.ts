@@ -77,9 +77,9 @@ export async function allSettled(
   });
 }
 
-/** Installs the release that --from names. Returns its files and its overlay. */
-export async function installReleased(): Promise<{ release: string; before: string }> {
-  const release = checkOut(suite().from, join(suite().dumps, '..'));
+/** Installs a release, by default the one that --from names. Returns its files and its overlay. */
+export async function installReleased(from = suite().from): Promise<{ release: string; before: string }> {
+  const release = checkOut(from);
   const work = join(release, '.cache/upgrade');
   const before = writeOverlay(join(work, 'overlay'), buildImage(work, release));
   await install(before);

@@ -12,7 +12,7 @@ import { Summaries } from '../../../src/controller/resync/summary.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Copy } from '../../simulation/mutants/mutate.ts';
 import { deleteObject, editObject } from '../../support/hands.ts';
-import { checkOut, RELEASED } from '../../support/release.ts';
+import { checkOut, FIRST_RELEASE_OF, RELEASED } from '../../support/release.ts';
 import { aConvergedStage, aStage, REF, type Stage, signal } from '../../support/stage.ts';
 
 const ROOT = fileURLToPath(new URL('../../..', import.meta.url));
@@ -28,12 +28,14 @@ copy.remove({
 const reconcileIn = async (root: string): Promise<typeof reconcile> =>
   (await import(join(root, 'src/controller/reconcile.ts'))).reconcile;
 const next = await reconcileIn(copy.folder);
-const releasedReconcile = await reconcileIn(checkOut(RELEASED, join(ROOT, '.cache')));
-/** The released build has another name for one setting. */
-const released: typeof reconcile = (ref, ports, abort) => {
-  const settings = { ...ports.settings, nudgeUrl: ports.settings.notifyUrl };
-  return releasedReconcile(ref, { ...ports, settings }, abort);
-};
+async function reconcileOf(release: string): Promise<typeof reconcile> {
+  const released = await reconcileIn(checkOut(release));
+  return (ref, ports, abort) => {
+    // the older release has another name for this setting
+    const settings = { ...ports.settings, nudgeUrl: ports.settings.notifyUrl };
+    return released(ref, { ...ports, settings }, abort);
+  };
+}
 after(() => copy[Symbol.dispose]());
 
 const upgraded = (stage: Stage): Promise<string> => convergedBy(next, stage);
@@ -85,28 +87,30 @@ const RELEASED_MYSQLS: Readonly<Record<string, readonly [string, ...Partial<Mysq
   'sleeping group': ['Asleep', { sleep: { afterIdle: '1m' } }],
 };
 
-describe(`an upgrade from ${RELEASED}`, () => {
-  for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))
-    test(`leaves a ${what} its state, pods and passwords, there and back`, async () => {
-      await using stage = await aStage();
-      Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
-      stage.cluster.applyYaml(
-        '{ apiVersion: v1, kind: Secret, metadata: { name: s3 }, stringData: { AWS_ACCESS_KEY_ID: a, AWS_SECRET_ACCESS_KEY: b } }',
-      );
-      for (const spec of specs) {
-        stage.apply(spec);
-        await convergedBy(released, stage);
-      }
-      stage.advance(60_000);
-      assert.equal(await convergedBy(released, stage), state);
-      const untouched = () => [uidsOf(stage), stage.live('Secret', 'db-credentials').data];
-      const before = untouched();
-      assert.equal((await stage.converged()).state, state);
-      assert.deepEqual(untouched(), before);
-      assert.equal(await convergedBy(released, stage), state);
-      assert.deepEqual(untouched(), before);
-    });
-});
+for (const release of [FIRST_RELEASE_OF.modes, RELEASED])
+  describe(`an upgrade from ${release}`, async () => {
+    const released = await reconcileOf(release);
+    for (const [what, [state, ...specs]] of Object.entries(RELEASED_MYSQLS))
+      test(`leaves a ${what} its state, pods and passwords, there and back`, async () => {
+        await using stage = await aStage();
+        Object.assign(stage.ports, { ownImage: async () => 'operator:1' });
+        stage.cluster.applyYaml(
+          '{ apiVersion: v1, kind: Secret, metadata: { name: s3 }, stringData: { AWS_ACCESS_KEY_ID: a, AWS_SECRET_ACCESS_KEY: b } }',
+        );
+        for (const spec of specs) {
+          stage.apply(spec);
+          await convergedBy(released, stage);
+        }
+        stage.advance(60_000);
+        assert.equal(await convergedBy(released, stage), state);
+        const untouched = () => [uidsOf(stage), stage.live('Secret', 'db-credentials').data];
+        const before = untouched();
+        assert.equal((await stage.converged()).state, state);
+        assert.deepEqual(untouched(), before);
+        assert.equal(await convergedBy(released, stage), state);
+        assert.deepEqual(untouched(), before);
+      });
+  });
 
 describe('an upgrade of the operator', () => {
   test('replaces no pod, there and back, and the resync lets the function sleep', async () => {

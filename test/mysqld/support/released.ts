@@ -1,5 +1,5 @@
 /** The embedded cluster with real servers, first under the reconciler of the released build and then under this one. */
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { MysqlRef } from '../../../src/api/names.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
@@ -11,8 +11,9 @@ import { parseOptions } from '../../../src/dev/local/options.ts';
 import { realServers, type Servers } from '../../../src/dev/local/servers.ts';
 import { Show } from '../../../src/dev/local/show/show.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
-import { checkOut, RELEASED } from '../../support/release.ts';
+import { checkOut, FIRST_RELEASE_OF } from '../../support/release.ts';
 import { ROOT } from '../../support/run-files.ts';
+import { INSTALLED } from './installation.ts';
 
 export interface Released extends AsyncDisposable {
   readonly cluster: EmbeddedCluster;
@@ -34,8 +35,8 @@ async function buildIn(root: string): Promise<Build> {
   return Object.assign({}, ...(await Promise.all(modules)));
 }
 
-/** `mysqld`: the folder of the server. */
-export async function aReleasedOperator(mysqld: string): Promise<Released> {
+export async function aReleasedOperator(): Promise<Released> {
+  const mysqld = dirname(INSTALLED?.mysqld ?? '');
   await using stack = new AsyncDisposableStack();
   const show = new Show(true, () => undefined);
   const buckets = new Buckets();
@@ -60,7 +61,7 @@ export async function aReleasedOperator(mysqld: string): Promise<Released> {
       ...{ onPass: onReconcile },
     });
   };
-  let running = await start(checkOut(RELEASED, join(ROOT, '.cache')), 'mysql-operator:released', 0);
+  let running = await start(checkOut(FIRST_RELEASE_OF.modes), 'mysql-operator:released', 0);
   stack.defer(async () => void (await running.close()));
   const { port } = running;
   const sink = `http://127.0.0.1:${port}/`;

@@ -1,0 +1,58 @@
+/** What a user does with the Mysqls of released.ts. */
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { API_VERSION, KIND, secretName } from '../../../src/api/names.ts';
+import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { eventually } from '../../support/eventually.ts';
+import { applyMysql, editObject } from '../../support/hands.ts';
+import { sqlAs } from './pod.ts';
+import type { Released } from './released.ts';
+
+export const TABLE = [
+  'CREATE DATABASE app',
+  'CREATE TABLE app.t (id INT PRIMARY KEY)',
+  'INSERT INTO app.t VALUES (1)',
+];
+export const refOf = (name: string) => ({ namespace: 'default', name });
+
+export type User = ReturnType<typeof userOf>;
+
+export function userOf(released: Released) {
+  const { cluster } = released;
+  const all = (kind: string) => cluster.api.list(cluster.api.kindOf('v1', kind), 'default');
+  const edit = (name: string, change: JsonObject) =>
+    editObject(cluster, API_VERSION, KIND, refOf(name), change);
+  const create = (name: string, spec: Partial<MysqlSpec>) =>
+    applyMysql(cluster, refOf(name), { size: 1, image: 'mysql', ...spec });
+  const until = (name: string, state: string) =>
+    eventually(state, 180, async () => {
+      const result = released.reconciles.get(name);
+      assert.deepEqual(
+        [name, result?.state, result?.writes],
+        [name, state, 0],
+        JSON.stringify([name, result]),
+      );
+    });
+
+  async function sql(name: string, ...statements: string[]) {
+    const secret = all('Secret').find((one) => nameOf(one) === secretName(name));
+    const password = atob(textAt(secret, 'data', 'root-password') ?? '');
+    // this process relays the connection, and is also the API server and the reconciler
+    return sqlAs('root', password, await released.servers.primaryPort(refOf(name)), statements, 10_000);
+  }
+  const ids = async (name: string) =>
+    (await sql(name, 'SELECT id FROM app.t ORDER BY id')).map(({ id }) => id);
+  /** It changes when mysqld starts again, also within its container. */
+  const pidOf = async (name: string) =>
+    Number(await readFile(String((await sql(name, 'SELECT @@pid_file AS file'))[0]?.file), 'utf8'));
+  const mysql = (name: string) => cluster.api.get(cluster.api.kindOf(API_VERSION, KIND), 'default', name);
+  /** spec.follow for a source that has STANDBY_USER. */
+  const follow = async (source: string) => ({
+    host: '127.0.0.1',
+    port: await released.servers.primaryPort(refOf(source)),
+    credentialsSecret: `${source}-standby`,
+    caSecret: `${source}-standby`,
+  });
+  return { cluster, all, mysql, create, edit, follow, until, sql, ids, pidOf };
+}
