@@ -1,23 +1,30 @@
 /** `npm run test:all`: one suite after the other, on each server and image that there is. */
 import { fork, spawnSync } from 'node:child_process';
-import { once } from 'node:events';
+import { addAbortListener, once } from 'node:events';
 import { globSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import project from '../package.json' with { type: 'json' };
+import { installationIn } from '../src/dev/fakes/processes/index.ts';
+import { compareVersions } from '../src/mysql/dialect.ts';
 import { command, Misused, type Values } from '../src/tools/command.ts';
 import { buildImage, WORK } from './e2e/support/operator.ts';
-import { everything, gate, type Step, shardOf } from './steps.ts';
+import { gate } from './gate.ts';
+import { type Result, Results } from './results.ts';
+import { everything, nameOf, type Server, type Step, shardOf } from './steps.ts';
 import { ROOT, TOOL_IS_MISSING } from './support/run-files.ts';
+import { TEST_TOOLS } from './support/tools.ts';
 
 const HELP = `npm run test:all -- [options]
 
-Runs every suite, which takes hours. The last line lists what was left out for lack of a tool; with CI set, that is a failure.
+Runs every suite, which takes hours, and ends with what has and has not run. With CI set, a step that lacks a tool is a failure.
 
   --gate                      only the fixed set that CI runs after npm test
   --only local|cluster        only the suites without a cluster, or those with one
   --shard I/N                 only the Ith of every N steps, to spread them over N machines
+  --resume                    leave out the steps, files, plans and mutants that have passed since the last run without it
+  --status                    print what has and has not run, and run nothing; fails unless all have passed
   --list                      print the steps, and run none
-  --mysqld FOLDER,...         real servers, oldest first (those of test/env/mysql.sh)
+  --mysqld FOLDER,...         real servers (those of test/env/mysql.sh)
   --kubeconfig FILE           a cluster with Knative that the tests may disturb; see npm run test:cluster -- --help
   --image NAME                of the function; without it one is built, and loaded by CLUSTER_LOAD
   --mysql-images NAME,...     oldest first (mysql:8.4,mysql:9.7)
@@ -29,6 +36,8 @@ const OPTIONS = {
   gate: { type: 'boolean', default: false },
   only: { type: 'string' },
   shard: { type: 'string', default: '1/1' },
+  resume: { type: 'boolean', default: false },
+  status: { type: 'boolean', default: false },
   list: { type: 'boolean', default: false },
   mysqld: { type: 'string' },
   image: { type: 'string' },
@@ -41,68 +50,106 @@ const OPTIONS = {
   'state-metrics-image': { type: 'string' },
 } as const;
 
-async function main(values: Values<typeof OPTIONS>): Promise<number> {
-  const { gate: isGate, only, shard, list, mysqld, image, 'mysql-images': images, ...ofCluster } = values;
+type Options = Values<typeof OPTIONS>;
+
+function serversIn(folders: readonly string[]): Server[] {
+  return folders
+    .map((folder) => {
+      const version = installationIn(folder)?.version;
+      if (!version)
+        throw new Misused(`${folder} has no mysqld that runs: correct --mysqld, or run test/env/mysql.sh`);
+      return { folder, version };
+    })
+    .sort((a, b) => compareVersions(a.version, b.version));
+}
+
+function stepsOf(options: Options): readonly Step[] {
+  const { gate: isGate, only, shard, mysqld, kubeconfig } = options;
   if (only && only !== 'local' && only !== 'cluster')
     throw new Misused(`--only is local or cluster, not ${only}`);
   const [index = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
   if (index < 1 || index > count) throw new Misused(`--shard is one of several, such as 2/3, not ${shard}`);
-  const fetched = process.env.TEST_TOOLS ?? join(ROOT, '.cache/env');
-  process.env.PATH += `:${fetched}/tools/bin`;
-  const parts = {
-    servers: mysqld?.split(',') ?? globSync(`${fetched}/[0-9]*/bin`).sort(),
-    images: values.kubeconfig ? images.split(',') : [],
-    cluster: Object.entries(ofCluster).map(([name, value]) => `--${name}=${value}`),
-  };
-  const leftOut = new Set<string>();
-  if (only !== 'cluster' && parts.servers.length === 0) leftOut.add('real servers (test/env/mysql.sh)');
-  if (only !== 'local' && parts.images.length === 0)
-    leftOut.add('a cluster (test/env/kind.sh, --kubeconfig)');
-  const wanted = (isGate ? gate : everything)(parts).filter(
-    ({ needsCluster }) => !only || only === (needsCluster ? 'cluster' : 'local'),
-  );
-  const steps = shardOf(wanted, index, count);
-  if (list) {
-    for (const step of steps) console.log(nameOf(step));
-    return 0;
-  }
-  if (!isGate && spawnSync('npm', ['run', 'check'], { stdio: 'inherit' }).status !== 0) return 1;
-  const lines: string[] = [];
-  let hasFailed = false;
-  let built = image;
-  for (const step of steps) {
-    const name = nameOf(step);
-    console.log(`\n=== ${name}`);
-    const began = performance.now();
-    // one image for all suites, which also spares each of them a new revision of the functions
-    if (step.needsCluster) built ??= buildImage(WORK);
-    const hasPassed = await run(step, step.needsCluster ? [`--image=${built}`] : [], leftOut);
-    hasFailed ||= !hasPassed;
-    lines.push(
-      `${hasPassed ? '✔' : '✖'} ${((performance.now() - began) / 1_000).toFixed().padStart(5)} s  ${name}`,
-    );
-  }
-  console.log(`\n${lines.join('\n')}`);
-  console.log(leftOut.size > 0 ? `Left out: what needs ${[...leftOut].join(', ')}` : 'Nothing was left out');
-  return hasFailed || (process.env.CI && leftOut.size > 0) ? 1 : 0;
+  // 5.7 has only its own test, which finds it
+  const folders = mysqld?.split(',') ?? globSync(`${TEST_TOOLS}/[89]*/bin/mysqld`).map(dirname);
+  const before = isGate && process.env.MYSQLD_BEFORE_DIR;
+  const ofCluster = Object.entries(options).filter(([name]) => /^kubeconfig$|-image$/.test(name));
+  const steps = (isGate ? gate : everything)({
+    servers: serversIn(before ? [before, ...folders] : folders),
+    images: options['mysql-images'].split(','),
+    cluster: kubeconfig ? ofCluster.map(([name, value]) => `--${name}=${value}`) : undefined,
+  });
+  const wanted = steps.filter(({ needsCluster }) => !only || only === (needsCluster ? 'cluster' : 'local'));
+  return shardOf(wanted, index, count);
 }
 
-const nameOf = ({ script, on, args = [] }: Step): string =>
-  [script, on, ...args.filter((arg) => /^--(from|only|sample)/.test(arg))].filter(Boolean).join(' ');
+async function main(options: Options): Promise<number> {
+  const steps = stepsOf(options);
+  if (options.list) {
+    console.log(steps.map(nameOf).join('\n'));
+    return 0;
+  }
+  const commit = spawnSync('git', ['describe', '--always', '--dirty'], {
+    cwd: ROOT,
+    encoding: 'utf8',
+  }).stdout;
+  const results = new Results(join(ROOT, '.cache/results'), commit?.trim() ?? '');
+  if (options.status) return summarize(steps, results, true);
+  if (!options.gate && spawnSync('npm', ['run', 'check'], { stdio: 'inherit' }).status !== 0) return 1;
+  if (!options.resume) for (const step of steps) results.forget(step);
+  const due = steps.filter((step) => !step.missing?.length && results.of(step)?.outcome !== 'passed');
+  const isInterrupted = await runSteps(due, results, options.image);
+  return summarize(steps, results, isInterrupted || Boolean(process.env.CI));
+}
+
+/** Resolves with whether a signal has ended the run. */
+async function runSteps(
+  steps: readonly Step[],
+  results: Results,
+  image: string | undefined,
+): Promise<boolean> {
+  process.env.PATH += `:${TEST_TOOLS}/tools/bin`;
+  const interrupted = new AbortController();
+  for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => interrupted.abort());
+  let built = image;
+  for (const step of steps) {
+    if (interrupted.signal.aborted) break;
+    console.log(`\n=== ${nameOf(step)}`);
+    const began = performance.now();
+    results.record(step, { outcome: 'unfinished', seconds: 0, missing: [] });
+    // one image for all suites, which also spares each of them a new revision of the functions
+    if (step.needsCluster) built ??= buildImage(WORK);
+    const args = [...(step.args ?? []), ...(step.needsCluster ? [`--image=${built}`] : [])];
+    const env = { ...step.env, TEST_CHECKPOINT: results.checkpointOf(step) };
+    const ended = await run({ ...step, args, env }, interrupted.signal);
+    results.record(step, { ...ended, seconds: (performance.now() - began) / 1_000 });
+  }
+  return interrupted.signal.aborted;
+}
 
 async function run(
   { script, args = [], env }: Step,
-  more: readonly string[],
-  leftOut: Set<string>,
-): Promise<boolean> {
+  interrupted: AbortSignal,
+): Promise<Pick<Result, 'outcome' | 'missing'>> {
   const [, file = '', ...own] = project.scripts[script].split(' ');
-  const child = fork(file, [...own, ...args, ...more], { cwd: ROOT, env: { ...process.env, ...env } });
-  child.on('message', (tools: string[]) => {
-    for (const tool of tools) leftOut.add(tool);
-  });
+  const child = fork(file, [...own, ...args], { cwd: ROOT, env: { ...process.env, ...env } });
+  using _ = addAbortListener(interrupted, () => child.kill());
+  const missing: string[] = [];
+  child.on('message', (tools: string[]) => missing.push(...tools));
   const [code] = await once(child, 'close');
-  if (code === TOOL_IS_MISSING && leftOut.size === 0) leftOut.add(`a tool of ${script}`);
-  return code === 0 || code === TOOL_IS_MISSING;
+  if (code === TOOL_IS_MISSING || interrupted.aborted) return { outcome: 'unfinished', missing };
+  return { outcome: code === 0 ? 'passed' : 'failed', missing };
+}
+
+/** Returns the exit code. `needsAll`: a step that has not run to its end is a failure. */
+function summarize(steps: readonly Step[], results: Results, needsAll: boolean): number {
+  console.log(`\n${steps.map((step) => results.lineOf(step)).join('\n')}`);
+  const open = steps.map((step) => results.of(step)?.outcome).filter((outcome) => outcome !== 'passed');
+  console.log(
+    open.length > 0
+      ? `${open.length} of ${steps.length} steps have not passed; --resume runs only those`
+      : 'Nothing was left out',
+  );
+  return open.includes('failed') || (needsAll && open.length > 0) ? 1 : 0;
 }
 
 await command({ help: HELP, options: OPTIONS, main });

@@ -1,121 +1,77 @@
-/** What `npm run test:all` runs, and the part of it that every commit has to pass. */
+/** What `npm run test:all` runs. */
 import type project from '../package.json';
 import { FIRST_RELEASE_OF } from './support/release.ts';
 
 export interface Step {
   readonly script: keyof typeof project.scripts;
-  /** The server or image, for the summary. */
+  /** The server's version or the image. */
   readonly on?: string;
   readonly needsCluster?: boolean;
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
+  /** What this machine lacks to run it. */
+  readonly missing?: readonly string[];
 }
 
-interface Parts {
-  /** Folders with mysqld, and images with it. Both oldest first. */
-  readonly servers: readonly string[];
+export interface Server {
+  readonly version: string;
+  /** Has its mysqld. */
+  readonly folder: string;
+}
+
+export interface Parts {
+  /** Both oldest first. */
+  readonly servers: readonly Server[];
   readonly images: readonly string[];
-  /** Options for each suite on the cluster. */
-  readonly cluster: readonly string[];
+  /** Options for each suite on the cluster. Undefined: there is no cluster. */
+  readonly cluster: readonly string[] | undefined;
 }
 
-function on({ servers, images, cluster }: Parts) {
+export const only = (...names: readonly string[]): string => `--only=${names.join(',')}`;
+
+export const nameOf = ({ script, on, args = [] }: Step): string =>
+  [script, on, ...args.filter((arg) => /^--(from|only|sample)/.test(arg))].filter(Boolean).join(' ');
+
+export function onServer(
+  server: Server | undefined,
+  before: Server | undefined,
+  script: Step['script'],
+  ...args: string[]
+): Step {
+  if (!server) return { script, args, missing: ['real servers (test/env/mysql.sh)'] };
+  const env = { MYSQLD_DIR: server.folder, ...(before && { MYSQLD_BEFORE_DIR: before.folder }) };
+  return { script, on: server.version, args, env };
+}
+
+export function onImage(
+  { images, cluster }: Parts,
+  image: string,
+  script: Step['script'],
+  ...args: string[]
+): Step {
+  const next = images[images.indexOf(image) + 1] ?? image;
   return {
-    server: (script: Step['script'], ...args: string[]): Step[] =>
-      servers.map((folder, index) => ({
-        script,
-        on: folder,
-        args,
-        env: { MYSQLD_DIR: folder, MYSQLD_BEFORE_DIR: servers[index - 1] ?? process.env.MYSQLD_BEFORE_DIR },
-      })),
-    image: (script: Step['script'], ...args: string[]): Step[] =>
-      images.map((image, index) => ({
-        script,
-        on: image,
-        needsCluster: true,
-        args: [
-          ...cluster,
-          `--mysql-image=${image}`,
-          `--next-mysql-image=${images[index + 1] ?? image}`,
-          ...args,
-        ],
-      })),
+    script,
+    on: image,
+    needsCluster: true,
+    args: [...(cluster ?? []), `--mysql-image=${image}`, `--next-mysql-image=${next}`, ...args],
+    missing: cluster ? [] : ['a cluster (test/env/kind.sh, --kubeconfig)'],
   };
 }
 
 const oldest = (steps: Step[]): Step[] => steps.slice(0, 1);
 const newest = (steps: Step[]): Step[] => steps.slice(-1);
 
-const only = (...names: readonly string[]): string => `--only=${names.join(',')}`;
-
-/** Each test runs on one version: `everything` has the others. Files run two at a time in this order, so the long ones come first. */
-export function gate(parts: Parts): readonly Step[] {
-  const { server, image } = on(parts);
-  return [
-    { script: 'test:integration' },
-    { script: 'mutants', args: ['--sample'] },
-    ...oldest(server('test:tools', only('tools'))),
-    ...oldest(
-      server(
-        'test:mysqld',
-        only(
-          'members',
-          'data',
-          'follow-source',
-          'moment',
-          'time-zone',
-          'converted',
-          'accepted-loss',
-          'unsafe-settings',
-          'follow-migration',
-          'restore-comparison',
-          'released',
-          'routing',
-          'tables',
-          'dumps',
-          'standalone',
-          'copy',
-          'checksum',
-          'connect',
-          'follow-cutover',
-          'preflight',
-          'dumps-exact',
-          'shutdown',
-        ),
-      ),
-    ),
-    ...newest(
-      server(
-        'test:mysqld',
-        only(
-          'replay',
-          'writable',
-          'binlog-purge',
-          'events',
-          'backup',
-          'unlogged',
-          'objects',
-          'defaults',
-          'config',
-          'tenants',
-          'unsafe',
-          'settings',
-          'accounts',
-          'own-scripts',
-          'options-review',
-        ),
-      ),
-    ),
-    ...newest(image('test:mysql', '--keep', only('kill-primary', 'kill-all'))),
-    ...oldest(image('test:upgrade', '--keep', only('compatibility'))),
-    ...oldest(image('test:mysql', '--keep', only('token', 'tenant', 'burst', 'node-power'))),
-  ];
-}
-
 export function everything(parts: Parts): readonly Step[] {
-  const { server, image } = on(parts);
+  const servers = parts.servers.length > 0 ? parts.servers : [undefined];
+  const server = (script: Step['script']) =>
+    servers.map((one, index) => onServer(one, servers[index - 1], script));
+  const image = (script: Step['script'], ...args: string[]) =>
+    parts.images.map((one) => onImage(parts, one, script, ...args));
   return [
-    ...(['test:unit', 'test:integration', 'plans', 'soak'] as const).map((script) => ({ script })),
+    ...(['test:unit', 'test:simulation', 'test:integration', 'plans', 'soak'] as const).map((script) => ({
+      script,
+    })),
     // without a server, the tests that guard the pod scripts are skipped, and their mutants survive
     ...newest(server('mutants')),
     ...oldest(server('test:tools')),
@@ -125,6 +81,7 @@ export function everything(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster')),
     ...image('test:mysql'),
     ...image('test:upgrade'),
+    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes'))),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.bucket}`, only('compatibility'))),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.volumes}`, only('volumes'))),
     ...newest(image('test:monitoring')),

@@ -3,12 +3,12 @@
  * away again.
  */
 
-import { globSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { commitOf, RELEASED } from '../support/release.ts';
 import { conclude, runFiles, type Tally } from '../support/run-files.ts';
+import { clusterFilesOf, FOLDERS, selectsTests } from './files.ts';
 import { collectLog } from './support/function-log.ts';
 import { eventually, KubectlFailed, kubectl } from './support/kubectl.ts';
 import { NAMESPACE, type Suite, TEST_LABEL } from './support/names.ts';
@@ -48,21 +48,6 @@ Faults that kubectl has no word for are done by commands of yours; a test that l
 The test policies needs a cluster that enforces NetworkPolicies.
 With HIKARI_IMAGE, built from test/e2e/faults/hikari, the tests pool-… write through HikariCP too.`;
 
-const root = fileURLToPath(new URL('../..', import.meta.url));
-/** Tests that run on the embedded API too. */
-const ANYWHERE = [
-  'test/contract/crd.test.ts',
-  'test/integration/crd.test.ts',
-  'test/integration/kubectl.test.ts',
-  ...['api', 'statefulset', 'schema', 'refusals', 'jobs'].map((name) => `test/contract/${name}.test.ts`),
-];
-
-const FOLDERS: Readonly<Record<string, string>> = {
-  cluster: 'operator',
-  mysql: 'faults',
-  monitoring: 'monitoring',
-  upgrade: 'upgrade',
-};
 const SUITES = Object.keys(FOLDERS);
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -96,14 +81,8 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     console.error('--retries has no effect: each test runs once');
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const names = values.only.split(',');
-  const isByTest = values.suite === 'mysql' && values.only !== '*';
   const files = names.flatMap((name) => {
-    const found = globSync(`test/e2e/${FOLDERS[values.suite]}/${isByTest ? '*' : name}.test.ts`, {
-      cwd: root,
-    })
-      .filter((file) => !isByTest || hasTest(file, name))
-      .sort();
-    if (values.suite === 'cluster' && ['*', 'contract'].includes(name)) found.push(...ANYWHERE);
+    const found = clusterFilesOf(values.suite, name);
     if (found.length === 0) throw new Misused(`--only: there are no tests called ${name}`);
     return found;
   });
@@ -132,7 +111,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   if (process.env.KUBECONFIG) process.env.CONTRACT_KUBECONFIG = process.env.KUBECONFIG;
   let tally: Tally;
   try {
-    const pattern = isByTest ? `^(${names.join('|')})` : undefined;
+    const pattern = selectsTests(values.suite, values.only) ? `^(${names.join('|')})` : undefined;
     // one file after the other: they disturb the operator that they share
     tally = await runFiles({ files: [...new Set(files)], concurrency: 1, pattern, isVerbose: true });
   } finally {
@@ -141,13 +120,6 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   }
   return conclude(tally);
 }
-
-/** Whether the name of a test there begins so. The end of a name may be computed, as in create-3. */
-const hasTest = (file: string, begin: string): boolean =>
-  Array.from(
-    readFileSync(join(root, file), 'utf8').matchAll(/\be2eTest\(\s*['`]([^'`$]+)/g),
-    ([, name = '']) => name,
-  ).some((name) => name.startsWith(begin) || begin.startsWith(name));
 
 const started = performance.now();
 const progress = (text: string): void =>

@@ -38,7 +38,8 @@ describe('the workflows', () => {
 
   test('run each step of test:all on the schedule, at most two in a job', () => {
     const { jobs } = parse(readFileSync(`${cwd}.github/workflows/schedule.yaml`, 'utf8'));
-    const all = everything({ servers: ['8.0', '8.4', '9'], images: ['8.4', '9.7'], cluster: [] });
+    const servers = ['8.0', '8.4', '9'].map((version) => ({ version, folder: version }));
+    const all = everything({ servers, images: ['8.4', '9.7'], cluster: [] });
     for (const only of ['local', 'cluster']) {
       const steps = all.filter(({ needsCluster = false }) => needsCluster === (only === 'cluster'));
       const shards: readonly number[] = jobs[only].strategy.matrix.shard;

@@ -3,6 +3,7 @@ import { join, relative } from 'node:path';
 import { run } from 'node:test';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
+import { takeCheckpoint } from './checkpoint.ts';
 import { MISSING } from './requires.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
@@ -25,6 +26,8 @@ export interface Run {
 export interface Tally {
   passed: number;
   skipped: number;
+  /** Files that have passed in an earlier sitting. */
+  readonly resumed?: number;
   readonly failed: string[];
   /** Tools for whose lack tests were skipped. */
   readonly missing: Set<string>;
@@ -35,44 +38,55 @@ const emptyTally = (): Tally => ({ passed: 0, skipped: 0, failed: [], missing: n
 const seconds = (milliseconds: number): string => `${(milliseconds / 1_000).toFixed(1).padStart(6)} s`;
 
 /** A signal ends the run as a failure, so that the caller can clean up. */
-export async function runFiles({
-  files,
-  concurrency,
-  pattern,
-  isVerbose = false,
-  ...limits
-}: Run): Promise<Tally> {
+export async function runFiles(options: Run): Promise<Tally> {
   // otherwise each process strips the types of the same modules again
   process.env.NODE_COMPILE_CACHE ??= join(ROOT, '.cache/compiled');
   const interrupted = new AbortController();
   const interrupt = (): void => interrupted.abort();
   process.once('SIGINT', interrupt).once('SIGTERM', interrupt);
-  const tally = emptyTally();
-  const waiting = [...files];
+  const checkpoint = takeCheckpoint();
+  const waiting = options.files.filter((files) => !checkpoint.passed.has(`${files}`));
+  const total = { ...emptyTally(), resumed: options.files.length - waiting.length };
   async function work(): Promise<void> {
     for (let next = waiting.shift(); next && !interrupted.signal.aborted; next = waiting.shift()) {
-      const events = run({
-        ...(typeof next === 'string' ? { files: [next] } : { files: [TOGETHER], argv: next }),
-        cwd: ROOT,
-        signal: interrupted.signal,
-        ...limits,
-        ...(pattern && { testNamePatterns: pattern }),
-      });
-      const unfinished = new Set(typeof next === 'string' ? [] : next);
-      for await (const event of events) {
-        note(event, next, tally, isVerbose);
-        const end = endOfFile(event, next);
-        if (!end) continue;
-        unfinished.delete(end.file);
-        console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
-      }
-      // a test that ends its process must not hide the files behind it
-      tally.failed.push(...Array.from(unfinished, (file) => `${file} did not finish`));
+      const { passed, skipped, failed, missing } = await runProcess(next, options, interrupted.signal);
+      if (passed > 0 && failed.length + missing.size === 0 && !interrupted.signal.aborted)
+        checkpoint.add(`${next}`);
+      total.passed += passed;
+      total.skipped += skipped;
+      total.failed.push(...failed);
+      total.missing = total.missing.union(missing);
     }
   }
-  await Promise.all(Array.from({ length: concurrency }, work));
+  await Promise.all(Array.from({ length: options.concurrency }, work));
   process.off('SIGINT', interrupt).off('SIGTERM', interrupt);
-  if (interrupted.signal.aborted) tally.failed.push('the run was interrupted');
+  if (interrupted.signal.aborted) total.failed.push('the run was interrupted');
+  return total;
+}
+
+async function runProcess(
+  files: Files,
+  { pattern, timeout, isVerbose = false }: Run,
+  signal: AbortSignal,
+): Promise<Tally> {
+  const tally = emptyTally();
+  const events = run({
+    ...(typeof files === 'string' ? { files: [files] } : { files: [TOGETHER], argv: files }),
+    cwd: ROOT,
+    signal,
+    ...(timeout && { timeout }),
+    ...(pattern && { testNamePatterns: pattern }),
+  });
+  const unfinished = new Set(typeof files === 'string' ? [] : files);
+  for await (const event of events) {
+    note(event, files, tally, isVerbose);
+    const end = endOfFile(event, files);
+    if (!end) continue;
+    unfinished.delete(end.file);
+    console.log(`${end.hasPassed ? '✔' : '✖'} ${seconds(end.milliseconds)}  ${end.file}`);
+  }
+  // a test that ends its process must not hide the files behind it
+  tally.failed.push(...Array.from(unfinished, (file) => `${file} did not finish`));
   return tally;
 }
 
@@ -104,13 +118,13 @@ function note({ type, data }: TestEvent, files: Files, tally: Tally, isVerbose: 
 }
 
 /** Prints the closing lines and returns the exit code. */
-export function conclude({ passed, skipped, failed, missing }: Tally): number {
+export function conclude({ passed, skipped, resumed = 0, failed, missing }: Tally): number {
   for (const name of failed) console.log(`failed: ${name}`);
   console.log(`${passed} passed, ${failed.length} failed, ${skipped} skipped`);
   if (missing.size > 0) console.log(`Missing (see docs/testing.md): ${[...missing].join(', ')}`);
   // `npm run test:all` asks this way, and decides itself whether a missing tool is a failure
   process.send?.([...missing]);
-  if (failed.length > 0 || passed + missing.size === 0) return 1;
+  if (failed.length > 0 || passed + resumed + missing.size === 0) return 1;
   return missing.size > 0 ? TOOL_IS_MISSING : 0;
 }
 

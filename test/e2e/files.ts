@@ -1,0 +1,38 @@
+/** Which test files each suite on a cluster has. */
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { ROOT } from '../support/run-files.ts';
+
+/** Tests that run on the embedded API too. */
+const CONTRACTS = [
+  'test/contract/crd.test.ts',
+  'test/integration/crd.test.ts',
+  'test/integration/kubectl.test.ts',
+  ...['api', 'statefulset', 'schema', 'refusals', 'jobs'].map((name) => `test/contract/${name}.test.ts`),
+];
+
+export const FOLDERS: Readonly<Record<string, string>> = {
+  cluster: 'operator',
+  mysql: 'faults',
+  monitoring: 'monitoring',
+  upgrade: 'upgrade',
+};
+
+/** Whether `--only` names tests instead of files. */
+export const selectsTests = (suite: string, only: string): boolean => suite === 'mysql' && only !== '*';
+
+/** The files that one name of `--only` selects; `*` selects all. */
+export function clusterFilesOf(suite: string, name: string): readonly string[] {
+  const isByTest = selectsTests(suite, name);
+  const found = globSync(`test/e2e/${FOLDERS[suite]}/${isByTest ? '*' : name}.test.ts`, { cwd: ROOT })
+    .filter((file) => !isByTest || hasTest(file, name))
+    .sort();
+  return suite === 'cluster' && ['*', 'contract'].includes(name) ? [...found, ...CONTRACTS] : found;
+}
+
+/** Whether the name of a test there begins so. The end of a name may be computed, as in create-3. */
+const hasTest = (file: string, begin: string): boolean =>
+  Array.from(
+    readFileSync(join(ROOT, file), 'utf8').matchAll(/\be2eTest\(\s*['`]([^'`$]+)/g),
+    ([, name = '']) => name,
+  ).some((name) => name.startsWith(begin) || begin.startsWith(name));

@@ -1,0 +1,53 @@
+/** What every commit passes after `npm test`. Each test runs on one version; `everything` in steps.ts has the others. */
+import VERSIONS from './env/versions.json' with { type: 'json' };
+import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
+
+/** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
+const ON_8_4 = `members mixed mysql-57 follow-members follow-workers data follow-source moment follow-identity time-zone
+  converted accepted-loss unsafe-settings follow-migration restore-comparison released routing tables dumps
+  standalone copy checksum connect follow-cutover follow-checks preflight dumps-exact follow-login shutdown`;
+const ON_9_7 = `jobs users rounds replay writable binlog-purge events backup lost-cluster sessions unlogged objects defaults
+  config tenants unsafe settings accounts own-scripts options-review`;
+
+const files = (names: string): string => only(...names.split(/\s+/));
+
+export function gate(parts: Parts): readonly Step[] {
+  const [image84 = '', image9 = ''] = [
+    imageOf(parts, '8.4') ?? parts.images[0],
+    imageOf(parts, '9') ?? parts.images.at(-1),
+  ];
+  return [
+    { script: 'test:simulation' },
+    { script: 'test:integration' },
+    { script: 'mutants', args: ['--sample'] },
+    onSeries(parts, ['8.4'], 'test:tools', only('tools')),
+    onSeries(parts, ['8.4', '8.0'], 'test:mysqld', files(ON_8_4)),
+    onSeries(parts, ['9.7', '8.4'], 'test:mysqld', files(ON_9_7)),
+    onImage(parts, image84, 'test:upgrade', '--keep', only('compatibility')),
+    onImage(parts, image9, 'test:mysql', '--keep', only('kill-primary', 'kill-all')),
+    onImage(parts, image84, 'test:mysql', '--keep', only('token', 'tenant', 'burst', 'node-power')),
+    onImage(parts, image84, 'test:cluster', '--keep', only('contract')),
+  ];
+}
+
+type Series = keyof typeof VERSIONS;
+
+/** `series`: the tested one, then the one from which its tests migrate. No other series stands in, except any 9.x for 9.7. */
+function onSeries(
+  { servers }: Parts,
+  series: readonly [Series, Series?],
+  script: Step['script'],
+  ...args: string[]
+): Step {
+  const serverOf = (wanted: Series) =>
+    servers.findLast(({ version }) => version.startsWith(wanted === '9.7' ? '9.' : `${wanted}.`));
+  const wanted = series.filter((one) => one !== undefined);
+  const [tested = { version: VERSIONS[series[0]], folder: '' }, before] = wanted.map(serverOf);
+  const missing = wanted
+    .filter((one) => !serverOf(one))
+    .map((one) => `MySQL ${VERSIONS[one]} (test/env/mysql.sh ${one})`);
+  return { ...onServer(tested, before, script, ...args), missing };
+}
+
+const imageOf = ({ images }: Parts, series: string): string | undefined =>
+  images.findLast((image) => image.slice(image.lastIndexOf(':') + 1).startsWith(series));

@@ -1,0 +1,90 @@
+/** The gate holds what docs/design/failure-model.md promises, on the versions that it names. */
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { basename, join, matchesGlob } from 'node:path';
+import { test } from 'node:test';
+import { clusterFilesOf } from '../e2e/files.ts';
+import { gate } from '../gate.ts';
+import { nameOf, type Step } from '../steps.ts';
+import { filesOf } from '../suites.ts';
+import { ROOT } from '../support/run-files.ts';
+
+/** The faults whose guarantees concern neither data nor access: the wording of a status, and capacity. */
+const EXEMPT = ['A bootstrap or join fails, also after its reconcile', '200 clusters call at once'];
+
+const gateWith = (...versions: string[]) =>
+  gate({
+    servers: versions.map((version) => ({ version, folder: `/${version}` })),
+    images: ['mysql:8.0', 'mysql:8.4', 'mysql:9.7'],
+    cluster: [],
+  });
+const STEPS = gateWith('8.0.33', '8.4.2', '9.6.0', '9.7.4');
+
+function filesIn({ script, args = [], needsCluster }: Step): readonly string[] {
+  const suite = script.replace('test:', '');
+  const all = filesOf(suite);
+  const names = args
+    .find((arg) => arg.startsWith('--only='))
+    ?.slice('--only='.length)
+    .split(',');
+  if (!names) return all;
+  return names.flatMap((name) => {
+    const files = needsCluster
+      ? clusterFilesOf(suite, name)
+      : all.filter((file) => basename(file) === `${name}.test.ts`);
+    assert.notEqual(files.length, 0, `${script} has no ${name}`);
+    return files;
+  });
+}
+
+const GUARANTEES = readFileSync(join(ROOT, 'docs/design/failure-model.md'), 'utf8')
+  .split('\n')
+  .filter((line) => /^\|(?!-| Fault )/.test(line))
+  .map((line) => line.split('|').map((cell) => cell.trim()))
+  .map((cells) => ({ fault: cells[1], tests: cells.at(-2)?.match(/[^`]+\.test\.ts/g) ?? [] }));
+
+function faultsOutside(steps: readonly Step[]) {
+  const gated = [...filesOf('unit'), ...steps.flatMap(filesIn)];
+  const isGated = (cited: string) =>
+    cited.includes('*') ? gated.some((file) => matchesGlob(file, cited)) : gated.includes(cited);
+  return GUARANTEES.filter(({ tests }) => !tests.some(isGated)).map(({ fault }) => fault);
+}
+
+test('each guarantee about data or access cites a test that the gate runs', () => {
+  assert.deepEqual(faultsOutside(STEPS), EXEMPT);
+});
+
+test('a guarantee whose test leaves the gate is found', () => {
+  assert.ok(
+    faultsOutside(STEPS.filter(({ script }) => script !== 'test:mysqld')).includes('Concurrent writes'),
+  );
+});
+
+test('the contracts of the embedded API run on it and on a real one', () => {
+  const real = STEPS.filter(({ needsCluster }) => needsCluster).flatMap(filesIn);
+  const embedded = [
+    ...filesOf('unit'),
+    ...STEPS.filter(({ needsCluster }) => !needsCluster).flatMap(filesIn),
+  ];
+  const contracts = clusterFilesOf('cluster', 'contract');
+  assert.ok(contracts.includes('test/contract/api.test.ts'));
+  for (const file of contracts) assert.ok(real.includes(file) && embedded.includes(file), file);
+});
+
+test('the gate takes its servers and images by version', () => {
+  assert.deepEqual(
+    STEPS.filter(({ script }) => script === 'test:mysqld').map(({ env }) => env),
+    [
+      { MYSQLD_DIR: '/8.4.2', MYSQLD_BEFORE_DIR: '/8.0.33' },
+      { MYSQLD_DIR: '/9.7.4', MYSQLD_BEFORE_DIR: '/8.4.2' },
+    ],
+  );
+  assert.doesNotMatch(STEPS.map(nameOf).join(), /mysql:8\.0/);
+});
+
+test('a step that lacks its older series says so, instead of migrating within one', () => {
+  assert.deepEqual(
+    gateWith('8.4.2', '9.7.4').flatMap(({ missing = [] }) => missing),
+    ['MySQL 8.0.33 (test/env/mysql.sh 8.0)'],
+  );
+});
