@@ -23,6 +23,12 @@ test('npm run bench has figures for each part', { skip: noReplay }, async () => 
   }
 });
 
+test('npm run bench --only bundles has the CPU time of each', async () => {
+  const { bundles } = JSON.parse(await lastLineOf('bench', '--only bundles --smoke --json'));
+  assert.ok(bundles.length > 0);
+  for (const { name, cpuMs } of bundles) assert.ok(Number.isFinite(cpuMs), name);
+});
+
 test('npm run bench:memory has a figure for each phase', { skip: noMysqld || noCgroup }, async () => {
   const { limit, resident } = JSON.parse(await lastLineOf('bench:memory', '--seconds 1 --cache 0'));
   assert.equal(limit, 1024);

@@ -9,6 +9,7 @@ import { selfSigned } from '../../src/tools/build/self-signed.ts';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { deleteObject } from '../support/hands.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
+import { type BundleLoad, bundleLoads } from './bundles.ts';
 import { aFleet } from './fleet-cluster.ts';
 import {
   aStub,
@@ -37,6 +38,7 @@ the PATH or in MYSQLD_DIR also how fast a restore replays a binary log, beside m
   --quick         one fifth of the work, for a look
   --smoke         the least work: shows that it runs, and its figures mean nothing
   --only boot     only the boot and its memory
+  --only bundles  the CPU time of loading each bundle, which a full run leaves out
   --only replay   only the binary log: a short run of bench:recovery
   --json          one JSON object instead of a table
   --help          this text`;
@@ -73,8 +75,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     progress('replay of a binary log');
     return Array.from({ length: Math.min(rounds, 3) }, () => replayOnce(100_000 / share));
   };
-  if (values.only !== undefined && values.only !== 'boot') {
-    if (values.only !== 'replay') throw new Misused(`--only knows boot and replay, not ${values.only}`);
+  if (![undefined, 'boot', 'bundles', 'replay'].includes(values.only))
+    throw new Misused(`--only knows boot, bundles and replay, not ${values.only}`);
+  if (values.only === 'replay') {
     if (noReplay) throw new Misused(noReplay);
     const replay = replayed();
     tell({ replay }, () => replayRows(replay));
@@ -86,6 +89,10 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     cwd: root,
     stdio: ['ignore', 'ignore', 'inherit'],
   });
+  if (values.only === 'bundles') {
+    const bundles = bundleLoads(DIST, rounds);
+    return tell({ bundles }, () => bundles.map(bundleRow));
+  }
   const account = mkdtempSync(join(tmpdir(), 'bench-'));
   const { cert, key } = await selfSigned();
   writeFileSync(join(account, 'key.pem'), key);
@@ -322,6 +329,11 @@ function rowsOf({ boot, warm, load, requests, resync, bytes, replay }: Result): 
     ...replayRows(replay),
   ];
 }
+
+const bundleRow = ({ name, kilobytes, isCached, cpuMs }: BundleLoad): Row => ({
+  what: `${name}, ${kilobytes} kB${isCached ? ', with code cache' : ''}`,
+  value: `${cpuMs.toFixed(1)} ms of CPU, ${((1_000 * cpuMs) / kilobytes).toFixed(0)} µs per kB`,
+});
 
 const replayRows = (rounds: readonly Replayed[]): readonly Row[] =>
   rounds.map(({ transactions, byChannel, byText }) => ({

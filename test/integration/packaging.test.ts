@@ -11,7 +11,8 @@ import { after, before, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { type Connection, createServer } from 'mysql2';
-import { type Bundled, FUNCTIONS, MOST_BYTES, PROGRAMS } from '../../src/tools/build/bundle.ts';
+import { type Bundled, FUNCTIONS, PROGRAMS } from '../../src/tools/build/bundle.ts';
+import { MOST_BYTES } from '../../src/tools/build/limits.ts';
 import { makePrograms } from '../../src/tools/build/programs.ts';
 import { BackupBench, onlyMember } from '../support/backup-job.ts';
 import { temporaryFolder } from '../support/folder.ts';
@@ -122,6 +123,16 @@ describe('the bundles', () => {
     assert.deepEqual(bundles.map(({ name }) => name).sort(), Object.keys(most).sort());
     assert.deepEqual(
       bundles.filter(({ name, bytes }) => bytes > MOST_BYTES[name]),
+      [],
+    );
+  });
+
+  test('hold no library in the agent and the doorbell, whose memory each Mysql pays for', () => {
+    const inputs = bundles.flatMap(({ name, inputs }) =>
+      ['agent', 'doorbell'].includes(name) ? inputs : [],
+    );
+    assert.deepEqual(
+      inputs.filter((path) => path.includes('node_modules/')),
       [],
     );
   });

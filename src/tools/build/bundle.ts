@@ -1,4 +1,4 @@
-/** Makes one minified CommonJS bundle for each program, and says how large it may become. The build and the benchmark use it. */
+/** Makes one minified CommonJS bundle for each program. The build and the benchmark use it. */
 import { globSync, mkdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Plugin } from 'esbuild';
@@ -24,24 +24,7 @@ const ON_DEMAND = {
   x509: '@peculiar/x509',
 } as const;
 type OnDemand = keyof typeof ON_DEMAND;
-
-/** The most bytes that each bundle may have: those of the programs, and those that are loaded on demand. */
-export const MOST_BYTES: Readonly<Record<ProgramName | OnDemand, number>> = {
-  reconcile: 730_000,
-  archive: 500_000,
-  resync: 200_000,
-  backup: 170_000,
-  seed: 100_000,
-  doorbell: 10_000,
-  agent: 190_000,
-  aws: 500_000,
-  azure: 700_000,
-  mysql2: 500_000,
-  kubeconfig: 300_000,
-  reflect: 50_000,
-  x509: 300_000,
-};
-export type BundleName = keyof typeof MOST_BYTES;
+export type BundleName = ProgramName | OnDemand;
 
 /** Modules with data that the functions never use, and the file that replaces each one. That file says why the data is not needed. */
 const SUBSTITUTES = {

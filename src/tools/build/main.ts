@@ -3,7 +3,7 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { command } from '../command.ts';
-import { MOST_BYTES } from './bundle.ts';
+import { MOST_BYTES } from './limits.ts';
 import { makePrograms } from './programs.ts';
 
 const HELP = `npm run build

@@ -1,0 +1,31 @@
+/**
+ * The size limit of each bundle: its share of the cold start, divided by the measured cost of a kilobyte
+ * (docs/design/cold-start.md). A bundle that outgrows its limit must shed code or load some on demand.
+ */
+import type { BundleName } from './bundle.ts';
+
+/** What Knative takes to start an empty Service. */
+const PLATFORM_START_MS = 1_430;
+const BUNDLE_BUDGET_MS = PLATFORM_START_MS / 20;
+/** No failover and no wake waits for the SDK of a store. */
+const STORE_SDK_BUDGET_MS = PLATFORM_START_MS / 10;
+
+const bytesWithin = (budgetMs: number, cpuMsPerKb: number): number =>
+  1_000 * Math.floor(budgetMs / cpuMsPerKb);
+
+/** The costs are from `npm run bench -- --only bundles`. */
+export const MOST_BYTES: Readonly<Record<BundleName, number>> = {
+  reconcile: bytesWithin(BUNDLE_BUDGET_MS, 0.064),
+  archive: bytesWithin(BUNDLE_BUDGET_MS, 0.082),
+  resync: bytesWithin(BUNDLE_BUDGET_MS, 0.193),
+  backup: bytesWithin(BUNDLE_BUDGET_MS, 0.157),
+  seed: bytesWithin(BUNDLE_BUDGET_MS, 0.223),
+  doorbell: bytesWithin(BUNDLE_BUDGET_MS, 0.561),
+  agent: bytesWithin(BUNDLE_BUDGET_MS, 0.14),
+  mysql2: bytesWithin(BUNDLE_BUDGET_MS, 0.097),
+  kubeconfig: bytesWithin(BUNDLE_BUDGET_MS, 0.15),
+  reflect: bytesWithin(BUNDLE_BUDGET_MS, 0.234),
+  x509: bytesWithin(BUNDLE_BUDGET_MS, 0.187),
+  aws: bytesWithin(STORE_SDK_BUDGET_MS, 0.266),
+  azure: bytesWithin(STORE_SDK_BUDGET_MS, 0.113),
+};

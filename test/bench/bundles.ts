@@ -1,0 +1,49 @@
+/** The CPU time that loading each bundle takes: the basis of the limits in src/tools/build/limits.ts. */
+import { execFileSync } from 'node:child_process';
+import { existsSync, globSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { spreadOf } from '../support/spread.ts';
+
+export interface BundleLoad {
+  readonly name: string;
+  readonly kilobytes: number;
+  readonly isCached: boolean;
+  /** Median of reading, compiling and running the top level, in a new process. */
+  readonly cpuMs: number;
+}
+
+const JITLESS = ['agent', 'doorbell'];
+
+/**
+ * Node's own modules are loaded first, as their cost does not grow with a bundle. With --help a program ends
+ * once it is loaded.
+ */
+const probe = (name: string): string => `
+  const source = require('node:fs').readFileSync('${name}.bundle.cjs', 'utf8');
+  for (const [, module] of source.matchAll(/require\\("([\\w:/]+)"\\)/g)) process.getBuiltinModule(module);
+  ${name === 'x509' ? "require('./reflect.cjs');" : ''}
+  process.argv = ['node', '${name}', '--help'];
+  const print = console.log;
+  console.log = () => {};
+  const before = process.cpuUsage();
+  require('./${name}.cjs');
+  const { user, system } = process.cpuUsage(before);
+  print((user + system) / 1000);
+  process.exit();`;
+
+export function bundleLoads(folder: string, rounds: number): BundleLoad[] {
+  return globSync('*.bundle.cjs', { cwd: folder })
+    .sort()
+    .map((file) => {
+      const name = file.replace('.bundle.cjs', '');
+      const args = [...(JITLESS.includes(name) ? ['--jitless'] : []), '-e', probe(name)];
+      const once = () =>
+        Number(execFileSync(process.execPath, args, { cwd: folder, env: {}, stdio: 'pipe' }));
+      return {
+        name,
+        kilobytes: Math.round(statSync(join(folder, file)).size / 1_000),
+        isCached: existsSync(join(folder, `${file}.cache`)),
+        cpuMs: spreadOf(Array.from({ length: rounds }, once)).median,
+      };
+    });
+}
