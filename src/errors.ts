@@ -36,3 +36,8 @@ export function asFailure(error: unknown): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
   throw error;
 }
+
+/** A server or its container cannot be asked just now. The error of the connection, if any, is the cause. */
+export class Disconnected extends Error {
+  override readonly name = 'Disconnected';
+}

@@ -2,6 +2,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { Permanent, Retryable } from '../../src/errors.ts';
 import { parseFollowSettings } from '../../src/mysql/config/follow-settings.ts';
+import { killsSettled } from '../../src/mysql/sql/session.ts';
 import { withPrivateServer } from '../../src/private-server/server.ts';
 import { InvalidConfig } from '../../src/runtime/config.ts';
 import { run } from '../../src/runtime/run.ts';
@@ -65,7 +66,9 @@ async function main(): Promise<void> {
     process.once(signal, () => ending.abort(new Retryable(`the seed was ended by ${signal}`)));
   const outcome = await withPrivateServer(env, ending.signal, (server) =>
     seed({ server, steps: new ServerSteps(server, places, say), readSource, say }),
-  ).catch(fail);
+  )
+    .finally(killsSettled)
+    .catch(fail);
   end(outcome, 0);
 }
 

@@ -3,8 +3,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Mysql } from '../api/mysql.ts';
 import { compareServers } from '../mysql/checksum/compare.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
-import { prepareSession, type Queryable, type Rows } from '../mysql/checksum/query.ts';
-import { SYSTEM_SCHEMAS } from '../mysql/checksum/tables.ts';
+import { prepareSession } from '../mysql/checksum/query.ts';
+import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
+import type { Queryable, Rows } from '../mysql/sql/queryable.ts';
 import { type Kubectl, Trouble } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
 import { primaryOf, SqlSession, toBinary, toText } from './client/sql-session.ts';
@@ -29,7 +30,7 @@ export interface Comparison {
 }
 
 /** The client ends at its first error, so the statement after one gets a new client. */
-class MemberSession implements Queryable {
+class ReopeningSession implements Queryable {
   readonly #open: () => Promise<SqlSession>;
   #session: SqlSession | undefined;
 
@@ -69,7 +70,7 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
     .map(({ name, state }) => ({ name, reason: `it is ${state}` }));
   if (secondaries.length === 0) return { members, equal: 0, different: [], notCompared: absent };
 
-  const serverOf = (name: string) => ({ name, db: new MemberSession(kubectl, name) });
+  const serverOf = (name: string) => ({ name, db: new ReopeningSession(kubectl, name) });
   const [original, copies] = [serverOf(primary), secondaries.map(serverOf)];
   let progress = 'Waiting for the secondaries';
   const { equal, others } = await withProgress(

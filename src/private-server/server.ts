@@ -3,8 +3,9 @@
  * has a socket and no port, no binary log, and starts with super_read_only.
  */
 import { join } from 'node:path';
-import type { Connection } from 'mysql2/promise';
-import { connected } from '../mysql/sql/connected.ts';
+import { AS_BYTES } from '../mysql/sql/driver.ts';
+import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { Session } from '../mysql/sql/session.ts';
 import { Requests } from './requests.ts';
 
 export interface ScriptEnd {
@@ -64,10 +65,15 @@ export class PrivateServer {
   }
 
   /** With all privileges. The server knows the account by the pod's uid (auth_socket). `asBytes`: each character of a statement is sent as one byte. */
-  async connect({ asBytes = false } = {}): Promise<Connection> {
-    const { createConnection } = await import('mysql2');
-    const encoding = asBytes ? { charset: 'binary', flags: ['-SESSION_TRACK'] } : { charset: 'utf8mb4' };
-    return connected(createConnection({ socketPath: this.#socket, user: 'mysql', ...encoding }));
+  connect({ asBytes = false } = {}): Promise<Session> {
+    return Session.open({
+      socketPath: this.#socket,
+      user: 'mysql',
+      timeout: QUERY_TIMEOUT,
+      multipleStatements: false,
+      // a copy fills it by LOAD DATA LOCAL
+      ...(asBytes ? AS_BYTES : { flags: ['LOCAL_FILES'] }),
+    });
   }
 }
 

@@ -2,9 +2,10 @@
  * Copies the accounts of a source as rows of the grant tables. SHOW CREATE USER leaves out the second password and a password's age, and GRANT
  * refuses a table that is gone or a role that is not copied.
  */
-import { QUERY_TIMEOUT, type Queryable } from '../mysql/checksum/query.ts';
+
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS } from '../mysql/source/providers.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
 import { type GrantRow, readRows, sharedTable, writeRows } from './grant-tables.ts';
 import { someOf } from './outcome.ts';
 

@@ -1,8 +1,9 @@
 /** Turns off the scheduled events in the data of a new follower, where no agent runs yet (docs/adr/0028). */
 import { Permanent } from '../errors.ts';
-import { QUERY_TIMEOUT, type Queryable, quoteText } from '../mysql/checksum/query.ts';
 import { compareVersions } from '../mysql/dialect.ts';
 import { EVENT_FINGERPRINT, EVENT_SESSION, spelledAlteration } from '../mysql/events.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
+import { quoteText } from '../mysql/sql/quote.ts';
 
 /**
  * As replication stores them: one that ran on a follower would write what the source writes too. The promotion enables those that run on the

@@ -1,5 +1,6 @@
 /** Rows of the grant tables on their way between two servers. All values travel in hexadecimal, so no name is ever parsed or quoted. */
-import { QUERY_TIMEOUT, type Queryable, quoteName } from '../mysql/checksum/query.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
+import { quoteName } from '../mysql/sql/quote.ts';
 
 /** Values in hexadecimal, by the column's name in lower case. */
 export type GrantRow = Readonly<Record<string, string | null>>;

@@ -1,10 +1,10 @@
 /** The server of spec.follow, as the seed Job reaches it. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Connection } from 'mysql2/promise';
 import { Permanent } from '../errors.ts';
 import type { FollowSettings } from '../mysql/config/follow-settings.ts';
-import { connected } from '../mysql/sql/connected.ts';
+import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { Session } from '../mysql/sql/session.ts';
 import type { SourceLogin } from './preflight/no-connection.ts';
 
 export interface Source extends SourceLogin {
@@ -31,14 +31,12 @@ export function readSourceLogin({ host, port, verifies }: FollowSettings, secret
 }
 
 /** Always encrypted. As with the mysql client's VERIFY_CA, the name in the certificate does not count. */
-export async function connectTo({ host, port, user, password, caFile }: Source): Promise<Connection> {
-  const { createConnection } = await import('mysql2');
-  const driver = createConnection({
+export async function connectTo({ host, port, user, password, caFile }: Source): Promise<Session> {
+  return Session.open({
     ...{ host, port, user, password },
-    charset: 'utf8mb4',
     connectTimeout: CONNECT_TIMEOUT_MS,
-    flags: ['-LOCAL_FILES'],
+    timeout: QUERY_TIMEOUT,
+    multipleStatements: false,
     ssl: { ca: caFile ? readFileSync(caFile) : [], rejectUnauthorized: caFile !== undefined },
   });
-  return connected(driver);
 }

@@ -4,8 +4,11 @@ import { join } from 'node:path';
 import { SHARED } from '../backup/job/job.ts';
 import type { TerminationMessage } from '../backup/status/termination-message.ts';
 import { Permanent } from '../errors.ts';
-import { QUERY_TIMEOUT, quoteText } from '../mysql/checksum/query.ts';
+import { prepareSession } from '../mysql/checksum/query.ts';
 import { errorNumberOf } from '../mysql/source/client-error.ts';
+import { QUERY_TIMEOUT } from '../mysql/sql/queryable.ts';
+import { quoteText } from '../mysql/sql/quote.ts';
+import type { Session } from '../mysql/sql/session.ts';
 import type { PrivateServer } from '../private-server/server.ts';
 import { copyAccounts, missingDefiners } from './accounts.ts';
 import { copyDatabases } from './copy/copy.ts';
@@ -14,7 +17,6 @@ import { noConnection } from './preflight/no-connection.ts';
 import { readOwnServer } from './preflight/own-server.ts';
 import { checkSource, type Preflight } from './preflight/preflight.ts';
 import type { SeedSteps } from './seed.ts';
-import { openSession } from './session.ts';
 import { connectTo, type Source } from './source.ts';
 
 export interface Places {
@@ -31,6 +33,12 @@ const SORTING = 'job/tmp';
 const RECIPIENT = 'job/recipient';
 /** Milliseconds. It writes the whole buffer pool to the disk. */
 const FLUSH_TIMEOUT = 3_600_000;
+
+async function openSession(connect: () => Promise<Session>): Promise<Session> {
+  const session = await connect();
+  await prepareSession(session);
+  return session;
+}
 
 export class ServerSteps implements SeedSteps {
   readonly #server: PrivateServer;
@@ -61,7 +69,7 @@ export class ServerSteps implements SeedSteps {
     using sessions = new DisposableStack();
     return await checkSource({
       source,
-      connect: async () => sessions.use(await openSession(() => connectTo(source))),
+      connect: async () => sessions.use(await connectTo(source)),
       own: await readOwnServer(target, readFileSync(join(this.#places.config, 'my.cnf'), 'utf8')),
     });
   }

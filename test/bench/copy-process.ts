@@ -1,11 +1,10 @@
-/** One copy in a process of its own, so that its memory can be told. Prints its peak in MiB. */
-import { createConnection } from 'mysql2/promise';
+import { Session } from '../../src/mysql/sql/session.ts';
 import { copyDatabases } from '../../src/seed/copy/copy.ts';
 
 const { source, socketPath } = JSON.parse(process.argv[2] ?? '');
 await copyDatabases({
-  connectSource: () => createConnection({ ...source, ssl: { rejectUnauthorized: false } }),
-  connectTarget: () => createConnection({ socketPath, user: 'root' }),
+  connectSource: () => Session.open({ timeout: 60_000, ...source, ssl: { rejectUnauthorized: false } }),
+  connectTarget: () => Session.open({ timeout: 60_000, socketPath, user: 'root', flags: ['LOCAL_FILES'] }),
   excludedSchemas: [],
   say: (line) => console.error(`… ${(performance.now() / 1_000).toFixed(1)} s: ${line}`),
 });

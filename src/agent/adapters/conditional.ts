@@ -1,5 +1,5 @@
-import { literal } from './sql.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 
 /** Statements with which the server runs `statement` only if the expression holds, without a round trip in between. */
 export const onlyIf = (condition: string, statement: string): string =>
-  `SET @statement = IF(${condition}, ${literal(statement)}, 'DO 0'); PREPARE statement FROM @statement; EXECUTE statement`;
+  `SET @statement = IF(${condition}, ${quoteText(statement)}, 'DO 0'); PREPARE statement FROM @statement; EXECUTE statement`;

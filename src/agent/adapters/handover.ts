@@ -6,11 +6,13 @@ import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../mysql/activity/gra
 import { holdChannel } from '../../mysql/group/channel.ts';
 import { serverSessions } from '../../mysql/group/server-sessions.ts';
 import { STOP } from '../../mysql/group/start-stop.ts';
+import type { Sql } from '../../mysql/sql/queryable.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
+import { inSession } from '../../mysql/sql/session.ts';
 import type { HandoverPort } from '../tasks/handover.ts';
 import { readLine } from './files.ts';
 import { peerLogin } from './peer.ts';
 import type { Pod } from './pod.ts';
-import { inSession, literal, type Sql } from './sql.ts';
 
 /** Milliseconds. Waiting for a server that hangs must leave time for its shutdown. */
 const [TIMEOUT, SCHEDULER_TIMEOUT, SESSIONS_TIMEOUT] = [15_000, 2_000, 2_000];
@@ -63,7 +65,7 @@ export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
         if (!setPrimary) throw new Error(`MySQL ${server.version} cannot switch its primary`);
         if (readLine(folders.config, 'follow')) await holdChannel((statement) => sql.results(statement));
         return (
-          (await endingLatecomers(sql.value(setPrimary(literal(successor))), 'demotion', sessions)) ?? ''
+          (await endingLatecomers(sql.value(setPrimary(quoteText(successor))), 'demotion', sessions)) ?? ''
         );
       }),
   };

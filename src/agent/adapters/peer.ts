@@ -1,10 +1,11 @@
 /** How the agent reaches the server of another member. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { PAIR_KEY, SECRET_KEY } from '../../api/secrets.ts';
+import type { Sql } from '../../mysql/sql/queryable.ts';
+import type { SessionOptions } from '../../mysql/sql/session.ts';
 import type { Peer } from '../tasks/peers.ts';
 import { readLine, readText } from './files.ts';
 import type { Folders } from './settings.ts';
-import type { SessionOptions, Sql } from './sql.ts';
 
 export type Login = Omit<SessionOptions, 'timeout' | 'signal'>;
 

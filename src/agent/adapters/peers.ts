@@ -1,10 +1,11 @@
 /** Gives another member the time zones of this image, and the setting for functions. */
 import { IS_PRIMARY } from '../../mysql/group/fence.ts';
+import type { Sql } from '../../mysql/sql/queryable.ts';
+import { inSession } from '../../mysql/sql/session.ts';
 import type { Peer, PeersPort } from '../tasks/peers.ts';
 import { onlyIf } from './conditional.ts';
 import { peerLogin, readPeers } from './peer.ts';
 import type { Pod } from './pod.ts';
-import { inSession, type Sql } from './sql.ts';
 import { HAS_ZONES } from './time-zones.ts';
 
 /** Milliseconds for a login or a quick statement, and for one that may wait for a lock. */

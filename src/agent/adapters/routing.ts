@@ -7,11 +7,11 @@ import type { Mysql } from '../../api/mysql.ts';
 import type { Failure } from '../../errors.ts';
 import { type Request, sender } from '../../kubernetes/request.ts';
 import { objectPath } from '../../kubernetes/resources.ts';
+import type { Sql } from '../../mysql/sql/queryable.ts';
 import { ApiError, type ProvenView, type RoutingApi } from '../tasks/relabel.ts';
 import type { RoutingPort } from '../tasks/routing.ts';
 import { readLine, readText } from './files.ts';
 import type { Pod } from './pod.ts';
-import type { Sql } from './sql.ts';
 
 /** Milliseconds. The first is short, as one of several API servers may have been on the lost node. */
 const [CONNECT_TIMEOUT, REQUEST_TIMEOUT, PROOF_TIMEOUT] = [2_000, 5_000, 8_000];

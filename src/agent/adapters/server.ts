@@ -1,16 +1,17 @@
 /** The member's own server, over its socket. It knows the local account by the uid that connects (auth_socket), so no password can leak. */
 import { existsSync } from 'node:fs';
-import type { Queryable } from '../../mysql/checksum/query.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
+import type { Queryable, Row, Sql } from '../../mysql/sql/queryable.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
+import { inSession, Session } from '../../mysql/sql/session.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { StatusPort } from '../tasks/loop.ts';
 import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, type Status } from '../tasks/task.ts';
-import { inSession, literal, type Row, Session, type Sql } from './sql.ts';
 
 /** Milliseconds for a statement of a tick, and by default for one in the background. */
 const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
@@ -65,7 +66,7 @@ export class Server implements Sql, StatusPort, PublishPort {
 
   /** As user variables of this session: that works on a read-only server and a full volume (src/mysql/report/agent.ts reads them). */
   async setPublished(texts: Texts): Promise<void> {
-    const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${literal(text)}`);
+    const assignments = Object.entries(texts).map(([name, text]) => `, @agent_${name} = ${quoteText(text)}`);
     await this.results(`SET @agent = 1${assignments.join('')}`);
     this.ownSets += 1;
   }

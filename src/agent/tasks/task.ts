@@ -68,6 +68,4 @@ export const LONGEST_BACKOFF = 300_000;
 export const doubled = (backoff: number): number => Math.min(2 * backoff, LONGEST_BACKOFF);
 
 /** The server or its container cannot be asked just now. The next status tells that, so it is not logged. */
-export class Disconnected extends Error {
-  override readonly name = 'Disconnected';
-}
+export { Disconnected } from '../../errors.ts';

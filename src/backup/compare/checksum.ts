@@ -1,13 +1,13 @@
 /** The step of a verification that reads the live data. Whatever goes wrong with the members, the backup is still verified. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { inSession } from '../../mysql/sql/session.ts';
+import { onMember } from '../../mysql/sql/member.ts';
+import { killsSettled } from '../../mysql/sql/session.ts';
 import { targetOf } from '../full/ask.ts';
 import { findDonors } from '../full/check.ts';
 import { type Checksums, type NotCompared, writeChecksums } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
 import { addressOf } from '../job/settings.ts';
 import { liveChecksums } from './live.ts';
-import { sessionOn } from './session.ts';
 
 /** Each reads all rows. */
 const ATTEMPTS = 2;
@@ -15,7 +15,8 @@ const ATTEMPTS = 2;
 const SESSION_TIMEOUT = 24 * 3_600_000;
 
 export async function checksum(job: Job): Promise<undefined> {
-  await writeChecksums(job.settings.volume, await withRetry((attempt) => ofAMember(job, attempt), job));
+  const checksums = await withRetry((attempt) => ofAMember(job, attempt), job).finally(killsSettled);
+  await writeChecksums(job.settings.volume, checksums);
 }
 
 /** DDL or a failover may spoil an attempt. */
@@ -52,6 +53,6 @@ async function ofAMember(job: Job, attempt: number): Promise<Checksums> {
     clock,
     say,
     sleep: (milliseconds) => pause(milliseconds, undefined, { signal }),
-    inSession: (work) => inSession(target, SESSION_TIMEOUT, signal, ({ server }) => work(sessionOn(server))),
+    inSession: (work) => onMember(target, SESSION_TIMEOUT, signal, ({ server }) => work(server)),
   });
 }

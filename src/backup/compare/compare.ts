@@ -1,12 +1,12 @@
 /** The last step of a verification with spec.backup.compareRows: adopt.sh makes the copy what a restore would, and its tables are compared. */
 import { Permanent } from '../../errors.ts';
-import { executedOf, prepareSession, type Queryable } from '../../mysql/checksum/query.ts';
-import { listTables } from '../../mysql/checksum/tables.ts';
+import { executedOf, prepareSession } from '../../mysql/checksum/query.ts';
+import { listTables } from '../../mysql/sql/catalog.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { type PrivateServer, withPrivateServer } from '../../private-server/server.ts';
 import { readChecksums, type TableSum } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../status/termination-message.ts';
-import { sessionOn } from './session.ts';
 import { tableSum } from './table-sum.ts';
 import { differingTables, notCompared, type Restored, verdictOf } from './verdict.ts';
 
@@ -50,11 +50,10 @@ async function started<Value>(
   work: (db: Queryable) => Promise<Value>,
 ): Promise<Value> {
   await server.start(['max_allowed_packet = 1G']);
-  const connection = await server.connect();
-  const db = sessionOn(connection);
+  const db = await server.connect();
   await prepareSession(db);
   const value = await work(db);
-  await connection.end();
+  db.close();
   await server.stop();
   return value;
 }

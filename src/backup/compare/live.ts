@@ -1,12 +1,8 @@
 /** Checksums of all tables of a member in one snapshot, while clients write. */
 import { timestamp } from '../../api/timestamp.ts';
-import {
-  keepOutOfDigests,
-  prepareSession,
-  QUERY_TIMEOUT,
-  type Queryable,
-} from '../../mysql/checksum/query.ts';
+import { keepOutOfDigests, prepareSession } from '../../mysql/checksum/query.ts';
 import { startSnapshot } from '../../mysql/checksum/snapshot.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
 import type { Job } from '../job/job.ts';
 import { tableSum } from './table-sum.ts';

@@ -1,8 +1,8 @@
 /** What the checksums of the live data and of the restored copy say together. Pure. */
 
-import { quoteTable, shownTable } from '../../mysql/checksum/tables.ts';
 import { withoutMarkers } from '../../mysql/group/timeline.ts';
 import { parseGtidSet, sameGtids } from '../../mysql/gtid.ts';
+import { quoteTable, shownTable } from '../../mysql/sql/catalog.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Checksums, TableSum } from '../job/checksums.ts';
 import { differenceInWords, firstNames, namesInWords } from '../status/comparison.ts';

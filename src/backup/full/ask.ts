@@ -10,7 +10,7 @@ import { canClone } from '../../mysql/dialect.ts';
 import { readAnswer } from '../../mysql/report/answer.ts';
 import type { Target } from '../../mysql/sql/connect.ts';
 import { silenceOf } from '../../mysql/sql/failure.ts';
-import { inSession, rows } from '../../mysql/sql/session.ts';
+import { onMember } from '../../mysql/sql/member.ts';
 import type { Address, BackupJobSettings } from '../job/settings.ts';
 import type { Reply } from './donors.ts';
 
@@ -61,10 +61,10 @@ async function addressesOf({ host, port }: Address): Promise<readonly (Address |
 async function ask(target: Target, signal: AbortSignal): Promise<Reply> {
   const { host, port } = target;
   try {
-    return await inSession(target, DEADLINE, signal, async (session) => {
+    return await onMember(target, DEADLINE, signal, async (session) => {
       const answer = await readAnswer(host, session);
       if (!answer.answered) return { is: 'silent', why: `${host} ${answer.why}` };
-      const [threads] = await rows(session.server, SERVING);
+      const [threads] = await session.server.rows(SERVING);
       const own = answer.peers.find(({ uuid }) => uuid === answer.uuid);
       return {
         is: 'member',

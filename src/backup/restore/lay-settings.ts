@@ -2,6 +2,7 @@
 import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { REPLAY_VARIABLES, type ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { quoteBytes } from '../../mysql/sql/quote.ts';
 import { zoneFile } from './zone-file.ts';
 
 /** Backups of earlier releases have none. Then there is no `folder`, and the settings of the restoring Mysql apply. */
@@ -32,5 +33,5 @@ const isTableName = (value: string): boolean => /^[\w@$-]+\/[\w@$-]+$/.test(valu
 
 function literalOf(value: string): string {
   if (value === '') return 'NULL';
-  return isNumber(value) ? value : `_utf8mb4 x'${Buffer.from(value).toString('hex')}'`;
+  return isNumber(value) ? value : `_utf8mb4 ${quoteBytes(value)}`;
 }

@@ -1,9 +1,9 @@
 /** Logins as a declared user. */
 
-import { quoteName } from '../identifier.ts';
 import type { Target } from '../sql/connect.ts';
 import { serverError } from '../sql/failure.ts';
-import { inSession } from '../sql/session.ts';
+import { onMember } from '../sql/member.ts';
+import { quoteName } from '../sql/quote.ts';
 
 /** ER_ACCESS_DENIED_ERROR */
 const DENIED = 1045;
@@ -16,7 +16,7 @@ const DEADLINE = 5_000;
 
 /** Throws the server's error, unless the user only has all of its connections in use. */
 export const logIn = (target: Target, database?: string): Promise<void> =>
-  inSession(target, DEADLINE, undefined, async ({ server }) => {
+  onMember(target, DEADLINE, undefined, async ({ server }) => {
     if (database) await server.query(`USE ${quoteName(database)}`);
   }).catch((error: unknown) => {
     if (!AT_LIMIT.has(serverError(error) ?? 0)) throw error;

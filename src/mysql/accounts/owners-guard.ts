@@ -1,7 +1,7 @@
 /** Keeps spec.users and spec.databases from what a tenant has. It would keep its password for that account, and its access to that database. */
 import { fieldOf } from '../../api/users.ts';
 import type { Refused } from '../members.ts';
-import type { Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { type Owner, ownerKey, ownersByKey, readAccounts, readOwners, writeOwner } from './owners.ts';
 
 /** Resolves with why the work was not done. It may drop what a tenant has abandoned, and then the name is free. */
@@ -15,7 +15,7 @@ export type Guard = (
 const NOT_DROPPED = 'to drop it, delete that object, and set ensure to present and then to absent again';
 
 /** `before`: what the last order was refused. A drop stays refused, or deleting the object would lose the data. */
-export async function guardOfTenants(session: Session, before: Refused = {}): Promise<Guard> {
+export async function guardOfTenants(session: MemberSession, before: Refused = {}): Promise<Guard> {
   const owners = ownersByKey(await readOwners(session));
   const accounts = owners.size > 0 ? (await readAccounts(session)).filter(({ namespace }) => namespace) : [];
   return async (kind, name, drops, work) => {

@@ -5,7 +5,9 @@
 import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../api/accounts.ts';
 import type { Grant } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import { jsonIn, type Row, rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { jsonIn, type Row } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
 
 export interface Owner {
   readonly kind: 'database' | 'user';
@@ -39,10 +41,10 @@ const noneIfMissing = (error: unknown): Row[] => {
   throw error;
 };
 
-export async function readOwners({ server }: Session): Promise<Owner[]> {
-  const found = await rows(server, `SELECT kind, name, namespace FROM ${OWNERS} ORDER BY kind, name`).catch(
-    noneIfMissing,
-  );
+export async function readOwners({ server }: MemberSession): Promise<Owner[]> {
+  const found = await server
+    .rows(`SELECT kind, name, namespace FROM ${OWNERS} ORDER BY kind, name`)
+    .catch(noneIfMissing);
   return found.map(({ kind, name, namespace }) => ({
     kind: kind === 'user' ? kind : 'database',
     name: String(name),
@@ -50,9 +52,11 @@ export async function readOwners({ server }: Session): Promise<Owner[]> {
   }));
 }
 
-export async function writeOwner({ server }: Session, { kind, name, namespace }: Owner): Promise<void> {
+export async function writeOwner({ server }: MemberSession, { kind, name, namespace }: Owner): Promise<void> {
   const replace = () =>
-    server.query(`REPLACE INTO ${OWNERS} (kind, name, namespace) VALUES (?, ?, ?)`, [kind, name, namespace]);
+    server.query(
+      `REPLACE INTO ${OWNERS} (kind, name, namespace) VALUES (${[kind, name, namespace].map(quoteText)})`,
+    );
   await replace().catch(async (error: unknown) => {
     if (!isMissing(error)) throw error;
     await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
@@ -78,11 +82,15 @@ export interface AccountRecord {
   readonly hasLoggedIn?: true;
 }
 
-export async function writeRecord({ server }: Session, user: string, record: AccountRecord): Promise<void> {
-  await server.query(`UPDATE ${OWNERS} SET account = ? WHERE kind = 'user' AND name = ?`, [
-    JSON.stringify(record),
-    user,
-  ]);
+export async function writeRecord(
+  { server }: MemberSession,
+  user: string,
+  record: AccountRecord,
+): Promise<void> {
+  const account = quoteText(JSON.stringify(record));
+  await server.query(
+    `UPDATE ${OWNERS} SET account = ${account} WHERE kind = 'user' AND name = ${quoteText(user)}`,
+  );
 }
 
 /** It tells a tenant's account that has no record: one that was just created, or that a follower's source has dropped. */
@@ -102,18 +110,17 @@ export interface LiveAccount extends ServerAccount {
 const FORMER_OWNER = '(none)';
 
 /** All, or that of one tenant's user. */
-export async function readAccounts({ server }: Session, user?: string): Promise<LiveAccount[]> {
-  const only = user && server.escape(user);
-  const owners = await rows(
-    server,
-    `SELECT name, namespace, account FROM ${OWNERS} WHERE kind = 'user' ${only ? `AND name = ${only}` : ''}`,
-  ).catch(noneIfMissing);
+export async function readAccounts({ server }: MemberSession, user?: string): Promise<LiveAccount[]> {
+  const only = user && quoteText(user);
+  const owners = await server
+    .rows(
+      `SELECT name, namespace, account FROM ${OWNERS} WHERE kind = 'user' ${only ? `AND name = ${only}` : ''}`,
+    )
+    .catch(noneIfMissing);
   const byName = new Map(owners.map((row) => [String(row.name), row]));
-  const found = await rows(
-    server,
-    `SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
-      ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`,
-  );
+  const found =
+    await server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
+      ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
   return found.map(({ name, host, locked, marked, fingerprint }) => {
     const owner = String(host) === '%' ? byName.get(String(name)) : undefined;
     const record = jsonIn<AccountRecord>(owner?.account);

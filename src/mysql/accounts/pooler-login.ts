@@ -2,7 +2,7 @@
 import { shorten } from '../../util/shorten.ts';
 import type { Access } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import { inSession } from '../sql/session.ts';
+import { onMember } from '../sql/member.ts';
 
 export type PoolerLogin =
   | { readonly is: 'served' }
@@ -22,7 +22,7 @@ export async function logInThrough(
   const target = { name: 'pooler', host, port, ...operator, certificates, connectTimeout: TIMEOUT };
   try {
     // A demoted primary spares the operator's sessions, so this one must not stay in the pool
-    await inSession(target, TIMEOUT, signal, ({ server }) =>
+    await onMember(target, TIMEOUT, signal, ({ server }) =>
       server.query('KILL CONNECTION_ID()').catch(() => undefined),
     );
     return { is: 'served' };

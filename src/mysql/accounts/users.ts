@@ -6,17 +6,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
-import { quoteName } from '../identifier.ts';
 import type { Grant, SetUsers, WantedDatabase, WantedUser, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import { jsonIn, rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { jsonIn } from '../sql/queryable.ts';
+import { quoteName, quoteText } from '../sql/quote.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
 
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
-/** Whatever spec.config says: an owner that is not committed, or not listed, would give a name away. */
-export const PLAIN_SESSION =
-  'SET SESSION autocommit = 1, sql_safe_updates = 0, sql_select_limit = 1000000000';
 
 /** Whether the server lets a user in with this password. */
 type Admits = (user: string, password: string) => Promise<boolean>;
@@ -30,7 +28,7 @@ interface Given {
   readonly limited?: true;
 }
 
-export async function setUsers(session: Session, wanted: WantedUsers, admits: Admits): Promise<void> {
+export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
   const { server, dialect } = session;
   if (!dialect.users) {
     throw new Permanent(
@@ -38,8 +36,7 @@ export async function setUsers(session: Session, wanted: WantedUsers, admits: Ad
     );
   }
   const refused: Record<string, string> = {};
-  await server.query(PLAIN_SESSION);
-  const [last] = await rows(server, dialect.users);
+  const [last] = await server.rows(dialect.users);
   const guard = await guardOfTenants(session, jsonIn<SetUsers>(last?.users)?.refused);
   const attempt = async (...[kind, name, drops, work]: Parameters<Guard>) => {
     const field = fieldOf(`${kind}s`, { name });
@@ -59,12 +56,12 @@ export async function setUsers(session: Session, wanted: WantedUsers, admits: Ad
   for (const user of wanted.users) {
     const given = accounts.get(user.name);
     if (user.password === undefined ? !given : given?.digest === user.digest) continue;
-    const account = { session, name: server.escape(user.name), given, admits, grantSchema };
+    const account = { session, name: quoteText(user.name), given, admits, grantSchema };
     await attempt('user', user.name, user.password === undefined, () => setUser(user, account));
   }
   // null first: the server merges, and would keep what an earlier order was refused
-  await note(session, server.escape(OPERATOR_USER), { users: null });
-  await note(session, server.escape(OPERATOR_USER), { users: { digest: wanted.digest, refused } });
+  await note(session, quoteText(OPERATOR_USER), { users: null });
+  await note(session, quoteText(OPERATOR_USER), { users: { digest: wanted.digest, refused } });
 }
 
 /**
@@ -74,7 +71,7 @@ export async function setUsers(session: Session, wanted: WantedUsers, admits: Ad
 export const PASSING: ReadonlySet<number> = new Set([1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101]);
 
 export async function setDatabase(
-  { server }: Session,
+  { server }: MemberSession,
   { name, characterSet, collation, absent }: WantedDatabase,
 ): Promise<void> {
   const database = quoteName(name);
@@ -83,21 +80,20 @@ export async function setDatabase(
     return;
   }
   const options = [
-    ...(characterSet ? [`CHARACTER SET ${server.escape(characterSet)}`] : []),
-    ...(collation ? [`COLLATE ${server.escape(collation)}`] : []),
+    ...(characterSet ? [`CHARACTER SET ${quoteText(characterSet)}`] : []),
+    ...(collation ? [`COLLATE ${quoteText(collation)}`] : []),
   ].join(' ');
   await server.query(`CREATE DATABASE IF NOT EXISTS ${database} ${options}`);
   if (options) await server.query(`ALTER DATABASE ${database} ${options}`);
 }
 
 async function accountsOf(
-  { server }: Session,
+  { server }: MemberSession,
   users: readonly WantedUser[],
 ): Promise<ReadonlyMap<string, Given>> {
-  const found = await rows(
-    server,
+  const found = await server.rows(
     "SELECT USER AS name, ATTRIBUTE->'$.given' AS given FROM information_schema.USER_ATTRIBUTES" +
-      ` WHERE HOST = '%' AND USER IN (${server.escape(['', ...users.map(({ name }) => name)])})`,
+      ` WHERE HOST = '%' AND USER IN (${['', ...users.map(({ name }) => name)].map(quoteText)})`,
   );
   return new Map(
     found.map(({ name, given }) => {
@@ -114,13 +110,13 @@ const isGrant = (grant: Partial<Grant> | null): boolean =>
   grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
 
 /** In a database's name, GRANT takes `_` and `%` for any letters, unless the server has partial_revokes. */
-export async function schemaPattern({ server }: Session): Promise<(name: string) => string> {
-  const [row] = await rows(server, 'SELECT @@global.partial_revokes AS literal');
+export async function schemaPattern({ server }: MemberSession): Promise<(name: string) => string> {
+  const [row] = await server.rows('SELECT @@global.partial_revokes AS literal');
   return Number(row?.literal) === 1 ? (name) => name : (name) => name.replace(/[_%]/g, '\\$&');
 }
 
 interface Account {
-  readonly session: Session;
+  readonly session: MemberSession;
   /** A string literal. */
   readonly name: string;
   readonly grantSchema: (name: string) => string;
@@ -142,7 +138,7 @@ async function setUser(
     await server.query(`DROP USER IF EXISTS ${account.name}@'%'`);
     return;
   }
-  const identified = `${account.name}@'%' IDENTIFIED BY ${server.escape(password)}`;
+  const identified = `${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`;
   if (!given) await server.query(`CREATE USER IF NOT EXISTS ${identified}`);
   // Applications go on with the old password until they have read the new one. Said again with the same password, this would end the old one
   else if (!(await admits(name, password))) await changePassword(session, identified);
@@ -164,12 +160,11 @@ export const grantsWith = (before: readonly Grant[], grants: readonly Grant[]): 
 ];
 
 export async function setLimit({ session: { server }, name }: Account, connections = 0): Promise<void> {
-  const [now] = await rows(
-    server,
+  const [now] = await server.rows(
     `SELECT max_user_connections AS most FROM mysql.user WHERE User = ${name} AND Host = '%'`,
   );
   if (Number(now?.most) !== connections)
-    await server.query(`ALTER USER ${name}@'%' WITH MAX_USER_CONNECTIONS ${server.escape(connections)}`);
+    await server.query(`ALTER USER ${name}@'%' WITH MAX_USER_CONNECTIONS ${Number(connections)}`);
 }
 
 export async function setGrants(
@@ -187,7 +182,7 @@ export async function setGrants(
 /** The old password is empty, or of another plugin. */
 const NOT_RETAINED: ReadonlySet<number> = new Set([3878, 3894]);
 
-export async function changePassword({ server }: Session, identified: string): Promise<void> {
+export async function changePassword({ server }: MemberSession, identified: string): Promise<void> {
   try {
     await server.query(`ALTER USER ${identified} RETAIN CURRENT PASSWORD`);
   } catch (error) {
@@ -220,6 +215,6 @@ export const unlessGone = (error: unknown): void => {
 };
 
 /** Sets these keys of an account's attribute and leaves the others. `name` is a string literal. */
-async function note({ server }: Session, name: string, attribute: object): Promise<void> {
-  await server.query(`ALTER USER ${name}@'%' ATTRIBUTE ${server.escape(JSON.stringify(attribute))}`);
+async function note({ server }: MemberSession, name: string, attribute: object): Promise<void> {
+  await server.query(`ALTER USER ${name}@'%' ATTRIBUTE ${quoteText(JSON.stringify(attribute))}`);
 }

@@ -1,9 +1,9 @@
 /** Reads the binary log of one member, as a replica does. */
 import { randomInt } from 'node:crypto';
-import { addAbortSignal, Duplex } from 'node:stream';
-import type { Connection } from 'mysql2/promise';
+import { addAbortSignal } from 'node:stream';
 import type { GtidSet } from '../gtid.ts';
-import { connect, type Target } from '../sql/connect.ts';
+import { sessionOptionsOf, type Target } from '../sql/connect.ts';
+import { Session } from '../sql/session.ts';
 import { eventsIn } from './answers.ts';
 import { dumpRequest } from './request.ts';
 import { spokenOn } from './timeout.ts';
@@ -18,29 +18,18 @@ const SILENCE = 30_000;
  * connection ends with the last event, or when no more of them are asked for.
  */
 export async function* eventsOf(target: Target, have: GtidSet, signal: AbortSignal): AsyncGenerator<Buffer> {
-  const server = await connect(target);
-  server.on('error', () => undefined);
-  const socket = socketOf(server);
+  using server = await Session.open({ ...sessionOptionsOf(target, signal), timeout: SILENCE });
+  const { socket } = server.driver;
   try {
     addAbortSignal(signal, socket);
     // a reader that does not say that it knows checksums is refused. Before 8.0.26, servers know only the second name
-    await server.query({
-      sql: "SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'",
-      timeout: SILENCE,
-    });
+    await server.query("SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'");
     // from here on, the driver sees nothing of what comes
     socket.removeAllListeners('data');
     socket.write(dumpRequest(have, randomInt(...SERVER_IDS)));
     yield* eventsIn(spokenOn(socket, SILENCE));
   } finally {
-    // the driver's own `destroy` only says goodbye, and a server that is busy sending does not listen
+    // a server that is busy sending does not listen to a goodbye
     socket.destroy();
   }
-}
-
-/** Below its promises, the driver has a connection with the encrypted socket. Its types do not tell. */
-function socketOf(server: Connection): Duplex {
-  const { stream } = (server as unknown as { connection: { stream: unknown } }).connection;
-  if (!(stream instanceof Duplex)) throw new Error('this version of mysql2 keeps its socket elsewhere');
-  return stream;
 }

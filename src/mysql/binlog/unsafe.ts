@@ -3,9 +3,9 @@
  * A backup has no rows of MEMORY tables and no files from outside, and a replay has its own order of rows without a key.
  */
 import { microTimestamp } from '../../api/timestamp.ts';
+import { tokensOf, unquoted } from '../sql/lexer.ts';
 import { TELLS, typeOf } from './events.ts';
 import { type Query, queryIn } from './query.ts';
-import { tokensOf, unquoted } from './tokens.ts';
 import type { Transaction } from './transaction.ts';
 
 /** `lacksRows`: they are known not to be in the log. Otherwise a replay is mostly right, and nobody can tell. */
@@ -52,7 +52,7 @@ function findingIn(event: Buffer): Finding | undefined {
   const query = queryIn(event);
   // nearly all of them
   if (query.text === 'BEGIN') return undefined;
-  const rest = tokensOf(query);
+  const rest = tokensOf(query.text, query.backslashEscapes);
   const verb = rest.next().value?.toUpperCase() ?? '';
   if (WRITES.includes(verb)) return { kind: 'statement' };
   if (rest.next().value?.toUpperCase() !== 'TABLE') return undefined;

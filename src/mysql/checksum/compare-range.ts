@@ -3,10 +3,12 @@
  * part is narrowed down, and at last read while the original holds back writes to it and the copies have all its transactions.
  */
 import { parseGtidSet, subtract, union } from '../gtid.ts';
-import { executedOf, QUERY_TIMEOUT, type Queryable, quoteText } from './query.ts';
+import type { Table } from '../sql/catalog.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { quoteText } from '../sql/quote.ts';
+import { executedOf } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
 import { addSums, NO_ROWS, type Sum, sameSum, sumOf } from './sum.ts';
-import type { Table } from './tables.ts';
 
 export interface Server {
   readonly name: string;

@@ -1,4 +1,14 @@
 /** Compares the rows of a server with those of servers that replicate from it, while writes go on. It writes nothing. */
+
+import {
+  describeTable,
+  layoutOf,
+  listTables,
+  quoteTable,
+  type Selection,
+  type Table,
+  type TableName,
+} from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
 import {
   addEach,
@@ -13,15 +23,6 @@ import {
 import { prepareSession } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
 import { type Sum, sumOfTable, Unreadable } from './sum.ts';
-import {
-  describeTable,
-  layoutOf,
-  listTables,
-  quoteTable,
-  type Selection,
-  type Table,
-  type TableName,
-} from './tables.ts';
 
 export type { Server, Servers } from './compare-range.ts';
 

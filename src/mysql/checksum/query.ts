@@ -1,35 +1,18 @@
-/** What the checksum module needs of a session, whether a driver or a mysql client is behind it. */
+/** What a session that reads whole tables needs beyond the preamble. */
 import { serverError } from '../sql/failure.ts';
-
-/** The module selects no NULL, as the mysql client prints it like a text. */
-export type Rows = readonly (readonly (string | null)[])[];
-
-export interface Queryable {
-  /** One statement, with a timeout in milliseconds. Values are as the server prints them. An error of the server has its number in `errno`. */
-  query(sql: string, timeout: number): Promise<Rows>;
-}
-
-/** Milliseconds. information_schema is slow with many tables. */
-export const QUERY_TIMEOUT = 120_000;
-
-export { quoteName } from '../identifier.ts';
-
-/** For a session without NO_BACKSLASH_ESCAPES, as `prepareSession` leaves it. */
-export const quoteText = (text: string): string => `'${text.replace(/[\\']/g, '\\$&')}'`;
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 
 /** Seconds for which a statement waits for DDL. */
 export const METADATA_LOCK_WAIT = 60;
 
-/** Sets all that a checksum depends on, so that no default of a server changes it. */
+/** Sets what a checksum depends on. The mysql client begins with another collation than the driver. */
 export async function prepareSession(db: Queryable): Promise<void> {
   await db.query(
-    `SET NAMES utf8mb4 COLLATE utf8mb4_general_ci, SESSION sql_mode = 'ALLOW_INVALID_DATES', time_zone = '+00:00', autocommit = ON,
-      completion_type = 'NO_CHAIN', sql_auto_is_null = OFF, sql_big_selects = ON, sql_select_limit = 18446744073709551615, max_execution_time = 0,
+    `SET collation_connection = utf8mb4_general_ci, sql_mode = 'ALLOW_INVALID_DATES',
       wait_timeout = 86400, lock_wait_timeout = ${METADATA_LOCK_WAIT}, innodb_lock_wait_timeout = 1
       /*!80030 , show_gipk_in_create_table_and_information_schema = ON */`,
     QUERY_TIMEOUT,
   );
-  await db.query('SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ', QUERY_TIMEOUT);
 }
 
 /**

@@ -1,6 +1,8 @@
 /** Cuts a table into ranges of its key. Together they cover every possible row, whatever is written meanwhile. */
-import { QUERY_TIMEOUT, type Queryable, quoteName } from './query.ts';
-import { type Column, quoteTable, type Table } from './tables.ts';
+
+import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../sql/catalog.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { quoteName } from '../sql/quote.ts';
 
 /** A literal for each column of the key. */
 type Bound = readonly string[];
@@ -55,9 +57,8 @@ export async function* ranges(
   }
 }
 
-const isFloat = ({ type }: Column): boolean => type === 'float' || type === 'double';
 const isNumber = (column: Column): boolean =>
-  isFloat(column) || /^(\w*int|decimal|year|bit)$/.test(column.type);
+  isFloat(column.type) || /^(\w*int|decimal|year|bit)$/.test(column.type);
 const isTime = ({ type }: Column): boolean => /^(date|time)/.test(type);
 
 /** Old servers took surrogates in UTF-8. No literal may hold one now, so such a key is no bound. */
@@ -66,7 +67,7 @@ const holdsSurrogate = ({ charset = '' }: Column, hex: string): boolean =>
 
 function asBound(column: Column): string {
   const name = quoteName(column.name);
-  if (isFloat(column)) return `${name} * 1e0`;
+  if (isFloat(column.type)) return exactFloat(name);
   if (column.type === 'bit') return `CAST(${name} AS UNSIGNED)`;
   return isNumber(column) || isTime(column) ? `CONCAT(${name})` : `HEX(${name})`;
 }
@@ -75,7 +76,7 @@ function asBound(column: Column): string {
 function literalOf(column: Column, value: string): string {
   const form = isNumber(column) ? /^-?[\d.]+(e-?\d+)?$/ : isTime(column) ? /^[\d :.-]+$/ : /^[\dA-F]*$/;
   if (!form.test(value)) throw new Error(`the key ${column.name} has a value that does not fit its type`);
-  if (isNumber(column)) return isFloat(column) && !value.includes('e') ? `${value}e0` : value;
+  if (isNumber(column)) return isFloat(column.type) && !value.includes('e') ? `${value}e0` : value;
   if (isTime(column)) return `'${value}'`;
   const { charset, collation } = column;
   return charset && collation && /^\w+$/.test(charset)

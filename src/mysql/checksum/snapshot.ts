@@ -2,9 +2,11 @@
  * One snapshot in several sessions, with its GTID set. MySQL tells that set only under a lock, and managed services refuse the global one. So
  * another session locks all tables for a moment.
  */
+
+import { listTables, quoteTable, type Selection, type TableName } from '../sql/catalog.ts';
 import { serverError } from '../sql/failure.ts';
-import { executedOf, METADATA_LOCK_WAIT, QUERY_TIMEOUT, type Queryable } from './query.ts';
-import { listTables, quoteTable, type Selection, type TableName } from './tables.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { executedOf, METADATA_LOCK_WAIT } from './query.ts';
 
 export interface SnapshotRequest extends Selection {
   /** Sessions of one server, after `prepareSession`. */

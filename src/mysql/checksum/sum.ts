@@ -2,9 +2,11 @@
  * The checksum of rows: the sum of 60 bits of each row's SHA-256, so it depends neither on their order nor on how a table is cut. The server
  * computes it. CHECKSUM TABLE depends on the row format, and 9.7 has neither MD5 nor SHA-1.
  */
-import { type Queryable, quoteName } from './query.ts';
+
+import { type Column, exactFloat, quoteTable, type Table } from '../sql/catalog.ts';
+import type { Queryable } from '../sql/queryable.ts';
+import { quoteName } from '../sql/quote.ts';
 import { type Range, ranges, WHOLE } from './ranges.ts';
-import { type Column, quoteTable, type Table } from './tables.ts';
 
 export interface Sum {
   readonly rows: number;
@@ -31,7 +33,7 @@ const LARGE = /text$|blob$|^geom|point$|linestring$|polygon$|^vector$/;
 function bytesOf({ name, type }: Column): string {
   const column = quoteName(name);
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
-  if (type === 'float') return `${column} * 1e0`;
+  if (type === 'float') return exactFloat(column);
   // the text of a product has at most 22 characters, too few for -1.2345678901234567e-10
   if (type === 'double') return `CAST(${column} AS JSON)`;
   // the empty text may be a member, or stand for an invalid value

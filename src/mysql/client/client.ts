@@ -1,4 +1,4 @@
-/** The adapter of the `Members` port, built on mysql2. A reconcile opens one short-lived TLS connection to each member. */
+/** The adapter of the `Members` port. A reconcile opens one short-lived TLS connection to each member. */
 
 import { isIPv6 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -32,8 +32,10 @@ import type {
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
 import { placeOf, type Target } from '../sql/connect.ts';
+import { loadDriver } from '../sql/driver.ts';
 import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
-import { inSession, rows, type Session } from '../sql/session.ts';
+import { type MemberSession, onMember } from '../sql/member.ts';
+import { quoteText } from '../sql/quote.ts';
 import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
 
 export interface MysqlMembersOptions {
@@ -103,7 +105,7 @@ export class MysqlMembers implements Members {
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
-        const ask = (query: string) => rows(session.server, query);
+        const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
         return { ...answer, activities: await readActivities(ask) };
       });
@@ -179,14 +181,14 @@ export class MysqlMembers implements Members {
       const { user, password } = access.replication;
       const port = this.#portOf(donor);
       await server.query(STOP);
-      await server.query(`SET GLOBAL clone_valid_donor_list = ${server.escape(`${donor.host}:${port}`)}`);
+      await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
       await server.query('SET GLOBAL super_read_only = OFF');
       // The server remembers only the last clone. If this one failed early, nothing would tell that the member's GTIDs belong to data
       // that an earlier clone dropped
       if ((await lastClone(session)).half) await server.query(dialect.forgetTransactions);
       try {
         await server.query(
-          `CLONE INSTANCE FROM ${server.escape(user)}@${server.escape(donor.host)}:${port} IDENTIFIED BY ${server.escape(password)} REQUIRE SSL`,
+          `CLONE INSTANCE FROM ${quoteText(user)}@${quoteText(donor.host)}:${port} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL`,
         );
       } catch (error) {
         // after a clone the server ends at once, to start with the new data, and its connections end with it
@@ -206,7 +208,7 @@ export class MysqlMembers implements Members {
 
   cancel(member: Member, access: Access, signal: AbortSignal): Promise<void> {
     return this.#ask(member, access, signal, async ({ server }) => {
-      const ask = (query: string) => rows(server, query);
+      const ask = (query: string) => server.rows(query);
       for (const { id } of await ask(JOIN_OR_LEAVE)) await killSession(ask, Number(id));
     }).catch((error: unknown) => {
       // its agent may have restarted it already
@@ -235,8 +237,8 @@ export class MysqlMembers implements Members {
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
       // given through the successor, it must not end the readers there
-      const isOnPrimary = await serverSessions((work) => work((query) => rows(server, query))).isPrimary();
-      const election = server.query(dialect.setPrimary(server.escape(target)));
+      const isOnPrimary = await serverSessions((work) => work((query) => server.rows(query))).isPrimary();
+      const election = server.query(dialect.setPrimary(quoteText(target)));
       await (isOnPrimary ? endingLatecomers(election, 'demotion', this.#sessionsOf(via, access)) : election);
     });
   }
@@ -259,8 +261,8 @@ export class MysqlMembers implements Members {
 
   #sessionsOf(member: Member, access: Access, signal?: AbortSignal): ServerSessions {
     return serverSessions((work) =>
-      inSession(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
-        work((query) => rows(server, query)),
+      onMember(this.#target(member, access), this.#deadline + this.#timeout, signal, ({ server }) =>
+        work((query) => server.rows(query)),
       ),
     );
   }
@@ -288,11 +290,11 @@ export class MysqlMembers implements Members {
     });
   }
 
-  async #speak(stack: Stack, member: Member, session: Session): Promise<void> {
+  async #speak(stack: Stack, member: Member, session: MemberSession): Promise<void> {
     if ((await currentStack(session)) === stack) return;
     const { server } = session;
-    await server.query(`SET GLOBAL group_replication_communication_stack = ${server.escape(stack)}`);
-    const address = server.escape(this.#addresses([member], stack));
+    await server.query(`SET GLOBAL group_replication_communication_stack = ${quoteText(stack)}`);
+    const address = quoteText(this.#addresses([member], stack));
     await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
   }
 
@@ -301,14 +303,14 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal | undefined,
-    work: (session: Session) => Promise<T>,
+    work: (session: MemberSession) => Promise<T>,
   ): Promise<T> {
     // loading the driver is not part of the time limit
-    await import('mysql2');
+    await loadDriver();
     using limit = waitLimit(this.#deadline);
     const longest = MOST_STRETCH * this.#deadline;
     const target = { ...this.#target(member, access), connectTimeout: longest };
-    return await inSession(
+    return await onMember(
       target,
       longest,
       AbortSignal.any([limit.signal, ...(signal ? [signal] : [])]),
@@ -328,7 +330,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    work: (session: Session) => Promise<void>,
+    work: (session: MemberSession) => Promise<void>,
   ): Promise<void> {
     return this.#command(command, member, access, signal, async (session) => {
       if (await hasStarted(session)) return;
@@ -347,7 +349,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    work: (session: Session) => Promise<void>,
+    work: (session: MemberSession) => Promise<void>,
   ): Promise<void> {
     signal.throwIfAborted();
     const target = {
@@ -359,11 +361,7 @@ export class MysqlMembers implements Members {
     if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
     this.#underWay.set(key, command);
-    const done = inSession(target, LONGEST, undefined, async (session) => {
-      // passwords are escaped with backslashes, and a sql_mode in spec.config may make those plain characters
-      await session.server.query("SET SESSION sql_mode = ''");
-      await work(session);
-    }).finally(() => this.#underWay.delete(key));
+    const done = onMember(target, LONGEST, undefined, work).finally(() => this.#underWay.delete(key));
     // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
     done.catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;
@@ -381,10 +379,10 @@ export class MysqlMembers implements Members {
 }
 
 /** In this order: a start that ends between the two questions is not missed. */
-const hasStarted = async (session: Session): Promise<boolean> =>
+const hasStarted = async (session: MemberSession): Promise<boolean> =>
   (await isStarting(session)) || isInGroup(session);
 
-async function isInGroup(session: Session): Promise<boolean> {
+async function isInGroup(session: MemberSession): Promise<boolean> {
   const state = await ownState(session);
   return (
     state === 'ONLINE' || state === 'RECOVERING' || (state === 'OFFLINE' && (await isStandalone(session)))
@@ -392,21 +390,21 @@ async function isInGroup(session: Session): Promise<boolean> {
 }
 
 /** Until it is stopped, a member in ERROR refuses to start, to commit a timeline marker and to change its member actions. */
-async function clearError(session: Session): Promise<void> {
+async function clearError(session: MemberSession): Promise<void> {
   if ((await ownState(session)) === 'ERROR') await session.server.query(STOP);
 }
 
-const executedOn = async ({ server }: Session): Promise<string> =>
-  compact((await rows(server, 'SELECT @@global.gtid_executed AS executed'))[0]?.executed);
+const executedOn = async ({ server }: MemberSession): Promise<string> =>
+  compact((await server.rows('SELECT @@global.gtid_executed AS executed'))[0]?.executed);
 
 /**
  * Begins a timeline. Doing it twice has the effect of once. Meanwhile the server stays read_only, so that clients can write nothing, and the marker is the
  * only transaction before those of the group.
  */
-async function mark({ server }: Session, timeline: string): Promise<void> {
+async function mark({ server }: MemberSession, timeline: string): Promise<void> {
   await server.query('SET GLOBAL super_read_only = OFF');
   try {
-    await server.query(`SET SESSION gtid_next = ${server.escape(`${timeline}:1`)}`);
+    await server.query(`SET SESSION gtid_next = ${quoteText(`${timeline}:1`)}`);
     await server.query('BEGIN');
     await server.query('COMMIT');
     await server.query("SET SESSION gtid_next = 'AUTOMATIC'");
@@ -416,21 +414,19 @@ async function mark({ server }: Session, timeline: string): Promise<void> {
 }
 
 /** Sets what a start needs and the server does not keep up to date by itself: the seeds and the account for recovery. */
-async function prepare(session: Session, { replication }: Access, seeds: string): Promise<void> {
+async function prepare(session: MemberSession, { replication }: Access, seeds: string): Promise<void> {
   const { server, dialect } = session;
   // an earlier bootstrap may have been cut short before it switched this off
   await server.query('SET GLOBAL group_replication_bootstrap_group = OFF');
-  await server.query(`SET GLOBAL group_replication_group_seeds = ${server.escape(seeds)}`);
+  await server.query(`SET GLOBAL group_replication_group_seeds = ${quoteText(seeds)}`);
   await server.query(OWN_LOG_OFF);
-  await server.query(
-    dialect.recoveryAccount(server.escape(replication.user), server.escape(replication.password)),
-  );
+  await server.query(dialect.recoveryAccount(quoteText(replication.user), quoteText(replication.password)));
 }
 
 /** ER_GROUP_REPLICATION_RUNNING: another reconcile gave the command a moment earlier. */
 const ALREADY_RUNNING = 3093;
 
-async function start({ server }: Session): Promise<void> {
+async function start({ server }: MemberSession): Promise<void> {
   await server.query(START).catch((error: unknown) => {
     if (serverError(error) !== ALREADY_RUNNING) throw error;
   });

@@ -4,7 +4,7 @@
  */
 import { hash } from 'node:crypto';
 import { canClone } from '../dialect.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { readZone, sampleZone, type Zone } from './system-zone.ts';
 
 interface Variable {
@@ -38,9 +38,9 @@ export interface ReplaySettings {
   readonly systemZone: Zone;
 }
 
-async function variablesOf({ server }: Session): Promise<ReplaySettings['variables']> {
+async function variablesOf({ server }: MemberSession): Promise<ReplaySettings['variables']> {
   const columns = [...REPLAY_VARIABLES.keys()].map((name) => `@@global.${name} AS ${name}`);
-  const [row = {}] = await rows(server, `SELECT ${columns.join(', ')} LIMIT 1`);
+  const [row = {}] = await server.rows(`SELECT ${columns.join(', ')} LIMIT 1`);
   return Object.fromEntries(Object.entries(row).map(([name, value]) => [name, String(value ?? '')]));
 }
 
@@ -48,12 +48,12 @@ const digestOf = (variables: ReplaySettings['variables'], sample: Zone): string 
   hash('sha256', JSON.stringify([variables, sample]), 'hex').slice(0, 16);
 
 /** Equal for servers with the same settings. Undefined: it is too old for backups. */
-export async function settingsDigest(session: Session): Promise<string | undefined> {
+export async function settingsDigest(session: MemberSession): Promise<string | undefined> {
   if (!canClone(session.version)) return undefined;
   return digestOf(...(await Promise.all([variablesOf(session), sampleZone(session)])));
 }
 
-export async function readReplaySettings(session: Session): Promise<ReplaySettings> {
+export async function readReplaySettings(session: MemberSession): Promise<ReplaySettings> {
   const variables = await variablesOf(session);
   return {
     digest: digestOf(variables, await sampleZone(session)),

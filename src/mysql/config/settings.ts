@@ -2,7 +2,9 @@
 import { compareVersions, logStatusOf } from '../dialect.ts';
 import type { BinlogSettings, ServerSettings, Values } from '../server-settings.ts';
 import { serverError } from '../sql/failure.ts';
-import { type Row, rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import type { Row } from '../sql/queryable.ts';
+import { quoteBytes } from '../sql/quote.ts';
 import { DURABLE, oldName, UNSAFE_NAMES } from './unsafe.ts';
 
 /** No variable shows these. `log_bin` stays ON when binlog_error_action has closed the log. */
@@ -65,20 +67,19 @@ const LOG_STATUS_TIMEOUT = 250;
  * Must be the last use of the session: the status of the binary log waits for a lock that a commit holds for as long as the volume is full or hangs.
  * Undefined when the server refuses a query, as a member must not count as silent for that.
  */
-export async function readSettings(session: Session): Promise<ServerSettings | undefined> {
+export async function readSettings(session: MemberSession): Promise<ServerSettings | undefined> {
   const { server, version } = session;
   const atLeast = (since: string): boolean => compareVersions(version, since) >= 0;
   const logStatus = logStatusOf(version);
   const columns = variablesOf(version).map((name) => `${text(`@@global.${name}`)} AS ${name}`);
   try {
     const [[{ waiting, ...variables } = {}], persisted, filters] = await Promise.all([
-      rows(
-        server,
+      server.rows(
         `SELECT ${columns.join(', ')}, (SELECT COUNT(*) FROM performance_schema.threads` +
           ` WHERE PROCESSLIST_COMMAND = 'Query' AND PROCESSLIST_INFO = '${logStatus}') AS waiting`,
       ),
-      atLeast('8.0.0') ? rows(server, PERSISTED) : [],
-      atLeast('8.0.0') ? rows(server, FILTERS) : [],
+      atLeast('8.0.0') ? server.rows(PERSISTED) : [],
+      atLeast('8.0.0') ? server.rows(FILTERS) : [],
     ]);
     if (waiting === undefined) return undefined;
     return {
@@ -93,16 +94,15 @@ export async function readSettings(session: Session): Promise<ServerSettings | u
   }
 }
 
-async function readBinlogSettings({ server }: Session, logStatus: string): Promise<BinlogSettings> {
-  const [status] = await rows(server, logStatus);
+async function readBinlogSettings({ server }: MemberSession, logStatus: string): Promise<BinlogSettings> {
+  const [status] = await server.rows(logStatus);
   if (!status) return { running: { log_bin: 'OFF' }, isComplete: false };
   const [only, ignored] = [String(status.Binlog_Do_DB ?? ''), String(status.Binlog_Ignore_DB ?? '')];
   const running = { ...(only && { binlog_do_db: only }), ...(ignored && { binlog_ignore_db: ignored }) };
   if (only || !ignored) return { running, isComplete: !only };
-  const databases = await rows(
-    server,
+  const databases = await server.rows(
     "SELECT 1 FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT IN ('information_schema', 'performance_schema')" +
-      ` AND INSTR(x'${Buffer.from(`,${ignored},`.toLowerCase()).toString('hex')}', CAST(LOWER(CONCAT(',', SCHEMA_NAME, ',')) AS BINARY)) LIMIT 1`,
+      ` AND INSTR(${quoteBytes(`,${ignored},`.toLowerCase())}, CAST(LOWER(CONCAT(',', SCHEMA_NAME, ',')) AS BINARY)) LIMIT 1`,
   );
   return { running, isComplete: databases.length === 0 };
 }

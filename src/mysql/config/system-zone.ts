@@ -2,7 +2,9 @@
  * The time zone that a server calls SYSTEM. It tells only an abbreviation, and the zone may come from TZ, a mount or the image. So its offsets are asked
  * for, over the years that a TIMESTAMP can hold.
  */
-import { jsonIn, rows, type Session } from '../sql/session.ts';
+
+import type { MemberSession } from '../sql/member.ts';
+import { jsonIn } from '../sql/queryable.ts';
 
 /** Seconds east of UTC, by the second since 1970 from which they hold. */
 export type Zone = Readonly<Record<string, number>>;
@@ -17,12 +19,12 @@ const every = (days: number): number[] =>
   Array.from({ length: Math.ceil((LAST - FIRST) / (days * DAY)) }, (_, index) => FIRST + index * days * DAY);
 
 /** Without any table: a new primary holds up other queries until it has applied its backlog. */
-async function offsetsAt({ server }: Session, times: readonly number[]): Promise<Zone> {
+async function offsetsAt({ server }: MemberSession, times: readonly number[]): Promise<Zone> {
   const clocks = times.map((time) => {
     const utc = new Date(time * 1_000).toISOString().slice(0, 19);
     return `TO_SECONDS(CONVERT_TZ('${utc}', '+00:00', 'SYSTEM'))`;
   });
-  const [row] = await rows(server, `SELECT JSON_ARRAY(${clocks}) AS clocks LIMIT 1`);
+  const [row] = await server.rows(`SELECT JSON_ARRAY(${clocks}) AS clocks LIMIT 1`);
   const reported = jsonIn<number[]>(row?.clocks) ?? [];
   return Object.fromEntries(
     reported.map((clock, index) => [times[index], clock - EPOCH - Number(times[index])]),
@@ -30,10 +32,10 @@ async function offsetsAt({ server }: Session, times: readonly number[]): Promise
 }
 
 /** Enough to tell zones apart, and cheap. The samples drift through the seasons. */
-export const sampleZone = (session: Session): Promise<Zone> => offsetsAt(session, every(193));
+export const sampleZone = (session: MemberSession): Promise<Zone> => offsetsAt(session, every(193));
 
 /** Each change to the second, if its offset holds for three days. */
-export async function readZone(session: Session): Promise<Zone> {
+export async function readZone(session: MemberSession): Promise<Zone> {
   let known: Zone = {};
   for (let unknown = every(3); unknown.length > 0; ) {
     known = { ...known, ...(await offsetsAt(session, unknown)) };

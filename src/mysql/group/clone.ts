@@ -1,7 +1,7 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
 
 import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { isFollowerGroup } from './follower.ts';
 import { withoutMarkers } from './timeline.ts';
 
@@ -25,8 +25,8 @@ const NONE: LastClone = {
   failure: '',
 };
 
-export async function lastClone({ server, dialect }: Session): Promise<LastClone> {
-  const [clone] = dialect.clone ? await rows(server, dialect.clone) : [];
+export async function lastClone({ server, dialect }: MemberSession): Promise<LastClone> {
+  const [clone] = dialect.clone ? await server.rows(dialect.clone) : [];
   if (!clone) return NONE;
   if (clone.state === 'Completed') return { ...NONE, completedAt: Number(clone.ended) * 1_000 };
   // after its server was killed, a clone stays 'In Progress' for ever: only one with a connection that works on it is running

@@ -5,7 +5,8 @@
 import { shorten } from '../../util/shorten.ts';
 import type { StartKind } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { quoteText } from '../sql/quote.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 export interface FailedStart {
@@ -26,9 +27,8 @@ const SEE_THE_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097])
 
 const SYNTAX_ERROR = 1064;
 
-async function read({ server }: Session): Promise<{ now: number; last: FailedStart | undefined }> {
-  const [row] = await rows(
-    server,
+async function read({ server }: MemberSession): Promise<{ now: number; last: FailedStart | undefined }> {
+  const [row] = await server.rows(
     'SELECT @@global.group_replication_group_seeds AS note, UNIX_TIMESTAMP(NOW(6)) AS now',
   );
   const now = Number(row?.now ?? 0);
@@ -43,16 +43,16 @@ async function read({ server }: Session): Promise<{ now: number; last: FailedSta
   };
 }
 
-export const lastFailedStart = async (session: Session): Promise<FailedStart | undefined> =>
+export const lastFailedStart = async (session: MemberSession): Promise<FailedStart | undefined> =>
   (await read(session)).last;
 
 /**
  * Runs `start`, and notes an error of the server before it throws it. `isOvertaken`: another start is running or has succeeded, and needs the seeds.
  */
 export async function notingFailure(
-  session: Session,
+  session: MemberSession,
   kind: StartKind,
-  isOvertaken: (session: Session) => Promise<boolean>,
+  isOvertaken: (session: MemberSession) => Promise<boolean>,
   start: () => Promise<void>,
 ): Promise<void> {
   const { now: began, last } = await read(session);
@@ -75,13 +75,18 @@ export async function notingFailure(
   }
 }
 
-async function loggedSince({ server, dialect }: Session, seconds: number): Promise<string | undefined> {
-  const [row] = dialect.startError ? await rows(server, dialect.startError(seconds)) : [];
+async function loggedSince({ server, dialect }: MemberSession, seconds: number): Promise<string | undefined> {
+  const [row] = dialect.startError ? await server.rows(dialect.startError(seconds)) : [];
   return row && String(row.message);
 }
 
-async function write({ server }: Session, kind: StartKind, times: number, message: string): Promise<void> {
-  const note = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${server.escape(shorten(message, LONGEST))})`;
+async function write(
+  { server }: MemberSession,
+  kind: StartKind,
+  times: number,
+  message: string,
+): Promise<void> {
+  const note = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, LONGEST))})`;
   await server.query(
     `SET GLOBAL group_replication_group_seeds = IF(${IS_STANDALONE}, 'standalone', ${note})`,
   );

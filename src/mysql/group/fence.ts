@@ -6,7 +6,7 @@ import { Permanent } from '../../errors.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import type { ReadOnly } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 const ACTION = "'mysql_disable_super_read_only_if_primary'";
@@ -21,25 +21,24 @@ export const setFence = (isToFence: boolean): string =>
 const NO_SUCH_TABLE = 1146;
 
 /** Undefined: the server has no member actions. */
-export async function isFenced({ server, dialect }: Session): Promise<boolean | undefined> {
+export async function isFenced({ server, dialect }: MemberSession): Promise<boolean | undefined> {
   if (!dialect.hasMemberActions) return undefined;
-  const [row] = await rows(
-    server,
-    `SELECT enabled FROM performance_schema.replication_group_member_actions WHERE name = ${ACTION}`,
-  ).catch((error: unknown) => {
-    // the plugin brings the table, and a server without it must still answer
-    if (serverError(error) !== NO_SUCH_TABLE) throw error;
-    return [];
-  });
+  const [row] = await server
+    .rows(`SELECT enabled FROM performance_schema.replication_group_member_actions WHERE name = ${ACTION}`)
+    .catch((error: unknown) => {
+      // the plugin brings the table, and a server without it must still answer
+      if (serverError(error) !== NO_SUCH_TABLE) throw error;
+      return [];
+    });
   return row !== undefined && Number(row.enabled) === 0;
 }
 
-async function setAction({ server }: Session, isToFence: boolean): Promise<void> {
+async function setAction({ server }: MemberSession, isToFence: boolean): Promise<void> {
   await server.query(`SELECT ${setFence(isToFence)}`);
 }
 
 /** On a member that is about to start its group. Its data may be a backup of a fenced Mysql, or older than the spec. */
-export async function fenceBeforeStart(session: Session, isToFence: boolean): Promise<void> {
+export async function fenceBeforeStart(session: MemberSession, isToFence: boolean): Promise<void> {
   if (((await isFenced(session)) ?? isToFence) === isToFence) return;
   await session.server.query('SET GLOBAL super_read_only = OFF');
   try {
@@ -53,7 +52,7 @@ export async function fenceBeforeStart(session: Session, isToFence: boolean): Pr
 export const IS_PRIMARY = `(${IS_STANDALONE} OR EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY'))`;
 
 /** Cut short at any point, the next report shows that the order is still due. */
-export async function fencePrimary(session: Session, readOnly: ReadOnly): Promise<void> {
+export async function fencePrimary(session: MemberSession, readOnly: ReadOnly): Promise<void> {
   const { server, dialect, version } = session;
   if (!readOnly) {
     await server.query(`SET GLOBAL read_only = NOT ${IS_PRIMARY}`);

@@ -3,22 +3,22 @@
  * overwrites them, so the marker cannot outlast the decision.
  */
 import type { MemberAnswer } from '../members.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 
 /** An expression. scripts/lib/env.sh has the same. */
 export const IS_STANDALONE = "@@global.group_replication_group_seeds <=> 'standalone'";
 
-export const isStandalone = async ({ server }: Session): Promise<boolean> =>
-  Number((await rows(server, `SELECT ${IS_STANDALONE} AS marked`))[0]?.marked) === 1;
+export const isStandalone = async ({ server }: MemberSession): Promise<boolean> =>
+  Number((await server.rows(`SELECT ${IS_STANDALONE} AS marked`))[0]?.marked) === 1;
 
 /** One statement, which the server completes even if the function ends. */
-export async function startStandalone({ server }: Session, readOnly: boolean): Promise<void> {
+export async function startStandalone({ server }: MemberSession, readOnly: boolean): Promise<void> {
   await server.query(
     `SET GLOBAL read_only = ${readOnly ? 'ON' : 'OFF'}, GLOBAL group_replication_group_seeds = 'standalone'`,
   );
 }
 
-export async function stopStandalone({ server }: Session): Promise<void> {
+export async function stopStandalone({ server }: MemberSession): Promise<void> {
   // while this waits for a long statement, all other writers wait behind it
   await server.query('SET SESSION lock_wait_timeout = 1');
   await server.query("SET GLOBAL super_read_only = ON, GLOBAL group_replication_group_seeds = ''");

@@ -1,7 +1,7 @@
 /** Why a member that is not ONLINE could not start, by its error log and by the note of the last command. */
 
 import type { MemberAnswer, Refusals } from '../members.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { lastFailedStart } from './failed-start.ts';
 
 /** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
@@ -15,10 +15,10 @@ const MOST_NAMED = 5;
 
 /** Undefined: no start has ever failed. */
 export async function startTrouble(
-  session: Session,
+  session: MemberSession,
 ): Promise<Pick<MemberAnswer, 'refused' | 'trouble'> | undefined> {
   const [[logged], noted] = await Promise.all([
-    rows(session.server, session.dialect.refusal),
+    session.server.rows(session.dialect.refusal),
     lastFailedStart(session),
   ]);
   if (!logged && !noted) return undefined;
@@ -40,8 +40,8 @@ export async function startTrouble(
 const unwrapped = (message: string): string => message.replace(/^Plugin \w+ reported: '(.*)'$/s, '$1');
 
 /** They outlast the pod and win over spec.config, so neither a new pod nor a corrected spec helps. */
-async function withPersisted(words: string, { server, dialect }: Session): Promise<string> {
-  const names = (dialect.persisted ? await rows(server, dialect.persisted) : []).map(({ name }) =>
+async function withPersisted(words: string, { server, dialect }: MemberSession): Promise<string> {
+  const names = (dialect.persisted ? await server.rows(dialect.persisted) : []).map(({ name }) =>
     String(name),
   );
   if (names.length === 0) return words;

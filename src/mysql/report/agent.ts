@@ -1,7 +1,7 @@
 /** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (src/agent/tasks/publisher.ts). */
 
 import { readValue } from '../protocol/values.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
 
 /** Only the local account counts: any client could set variables of these names. */
@@ -10,14 +10,14 @@ const PUBLISHED =
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
   " WHERE t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID";
 
-export async function readPublished({ server }: Session): Promise<Readonly<Record<string, string>>> {
+export async function readPublished({ server }: MemberSession): Promise<Readonly<Record<string, string>>> {
   // performance_schema shows an empty text as NULL
   const published: Record<string, string> = Object.fromEntries(
-    (await rows(server, PUBLISHED)).map(({ name, value }) => [name, String(value ?? '')]),
+    (await server.rows(PUBLISHED)).map(({ name, value }) => [name, String(value ?? '')]),
   );
   const scanned = readValue(published, 'ddl_count');
   if (scanned === undefined) return published;
   // the agent takes seconds to notice DDL, and a standalone member must not grow on a list from before it
-  const count = ddlCountIn(await rows(server, showDdlCounters()));
+  const count = ddlCountIn(await server.rows(showDdlCounters()));
   return count === scanned ? published : { ...published, incompatible_tables: '' };
 }

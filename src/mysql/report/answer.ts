@@ -8,13 +8,14 @@ import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
 import { startTrouble } from '../group/start-trouble.ts';
 import type { MemberReport, MemberRole, MemberState, Peer, Refusals, SetUsers } from '../members.ts';
-import { jsonIn, type Row, rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { jsonIn, type Row } from '../sql/queryable.ts';
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 
 export async function readAnswer(
   name: string,
-  session: Session,
+  session: MemberSession,
   duringBootstrap = false,
 ): Promise<MemberReport> {
   const { server, dialect, version, uuid } = session;
@@ -24,12 +25,11 @@ export async function readAnswer(
       server
         .query("SET SESSION group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'")
         .catch(() => undefined),
-    rows(
-      server,
+    server.rows(
       `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
         ' @@global.max_connections AS connections, @@global.require_secure_transport AS secure',
     ),
-    rows(server, JOIN_OR_LEAVE),
+    server.rows(JOIN_OR_LEAVE),
     peersOf(session),
   ]);
   // its view cannot be read until the STOP ends, and it may still count in that view
@@ -41,12 +41,11 @@ export async function readAnswer(
   const isInView = up && listed.state !== 'ERROR';
   const viewId = isInView ? await viewOf(session, duringBootstrap && peers.length === 1) : undefined;
   const [[channel], [attribute], clone, agent, fenced] = await Promise.all([
-    rows(
-      server,
+    server.rows(
       'SELECT RECEIVED_TRANSACTION_SET AS received FROM performance_schema.replication_connection_status' +
         " WHERE CHANNEL_NAME = 'group_replication_applier'",
     ),
-    dialect.users ? rows(server, dialect.users) : [],
+    dialect.users ? server.rows(dialect.users) : [],
     lastClone(session),
     readPublished(session),
     isFenced(session),
@@ -100,28 +99,27 @@ export async function readAnswer(
 }
 
 /** The id cannot be read until START returns. A member that is alone shares its view with nobody, so any id of its own will do. */
-async function viewOf(session: Session, mayBeBootstrapping: boolean): Promise<string | undefined> {
+async function viewOf(session: MemberSession, mayBeBootstrapping: boolean): Promise<string | undefined> {
   if (mayBeBootstrapping && (await isStarting(session))) return `${session.uuid}:1`;
-  const [row] = await rows(session.server, session.dialect.view);
+  const [row] = await session.server.rows(session.dialect.view);
   return row?.view ? String(row.view) : undefined;
 }
 
 /** Another process of the function may have given the command. The server goes on with it when that process is gone. */
-export async function isStarting({ server }: Session): Promise<boolean> {
-  const running = await rows(
-    server,
+export async function isStarting({ server }: MemberSession): Promise<boolean> {
+  const running = await server.rows(
     `SELECT 1 AS running FROM performance_schema.threads WHERE PROCESSLIST_INFO = '${START}' AND PROCESSLIST_COMMAND = 'Query'`,
   );
   return running.length > 0;
 }
 
 /** OFFLINE when the server knows of no group. */
-export const ownState = async (session: Session): Promise<MemberState> =>
+export const ownState = async (session: MemberSession): Promise<MemberState> =>
   (await peersOf(session)).find((peer) => peer.uuid === session.uuid)?.state ?? 'OFFLINE';
 
-const peersOf = async ({ server, dialect }: Session): Promise<Peer[]> =>
+const peersOf = async ({ server, dialect }: MemberSession): Promise<Peer[]> =>
   // a server that was never in a group lists one member without an id
-  (await rows(server, dialect.peers)).filter((row) => row.id).map(toPeer);
+  (await server.rows(dialect.peers)).filter((row) => row.id).map(toPeer);
 
 const STATES: readonly MemberState[] = ['ONLINE', 'RECOVERING', 'OFFLINE', 'ERROR', 'UNREACHABLE'];
 const ROLES: readonly MemberRole[] = ['PRIMARY', 'SECONDARY'];

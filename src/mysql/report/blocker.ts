@@ -1,6 +1,6 @@
 /** Finds by SQL why a write would not commit. */
 import { type Blocker, parseBlocker } from '../protocol/blocker.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 
 const CLIENT = "NAME = 'thread/sql/one_connection'";
 
@@ -17,16 +17,14 @@ export const committing = (seconds: number): string =>
  * What one check of a primary shows, for when no agent tells. The times are those of whole statements, so one old statement in its commit may be
  * just a big transaction. The count of connections includes this one.
  */
-export async function readBlocker({ server, dialect }: Session): Promise<Blocker | undefined> {
-  const [row] = await rows(
-    server,
-    `SELECT CASE WHEN ${committing(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
+export async function readBlocker({ server, dialect }: MemberSession): Promise<Blocker | undefined> {
+  const [row] =
+    await server.rows(`SELECT CASE WHEN ${committing(10)} AND ${dialect.waitsForRoom ?? 'FALSE'} THEN 'DiskFull'
       WHEN @@global.offline_mode THEN 'OfflineMode'
       WHEN ${IS_ELECTING} THEN NULL
       WHEN @@global.read_only THEN 'PrimaryReadOnly'
       WHEN SUM(PROCESSLIST_STATE IN ('Waiting for global read lock', 'Waiting for commit lock') AND PROCESSLIST_TIME >= 10) THEN 'GlobalReadLock'
       WHEN ${CLIENTS} > @@global.max_connections THEN 'TooManyConnections'
-      WHEN ${committing(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`,
-  );
+      WHEN ${committing(30)} > 1 THEN 'CommitsStalled' END AS blocker FROM performance_schema.threads`);
   return parseBlocker(row?.blocker);
 }

@@ -1,8 +1,9 @@
 /** Tables that take no writes in a group, as the agent of a primary publishes them. */
-import { shownName } from '../identifier.ts';
+
 import type { MemberAnswer } from '../members.ts';
 import type { FaultyTable } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
+import { shownName } from '../sql/quote.ts';
 
 export interface IncompatibleTables {
   readonly count: number;

@@ -1,9 +1,9 @@
 /** The digest of a member's table definitions, and when two of them may be compared. */
 import { contains, type GtidSet, isGtidSet, parseGtidSet } from '../gtid.ts';
-import { shownName } from '../identifier.ts';
 import type { MemberAnswer } from '../members.ts';
 import type { Tables } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
+import { shownName } from '../sql/quote.ts';
 
 /** DatedDefinitions, ready to compare and to show. */
 export interface TableDigest extends Tables {

@@ -3,7 +3,7 @@
  * that provider's: elsewhere, `repluser` is somebody's own account.
  */
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import { SERVER_SCHEMAS } from '../checksum/tables.ts';
+import { SERVER_SCHEMAS } from '../sql/catalog.ts';
 
 export interface Provider {
   readonly id: 'rds' | 'cloudsql' | 'azure' | 'aiven';

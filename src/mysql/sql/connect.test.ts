@@ -24,7 +24,7 @@ describe('the operator logs in', () => {
     const stranger = await issue({ ...request, now: new Date() });
     await using member = await scriptedServer('9.7.4');
     await using other = await scriptedServer('9.7.4', undefined, [], stranger);
-    (await connect(targetAt(member.port, CERTIFICATES))).destroy();
+    (await connect(targetAt(member.port, CERTIFICATES))).close();
     assert.deepEqual(member.users, ['operator']);
     await assert.rejects(connect(targetAt(other.port, CERTIFICATES)), { name: 'Unproven' });
     await assert.rejects(connect(targetAt(other.port, [])), { name: 'Unproven' });
@@ -35,14 +35,14 @@ describe('the operator logs in', () => {
     const expired = await issue({ ...request, now: new Date('2020-01-01') });
     const { fingerprint256 } = new X509Certificate(expired.certificate);
     await using member = await scriptedServer('9.7.4', undefined, [], expired);
-    (await connect(targetAt(member.port, [...CERTIFICATES, fingerprint256]))).destroy();
+    (await connect(targetAt(member.port, [...CERTIFICATES, fingerprint256]))).close();
     assert.deepEqual(member.users, ['operator']);
   });
 
   test('to a server that is too old to show it', async () => {
     const own = await issue({ ...request, now: new Date() });
     await using member = await scriptedServer('5.7.44', undefined, [], own);
-    (await connect(targetAt(member.port, undefined))).destroy();
+    (await connect(targetAt(member.port, undefined))).close();
     assert.deepEqual(member.users, ['operator']);
   });
 });
@@ -50,8 +50,8 @@ describe('the operator logs in', () => {
 test('a connection has no room for prepared statements', async () => {
   await using member = await scriptedServer('9.7.4');
   const server = await connect(targetAt(member.port, CERTIFICATES));
-  server.destroy();
-  assert.equal(server.config.maxPreparedStatements, 1);
+  server.close();
+  assert.equal(server.driver.config.maxPreparedStatements, 1);
 });
 
 test('connections share one TLS context, and none resumes a session', async (context) => {
@@ -60,7 +60,7 @@ test('connections share one TLS context, and none resumes a session', async (con
   for (let count = 0; count < 3; count += 1) {
     const server = await connect(targetAt(member.port, CERTIFICATES));
     await server.query('SELECT 1');
-    server.destroy();
+    server.close();
   }
   const options = mock.calls.map(({ arguments: [first] }) => first as unknown as tls.ConnectionOptions);
   assert.equal(new Set(options.map(({ secureContext }) => secureContext ?? assert.fail())).size, 1);

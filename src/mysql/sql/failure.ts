@@ -1,9 +1,16 @@
 /** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
 
-import { type Failure, Permanent, Retryable } from '../../errors.ts';
+import { Disconnected, type Failure, Permanent, Retryable } from '../../errors.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { MemberSilence } from '../members.ts';
-import { Unproven } from './connect.ts';
+
+/** Whoever answers may be a member that does not have the certificate yet, or a stranger. */
+export class Unproven extends Error {
+  override readonly name = 'Unproven';
+  constructor() {
+    super('presents a certificate that the operator does not know');
+  }
+}
 
 /**
  * Errors of the server that stay when we try again (MySQL manual, server error reference): syntax, access denied, unknown variable, wrong
@@ -30,8 +37,11 @@ export function toFailure(member: string, error: unknown): Failure {
 /** ER_CON_COUNT_ERROR. */
 const TOO_MANY_CONNECTIONS = 1040;
 
-const codeOf = (error: unknown): unknown =>
-  error instanceof Error && 'code' in error ? error.code : undefined;
+/** The name that Node or the driver has for an error, such as ECONNREFUSED. */
+export function codeOf(error: unknown): string | undefined {
+  const origin = error instanceof Disconnected ? error.cause : error;
+  return origin instanceof Error && 'code' in origin ? String(origin.code) : undefined;
+}
 
 /** The report about a member that gave none. */
 export function silenceOf(name: string, error: unknown): MemberSilence {

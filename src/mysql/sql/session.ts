@@ -1,64 +1,189 @@
-/** One short-lived TLS connection to one member, with the dialect that its server speaks. */
-import type { Connection } from 'mysql2/promise';
-import { Retryable } from '../../errors.ts';
-import { dialectFor } from '../dialect.ts';
-import type { Dialect } from '../dialects/dialect.ts';
-import { connect, type Target } from './connect.ts';
+/** A session on a MySQL server: it begins with the preamble, and every statement has a deadline. */
+import { randomUUID } from 'node:crypto';
+import { Disconnected } from '../../errors.ts';
+import { killTagged, mustFinish, TAG_ATTRIBUTE } from './abandon.ts';
+import {
+  type Done,
+  Driver,
+  type DriverOptions,
+  loadDriver,
+  type Mysql2,
+  type Reply,
+  type Statement,
+} from './driver.ts';
+import { serverError, Unproven } from './failure.ts';
+import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
+import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 
-export interface Session {
-  readonly server: Connection;
-  /** `SELECT @@version`. */
-  readonly version: string;
-  readonly dialect: Dialect;
-  /** server_uuid. */
-  readonly uuid: string;
+export interface SessionOptions extends DriverOptions {
+  /** Milliseconds for each statement without a timeout of its own. */
+  readonly timeout: number;
+  /** Milliseconds for the login. Default: `timeout`. */
+  readonly connectTimeout?: number;
+  /** Closes the session. */
+  readonly signal?: AbortSignal | undefined;
 }
 
-/**
- * Connects, works, and always disconnects. Throws Retryable when `timeLimit` (milliseconds) or `signal` ends first; the server then still
- * finishes the statement that it has received.
- */
-export async function inSession<T>(
-  target: Target,
-  timeLimit: number,
-  signal: AbortSignal | undefined,
-  work: (session: Session) => Promise<T>,
-): Promise<T> {
-  // loading the driver is not part of the time limit
-  await import('mysql2');
-  const limits = AbortSignal.any([AbortSignal.timeout(timeLimit), ...(signal ? [signal] : [])]);
-  const late = () => new Retryable(`${target.name}: no answer in time`);
-  if (limits.aborted) throw late();
-  const ended = Promise.withResolvers<never>();
-  const end = () => ended.reject(late());
-  limits.addEventListener('abort', end, { once: true });
-  const connecting = connect(target);
-  let server: Connection | undefined;
-  try {
-    server = await Promise.race([connecting, ended.promise]);
-    server.on('error', () => undefined);
-    return await Promise.race([begin(server).then(work), ended.promise]);
-  } finally {
-    limits.removeEventListener('abort', end);
-    if (server) server.destroy();
-    else connecting.then((tooLate) => tooLate.destroy()).catch(() => undefined);
+export const NO_TIMEOUT = Number.POSITIVE_INFINITY;
+/** For the whole session that sends a KILL. */
+const KILL_TIMEOUT_MS = 5_000;
+const ER_SPECIFIC_ACCESS_DENIED = 1227;
+
+const kills = new Set<Promise<unknown>>();
+
+/** For a process that is about to exit. Resolves when each KILL under way is sent or has timed out. */
+export async function killsSettled(): Promise<void> {
+  // sessions that the same abort ends may not have closed yet
+  await new Promise((resolve) => setImmediate(resolve));
+  await Promise.all(kills);
+}
+
+export class Session implements Sql, Queryable, Disposable {
+  /** For the adapters that read the socket themselves. */
+  readonly driver: Driver;
+  readonly #options: SessionOptions;
+  readonly #tag = randomUUID();
+  /** The statements without an answer, by their callbacks. The server has received only the first. */
+  readonly #waiting = new Map<(error: Error) => void, string>();
+  readonly #abort = (): void => this.close();
+  #killsAbandoned = false;
+  #ended: Disconnected | undefined;
+
+  private constructor(mysql2: Mysql2, options: SessionOptions) {
+    const { timeout: _, connectTimeout: __, signal, ...rest } = options;
+    signal?.throwIfAborted();
+    this.#options = options;
+    const tagged = { ...rest, connectAttributes: { [TAG_ATTRIBUTE]: this.#tag } };
+    this.driver = new Driver(mysql2, tagged, (error) => this.#end(error.message, error));
+    signal?.addEventListener('abort', this.#abort);
+  }
+
+  /** Logs in, and does nothing else. */
+  static async login(options: SessionOptions): Promise<Session> {
+    const session = new Session(await loadDriver(), options);
+    try {
+      await session.#within<void>(options.connectTimeout ?? options.timeout, '', (done) =>
+        session.driver.logIn(done),
+      );
+    } catch (error) {
+      session.close();
+      // the driver reports a refusal as the end of the connection
+      const { cause } = error as Error;
+      throw cause instanceof Unproven || serverError(cause) !== undefined ? cause : error;
+    }
+    return session;
+  }
+
+  static async open(options: SessionOptions): Promise<Session> {
+    const session = await Session.login(options);
+    try {
+      await session.results(preambleFor(options.user)).catch((error: unknown) => {
+        if (serverError(error) !== ER_SPECIFIC_ACCESS_DENIED) throw error;
+        // on a source, a user's account may have the name of one of ours
+        return session.results(UNPRIVILEGED_PREAMBLE);
+      });
+    } catch (error) {
+      session.close();
+      throw error;
+    }
+    session.#killsAbandoned = true;
+    return session;
+  }
+
+  get isOpen(): boolean {
+    return this.#ended === undefined;
+  }
+
+  send<Shape>(statement: Statement, timeout = this.#options.timeout): Promise<Reply<Shape>> {
+    return this.#within(timeout, statement.sql, (done) => this.driver.send(statement, done));
+  }
+
+  async results(statements: string, timeout?: number): Promise<Row[][]> {
+    return (await this.send<Row>({ sql: statements }, timeout)).tables;
+  }
+
+  async rows(statements: string, timeout?: number): Promise<Row[]> {
+    return (await this.results(statements, timeout)).at(-1) ?? [];
+  }
+
+  async value(statements: string, timeout?: number): Promise<string | undefined> {
+    const [row = {}] = await this.rows(statements, timeout);
+    return Object.values(row)[0] ?? undefined;
+  }
+
+  async query(sql: string, timeout?: number): Promise<Rows> {
+    return (await this.send<Rows[number]>({ sql, rowsAsArray: true }, timeout)).tables[0] ?? [];
+  }
+
+  /** Returns at once. A statement that is under way is killed in the background, unless it `mustFinish`. */
+  close(): void {
+    if (this.isOpen && this.#waiting.size === 0) this.driver.sayGoodbye();
+    this.#giveUp('the session was closed');
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  #within<Value>(timeout: number, sql: string, start: (done: Done<Value>) => void): Promise<Value> {
+    if (this.#ended) return Promise.reject(this.#ended);
+    return new Promise((resolve, reject) => {
+      const expire = (): void => {
+        if (this.#waiting.has(done)) this.#giveUp(`no answer within ${timeout / 1_000} s`);
+      };
+      // Node runs timers before it reads sockets, and under a CPU limit the answer may have been there for long
+      const timer = timeout === NO_TIMEOUT ? undefined : setTimeout(() => setImmediate(expire), timeout);
+      const done: Done<Value> = (error, value) => {
+        if (!this.#waiting.has(done)) return;
+        if (error && !(error instanceof Disconnected) && serverError(error) === undefined)
+          return this.#end(error.message, error);
+        clearTimeout(timer);
+        this.#waiting.delete(done);
+        if (error) reject(error);
+        else resolve(value as Value);
+      };
+      this.#waiting.set(done, sql);
+      start(done);
+    });
+  }
+
+  #giveUp(why: string): void {
+    const [running] = this.#waiting.values();
+    this.#end(why);
+    if (!this.#killsAbandoned || !running || mustFinish(running)) return;
+    // the caller does not wait for the KILL: the server may be lost, and a failover due
+    const kill: Promise<unknown> = this.#kill()
+      .catch(() => undefined)
+      .finally(() => kills.delete(kill));
+    kills.add(kill);
+  }
+
+  async #kill(): Promise<void> {
+    using killer = await Session.open({
+      ...this.#options,
+      timeout: KILL_TIMEOUT_MS,
+      connectTimeout: KILL_TIMEOUT_MS,
+      signal: AbortSignal.timeout(KILL_TIMEOUT_MS),
+    });
+    killer.#killsAbandoned = false;
+    await killTagged(killer, this.#tag);
+  }
+
+  #end(why: string, cause?: Error): void {
+    if (this.#ended) return;
+    const ended = new Disconnected(why, { cause });
+    this.#ended = ended;
+    this.#options.signal?.removeEventListener('abort', this.#abort);
+    for (const done of this.#waiting.keys()) done(ended);
+    this.driver.disconnect();
   }
 }
 
-async function begin(server: Connection): Promise<Session> {
-  const [self] = await rows(server, 'SELECT @@version AS version, @@server_uuid AS uuid');
-  const version = String(self?.version ?? '');
-  return { server, version, dialect: dialectFor(version), uuid: String(self?.uuid ?? '') };
+/** Opens a session, works, and always closes it. */
+export async function inSession<Value>(
+  options: SessionOptions,
+  work: (sql: Sql & Queryable) => Promise<Value>,
+): Promise<Value> {
+  using session = await Session.open(options);
+  return await work(session);
 }
-
-export type Row = Readonly<Record<string, unknown>>;
-
-/** The rows that a SELECT returns. */
-export async function rows(server: Connection, sql: string): Promise<Row[]> {
-  const [result] = await server.query(sql);
-  return Array.isArray(result) ? (result as Row[]) : [];
-}
-
-/** A column of type JSON, which some servers send as text. Undefined when it is NULL. */
-export const jsonIn = <T>(value: unknown): T | undefined =>
-  (typeof value === 'string' ? JSON.parse(value) : value) ?? undefined;

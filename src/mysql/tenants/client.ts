@@ -1,11 +1,12 @@
 /** The adapter of the `Tenants` port for real servers. */
 import { SQL_PORT } from '../../api/names.ts';
 import { readAccounts, readOwners } from '../accounts/owners.ts';
-import { ACCOUNTS_LIMIT, PLAIN_SESSION } from '../accounts/users.ts';
+import { ACCOUNTS_LIMIT } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
 import { placeOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
-import { inSession, rows, type Session } from '../sql/session.ts';
+import { type MemberSession, onMember } from '../sql/member.ts';
+import { quoteText } from '../sql/quote.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
 import { runPlan } from './run.ts';
@@ -17,8 +18,8 @@ const [BUDGET, TIMEOUT] = [3_000, 8_000];
 /** Two functions must not give away the same name. */
 const MAY_WRITE = "SELECT NOT @@global.read_only AND GET_LOCK('mysql_operator.tenants', 0) AS value";
 
-const value = async ({ server }: Session, query: string): Promise<unknown> =>
-  (await rows(server, query))[0]?.value;
+const value = async ({ server }: MemberSession, query: string): Promise<unknown> =>
+  (await server.rows(query))[0]?.value;
 
 /** `reach`: for servers that are not at their pod's address and port. */
 export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | 'port'>): Tenants {
@@ -26,12 +27,12 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
     member: Member,
     access: Access,
     signal: AbortSignal,
-    work: (session: Session, target: Target) => Promise<T>,
+    work: (session: MemberSession, target: Target) => Promise<T>,
   ): Promise<T> {
     const place = { ...placeOf(member, access), port: SQL_PORT, ...reach?.(member) };
     const target = { ...place, ...access.operator, connectTimeout: BUDGET, replyLimit: ACCOUNTS_LIMIT };
-    return inSession(target, TIMEOUT, signal, async (session) => {
-      await session.server.query(`${PLAIN_SESSION}, sql_mode = '', lock_wait_timeout = 1`);
+    return onMember(target, TIMEOUT, signal, async (session) => {
+      await session.server.query('SET SESSION lock_wait_timeout = 1');
       return work(session, target);
     }).catch((error: unknown) => {
       throw toFailure(member.name, error);
@@ -43,7 +44,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
         const writes = mayWrite && Number(await value(session, MAY_WRITE)) === 1;
         const plan = planTenants(wanted, {
           owners: await readOwners(session),
-          databases: (await rows(session.server, 'SHOW DATABASES')).map((row) => String(row.Database)),
+          databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
           accounts: await readAccounts(session),
         });
         const end = performance.now() + BUDGET;
@@ -57,7 +58,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
       }),
     endSessions: (member, access, after, signal) =>
       on(member, access, signal, async (session) => {
-        const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${session.server.escape(after)}, 1) AS value`;
+        const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(after)}, 1) AS value`;
         const hasCaughtUp = after === '' || Number(await value(session, wait)) === 0;
         await endStaleSessions(session);
         return hasCaughtUp;

@@ -2,7 +2,7 @@
 
 import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
 import { killSession } from '../group/server-sessions.ts';
-import { rows, type Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
 
 const SESSIONS =
   'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_DB AS db FROM performance_schema.threads' +
@@ -10,8 +10,8 @@ const SESSIONS =
 /** The Mysql's owner may have given a tenant more by SQL. */
 const GRANTS = 'SELECT User AS user, Db AS db FROM mysql.db UNION SELECT User, Db FROM mysql.tables_priv';
 
-export async function endStaleSessions(session: Session): Promise<void> {
-  const ask = (query: string) => rows(session.server, query);
+export async function endStaleSessions(session: MemberSession): Promise<void> {
+  const ask = (query: string) => session.server.rows(query);
   // first, so that no session is newer than what it is judged by
   const sessions = await ask(SESSIONS);
   const owners = ownersByKey(await readOwners(session));

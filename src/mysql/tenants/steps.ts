@@ -18,14 +18,14 @@ import {
   setLimit,
   unlessGone,
 } from '../accounts/users.ts';
-import { quoteName } from '../identifier.ts';
 import type { Target } from '../sql/connect.ts';
-import type { Session } from '../sql/session.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { quoteName, quoteText } from '../sql/quote.ts';
 import type { Step } from './plan.ts';
 import { endStaleSessions } from './sessions.ts';
 
 export interface Primary {
-  readonly session: Session;
+  readonly session: MemberSession;
   /** The same server, for logins. */
   readonly target: Target;
   readonly group: string;
@@ -40,9 +40,9 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
     case 'dropDatabase':
       return setDatabase(session, { name: step.name, absent: step.do === 'dropDatabase' });
     case 'lock':
-      return void (await session.server.query("ALTER USER ?@'%' ACCOUNT LOCK", [step.name]));
+      return void (await session.server.query(`ALTER USER ${quoteText(step.name)}@'%' ACCOUNT LOCK`));
     case 'dropUser':
-      return void (await session.server.query("DROP USER IF EXISTS ?@'%'", [step.name]));
+      return void (await session.server.query(`DROP USER IF EXISTS ${quoteText(step.name)}@'%'`));
     case 'revoke':
       return revoke(session, (await readAccounts(session, step.name))[0]);
     case 'setUser':
@@ -50,14 +50,14 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
   }
 }
 
-async function revoke(session: Session, account: LiveAccount | undefined): Promise<void> {
+async function revoke(session: MemberSession, account: LiveAccount | undefined): Promise<void> {
   if (!account?.record?.pattern) return;
   const {
     name,
     record: { group, pattern },
   } = account;
   await session.server
-    .query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${session.server.escape(name)}@'%'`)
+    .query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${quoteText(name)}@'%'`)
     .catch(unlessGone);
   await writeRecord(session, name, { group });
 }
@@ -81,7 +81,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
     isAsRecorded && live?.record?.digest === digest
       ? live.record
       : await setAccount(step, live, login, primary);
-  if (live?.isLocked) await session.server.query("ALTER USER ?@'%' ACCOUNT UNLOCK", [name]);
+  if (live?.isLocked) await session.server.query(`ALTER USER ${quoteText(name)}@'%' ACCOUNT UNLOCK`);
   await logIn(login, step.database);
   await writeRecord(session, name, { ...record, hasLoggedIn: true });
 }
@@ -93,8 +93,8 @@ async function setAccount(
   { session, group }: Primary,
 ): Promise<AccountRecord> {
   const { server } = session;
-  const account = { session, name: server.escape(user.name), grantSchema: await schemaPattern(session) };
-  const identified = `${account.name}@'%' IDENTIFIED BY ${server.escape(login.password)}`;
+  const account = { session, name: quoteText(user.name), grantSchema: await schemaPattern(session) };
+  const identified = `${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)}`;
   // this fails if somebody has made such an account since the plan
   if (!live?.namespace) await server.query(`CREATE USER ${identified} ${MARK}`);
   if (live || user.maxConnections) await setLimit(account, user.maxConnections);

@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
+import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
 import { type Kubectl, type Running, Trouble } from './kubectl.ts';
 
 /** The server knows this account by the socket, so no password travels. */
@@ -16,6 +17,11 @@ export const LOGIN: readonly string[] = [
   '--default-character-set=utf8mb4',
   '--max-allowed-packet=1G',
 ];
+
+const IDLE_TIMEOUT_SECONDS = 604_800;
+const FOR_OUR_SQL = `--init-command=${CLIENT_PREAMBLE}, wait_timeout = ${IDLE_TIMEOUT_SECONDS}`;
+/** The option for a session that runs a user's statements: it keeps the server's settings, and has no preamble. */
+export const FOR_USERS_SQL = `--init-command=SET wait_timeout = ${IDLE_TIMEOUT_SECONDS}, max_execution_time = 0, sql_select_limit = 18446744073709551615`;
 
 export const toBinary = (text: string): string => Buffer.from(text).toString('latin1');
 export const toText = (binary: string): string => Buffer.from(binary, 'latin1').toString();
@@ -48,7 +54,7 @@ export class SqlSession {
       // keeps NUL and CR LF as they are, and turns off commands of the client such as `system`
       '--binary-mode',
       '--local-infile=0',
-      '--init-command=SET wait_timeout = 604800, max_execution_time = 0, sql_select_limit = 18446744073709551615',
+      ...(options.includes(FOR_USERS_SQL) ? [] : [FOR_OUR_SQL]),
       `--delimiter=${this.#delimiter}`,
       ...options,
     ]);

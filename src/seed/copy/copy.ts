@@ -1,8 +1,8 @@
 /** Copies the databases of a server as they were at one GTID set, and proves that the rows are equal. Accounts are not part of it. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
-import { SERVER_SCHEMAS, shownTable } from '../../mysql/checksum/tables.ts';
-import { shownName } from '../../mysql/identifier.ts';
+import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
+import { shownName } from '../../mysql/sql/quote.ts';
 import { createObjects } from './create-objects.ts';
 import { hasFullText } from './create-table.ts';
 import { Ddl } from './ddl.ts';

@@ -1,8 +1,9 @@
 /** Creates routines, views, triggers and events, each in a session like the one that created it on the source. */
-import { quoteName, quoteText } from '../../mysql/checksum/query.ts';
+
 import { serverError } from '../../mysql/sql/failure.ts';
+import { quoteName, quoteText } from '../../mysql/sql/quote.ts';
 import type { Ddl } from './ddl.ts';
-import { type Bytes, bytesOf, type Session } from './session.ts';
+import { type Bytes, bytesOf, type CopySession } from './session.ts';
 import { TARGET_DEFAULTS } from './settings.ts';
 import { type StoredObject, shownObject } from './stored-objects.ts';
 import type { Database } from './tables.ts';
@@ -53,7 +54,7 @@ async function createViews(target: Ddl, views: readonly StoredObject[]): Promise
 }
 
 /** A view cannot be created while the definer of a function or view that it uses is missing, and the accounts come later, or never. */
-async function createStandIns(session: Session, objects: readonly StoredObject[]): Promise<string[]> {
+async function createStandIns(session: CopySession, objects: readonly StoredObject[]): Promise<string[]> {
   const accounts = await session.query('SELECT user, host FROM mysql.user');
   const existing = new Set(accounts.map((account) => account.join('@')));
   const roles = [...new Set(objects.map(({ definer }) => definer))]
@@ -70,7 +71,7 @@ async function createStandIns(session: Session, objects: readonly StoredObject[]
 }
 
 async function asCreated(
-  session: Session,
+  session: CopySession,
   object: StoredObject,
   run: (statement: Bytes) => Promise<unknown>,
 ): Promise<void> {
@@ -90,7 +91,7 @@ async function asCreated(
 
 /** SHOW CREATE prints names and the comment in UTF-8, but parameters and the body as the client wrote them. */
 async function inOwnCharset(
-  session: Session,
+  session: CopySession,
   { statement, utf8Parts, charset }: StoredObject,
 ): Promise<Bytes> {
   if (charset.startsWith('utf8') || charset === 'binary') return statement;

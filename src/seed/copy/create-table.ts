@@ -1,9 +1,10 @@
 /** The parts of what SHOW CREATE TABLE prints: a line for each column, key and constraint, and then one with the options. */
+
+import { QUOTED_NAME as NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
 import type { Bytes } from './session.ts';
 
-const NAME = '`(?:[^`]|``)*`';
 /** A name or a text may hold a line break. */
-const LINE = new RegExp(String.raw`(?:${NAME}|'(?:[^'\\]|\\.)*'|[^\n])+`, 'gs');
+const LINE = new RegExp(String.raw`(?:${NAME}|${QUOTED_TEXT}|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);

@@ -1,17 +1,17 @@
 /** Runs definitions on the target. They hold no rows, so the log may have what the server says of them. */
-import { quoteName } from '../../mysql/checksum/query.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import { during, explained, isRefusal } from './failure.ts';
-import type { Bytes, Session } from './session.ts';
+import type { Bytes, CopySession } from './session.ts';
 
 /** Deprecated syntax and character sets; a definer whose account comes later. */
 const EXPECTED_WARNINGS = [1287, 1681, 3719, 3778, 4079, 6124, 1449];
 
 export class Ddl {
-  readonly session: Session;
+  readonly session: CopySession;
   readonly say: (line: string) => void;
   #database: string | undefined;
 
-  constructor(session: Session, say: (line: string) => void) {
+  constructor(session: CopySession, say: (line: string) => void) {
     this.session = session;
     this.say = say;
   }

@@ -1,8 +1,8 @@
 /** How a copy fails. Whoever may read the status need not know the data, so a message never quotes a row. */
 import { Unreadable } from '../../mysql/checksum/sum.ts';
-import { shownTable, type Table } from '../../mysql/checksum/tables.ts';
-import { shownName } from '../../mysql/identifier.ts';
-import { serverError } from '../../mysql/sql/failure.ts';
+import { shownTable, type Table } from '../../mysql/sql/catalog.ts';
+import { codeOf, serverError } from '../../mysql/sql/failure.ts';
+import { shownName } from '../../mysql/sql/quote.ts';
 
 export type Side = 'source' | 'target';
 
@@ -17,7 +17,7 @@ export class CopyFailed extends Error {
 }
 
 /** An error of the driver, with the server that it came from. */
-export type SessionError = Error & { readonly side: Side; readonly code?: string };
+export type SessionError = Error & { readonly side: Side };
 
 export const isSessionError = (error: unknown): error is SessionError =>
   error instanceof Error && 'side' in error;
@@ -49,7 +49,8 @@ export function ofJsonValue(error: unknown, table: Table): unknown {
 /** `what` is the step that has failed, as in "copying shop.orders". */
 export function explained(error: unknown, what: string): unknown {
   if (!isSessionError(error)) return error;
-  const { side, code } = error;
+  const { side } = error;
+  const code = codeOf(error);
   const number = serverError(error);
   if (number === undefined)
     return new CopyFailed(

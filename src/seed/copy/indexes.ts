@@ -2,11 +2,11 @@
  * A secondary index is built much faster by sorting than row by row, so large tables are loaded without theirs. Whether a table is the same
  * afterwards is not reasoned out: it is tried while the table is empty.
  */
-import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
+import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { foreignKeysOf, type Item, keysOf, withoutCounter } from './create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, during, explained, isRefusal } from './failure.ts';
-import { type Bytes, bytesOf, type Session } from './session.ts';
+import { type Bytes, bytesOf, type CopySession } from './session.ts';
 import { createTable, showCreate, type TableDefinition } from './tables.ts';
 
 /** For fewer rows, the statements cost more than they save. */
@@ -63,7 +63,7 @@ async function postpone(target: Ddl, table: TableDefinition, { rows, key }: Tabl
   return undefined;
 }
 
-async function comesBackTheSame(session: Session, plan: Postponed): Promise<boolean> {
+async function comesBackTheSame(session: CopySession, plan: Postponed): Promise<boolean> {
   try {
     await drop(session, plan);
     await add(session, plan, plan.keys);
@@ -78,14 +78,14 @@ async function comesBackTheSame(session: Session, plan: Postponed): Promise<bool
 /** Each of `builders` takes a table at a time. */
 export async function buildIndexes(
   target: Ddl,
-  builders: readonly Session[],
+  builders: readonly CopySession[],
   postponed: readonly Postponed[],
 ): Promise<void> {
   const { session } = target;
   const what = ({ table }: Postponed): string => `building the indexes of ${shownTable(table)}`;
   const queue = postponed.toSorted((a, b) => b.entries - a.entries).values();
   const refused: Postponed[] = [];
-  const build = async (builder: Session): Promise<void> => {
+  const build = async (builder: CopySession): Promise<void> => {
     for (const plan of queue) {
       target.say(what(plan));
       await add(builder, plan, plan.keys).catch((error: unknown) => {
@@ -106,16 +106,16 @@ export async function buildIndexes(
   }
 }
 
-const isWhole = async (session: Session, { table, whole }: Postponed): Promise<boolean> =>
+const isWhole = async (session: CopySession, { table, whole }: Postponed): Promise<boolean> =>
   withoutCounter(await showCreate(session, table)) === withoutCounter(whole);
 
-async function drop(session: Session, plan: Postponed): Promise<void> {
+async function drop(session: CopySession, plan: Postponed): Promise<void> {
   const clauses = (kind: string, items: readonly Item[]) => items.map(({ name }) => `DROP ${kind} ${name}`);
   await alter(session, plan, clauses('FOREIGN KEY', plan.foreignKeys));
   await alter(session, plan, clauses('KEY', plan.keys));
 }
 
-const add = (session: Session, plan: Postponed, items: readonly Item[]): Promise<void> =>
+const add = (session: CopySession, plan: Postponed, items: readonly Item[]): Promise<void> =>
   alter(
     session,
     plan,
@@ -123,7 +123,7 @@ const add = (session: Session, plan: Postponed, items: readonly Item[]): Promise
   );
 
 /** In place: another algorithm would write the rows again, after their proof. */
-async function alter(session: Session, { table }: Postponed, clauses: readonly Bytes[]): Promise<void> {
+async function alter(session: CopySession, { table }: Postponed, clauses: readonly Bytes[]): Promise<void> {
   if (clauses.length === 0) return;
   await session.execute(
     `ALTER TABLE ${bytesOf(quoteTable(table))} ${clauses.join(', ')}, ALGORITHM = INPLACE, LOCK = EXCLUSIVE`,

@@ -2,7 +2,7 @@
  * MySQL prints a double in JSON exactly, but the parser of 8.0 and 8.4 (RapidJSON without full precision) reads about one in six of those with 16 or
  * 17 digits as a neighbour. For such a server, a number is spelled in a way that its parser reads as the same double.
  */
-import { QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { MakeRecoder } from './load-file.ts';
 
 export async function misreadsDoubles(server: Queryable): Promise<boolean> {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { WHOLE } from '../../mysql/checksum/ranges.ts';
-import type { Column, Table } from '../../mysql/checksum/tables.ts';
+import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import { prove } from './proof.ts';
 
 const column = (name: string, type: string): Column => ({

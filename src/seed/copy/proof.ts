@@ -1,8 +1,9 @@
 /** Compares a range of the copy with the snapshot, and finds the columns in which they differ. */
-import type { Queryable } from '../../mysql/checksum/query.ts';
+
 import type { Range } from '../../mysql/checksum/ranges.ts';
 import { sameSum, sumOf } from '../../mysql/checksum/sum.ts';
-import type { Column, Table } from '../../mysql/checksum/tables.ts';
+import type { Column, Table } from '../../mysql/sql/catalog.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
 
 export type Verdict =
   /** Equal but for these columns, which hold what SQL cannot carry. */

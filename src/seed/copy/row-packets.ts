@@ -2,10 +2,7 @@
  * Takes the rows out of the answer to a SELECT (MySQL source documentation, Text Resultset). The driver would hold each row in memory as a whole,
  * and one may have gigabytes.
  */
-
-export interface PacketSink {
-  execute(data: Buffer): void;
-}
+import type { PacketSink } from '../../mysql/sql/driver.ts';
 
 export interface RowSink {
   /** The next bytes of the values of all rows, each with its length before it. */

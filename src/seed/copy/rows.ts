@@ -1,10 +1,10 @@
 /** Copies the rows of all tables, several ranges at once. Each range is proven before it is committed, while both servers still cache its pages. */
 import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
-import { quoteTable, shownTable, type Table } from '../../mysql/checksum/tables.ts';
-import { shownName } from '../../mysql/identifier.ts';
+import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
+import { shownName } from '../../mysql/sql/quote.ts';
 import { CopyFailed, during, explained, ofJsonValue } from './failure.ts';
 import type { Prove, Verdict } from './proof.ts';
-import type { Session, Warning } from './session.ts';
+import type { CopySession, Warning } from './session.ts';
 import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
 
 export interface InexactColumn {
@@ -18,7 +18,7 @@ export interface RowsRequest {
   /** After parallel writes to a full-text index, phrase and ngram searches miss rows. */
   readonly withFullText: ReadonlySet<Table>;
   /** Cuts the tables. It needs no snapshot, as the ranges cover every possible row. */
-  readonly planner: Session;
+  readonly planner: CopySession;
   readonly pairs: readonly Pair[];
   readonly prove: Prove;
   readonly say: (line: string) => void;
@@ -116,7 +116,7 @@ async function* batchesOf({ tables, withFullText, planner, say }: RowsRequest): 
   }
 }
 
-async function* chunksOf(planner: Session, table: Table): AsyncGenerator<Chunk> {
+async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chunk> {
   try {
     for await (const range of ranges(planner, table)) yield { table, range };
   } catch (error) {

@@ -1,11 +1,10 @@
 /** A connection that passes bytes on as they are. It runs one statement at a time. */
-import type { Duplex, Readable } from 'node:stream';
-import type { Connection as Driver, QueryOptions, ResultSetHeader, TypeCastField } from 'mysql2';
-import type { Connection } from 'mysql2/promise';
-import { queryable } from '../../mysql/checksum/driver.ts';
-import { QUERY_TIMEOUT, type Queryable, type Rows } from '../../mysql/checksum/query.ts';
+import type { Readable } from 'node:stream';
+import type { Reply, Statement } from '../../mysql/sql/driver.ts';
+import { QUERY_TIMEOUT, type Queryable, type Rows } from '../../mysql/sql/queryable.ts';
+import { NO_TIMEOUT, type Session } from '../../mysql/sql/session.ts';
 import type { Side } from './failure.ts';
-import { type PacketSink, RowPackets, type RowSink } from './row-packets.ts';
+import { RowPackets, type RowSink } from './row-packets.ts';
 
 /** One character for each byte. A definition may mix character sets, so it cannot be decoded. */
 export type Bytes = string;
@@ -18,103 +17,67 @@ export interface Warning {
   readonly message: string;
 }
 
-/** The driver has these, and its types do not tell. */
-interface Inside {
-  readonly stream: Duplex & { setKeepAlive?(enable: boolean, idle: number): void };
-  readonly config: { charsetNumber: number };
-  packetParser: PacketSink;
-}
+/** The kernel then notices a connection that a firewall has forgotten. */
+const KEEPALIVE_IDLE_MS = 30_000;
 
-const BINARY_CHARSET = 63;
-/** Milliseconds. The kernel then notices a connection that a firewall has forgotten. */
-const KEEPALIVE_IDLE = 30_000;
-
-const asBytes = (field: TypeCastField): Bytes | null => field.buffer()?.toString('latin1') ?? null;
-
-export class Session implements Queryable {
-  readonly #driver: Driver;
-  readonly #inside: Inside;
+/** Only `query` has a timeout. Errors tell the side that they come from. */
+export class CopySession implements Queryable {
+  readonly #session: Session;
   readonly #side: Side;
 
-  constructor(connection: Connection, side: Side) {
-    this.#driver = (connection as unknown as { connection: Driver }).connection;
-    this.#inside = this.#driver as unknown as Inside;
+  constructor(session: Session, side: Side) {
+    this.#session = session;
     this.#side = side;
-    // the next statement reports it
-    this.#driver.on('error', () => undefined);
-    if (side === 'source') this.#inside.stream.setKeepAlive?.(true, KEEPALIVE_IDLE);
+    if (side === 'source') session.driver.socket.setKeepAlive(true, KEEPALIVE_IDLE_MS);
   }
 
-  query(sql: string, timeout = QUERY_TIMEOUT): Promise<Rows> {
-    return queryable(this.#driver)
-      .query(sql, timeout)
-      .catch((error: Error) => Promise.reject(this.#own(error)));
+  async query(sql: string, timeout = QUERY_TIMEOUT): Promise<Rows> {
+    return (await this.#send({ sql }, timeout)).tables[0] ?? [];
   }
 
-  queryBytes(sql: string): Promise<readonly (readonly (Bytes | null)[])[]> {
-    return this.#send({ sql, rowsAsArray: true, typeCast: asBytes });
+  async queryBytes(sql: string): Promise<readonly (readonly (Bytes | null)[])[]> {
+    return (await this.#send({ sql, returnsBytes: true })).tables[0] ?? [];
   }
 
-  /** Without a timeout. */
-  async execute(sql: Bytes): Promise<readonly Warning[]> {
-    const { config } = this.#inside;
-    const { charsetNumber } = config;
-    // an idle driver encodes the statement at once
-    config.charsetNumber = BINARY_CHARSET;
-    const result = this.#send<ResultSetHeader>({ sql });
-    config.charsetNumber = charsetNumber;
-    return this.#warningsOf(await result);
+  execute(sql: Bytes): Promise<readonly Warning[]> {
+    return this.#warningsOf({ sql, sendsBytes: true });
   }
 
   /** LOAD DATA LOCAL gets `data`, whatever file the server asks for. */
-  async load(sql: string, data: Readable): Promise<readonly Warning[]> {
-    return this.#warningsOf(await this.#send({ sql, infileStreamFactory: () => data }));
+  load(sql: string, data: Readable): Promise<readonly Warning[]> {
+    return this.#warningsOf({ sql, infileStreamFactory: () => data });
   }
 
   /** The rows go to `sink` as they arrive, and the driver sees none of them. */
   async stream(sql: string, sink: RowSink): Promise<void> {
-    const { packetParser } = this.#inside;
-    this.#inside.packetParser = new RowPackets(sink, packetParser);
     try {
-      await this.#send({ sql, rowsAsArray: true });
+      await this.#send({ sql, intercept: (parser) => new RowPackets(sink, parser) });
     } finally {
-      this.#inside.packetParser = packetParser;
       this.resume();
     }
   }
 
   pause(): void {
-    this.#inside.stream.pause();
+    this.#session.driver.socket.pause();
   }
 
   resume(): void {
-    this.#inside.stream.resume();
+    this.#session.driver.socket.resume();
   }
 
-  /** Says goodbye, so that the server logs no aborted connection. */
-  end(): void {
-    this.#driver.end(() => undefined);
+  close(): void {
+    this.#session.close();
   }
 
-  /** The driver's own method would wait for a server that has vanished. */
-  destroy(): void {
-    this.#inside.stream.destroy();
+  #send(statement: Statement, timeout = NO_TIMEOUT): Promise<Reply<Rows[number]>> {
+    return this.#session
+      .send<Rows[number]>({ ...statement, rowsAsArray: true }, timeout)
+      .catch((error: Error) => Promise.reject(Object.assign(error, { side: this.#side })));
   }
 
-  #send<T>(options: QueryOptions): Promise<T> {
-    return new Promise((resolve, reject) => {
-      this.#driver.query(options, (error, result) =>
-        error ? reject(this.#own(error)) : resolve(result as T),
-      );
-    });
-  }
-
-  async #warningsOf({ warningStatus }: ResultSetHeader): Promise<readonly Warning[]> {
-    const rows = warningStatus > 0 ? await this.query('SHOW WARNINGS') : [];
+  async #warningsOf(statement: Statement): Promise<readonly Warning[]> {
+    const { hasWarnings } = await this.#send(statement);
+    const rows = hasWarnings ? await this.query('SHOW WARNINGS') : [];
     return rows.map(([, code, message]) => ({ code: Number(code), message: message ?? '' }));
-  }
-
-  #own(error: Error): Error {
-    return Object.assign(error, { side: this.#side });
   }
 }

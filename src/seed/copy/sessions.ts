@@ -1,18 +1,18 @@
 /** All connections of a copy. A statement may rightly take hours, so one more connection checks that the source is still there. */
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Connection } from 'mysql2/promise';
 import { errorNumberOf } from '../../mysql/source/client-error.ts';
+import type { Session } from '../../mysql/sql/session.ts';
 import { explained, type Side } from './failure.ts';
 import { misreadsDoubles } from './json-doubles.ts';
-import { Session } from './session.ts';
+import { CopySession } from './session.ts';
 import { prepareSource, prepareTarget, prepareTargetServer } from './settings.ts';
 import type { Pair } from './transfer.ts';
 
 export interface Servers {
-  /** Each call opens a new connection in utf8mb4, which the copy closes. */
-  readonly connectSource: () => Promise<Connection>;
+  /** Each call opens a new session, which the copy closes. */
+  readonly connectSource: () => Promise<Session>;
   /** To an empty server without a binary log or other clients, as an account with all privileges. */
-  readonly connectTarget: () => Promise<Connection>;
+  readonly connectTarget: () => Promise<Session>;
   readonly signal?: AbortSignal | undefined;
   /** Milliseconds after which a source that does not answer has vanished. */
   readonly silence?: number | undefined;
@@ -26,7 +26,7 @@ const NO_MORE_CONNECTIONS = [1040, 1203, 1226];
 
 export class Sessions {
   readonly #servers: Servers;
-  readonly #open: Record<Side, Session[]> = { source: [], target: [] };
+  readonly #open: Record<Side, CopySession[]> = { source: [], target: [] };
   readonly #failed = Promise.withResolvers<never>();
   readonly #needsSource = new AbortController();
   #isDestroyed = false;
@@ -39,7 +39,7 @@ export class Sessions {
   async open(workers: number): Promise<Pair & { readonly pairs: readonly Pair[] }> {
     void this.#watch(await this.#connect('source'));
     await prepareTargetServer(await this.#connect('target'));
-    for (const first of this.#open.target.splice(0)) first.end();
+    for (const first of this.#open.target.splice(0)) first.close();
     const own = await this.#pair();
     const pairs = [await this.#pair()];
     try {
@@ -64,18 +64,18 @@ export class Sessions {
   /** Ends the snapshot. */
   leaveSource(): void {
     this.#needsSource.abort();
-    for (const session of this.#open.source.splice(0)) session.end();
+    for (const session of this.#open.source.splice(0)) session.close();
   }
 
   end(): void {
     this.leaveSource();
-    for (const session of this.#open.target.splice(0)) session.end();
+    for (const session of this.#open.target.splice(0)) session.close();
   }
 
   destroy(): void {
     this.#isDestroyed = true;
     this.#needsSource.abort();
-    for (const session of [...this.#open.source, ...this.#open.target]) session.destroy();
+    for (const session of [...this.#open.source, ...this.#open.target]) session.close();
   }
 
   async #pair(): Promise<Pair> {
@@ -86,15 +86,15 @@ export class Sessions {
     return { source, target, misreadsDoubles: await misreadsDoubles(target) };
   }
 
-  async #connect(side: Side): Promise<Session> {
+  async #connect(side: Side): Promise<CopySession> {
     const { connectSource, connectTarget } = this.#servers;
-    const session = new Session(await (side === 'source' ? connectSource() : connectTarget()), side);
+    const session = new CopySession(await (side === 'source' ? connectSource() : connectTarget()), side);
     this.#open[side].push(session);
-    if (this.#isDestroyed) session.destroy();
+    if (this.#isDestroyed) session.close();
     return session;
   }
 
-  async #watch(source: Session): Promise<void> {
+  async #watch(source: CopySession): Promise<void> {
     const { silence = SILENCE } = this.#servers;
     const { signal } = this.#needsSource;
     try {

@@ -1,8 +1,9 @@
 /** Reads routines, views, triggers and events, each with the settings of the session that created it. */
-import { quoteText } from '../../mysql/checksum/query.ts';
-import { quoteTable, shownTable, type TableName } from '../../mysql/checksum/tables.ts';
+
+import { quoteTable, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import { CopyFailed, during } from './failure.ts';
-import type { Bytes, Session } from './session.ts';
+import type { Bytes, CopySession } from './session.ts';
 
 type Kind = 'FUNCTION' | 'PROCEDURE' | 'VIEW' | 'TRIGGER' | 'EVENT';
 
@@ -49,7 +50,7 @@ const SHOWN: Readonly<Record<Kind, readonly ((typeof OF_PROGRAM)[number] | 'time
 const isKind = (kind: unknown): kind is Kind => typeof kind === 'string' && Object.hasOwn(SHOWN, kind);
 
 export async function readStoredObjects(
-  source: Session,
+  source: CopySession,
   excluded: readonly string[],
 ): Promise<StoredObject[]> {
   const objects: StoredObject[] = [];

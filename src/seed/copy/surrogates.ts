@@ -2,8 +2,9 @@
  * Old servers took surrogates in UTF-8, as Java clients wrote them for emoji. MySQL refuses those bytes now, but still makes them of UCS-2, in
  * which such text therefore travels.
  */
-import { quoteName } from '../../mysql/checksum/query.ts';
-import type { Column, Table } from '../../mysql/checksum/tables.ts';
+
+import type { Column, Table } from '../../mysql/sql/catalog.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import type { MakeRecoder } from './load-file.ts';
 
 export const isUtf8Text = ({ type, charset = '', generated }: Column): boolean =>

@@ -1,15 +1,15 @@
 /** The definitions of databases and tables: reading them, creating them, and noticing that they have changed. */
 import { hash } from 'node:crypto';
-import { quoteName, quoteText } from '../../mysql/checksum/query.ts';
 import {
   describeTable,
+  exactFloat,
   layoutOf,
   quoteTable,
   shownTable,
   type Table,
   type TableName,
-} from '../../mysql/checksum/tables.ts';
-import { shownName } from '../../mysql/identifier.ts';
+} from '../../mysql/sql/catalog.ts';
+import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
 import {
   counterOf,
   floatsWithDefault,
@@ -19,7 +19,7 @@ import {
 } from './create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy } from './failure.ts';
-import { type Bytes, bytesOf, type Session, textOf } from './session.ts';
+import { type Bytes, bytesOf, type CopySession, textOf } from './session.ts';
 
 export interface Database {
   readonly name: string;
@@ -39,12 +39,15 @@ export interface Definitions {
   readonly renames: string;
 }
 
-export async function showCreate(db: Session, table: TableName): Promise<Bytes> {
+export async function showCreate(db: CopySession, table: TableName): Promise<Bytes> {
   const [[, statement] = []] = await db.queryBytes(`SHOW CREATE TABLE ${quoteTable(table)}`);
   return statement ?? '';
 }
 
-export async function readDefinitions(source: Session, excluded: readonly string[]): Promise<Definitions> {
+export async function readDefinitions(
+  source: CopySession,
+  excluded: readonly string[],
+): Promise<Definitions> {
   const chosen = `NOT IN (${excluded.map(quoteText)})`;
   const [[, renames] = []] = await source.query("SHOW GLOBAL STATUS LIKE 'Com_rename_table'");
   const databases: Database[] = [];
@@ -85,7 +88,7 @@ export function assertSameNames({ tables }: Definitions, inSnapshot: readonly Ta
   if (`${tables.map(quoteTable)}` !== `${inSnapshot.map(quoteTable)}`) throw changedDuringCopy('tables were');
 }
 
-export async function describeAll(source: Session, { tables }: Definitions): Promise<Table[]> {
+export async function describeAll(source: CopySession, { tables }: Definitions): Promise<Table[]> {
   const described: Table[] = [];
   for (const name of tables) {
     const table = await describeTable(source, name);
@@ -116,7 +119,7 @@ export async function createTable(target: Ddl, table: TableDefinition): Promise<
 }
 
 /** Row replication goes by the position and the type of a column, and outside strict mode a server may change a type silently. */
-export async function assertSameColumns(target: Session, tables: readonly Table[]): Promise<void> {
+export async function assertSameColumns(target: CopySession, tables: readonly Table[]): Promise<void> {
   for (const table of tables) {
     const copy = await describeTable(target, table);
     if (!copy || layoutOf(copy) !== layoutOf(table))
@@ -137,12 +140,12 @@ export async function raiseCounters(target: Ddl, before: Definitions, after: Def
 }
 
 /** SHOW CREATE TABLE prints six digits of such a default. The server tells the others, but for a NOT NULL column only beside a row. */
-export async function exactFloatDefaults(source: Session, { tables }: Definitions): Promise<Bytes[]> {
+export async function exactFloatDefaults(source: CopySession, { tables }: Definitions): Promise<Bytes[]> {
   const statements: Bytes[] = [];
   for (const table of tables)
     for (const column of floatsWithDefault(table.statement).map(textOf)) {
       const [[exact] = []] = await source.query(
-        `SELECT DEFAULT(t.${column}) * 1e0 FROM (SELECT 1) AS one LEFT JOIN (SELECT ${column} FROM ${quoteTable(table)} LIMIT 1) AS t ON TRUE`,
+        `SELECT ${exactFloat(`DEFAULT(t.${column})`)} FROM (SELECT 1) AS one LEFT JOIN (SELECT ${column} FROM ${quoteTable(table)} LIMIT 1) AS t ON TRUE`,
       );
       if (exact)
         statements.push(

@@ -1,17 +1,17 @@
 /** Streams the rows of a range from a SELECT into a LOAD DATA, with no conversion of character sets. */
 import { Readable } from 'node:stream';
-import { quoteName } from '../../mysql/checksum/query.ts';
 import type { Range } from '../../mysql/checksum/ranges.ts';
-import { type Column, quoteTable, type Table } from '../../mysql/checksum/tables.ts';
+import { type Column, exactFloat, isFloat, quoteTable, type Table } from '../../mysql/sql/catalog.ts';
+import { quoteName } from '../../mysql/sql/quote.ts';
 import { exactDoubles } from './json-doubles.ts';
 import { FILE_FORMAT, LoadFile, type MakeRecoder } from './load-file.ts';
-import type { Session, Warning } from './session.ts';
+import type { CopySession, Warning } from './session.ts';
 import { asUcs2, hasSurrogates, isUtf8Text } from './surrogates.ts';
 
 /** A session in the snapshot, and the one that writes what it reads. */
 export interface Pair {
-  readonly source: Session;
-  readonly target: Session;
+  readonly source: CopySession;
+  readonly target: CopySession;
   /** Of the target's JSON parser. */
   readonly misreadsDoubles: boolean;
 }
@@ -36,7 +36,7 @@ const unsigned = (value: string): string => `CAST(${value} AS UNSIGNED)`;
 function formOf(column: Column, text: TextForm, misreadsDoubles: boolean): Form {
   const { type } = column;
   // as text, a FLOAT has only six digits. An addition would lose the sign of zero
-  if (type === 'float' || type === 'double') return { read: (name) => `${name} * 1e0` };
+  if (isFloat(type)) return { read: exactFloat };
   // a member may look like a number, or be empty as the error value is
   if (type === 'enum' || type === 'set') return { read: unsigned, write: unsigned };
   if (type === 'json')

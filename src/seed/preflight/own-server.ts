@@ -1,8 +1,9 @@
 /** What the checks need to know of this Mysql, before it has a member. */
-import type { Queryable } from '../../mysql/checksum/query.ts';
+
 import { optionLines } from '../../mysql/config/options.ts';
 import type { Settings } from '../../mysql/source/settings.ts';
 import { releaseOf } from '../../mysql/source/versions.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { OwnServer } from './checks/facts.ts';
 import { hasPlugin, readClocks, readSettings, readVariables } from './read-server.ts';
 

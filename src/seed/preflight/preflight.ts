@@ -1,8 +1,9 @@
 /** The preflight of spec.follow: whether a source can be copied and followed, before anything is copied. */
 
-import { prepareSession, type Queryable } from '../../mysql/checksum/query.ts';
+import { prepareSession } from '../../mysql/checksum/query.ts';
 import { excludedSchemasOf } from '../../mysql/source/providers.ts';
 import { canBeSource } from '../../mysql/source/versions.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { shorten } from '../../util/shorten.ts';
 import { findingsOf } from './checks/checks.ts';
 import { type Facts, type OwnServer, type Variables, valueIn } from './checks/facts.ts';

@@ -1,6 +1,7 @@
 /** What a user has made on the source and a copy by SQL does not carry. */
-import type { Queryable } from '../../mysql/checksum/query.ts';
+
 import type { Provider } from '../../mysql/source/providers.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { textRows } from './read-server.ts';
 
 /** A member has its own root at these two hosts, and its own socket account. */

@@ -1,6 +1,7 @@
 /** What is read of the source and of our own server alike. */
-import { QUERY_TIMEOUT, type Queryable } from '../../mysql/checksum/query.ts';
+
 import { parseSettings, SETTINGS, type Settings } from '../../mysql/source/settings.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Clocks, Variables } from './checks/facts.ts';
 
 /** NULL is empty. */

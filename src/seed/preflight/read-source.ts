@@ -1,5 +1,5 @@
 /** Reads what the checks need of the source. It writes nothing there, and needs no privilege beyond those that are checked. */
-import { type Queryable, quoteText } from '../../mysql/checksum/query.ts';
+
 import type { Difference } from '../../mysql/protocol/difference.ts';
 import { differingAccounts } from '../../mysql/source/accounts.ts';
 import { ACCOUNTS_QUERY, parseAccounts } from '../../mysql/source/accounts-query.ts';
@@ -12,6 +12,8 @@ import {
 } from '../../mysql/source/providers.ts';
 import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
 import { readLeftOut } from './read-left-out.ts';

@@ -1,6 +1,8 @@
 /** The source's tables and views that a check is about. */
-import { type Queryable, quoteText } from '../../mysql/checksum/query.ts';
-import { quoteTable, type TableName } from '../../mysql/checksum/tables.ts';
+
+import { quoteTable, type TableName } from '../../mysql/sql/catalog.ts';
+import type { Queryable } from '../../mysql/sql/queryable.ts';
+import { quoteText } from '../../mysql/sql/quote.ts';
 import { textRows } from './read-server.ts';
 
 const IS_TABLE = "TABLE_TYPE = 'BASE TABLE'";

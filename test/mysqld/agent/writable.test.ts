@@ -12,12 +12,13 @@ import { dialectFor } from '../../../src/mysql/dialect.ts';
 import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
 import { readPublished } from '../../../src/mysql/report/agent.ts';
 import { readBlocker } from '../../../src/mysql/report/blocker.ts';
-import type { Session } from '../../../src/mysql/sql/session.ts';
+import type { MemberSession } from '../../../src/mysql/sql/member.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { requires } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
-import { connectAs, type Pod } from '../support/pod.ts';
+import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
 const skip = noMysqld || without('error log as a table', '8.0.22');
@@ -25,22 +26,31 @@ const FAST = { TICK_SECONDS: '0.05' };
 const INSERT = "INSERT INTO app.t (text) VALUES (REPEAT('x', 5000))";
 
 /** One of the operator's, which no agent closes. */
-async function sessionOn({ port }: Pod): Promise<Session> {
+async function sessionOn({ port }: Pod): Promise<MemberSession> {
   const { version } = INSTALLED ?? assert.fail();
   const { user, password } = ACCESS.operator;
-  const server = await eventually('it lets us in', 60, () => connectAs(user, password, port));
+  const server = await eventually('it lets us in', 60, () =>
+    Session.open({
+      host: '127.0.0.1',
+      port,
+      user,
+      password,
+      ssl: { rejectUnauthorized: false },
+      timeout: 240_000,
+    }),
+  );
   return { server, version, dialect: dialectFor(version), uuid: '' };
 }
-const published = (session: Session, blocker: Blocker | 'none') =>
+const published = (session: MemberSession, blocker: Blocker | 'none') =>
   eventually(
     `the agent tells ${blocker}`,
     120,
     async () => (await readPublished(session)).blocker === blocker,
   );
-const shown = (session: Session, blocker: Blocker) =>
+const shown = (session: MemberSession, blocker: Blocker) =>
   eventually(`SQL shows ${blocker}`, 60, async () => (await readBlocker(session)) === blocker);
 
-async function startGroup(pod: Pod): Promise<Session> {
+async function startGroup(pod: Pod): Promise<MemberSession> {
   pod.start('run.sh', FAST);
   await answers(pod, 120);
   await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, signal);
@@ -63,7 +73,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
   describe('on a small volume', { concurrency: 1, skip: requires('unshare', '--mount', 'true') }, () => {
     const cleanup = new AsyncDisposableStack();
     let pod: Pod;
-    let session: Session;
+    let session: MemberSession;
     const at = (name: string) => join(pod.folder, 'volume', name);
     const fill = () =>
       assert.rejects(writeFile(at('filler'), Buffer.alloc(256 * 2 ** 20)), { code: 'ENOSPC' });
@@ -129,7 +139,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
     const cleanup = new AsyncDisposableStack();
     let primary: Pod;
     let secondary: Pod;
-    let session: Session;
+    let session: MemberSession;
     let notifications = 0;
     before(async () => {
       const operator = createServer((_, response) => response.end(String(++notifications))).listen(
@@ -186,7 +196,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
       await published(session, 'TooManyConnections');
       await primary.configure({ max_connections: '20' });
       await watched(primary, 2);
-      assert.deepEqual((await session.server.query('SELECT @@max_connections AS most'))[0], [{ most: 40 }]);
+      assert.equal(await session.server.value('SELECT @@max_connections'), '40');
       await primary.configure({ max_connections: '60' });
       await published(session, 'none');
       await primary.sql(INSERT);
@@ -206,7 +216,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
       );
       await watched(secondary, 4);
       assert.deepEqual([await readBlocker(session), await readBlocker(other)], [undefined, undefined]);
-      holder.destroy();
+      holder.close();
       await switched;
       assert.doesNotMatch(primary.log + secondary.log, /what blocks writes/);
       [primary, secondary, session] = [secondary, primary, other];

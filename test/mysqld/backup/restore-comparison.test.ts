@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { liveChecksums } from '../../../src/backup/compare/live.ts';
-import { sessionOn } from '../../../src/backup/compare/session.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
 import { verifyJob } from '../../../src/controller/features/backup/desired.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { newTimeline } from '../../../src/mysql/group/timeline.ts';
 import { EMPTY, formatGtidSet } from '../../../src/mysql/gtid.ts';
+import { inSession } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
 import { Bucket } from '../support/bucket.ts';
@@ -159,10 +159,11 @@ describe('the comparison with a single member', { skip }, () => {
       clock: () => new Date(),
       say: () => undefined,
       sleep: () => source.sql('SET lock_wait_timeout = 5', ...waiting.splice(0)),
-      inSession: async (work) => {
-        const connection = await source.connect();
-        return work(sessionOn(connection)).finally(() => connection.destroy());
-      },
+      inSession: (work) =>
+        inSession(
+          { socketPath: join(source.folder, 'run', 'mysqld.sock'), user: 'mysql', timeout: 60_000 },
+          work,
+        ),
     });
   };
 

@@ -2,17 +2,18 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Connection, createConnection } from 'mysql2';
 import { verdictOf } from '../../../src/agent/adapters/unlogged/comparing.ts';
 import { compareServers } from '../../../src/mysql/checksum/compare.ts';
 import { catchUp } from '../../../src/mysql/checksum/compare-range.ts';
-import { queryable } from '../../../src/mysql/checksum/driver.ts';
-import { executedOf, prepareSession, type Queryable, quoteName } from '../../../src/mysql/checksum/query.ts';
+import { executedOf, prepareSession } from '../../../src/mysql/checksum/query.ts';
 import { ranges } from '../../../src/mysql/checksum/ranges.ts';
 import { startSnapshot } from '../../../src/mysql/checksum/snapshot.ts';
 import { addSums, NO_ROWS, sumOf, sumOfTable } from '../../../src/mysql/checksum/sum.ts';
-import { describeTable } from '../../../src/mysql/checksum/tables.ts';
 import { count, parseGtidSet, subtract } from '../../../src/mysql/gtid.ts';
+import { describeTable } from '../../../src/mysql/sql/catalog.ts';
+import type { Queryable } from '../../../src/mysql/sql/queryable.ts';
+import { quoteName } from '../../../src/mysql/sql/quote.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import fc from '../../support/property.ts';
 import { DISTINCT_VALUES } from '../support/distinct-values.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
@@ -24,16 +25,15 @@ const numbers = (rows: number): string =>
 
 describe('a checksum', { skip: noMysqld || without('current names of statements', '8.0.26') }, () => {
   const servers = new AsyncDisposableStack();
-  const connections: Connection[] = [];
+  const connections: Session[] = [];
   let source: Outside;
   let replica: Outside;
   let original: Queryable;
   let copy: Queryable;
 
   async function open({ port }: Outside, user = 'root', password = ''): Promise<Queryable> {
-    const connection = createConnection({ host: '127.0.0.1', port, user, password });
-    connections.push(connection.on('error', () => undefined));
-    const db = queryable(connection);
+    const db = await Session.open({ host: '127.0.0.1', port, user, password, timeout: 60_000 });
+    connections.push(db);
     await prepareSession(db);
     return db;
   }
@@ -95,7 +95,7 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     await run(original, 'CREATE DATABASE d CHARSET utf8mb4', 'USE d', 'SET cte_max_recursion_depth = 100000');
   });
   after(async () => {
-    for (const connection of connections) connection.destroy();
+    for (const connection of connections) connection.close();
     await servers.disposeAsync();
   });
 

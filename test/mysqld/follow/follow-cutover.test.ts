@@ -6,12 +6,14 @@ import { memberPort } from '../../../src/agent/adapters/follow/member.ts';
 import { sourcePort } from '../../../src/agent/adapters/follow/source.ts';
 import { sourceLogin } from '../../../src/agent/adapters/follow/source-login.ts';
 import type { Pod } from '../../../src/agent/adapters/pod.ts';
-import { inSession, literal, type Sql } from '../../../src/agent/adapters/sql.ts';
 import type { FollowPort } from '../../../src/agent/tasks/follow/port.ts';
 import { Promotion } from '../../../src/agent/tasks/follow/promotion.ts';
 import { SourceDetails } from '../../../src/agent/tasks/follow/source-details.ts';
 import type { Workers } from '../../../src/agent/tasks/follow/workers.ts';
 import type { Context } from '../../../src/agent/tasks/task.ts';
+import type { Sql } from '../../../src/mysql/sql/queryable.ts';
+import { quoteText } from '../../../src/mysql/sql/quote.ts';
+import { inSession } from '../../../src/mysql/sql/session.ts';
 import { copyAccounts as seedAccounts } from '../../../src/seed/accounts.ts';
 import { eventually } from '../../support/eventually.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
@@ -234,7 +236,7 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
         `SET GLOBAL server_id = 2, GLOBAL gtid_purged = '+${executed}'`,
         `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = ${source.port}, SOURCE_AUTO_POSITION = 1, SOURCE_SSL = 1`,
         "CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('mysql.%')",
-        `START REPLICA USER = 'mover' PASSWORD = ${literal(MOVER.password)}`,
+        `START REPLICA USER = 'mover' PASSWORD = ${quoteText(MOVER.password)}`,
       );
       await eventually(
         'it replicates',

@@ -1,10 +1,8 @@
 /** The preflight of spec.follow against plain servers, some of them set up as a provider's documentation says. No managed service is involved. */
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
 import { after, afterEach, before, describe, test } from 'node:test';
-import { createConnection } from 'mysql2';
-import { queryable } from '../../../src/mysql/checksum/driver.ts';
 import { USER_ACCOUNTS } from '../../../src/mysql/source/providers.ts';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import type { OwnServer } from '../../../src/seed/preflight/checks/facts.ts';
 import { readOwnServer } from '../../../src/seed/preflight/own-server.ts';
 import { checkSource } from '../../../src/seed/preflight/preflight.ts';
@@ -18,11 +16,7 @@ describe('the preflight', { skip: noMysqld || without('followers', '8.0.27') }, 
 
   async function connect(port: number, user: string, password: string) {
     const ssl = { rejectUnauthorized: false };
-    const connection = createConnection({ host: '127.0.0.1', port, user, password, ssl });
-    stack.defer(() => connection.destroy());
-    await once(connection, 'connect');
-    connection.on('error', () => undefined);
-    return queryable(connection);
+    return stack.use(await Session.open({ host: '127.0.0.1', port, user, password, ssl, timeout: 60_000 }));
   }
 
   async function check({ username: user, password } = MOVER, ours: Partial<OwnServer> = {}) {

@@ -171,7 +171,7 @@ test('a copy whose events an earlier release has left enabled is not put in plac
     const connection = await server.connect();
     await connection.query('SET GLOBAL super_read_only = OFF');
     await connection.query('CREATE EVENT sys.e ON SCHEDULE EVERY 1 DAY DO DO 0');
-    connection.destroy();
+    connection.close();
     await server.stop();
     await writeFile(join(pod.folder, 'volume', 'job', 'promised'), '');
     const { message } = await server.run('adopt.sh', { FOLLOW_SOURCE: 'seed old 3306 encrypt' });

@@ -46,6 +46,22 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     return said;
   }
 
+  test('an export under sql_select_limit has all rows, or is refused', withDump, async (context) => {
+    await server.sql(
+      'CREATE DATABASE limited',
+      'CREATE TABLE limited.t (id INT PRIMARY KEY)',
+      'INSERT INTO limited.t VALUES (1), (2)',
+      'SET GLOBAL sql_select_limit = 1',
+    );
+    context.after(() => server.sql('SET GLOBAL sql_select_limit = DEFAULT', 'DROP DATABASE limited'));
+    const file = join(server.folder, 'limited.sql');
+    const run = plugin(['export', 'db', file, '--database', 'limited']);
+    if (atLeast('8.4.0')) {
+      await exits(0, run);
+      assert.match(await readFile(file, 'utf8'), /VALUES \(1\),\(2\);/);
+    } else await exits(1, run, /would omit the rows beyond sql_select_limit/);
+  });
+
   test('a dump of MariaDB is adapted, and keeps its values and constraints', async () => {
     const { said } = await exits(0, load('adapted', await readFile(dumpFixture('mariadb-adapted'))));
     if (atLeast('8.4.0')) assert.match(said, /kept the foreign key child_ibfk_1/);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { hash } from 'node:crypto';
 import { join } from 'node:path';
 import { type Connection, createConnection } from 'mysql2/promise';
+import { Session } from '../../../src/mysql/sql/session.ts';
 import { type Copied, type CopyRequest, copyDatabases } from '../../../src/seed/copy/copy.ts';
 import { INSTALLED } from './installation.ts';
 import { id } from './objects.ts';
@@ -23,18 +24,21 @@ export async function rootOn(server: Place): Promise<Connection> {
   return createConnection({ socketPath: socketOf(server), user: 'root' });
 }
 
+const AS_SEED = { timeout: 60_000, multipleStatements: false };
+
 export const copy = (source: Place, target: Place, request: Partial<CopyRequest> = {}): Promise<Copied> =>
   copyDatabases({
     connectSource: () =>
-      createConnection({
+      Session.open({
         host: '127.0.0.1',
         port: source.port,
         user: MOVER.username,
         password: MOVER.password,
         ssl: { rejectUnauthorized: false },
-        flags: ['-LOCAL_FILES'],
+        ...AS_SEED,
       }),
-    connectTarget: () => rootOn(target),
+    connectTarget: () =>
+      Session.open({ ...AS_SEED, socketPath: socketOf(target), user: 'root', flags: ['LOCAL_FILES'] }),
     excludedSchemas: [],
     say: () => undefined,
     ...request,

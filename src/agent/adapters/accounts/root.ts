@@ -4,10 +4,10 @@ import { ROOT_CHECK_ADDRESS } from '../../../api/accounts.ts';
 import { SECRET_KEY, USER_ROOT_KEY } from '../../../api/secrets.ts';
 import type { RootLogin } from '../../../mysql/protocol/root.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import { Session } from '../../../mysql/sql/session.ts';
 import type { RootPort } from '../../tasks/accounts/root.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { Session } from '../sql.ts';
 
 const COUNTERS =
   "SHOW GLOBAL STATUS WHERE Variable_name IN ('Com_alter_user', 'Com_create_user', 'Com_drop_user', 'Com_rename_user', 'Com_set_password')";

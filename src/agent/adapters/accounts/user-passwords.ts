@@ -1,10 +1,10 @@
 /** The mounted passwords of spec.users, and logins with them over the socket. */
 import { readdirSync } from 'node:fs';
 import { passwordKey } from '../../../api/secrets.ts';
+import { Session } from '../../../mysql/sql/session.ts';
 import type { UserPasswordsPort } from '../../tasks/accounts/user-passwords.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { Session } from '../sql.ts';
 
 const PREFIX = passwordKey('');
 const STAMP =

@@ -5,11 +5,12 @@ import { join } from 'node:path';
 import { SPEC_HEADING } from '../../../mysql/config/config.ts';
 import { settingsDigestQuery } from '../../../mysql/config/settings.ts';
 import { CLIENTS } from '../../../mysql/report/blocker.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ConfigPort, SpecConfig } from '../../tasks/config/port.ts';
 import type { SettingsPort } from '../../tasks/config/settings.ts';
 import { readLine, readText, replaceFile } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { literal, type Sql } from '../sql.ts';
 import { STATEMENT_COLUMNS, type StatementCount } from '../unlogged/statement-count.ts';
 import { DryRuns, textOf } from './dry-run.ts';
 import { resultOfError, setGlobal } from './set-global.ts';
@@ -67,7 +68,7 @@ export function configPort(pod: Pod): ConfigPort {
       return `${readLine(folders.run, 'mysqld.pid')} ${statSync(join(folders.run, 'mysqld.pid')).mtimeMs}`;
     },
     async isInstalled(name) {
-      const text = literal(name);
+      const text = quoteText(name);
       const query =
         `SELECT COUNT(*) FROM performance_schema.global_variables WHERE VARIABLE_NAME = ${text}` +
         ` AND (INSTR(${text}, '.') OR EXISTS (SELECT 1 FROM mysql.plugin WHERE INSTR(${text}, name) = 1))`;

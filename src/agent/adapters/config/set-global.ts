@@ -1,8 +1,9 @@
 /** SET GLOBAL, and what the server's answer to it means. */
 import { serverError } from '../../../mysql/sql/failure.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import type { Assignments, SetResult } from '../../tasks/config/port.ts';
-import { literal, type Sql } from '../sql.ts';
 
 const WRONG_TYPE = 1232;
 const UNKNOWN_VARIABLE = 1193;
@@ -20,9 +21,9 @@ export async function setGlobal(sql: Sql, assignments: Assignments): Promise<Set
     );
     return sql.rows(`SET ${parts.join(', ')}; SHOW WARNINGS`);
   };
-  const warnings = await set((value) => (NUMBER.test(value) ? value : literal(value))).catch((error) => {
+  const warnings = await set((value) => (NUMBER.test(value) ? value : quoteText(value))).catch((error) => {
     // text that looks like a number
-    if (serverError(error) === WRONG_TYPE) return set(literal);
+    if (serverError(error) === WRONG_TYPE) return set(quoteText);
     throw error;
   });
   return { is: warnings.length > 0 ? 'adjusted' : 'set' };

@@ -10,19 +10,16 @@ import {
   FIND_EVENT_RECORD,
   spelledAlteration,
 } from '../../../mysql/events.ts';
+import { AS_BYTES } from '../../../mysql/sql/driver.ts';
+import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
+import { inSession } from '../../../mysql/sql/session.ts';
 import type { Fingerprint, PrimaryEvents, ScheduledEvent } from '../../tasks/events/port.ts';
 import { onlyIf } from '../conditional.ts';
 import type { Login } from '../peer.ts';
-import { inSession, literal, type Row, type Sql } from '../sql.ts';
 
 /** Milliseconds for each statement. */
 const TIMEOUT = 30_000;
-
-/**
- * The driver sends each character of a statement as one byte, whatever character set the server is told. So a statement can be in any of them,
- * although the bundle has no tables of encodings.
- */
-const AS_BYTES = { charset: 'binary', flags: ['-LOCAL_FILES', '-SESSION_TRACK'] };
 
 const EVENTS = 'information_schema.EVENTS';
 
@@ -37,7 +34,7 @@ export const fingerprintsIn = (rows: readonly Row[]): Fingerprint[] =>
   rows.flatMap(({ fingerprint }) => fingerprint ?? []);
 
 const fromEvent = (fingerprint: Fingerprint): string =>
-  `FROM ${EVENTS} WHERE ${EVENT_FINGERPRINT} = ${literal(fingerprint)}`;
+  `FROM ${EVENTS} WHERE ${EVENT_FINGERPRINT} = ${quoteText(fingerprint)}`;
 
 export function primaryEvents(login: Login, dialect: Dialect, signal: AbortSignal): PrimaryEvents {
   const session = <Value>(work: (sql: Sql) => Promise<Value>): Promise<Value> =>
@@ -96,7 +93,7 @@ async function alter(
   const runsHere = status === 'enabled';
   const recordAhead = `INSERT IGNORE INTO ${EVENT_RECORD} SELECT ${eventFingerprintAt('UNIX_TIMESTAMP()')} ${event}`;
   await sql.results(
-    `SET character_set_client = ${literal(charset)}, collation_connection = ${literal(collation)}`,
+    `SET character_set_client = ${quoteText(charset)}, collation_connection = ${quoteText(collation)}`,
   );
   const statements = [
     `SET timestamp = UNIX_TIMESTAMP() - ${runsHere ? 0 : 1}`,

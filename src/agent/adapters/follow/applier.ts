@@ -1,7 +1,7 @@
 /** What performance_schema shows of the channel's workers. */
 import { CHANNEL_NAME } from '../../../mysql/group/channel.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { Applier } from '../../tasks/follow/port.ts';
-import type { Sql } from '../sql.ts';
 
 const MEMBERS = 'SELECT COUNT(*) FROM performance_schema.replication_group_members';
 const APPLIER =
@@ -21,7 +21,7 @@ export async function readApplier(sql: Sql): Promise<Applier> {
 
 /** Not by channel: once STOP REPLICA waits for them, the channel no longer lists the threads of its workers. */
 const workerWaitsFor = (what: string): string =>
-  `EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_worker' AND PROCESSLIST_STATE = 'Waiting for ${what}')`;
+  `EXISTS (SELECT 1 FROM performance_schema.threads WHERE NAME IN ('thread/sql/replica_worker', 'thread/sql/slave_worker') AND PROCESSLIST_STATE = 'Waiting for ${what}')`;
 
 export async function readStuckAt(sql: Sql): Promise<string | undefined> {
   const [row] = await sql.rows(

@@ -9,10 +9,11 @@ import {
 } from '../../../mysql/group/channel.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ChannelPort, ChannelStatus, Login, Start } from '../../tasks/follow/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { literal, type Sql } from '../sql.ts';
 import { readApplier, readStuckAt } from './applier.ts';
 import { IS_PRIMARY } from './queries.ts';
 
@@ -65,7 +66,8 @@ const drop = async (sql: Sql): Promise<void> =>
     .results(`STOP REPLICA ${FOR_CHANNEL}; RESET REPLICA ALL ${FOR_CHANNEL}`)
     .catch(ignoreMissingChannel));
 
-const as = ({ user, password }: Login): string => `USER = ${literal(user)} PASSWORD = ${literal(password)}`;
+const as = ({ user, password }: Login): string =>
+  `USER = ${quoteText(user)} PASSWORD = ${quoteText(password)}`;
 
 export function channelPort({ server, folders }: Pod): ChannelPort {
   const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
@@ -94,8 +96,8 @@ export function channelPort({ server, folders }: Pod): ChannelPort {
         const ca = connection.verifies ? join(folders.follow, 'ca.crt') : '';
         await drop(sql);
         await sql.results(
-          `CHANGE REPLICATION SOURCE TO SOURCE_HOST = ${literal(connection.host)}, SOURCE_PORT = ${connection.port}, SOURCE_AUTO_POSITION = 1,` +
-            ` SOURCE_SSL = 1, SOURCE_SSL_CA = ${literal(ca)}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 ${FOR_CHANNEL};` +
+          `CHANGE REPLICATION SOURCE TO SOURCE_HOST = ${quoteText(connection.host)}, SOURCE_PORT = ${connection.port}, SOURCE_AUTO_POSITION = 1,` +
+            ` SOURCE_SSL = 1, SOURCE_SSL_CA = ${quoteText(ca)}, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 1 ${FOR_CHANNEL};` +
             ` ${FILTER}; START REPLICA ${as(connection)} ${FOR_CHANNEL}`,
         );
       }),

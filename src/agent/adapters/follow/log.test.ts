@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { LogPosition } from '../../tasks/follow/port.ts';
-import type { Sql } from '../sql.ts';
 import { readLogSince } from './log.ts';
 
 const EMPTY = ['Gtid', 'Query BEGIN', 'Query COMMIT'];

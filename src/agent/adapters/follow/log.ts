@@ -1,6 +1,8 @@
 /** Whether a follower's own binary log has got anything but empty transactions. */
+
+import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { LogPosition, LogSince } from '../../tasks/follow/port.ts';
-import { literal, type Row, type Sql } from '../sql.ts';
 
 /** Some 250 empty transactions. More is taken for writes unread, as one event may hold a statement of any length. */
 const MOST_BYTES = 64 * 1024;
@@ -14,7 +16,7 @@ async function hasOnlyFrames(sql: Sql, from: LogPosition, to: LogPosition): Prom
   if (from.file !== to.file || to.offset - from.offset > MOST_BYTES) return false;
   if (from.offset === to.offset) return true;
   const events = await sql.rows(
-    `SHOW BINLOG EVENTS IN ${literal(from.file)} FROM ${from.offset} LIMIT ${MOST_EVENTS}`,
+    `SHOW BINLOG EVENTS IN ${quoteText(from.file)} FROM ${from.offset} LIMIT ${MOST_EVENTS}`,
   );
   return events.every(isFrame) && Number(events.at(-1)?.End_log_pos) >= to.offset;
 }

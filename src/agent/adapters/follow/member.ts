@@ -13,10 +13,11 @@ import { IS_FENCED, setFence } from '../../../mysql/group/fence.ts';
 import { promotionSource } from '../../../mysql/group/follower.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { EventId } from '../../../mysql/source/events.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { Member, MemberPort } from '../../tasks/follow/port.ts';
 import { killServer } from '../kill.ts';
 import type { Pod } from '../pod.ts';
-import { literal, type Sql } from '../sql.ts';
 import { readChannel, SLOW_TIMEOUT, takeLock } from './channel.ts';
 import { readLogSince } from './log.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
@@ -50,7 +51,7 @@ async function promote(sql: Sql, group: string, events: readonly EventId[]): Pro
   // the events task enables what is recorded, also after a failover
   const record = [
     `DELETE FROM ${EVENT_RECORD}`,
-    `INSERT INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE FIND_IN_SET(${EVENT_ID}, ${literal(events.join())})`,
+    `INSERT INTO ${EVENT_RECORD} SELECT ${EVENT_FINGERPRINT} FROM information_schema.EVENTS WHERE FIND_IN_SET(${EVENT_ID}, ${quoteText(events.join())})`,
   ];
   const statements = [
     LIFT_SUPER_READ_ONLY,

@@ -1,8 +1,8 @@
 /** SQL that the follower's agent sends both to its own server and to the source. */
 import { ACCOUNTS_QUERY, parseAccounts } from '../../../mysql/source/accounts-query.ts';
 import { parseSettings, SETTINGS } from '../../../mysql/source/settings.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
 import type { Setup } from '../../tasks/follow/port.ts';
-import type { Sql } from '../sql.ts';
 
 export const IS_PRIMARY =
   'EXISTS (SELECT 1 FROM performance_schema.replication_group_members' +

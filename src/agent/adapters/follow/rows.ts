@@ -1,14 +1,16 @@
 /** Compares the rows of a follower with those of its source, in one session on each. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { compareServers, type TableOutcome } from '../../../mysql/checksum/compare.ts';
-import { keepOutOfDigests, QUERY_TIMEOUT, type Queryable, quoteText } from '../../../mysql/checksum/query.ts';
-import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/checksum/tables.ts';
+import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
 import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.ts';
 import { excludedSchemasOf, PROVIDER_ID, providerOf } from '../../../mysql/source/providers.ts';
+import { SYSTEM_SCHEMAS, shownTable } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
+import { inSession } from '../../../mysql/sql/session.ts';
 import type { Finding, RowsPort, RowsRequest } from '../../tasks/follow/port.ts';
 import type { Pod } from '../pod.ts';
-import { inSession } from '../sql.ts';
 import type { SourceLogin } from './source-login.ts';
 
 /** Bytes for each statement: the names of some 150,000 tables. */

@@ -1,7 +1,7 @@
 /** How the agent logs in to the source of a follower. */
 import type { SslOptions } from 'mysql2';
+import type { SessionOptions } from '../../../mysql/sql/session.ts';
 import type { Connection } from '../../tasks/follow/port.ts';
-import type { SessionOptions } from '../sql.ts';
 
 /** Milliseconds for the login and for each statement. A server that hangs still accepts connections. */
 const TIMEOUT = 5_000;

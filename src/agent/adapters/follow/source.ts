@@ -4,6 +4,8 @@ import { IS_FENCED } from '../../../mysql/group/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { errorNumberOf } from '../../../mysql/source/client-error.ts';
 import type { SourceEvents } from '../../../mysql/source/events.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { inSession } from '../../../mysql/sql/session.ts';
 import {
   type Connection,
   type Source,
@@ -11,7 +13,6 @@ import {
   type SourcePort,
   type SourceSetup,
 } from '../../tasks/follow/port.ts';
-import { inSession, type Sql } from '../sql.ts';
 import { EVENT_ID, HAS_BACKLOG, IS_PRIMARY, readSetup } from './queries.ts';
 import type { SourceLogin } from './source-login.ts';
 
@@ -92,12 +93,7 @@ export function sourcePort(login: SourceLogin): SourcePort {
   /** A new session each time: the address may lead to another server by now. */
   async function ask<Value>(connection: Connection, work: (sql: Sql) => Promise<Value>): Promise<Value> {
     try {
-      return await inSession({ ...login(connection), replyLimit: REPLY_LIMIT }, async (sql) => {
-        await sql.results(
-          "SET sql_big_selects = ON, sql_select_limit = 18446744073709551615, time_zone = '+00:00'",
-        );
-        return work(sql);
-      });
+      return await inSession({ ...login(connection), replyLimit: REPLY_LIMIT }, work);
     } catch (cause) {
       throw new SourceError(errorNumberOf(cause), { cause });
     }

@@ -4,11 +4,12 @@ import { join } from 'node:path';
 import { OPERATOR_USER } from '../../../api/accounts.ts';
 import { wasBegunBy } from '../../../mysql/group/timeline.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import { type InitSqlPort, type RecordState, WHOLE } from '../../tasks/init-sql/port.ts';
 import { readLine } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import { literal } from '../sql.ts';
 import { chunksOf, statementsOf, unloggedLine } from './text.ts';
 
 const [SCHEMA, TABLE] = ['mysql_operator', 'init_sql'];
@@ -16,13 +17,13 @@ const RECORD = `${SCHEMA}.${TABLE}`;
 const CREATE_RECORD =
   `CREATE DATABASE IF NOT EXISTS ${SCHEMA}; CREATE TABLE IF NOT EXISTS ${RECORD} (file VARCHAR(253) PRIMARY KEY,` +
   " state VARCHAR(16) NOT NULL, error VARCHAR(600) NOT NULL DEFAULT '') ENGINE = InnoDB CHARACTER SET ascii COLLATE ascii_bin";
-/** spec.config may turn off autocommit. */
+/** Commits, as it also runs in the session of the user's file, where autocommit may be off. */
 const insert = (file: string, state: RecordState): string =>
-  `INSERT INTO ${RECORD} (file, state) VALUES (${literal(file)}, '${state}'); COMMIT`;
+  `INSERT INTO ${RECORD} (file, state) VALUES (${quoteText(file)}, '${state}'); COMMIT`;
 
 const USER_TABLE =
   'SELECT 1 FROM information_schema.TABLES' +
-  ` WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', '${SCHEMA}') LIMIT 1`;
+  ` WHERE TABLE_SCHEMA NOT IN (${SYSTEM_SCHEMAS.map(quoteText)}) LIMIT 1`;
 /** src/mysql/accounts/users.ts writes this attribute last. */
 const REFUSED_USERS =
   "SELECT JSON_LENGTH(ATTRIBUTE, '$.users.refused') FROM information_schema.USER_ATTRIBUTES" +
@@ -96,8 +97,7 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
     },
     hasUserTables: async () => (await value(USER_TABLE)) !== undefined,
     hasUsers: async () => (await value(REFUSED_USERS).catch(unlessRefused)) === '0',
-    canUse: async (database) =>
-      (await rows(`USE \`${database.replaceAll('`', '``')}\``).catch(unlessRefused)) !== undefined,
+    canUse: async (database) => (await rows(`USE ${quoteName(database)}`).catch(unlessRefused)) !== undefined,
 
     async record() {
       const exists = `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = '${SCHEMA}' AND TABLE_NAME = '${TABLE}'`;
@@ -114,8 +114,8 @@ export function initSqlPort({ server, tools, folders, env }: Pod): InitSqlPort {
     openRecord: async (state) => void (await rows(insert(WHOLE, state))),
     async closeEntry(file, { state, error }) {
       await rows(
-        `UPDATE ${RECORD} SET state = '${state}', error = ${literal(error)}` +
-          ` WHERE file = ${literal(file)} AND state IN ('started', 'pending'); COMMIT`,
+        `UPDATE ${RECORD} SET state = '${state}', error = ${quoteText(error)}` +
+          ` WHERE file = ${quoteText(file)} AND state IN ('started', 'pending'); COMMIT`,
       );
     },
 

@@ -3,9 +3,11 @@
 import { toHex } from '../../../mysql/protocol/hex.ts';
 import { definitions, incompatible } from '../../../mysql/protocol/tables.ts';
 import { ddlCountIn, showDdlCounters } from '../../../mysql/report/ddl-counters.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import type { Row } from '../../../mysql/sql/queryable.ts';
+import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { Scan, TablesPort } from '../../tasks/tables/scanner.ts';
 import type { Pod } from '../pod.ts';
-import type { Row } from '../sql.ts';
 
 /** Milliseconds. A million tables take minutes. */
 const SCAN_TIMEOUT = 3_600_000;
@@ -16,8 +18,7 @@ const COUNTERS = `${EXECUTED}; ${showDdlCounters(LOG_WRITTEN)}`;
 const DDL_RUNS =
   "SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'SCHEMA' OR OBJECT_TYPE <> 'USER LEVEL LOCK' AND LOCK_STATUS = 'PENDING' LIMIT 1";
 
-const USER_TABLES =
-  "CAST(TABLE_SCHEMA AS BINARY) NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema', 'mysql_operator')";
+const USER_TABLES = `CAST(TABLE_SCHEMA AS BINARY) NOT IN (${SYSTEM_SCHEMAS.map(quoteText)})`;
 /** Only what all versions spell alike. Pods of two releases compare their digests: another formula needs another name than `table_digest`. */
 const COLUMN_HASH = `CAST(CONV(LEFT(SHA2(CONCAT_WS(' ', HEX(TABLE_SCHEMA), HEX(TABLE_NAME), HEX(COLUMN_NAME), HEX(IS_NULLABLE), COLUMN_KEY = 'PRI',
   COLUMN_TYPE LIKE '% unsigned%', ORDINAL_POSITION,
@@ -36,7 +37,7 @@ const SUMMARY = `SELECT
     GROUP_CONCAT(faulty ORDER BY db) AS all_faulty
   FROM (SELECT db, COUNT(*) AS total, BIT_XOR(hash) AS hash, COUNT(fault) AS faults, GROUP_CONCAT(fault, ':', db, '.', name ORDER BY name) AS faulty
     FROM (${BY_TABLE}) AS by_table GROUP BY db) AS by_database`;
-const SCAN = `SET sql_big_selects = ON, max_execution_time = 0, group_concat_max_len = 1048576; ${EXECUTED}; ${SUMMARY};
+const SCAN = `${EXECUTED}; ${SUMMARY};
   SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('SCHEMA', 'TABLE') AND LOCK_TYPE = 'EXCLUSIVE' LIMIT 1; ${EXECUTED}`;
 
 const executedIn = ([row]: readonly Row[] = []): string => row?.executed?.replaceAll('\n', '') ?? '';

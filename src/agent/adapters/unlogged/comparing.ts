@@ -2,13 +2,14 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
-import { shownTable } from '../../../mysql/checksum/tables.ts';
 import type { Verdict } from '../../../mysql/protocol/unlogged.ts';
+import { shownTable } from '../../../mysql/sql/catalog.ts';
+import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
+import { Session } from '../../../mysql/sql/session.ts';
 import type { ComparingPort } from '../../tasks/unlogged/comparing.ts';
 import { readLine } from '../files.ts';
 import { peerLogin } from '../peer.ts';
 import type { Pod } from '../pod.ts';
-import { type Row, Session, type Sql } from '../sql.ts';
 
 /** Milliseconds. */
 const LOGIN_TIMEOUT = 10_000;

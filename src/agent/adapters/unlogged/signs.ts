@@ -2,15 +2,15 @@
 import { statSync } from 'node:fs';
 import { readFile, rename, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { quoteName, quoteText } from '../../../mysql/checksum/query.ts';
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
 import { agentSigns } from '../../../mysql/protocol/unlogged.ts';
 import { type Digest, OWN_LOG_OFF, readSigns, type SignsReading } from '../../../mysql/report/unlogged.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import type { SignsPort } from '../../tasks/unlogged/signs.ts';
 import { readText } from '../files.ts';
 import type { Pod } from '../pod.ts';
-import type { Sql } from '../sql.ts';
 import type { StatementCount } from './statement-count.ts';
 
 /** As myloader and mysqldump name the variable, and as people do. */

@@ -1,6 +1,6 @@
 /** Tells when the signs of unlogged writes are worth reading again. The query for the settings brings it along. */
 import { COUNTS_DIGESTS } from '../../../mysql/report/unlogged.ts';
-import type { Row } from '../sql.ts';
+import type { Row } from '../../../mysql/sql/queryable.ts';
 
 /** A SET inside a routine or a prepared statement counts as the CALL or the EXECUTE. */
 const KINDS = ['set_option', 'alter_table', 'truncate', 'create_db', 'execute_sql', 'call_procedure']

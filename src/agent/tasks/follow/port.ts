@@ -1,11 +1,12 @@
 /** What the follower's task knows of its own server and of the source, and what it can do to them. */
-import type { TableName } from '../../../mysql/checksum/tables.ts';
+
 import type { FollowSettings } from '../../../mysql/config/follow-settings.ts';
 import type { GtidSet } from '../../../mysql/gtid.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Accounts } from '../../../mysql/source/accounts-query.ts';
 import type { EventId, SourceEvents } from '../../../mysql/source/events.ts';
 import type { Settings } from '../../../mysql/source/settings.ts';
+import type { TableName } from '../../../mysql/sql/catalog.ts';
 
 export type Address = Pick<FollowSettings, 'host' | 'port' | 'verifies'>;
 

@@ -1,5 +1,5 @@
 /** Compares the rows of a follower's primary with its source in the background, and again those that differed. */
-import type { TableName } from '../../../mysql/checksum/tables.ts';
+import type { TableName } from '../../../mysql/sql/catalog.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
 import { type Context, doubled } from '../task.ts';

@@ -26,7 +26,8 @@ local_user=$(operating_system_user)
 [ -n "$local_user" ] || give_up "this image has no user with uid $EUID in its /etc/passwd: set runAsUser and fsGroup in spec.podTemplate.securityContext"
 
 echo "SET SESSION Sql_Log_Bin = 0;" # first, and spelled so that it is not taken for a user's (src/mysql/report/unlogged.ts)
-echo "SET SESSION sql_mode = '';"
+echo "SET SESSION sql_mode = '', long_query_time = 31536000, min_examined_row_limit = 18446744073709551615;"
+echo "SET SESSION TRANSACTION READ WRITE;"
 echo "SET NAMES utf8mb4;"
 # If mysqld stops here at an error (a password that the policy refuses), offline_mode keeps clients out until the agent has made the
 # server read-only

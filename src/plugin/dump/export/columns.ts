@@ -1,60 +1,22 @@
 /** The columns of an export, and which of them hold values that would not come back as they are. */
 
-import { quoteName } from '../../../mysql/checksum/query.ts';
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
-import { groupBy } from '../../../util/group-by.ts';
+import { type Column, listColumns, quoteTable, type TableName } from '../../../mysql/sql/catalog.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { Trouble } from '../../client/kubectl.ts';
 import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import type { RowOptions } from './options.ts';
 
-export interface Column {
-  readonly name: string;
-  /** As in DATA_TYPE. */
-  readonly type: string;
-  /** As in COLUMN_TYPE. */
-  readonly definition: string;
-  /** Empty for what is no text. */
-  readonly charset: string;
-  readonly isGenerated: boolean;
-  readonly isInvisible: boolean;
-}
+/** Its names are binary strings, like all that comes from a SqlSession. */
+export type Table = TableName & { readonly columns: readonly Column[] };
 
-export interface Table {
-  readonly database: string;
-  readonly name: string;
-  readonly columns: readonly Column[];
-}
-
-export const quotedTable = ({ database, name }: Table): string => `${quoteName(database)}.${quoteName(name)}`;
-const literal = (text: string): string => `CONVERT(X'${Buffer.from(text).toString('hex')}' USING utf8mb3)`;
-
-/** Without a database, those of all but the system schemas. Without names, all of its tables. */
-export async function tablesOf(
+export const tablesOf = (
   session: SqlSession,
   database: string | undefined,
   names: readonly string[],
-): Promise<readonly Table[]> {
-  const rows =
-    await session.rows(`SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE, CONVERT(COLUMN_TYPE USING utf8mb4), IFNULL(CHARACTER_SET_NAME, ''), EXTRA
-    FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
-    WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${database ? `= ${literal(database)}` : `NOT IN (${SYSTEM_SCHEMAS.map(literal)})`}
-    ${names.length > 0 ? `AND TABLE_NAME IN (${names.map(literal)})` : ''} ORDER BY 1, 2, ORDINAL_POSITION`);
-  return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
-    database: own[0]?.[0] ?? '',
-    name: own[0]?.[1] ?? '',
-    columns: own.map(([, , name = '', type = '', definition = '', charset = '', extra = '']) => ({
-      name,
-      type,
-      definition,
-      charset,
-      isGenerated: /(VIRTUAL|STORED) GENERATED/.test(extra),
-      isInvisible: extra.includes('INVISIBLE'),
-    })),
-  }));
-}
+): Promise<readonly Table[]> => listColumns({ query: (sql) => session.rows(sql) }, database, names);
 
 /** In the others, some bytes have no character in Unicode, or share one. */
-const CONVERTIBLE = ['', 'utf8mb4', 'utf8mb3', 'utf8', 'latin1'];
+const CONVERTIBLE = [undefined, 'utf8mb4', 'utf8mb3', 'latin1'];
 export const mayLoseBytes = ({ charset, type }: Column): boolean =>
   !CONVERTIBLE.includes(charset) && type !== 'enum' && type !== 'set';
 
@@ -64,7 +26,7 @@ export const losesBytes = ({ name, charset }: Column): string =>
 
 /** mysqldump prints six digits of a FLOAT, and converts text to UTF-8. */
 export const needsOwnRows = ({ columns }: Table): boolean =>
-  columns.some((column) => !column.isGenerated && (column.type === 'float' || mayLoseBytes(column)));
+  columns.some((column) => !column.generated && (column.type === 'float' || mayLoseBytes(column)));
 
 interface Loss {
   /** SQL. */
@@ -77,7 +39,7 @@ interface Loss {
 function lossesOf(column: Column, { foreign, charset }: RowOptions): readonly Loss[] {
   const name = quoteName(column.name);
   const text = `CAST(${name} AS CHAR)`;
-  if (column.isGenerated) return [];
+  if (column.generated) return [];
   if (column.type === 'json') {
     const isUnreadable = `${name} IS NOT NULL AND IFNULL(${text}, '') = ''`;
     const again = `CAST(${text} AS JSON)`;
@@ -116,8 +78,8 @@ function lossesOf(column: Column, { foreign, charset }: RowOptions): readonly Lo
 
 /** The server converts text to the character set of the dump, without a warning. */
 function missingCharacters(column: Column, { charset }: RowOptions): readonly Loss[] {
-  const isText = column.charset !== '' || column.type === 'json';
-  if (!isText || column.isGenerated || ['utf8mb4', 'binary', 'auto'].includes(charset)) return [];
+  const isText = column.charset !== undefined || column.type === 'json';
+  if (!isText || column.generated || ['utf8mb4', 'binary', 'auto'].includes(charset)) return [];
   const text = `CONVERT(${quoteName(column.name)} USING utf8mb4)`;
   return [
     {
@@ -138,14 +100,14 @@ export async function inexactColumns(
     const losses = table.columns.flatMap((column) =>
       [...lossesOf(column, options), ...missingCharacters(column, options)].map((loss) => ({
         ...loss,
-        name: toText(`${table.database}.${table.name}.${column.name}`),
+        name: toText(`${table.schema}.${table.name}.${column.name}`),
       })),
     );
     if (losses.length === 0) continue;
     // a condition may name other tables of the database
-    if (options.where) await session.run(`USE ${quoteName(table.database)}`);
+    if (options.where) await session.run(`USE ${quoteName(table.schema)}`);
     const [counts = []] = await session.rows(`SELECT ${losses.map((_, at) => `SUM(c${at})`)} FROM
-      (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quotedTable(table)} ${whereOf(options)}) AS found`);
+      (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quoteTable(table)} ${whereOf(options)}) AS found`);
     for (const [at, { name, what, isFatal }] of losses.entries()) {
       if (!(Number(counts[at]) > 0)) continue;
       if (isFatal) throw new Trouble(`${name}: ${what}`);

@@ -5,13 +5,15 @@ import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Mysql } from '../../../api/mysql.ts';
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { compareVersions } from '../../../mysql/dialect.ts';
+import { quoteTable, SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
 import { type Kubectl, type Running, Trouble } from '../../client/kubectl.ts';
 import { size, withProgress } from '../../client/progress.ts';
 import { LOGIN, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import { asTrouble } from '../parse/source.ts';
-import { inexactColumns, needsOwnRows, quotedTable, type Table, tablesOf } from './columns.ts';
-import { refusalOf, rowOptionsOf } from './options.ts';
+import { inexactColumns, needsOwnRows, type Table, tablesOf } from './columns.ts';
+import { type RowOptions, refusalOf, rowOptionsOf } from './options.ts';
 import { replacedTable, type Tablespaces, tablespacesOf } from './renames.ts';
 import { cutAtRows, ROW_CLIENT, WITHOUT_ROWS, withRows } from './rows.ts';
 
@@ -32,12 +34,14 @@ class Export {
   readonly #kubectl: Kubectl;
   #session: SqlSession;
   readonly #selection: Selection;
+  readonly #rowOptions: RowOptions;
   readonly #programs: Running[] = [];
 
-  constructor(kubectl: Kubectl, pod: string, selection: Selection) {
+  constructor(kubectl: Kubectl, pod: string, selection: Selection, rowOptions: RowOptions) {
     this.#kubectl = kubectl;
     this.#session = new SqlSession(kubectl, pod);
     this.#selection = selection;
+    this.#rowOptions = rowOptions;
   }
 
   /** The last line comes only when all is well: a program behind a pipe sees no exit code. */
@@ -59,13 +63,11 @@ class Export {
 
   async *#dump(): AsyncIterable<Buffer> {
     const { database, tables: names, options: words } = this.#selection;
-    const options = rowOptionsOf(words);
+    const options = this.#rowOptions;
     const all = options.hasRows ? await tablesOf(this.#session, database, names) : [];
-    const tables = all.filter(
-      (table) => !options.ignored.includes(toText(`${table.database}.${table.name}`)),
-    );
+    const tables = all.filter((table) => !options.ignored.includes(toText(`${table.schema}.${table.name}`)));
     this.inexact = await inexactColumns(this.#session, tables, options);
-    const tablespaces = await tablespacesOf(this.#session);
+    const tablespaces = tables.length > 0 ? await tablespacesOf(this.#session) : undefined;
     if (options.foreign.length > 0 || !tables.some(needsOwnRows)) yield* this.#mysqldump(words);
     else {
       const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
@@ -74,7 +76,7 @@ class Export {
       const parts = await cutAtRows(frame, database && toBinary(database), all);
       yield* withRows(this.#start(ROW_CLIENT), parts, options);
     }
-    if (tables.length > 0) await this.#demandSameTables(tables, tablespaces);
+    if (tablespaces) await this.#demandSameTables(tables, tablespaces);
   }
 
   async #demandSameTables(tables: readonly Table[], before: Tablespaces): Promise<void> {
@@ -84,7 +86,7 @@ class Export {
     const replaced = replacedTable(tables, before, await tablespacesOf(this.#session));
     if (replaced)
       throw new Trouble(
-        `another table was renamed to ${toText(quotedTable(replaced))} during the export: export again`,
+        `another table was renamed to ${toText(quoteTable(replaced))} during the export: export again`,
       );
   }
 
@@ -95,6 +97,7 @@ class Export {
       ...LOGIN,
       ...['--single-transaction', '--set-gtid-purged=OFF', '--no-tablespaces', '--hex-blob'],
       ...(tables.length > 0 ? [] : ['--routines', '--events']),
+      ...(await this.#withoutLimits()),
       ...options,
       // for the last line, which shows that nothing is missing
       '--comments',
@@ -110,6 +113,18 @@ class Export {
     // kubectl can end with 0 when its connection is closed
     if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
       throw new Trouble(`the output of mysqldump on ${this.#session.pod} ended early`);
+  }
+
+  /** Options for mysqldump, which under sql_select_limit omits rows and tables without a word. */
+  async #withoutLimits(): Promise<readonly string[]> {
+    const [[version = '', isLimited] = []] = await this.#session.rows(
+      'SELECT @@version, @@global.sql_select_limit < @@session.sql_select_limit',
+    );
+    if (compareVersions(version, '8.4.0') >= 0) return [`--init-command=SET ${NO_LIMITS}, ${NO_SLOW_LOG}`];
+    if (isLimited !== '1') return [];
+    throw new Trouble(
+      `mysqldump ${version} would omit the rows beyond sql_select_limit: unset that variable, and export again`,
+    );
   }
 
   async #databases(): Promise<readonly string[]> {
@@ -152,12 +167,13 @@ export async function exportDump(
   selection: Selection,
 ): Promise<string> {
   if (selection.tables.length > 0 && !selection.database) throw new Trouble('--table needs --database');
-  const refusal = refusalOf(rowOptionsOf(selection.options));
+  const rowOptions = rowOptionsOf(selection.options);
+  const refusal = refusalOf(rowOptions);
   if (refusal) throw new Trouble(refusal);
   if (path !== '-' && existsSync(path))
     throw new Trouble(`${path} exists: remove it, or choose another name`);
   const pod = primaryOf(kubectl, mysql);
-  const run = new Export(kubectl, pod, selection);
+  const run = new Export(kubectl, pod, selection, rowOptions);
   const whole = run.chunks();
   try {
     await withProgress(

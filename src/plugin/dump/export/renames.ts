@@ -26,5 +26,5 @@ export function replacedTable(
   const taken = new Set(
     [...now].filter(([id, name]) => (before.get(id) ?? name) !== name).map(([, name]) => name),
   );
-  return tables.find(({ database, name }) => taken.has(`${database}/${name}`));
+  return tables.find(({ schema, name }) => taken.has(`${schema}/${name}`));
 }

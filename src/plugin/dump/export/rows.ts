@@ -1,11 +1,13 @@
 /** Writes the rows of an export where mysqldump would change values: it then gives only the statements around them. */
 
 import { randomBytes } from 'node:crypto';
-import { quoteName } from '../../../mysql/checksum/query.ts';
+import { type Column, exactFloat, isFloat, quoteTable } from '../../../mysql/sql/catalog.ts';
+import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { type Running, Trouble } from '../../client/kubectl.ts';
 import { LOGIN, toText } from '../../client/sql-session.ts';
 import { DumpReader, tableOf } from '../parse/read.ts';
-import { type Column, losesBytes, mayLoseBytes, quotedTable, type Table, whereOf } from './columns.ts';
+import { losesBytes, mayLoseBytes, type Table, whereOf } from './columns.ts';
 import type { RowOptions } from './options.ts';
 
 const NO_ROWS = '0 AND 0x726f7773';
@@ -26,9 +28,7 @@ export const ROW_CLIENT: readonly string[] = [
     '--local-infile=0',
   ],
 ];
-const SNAPSHOT = `SET sql_mode = '', time_zone = '+00:00', max_execution_time = 0, sql_select_limit = 18446744073709551615, sql_big_selects = ON,
-  net_write_timeout = 86400, wait_timeout = 86400;
-SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ;
+const SNAPSHOT = `${CLIENT_PREAMBLE}, net_write_timeout = 86400, wait_timeout = 86400;
 START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY;
 SAVEPOINT unlocked;`;
 /** Bytes, as mysqldump has it. */
@@ -47,9 +47,9 @@ const quoted = (field = ''): string => `'${field.replace(SPECIAL, (char) => ESCA
 function formOf(column: Column): Form {
   const name = quoteName(column.name);
   const { type } = column;
-  // as a double, a FLOAT is printed with all its digits. Without an exponent, -0 would be an integer
-  if (type === 'float' || type === 'double')
-    return { selected: [`${name} * 1e0`], literal: ([value = '']) => (value === '-0' ? '-0e0' : value) };
+  // without an exponent, -0 would be an integer
+  if (isFloat(type))
+    return { selected: [exactFloat(name)], literal: ([value = '']) => (value === '-0' ? '-0e0' : value) };
   if (/^(\w*int|decimal)$/.test(type) && !type.endsWith('point'))
     return { selected: [name], literal: ([value = '']) => value };
   if (/binary|blob|bit|vector|geom|point|linestring|polygon/.test(type))
@@ -81,16 +81,16 @@ export class RowWriter {
   #length = 0;
 
   constructor(table: Table, options: RowOptions) {
-    const stored = table.columns.filter(({ isGenerated }) => !isGenerated);
+    const stored = table.columns.filter(({ generated }) => !generated);
     const isNamed =
-      options.namesColumns || table.columns.some((column) => column.isGenerated || column.isInvisible);
+      options.namesColumns || table.columns.some((column) => column.generated || column.isInvisible);
     const names = isNamed ? ` (${stored.map(({ name }) => quoteName(name)).join(', ')})` : '';
     this.#head = `${options.verb} INTO ${quoteName(table.name)}${names} VALUES `;
     this.#forms = stored.map(formOf);
     this.#longest = options.isExtended ? STATEMENT : 0;
     const selected = this.#forms.flatMap((form) => form.selected).join() || '0';
     // a condition may name other tables of the database
-    this.select = `USE ${quoteName(table.database)};\nSELECT ${selected} FROM ${quotedTable(table)} ${whereOf(options)}`;
+    this.select = `USE ${quoteName(table.schema)};\nSELECT ${selected} FROM ${quoteTable(table)} ${whereOf(options)}`;
   }
 
   row(line: string): string {
@@ -115,7 +115,7 @@ export async function cutAtRows(
   database: string | undefined,
   known: readonly Table[],
 ): Promise<{ readonly texts: readonly string[]; readonly tables: readonly Table[] }> {
-  const byName = new Map(known.map((table) => [`${table.database}.${table.name}`, table]));
+  const byName = new Map(known.map((table) => [`${table.schema}.${table.name}`, table]));
   const lines = frame.toString('latin1').split(/(?<=\n)/);
   const [starts, tables]: [number[], Table[]] = [[0], []];
   for await (const statement of new DumpReader(database).statements([frame])) {

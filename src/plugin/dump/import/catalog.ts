@@ -1,8 +1,9 @@
 /** The tables and functions that the server will have at each statement of a dump, as far as the text tells. */
 
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
-import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/sql.ts';
 import { EXISTS_ADVICE, NO_DATABASE_ADVICE } from './advice.ts';
 import { programKind } from './programs.ts';
 import { PROGRAM } from './targets.ts';

@@ -1,7 +1,9 @@
 /** Rewrites indexes and constraints that MariaDB or MyISAM allow, and InnoDB in MySQL does not. None becomes weaker. */
-import { quoteName } from '../../../mysql/checksum/query.ts';
+
+import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { columnsAt, type Statement, tableOf } from '../parse/read.ts';
-import { IDENTIFIER, NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { IDENTIFIER, NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf, columnsOf, indexesOf, withItems } from '../parse/table.ts';
 import type { Note } from './definitions.ts';
 

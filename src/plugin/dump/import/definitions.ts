@@ -1,8 +1,9 @@
 /** Rewrites what MySQL, or a group, refuses in the definitions of tables and stored programs. */
 
-import { quoteName } from '../../../mysql/checksum/query.ts';
+import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { ACCOUNT, columnsAt } from '../parse/read.ts';
-import { NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf } from '../parse/table.ts';
 
 /** Tells the user of a change. */

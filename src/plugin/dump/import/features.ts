@@ -1,6 +1,8 @@
 /** What a definition needs of the server's setup. A temporary table cannot show that. */
+
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/read.ts';
-import { NAME, pattern, unquoted } from '../parse/sql.ts';
+import { NAME, pattern } from '../parse/sql.ts';
 
 export interface Setup {
   /** The active ones, in lower case. */

@@ -1,7 +1,8 @@
 /** MariaDB dumps the values of generated columns, for which MySQL accepts only DEFAULT. */
 
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
-import { pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { pattern, type Sql } from '../parse/sql.ts';
 import { type Column, columnsOf } from '../parse/table.ts';
 import type { Note } from './definitions.ts';
 

@@ -1,10 +1,10 @@
 /** `kubectl mysql import`: checks a dump, then loads it into the primary. */
 
 import type { Mysql } from '../../../api/mysql.ts';
-import { quoteName } from '../../../mysql/checksum/query.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { type Kubectl, Trouble } from '../../client/kubectl.ts';
 import { counted, size, withProgress } from '../../client/progress.ts';
-import { primaryOf, SqlSession, toBinary } from '../../client/sql-session.ts';
+import { FOR_USERS_SQL, primaryOf, SqlSession, toBinary } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/read.ts';
 import { asTrouble, openSource, type Source } from '../parse/source.ts';
 import { KEY_ADVICE } from './advice.ts';
@@ -141,12 +141,15 @@ export async function importDump(
       async () => {
         source = await openSource(path);
         await run.survey(source);
-        const options = ['--show-warnings'];
+        const options = [FOR_USERS_SQL, '--show-warnings'];
         session = run.needsDigests
           ? new SqlSession(kubectl, pod, options)
           : await SqlSession.outOfDigests(kubectl, pod, options);
-        const [target, users] = [await describeTarget(session), mysql.spec.users ?? []];
+        const own = new SqlSession(kubectl, pod);
+        const target = await describeTarget(own).finally(() => own.close());
+        const users = mysql.spec.users ?? [];
         const probing = await SqlSession.outOfDigests(kubectl, pod, [
+          FOR_USERS_SQL,
           '--force',
           '--database=performance_schema',
         ]);

@@ -1,6 +1,6 @@
 /** A group takes no rows into a table without a key, and phpMyAdmin adds all keys after the rows. A first reading of the file finds them. */
 
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/read.ts';
 import { pattern, type Sql } from '../parse/sql.ts';
 import { hasKey, withItems } from '../parse/table.ts';

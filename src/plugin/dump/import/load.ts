@@ -1,6 +1,6 @@
 /** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
 
-import { quoteName } from '../../../mysql/checksum/query.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { Trouble } from '../../client/kubectl.ts';
 import { type SqlSession, toText } from '../../client/sql-session.ts';
 import type { Statement } from '../parse/read.ts';

@@ -3,6 +3,7 @@
  * It parses each statement, and builds each table as an empty temporary one, which reaches neither the binary log nor other sessions.
  */
 import { randomBytes } from 'node:crypto';
+import { quoteBytes } from '../../../mysql/sql/quote.ts';
 import type { SqlSession } from '../../client/sql-session.ts';
 import { ALTER_TABLE, columnsAt, type Statement, tableOf } from '../parse/read.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
@@ -142,7 +143,7 @@ export class Probe {
   /** In hexadecimal, so that no SQL mode or character set changes the text. */
   #prepare(sql: string, name = 'import_parse'): Verdict {
     return first([
-      this.#session.errorOf(`SET @${name} = X'${Buffer.from(sql, 'latin1').toString('hex')}'`),
+      this.#session.errorOf(`SET @${name} = ${quoteBytes(sql, 'latin1')}`),
       this.#session.errorOf(`PREPARE ${name} FROM @${name}`),
     ]);
   }

@@ -1,6 +1,8 @@
 /** What MariaDB and other engines have, and MySQL has nothing equal to, and what needs a file of the client. The server would refuse most of it too, but without a remedy. */
+
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import type { Statement } from '../parse/read.ts';
-import { NAME, pattern, unquoted } from '../parse/sql.ts';
+import { NAME, pattern } from '../parse/sql.ts';
 
 interface Refusal {
   readonly kind: Statement['kind'];

@@ -1,12 +1,13 @@
 /** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
-import { quoteName } from '../../../mysql/checksum/query.ts';
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
 import { atLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
-import { NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
 import {

@@ -1,6 +1,7 @@
 /** Rewrites the SET statements of a dump. */
 
-import { NAME, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import type { Note } from './definitions.ts';
 
 const VARIABLE = pattern`^\s*(?:@@)?(?:(GLOBAL|PERSIST|PERSIST_ONLY|SESSION|LOCAL)(?:\.| ))?(${NAME}(?:\.\w+)?)\s*:?=`;

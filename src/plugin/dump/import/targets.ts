@@ -1,8 +1,9 @@
 /** The databases that a statement would change, as far as its text tells. What stored programs do when they run is not among them. */
 
-import { SYSTEM_SCHEMAS } from '../../../mysql/checksum/tables.ts';
+import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { ALTER_DATABASE } from '../parse/read.ts';
-import { IDENTIFIER, pattern, type Sql, unquoted } from '../parse/sql.ts';
+import { IDENTIFIER, pattern, type Sql } from '../parse/sql.ts';
 import { type Token, tokensOf } from '../parse/tokens.ts';
 
 /** In place of a name: the text does not show it. */

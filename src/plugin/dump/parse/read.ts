@@ -1,8 +1,9 @@
 /** The statements of a dump, each with what it acts on. Throws Trouble if the dump is not complete. */
 
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { Trouble } from '../../client/kubectl.ts';
 import { atLine, type Piece, Splitter } from './split.ts';
-import { IDENTIFIER, NAME, pattern, Sql, unquoted } from './sql.ts';
+import { IDENTIFIER, NAME, pattern, Sql } from './sql.ts';
 
 export interface Statement {
   readonly kind:

@@ -1,4 +1,6 @@
 /** Splits a dump into statements as the mysql client does. It holds one statement at a time, as a binary string. */
+
+import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../../mysql/sql/lexer.ts';
 import { Trouble } from '../../client/kubectl.ts';
 
 export interface Piece {
@@ -22,17 +24,14 @@ export class AtLine extends Trouble {
 export const atLine = (line: number, why: string): Trouble => new AtLine(line, why);
 
 const LONGEST = 256 * 2 ** 20;
-/** The server runs what is in `/*!` and `/*+`, unless the version is one of MariaDB's. */
-export const PLAIN_COMMENT = String.raw`/\*(?:(?![!+])|!(?:999999|1\d{5}))`;
 const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
 /** What `2>&1` or `docker exec -t` mixes into a dump. */
 export const TOOL_WARNING =
   /^(mysqldump: (\[Warning\]|Deprecated program)|Warning: (Using a password|A partial dump))/;
-const CLOSERS: Readonly<Record<string, RegExp>> = { "'": /['\\]/g, '"': /["\\]/g, '`': /`/g };
 const NOT_BLANK = /[^ \t-\r]/g;
 
 const tokensFor = (delimiter: string): RegExp =>
-  new RegExp(`(${delimiter.replace(/\W/g, '\\$&')})|['"\`#]|--(?=[ \\t-\\r])|${PLAIN_COMMENT}`, 'g');
+  new RegExp(`(${delimiter.replace(/\W/g, '\\$&')})|['"\`]|${LINE_COMMENT}|${PLAIN_COMMENT}`, 'g');
 
 function find(pattern: RegExp, text: string, from: number): RegExpExecArray | null {
   pattern.lastIndex = from;
@@ -46,8 +45,8 @@ export class Splitter {
   #tokens = tokensFor(';');
   #partialLine = '';
   #piece: { kind: Piece['kind']; text: string; line: number } | undefined;
-  /** What ends the open quote or comment. */
-  #closer: RegExp | undefined;
+  /** What has begun the open quote or comment. */
+  #opener: string | undefined;
 
   *push(chunk: Buffer): Generator<Piece> {
     for (let from = 0; from < chunk.length; ) {
@@ -97,19 +96,29 @@ export class Splitter {
         }
         this.#piece = { kind: OPENS_COMMENT.test(rest) ? 'comment' : 'statement', text: '', line };
       }
-      const match = find(this.#closer ?? this.#tokens, text, at);
+      if (this.#opener) {
+        at = this.#endOf(this.#opener, text, at);
+        if (at < 0) break;
+        this.#opener = undefined;
+        if (this.#piece.kind === 'comment') yield* this.#finish(text.slice(start, at));
+        continue;
+      }
+      const match = find(this.#tokens, text, at);
       if (!match) break;
       const token = match[0];
       at = match.index + token.length;
-      if (token === '\\') at += this.backslashEscapes ? 1 : 0;
-      else if (this.#closer) {
-        this.#closer = undefined;
-        if (this.#piece.kind === 'comment') yield* this.#finish(text.slice(start, at));
-      } else if (match[1]) yield* this.#finish(text.slice(start, match.index));
+      if (match[1]) yield* this.#finish(text.slice(start, match.index));
       else if (token === '#' || token === '--') break;
-      else this.#closer = CLOSERS[token] ?? /\*\//g;
+      else this.#opener = token;
     }
     if (this.#piece) this.#piece.text += text.slice(start);
+  }
+
+  /** The index after the open quote or comment, or -1 if it goes on in the next line. */
+  #endOf(opener: string, text: string, from: number): number {
+    if (isQuote(opener)) return endOfQuoted(text, from, opener, this.backslashEscapes);
+    const closer = text.indexOf('*/', from);
+    return closer < 0 ? -1 : closer + 2;
   }
 
   #setsDelimiter(text: string): boolean {

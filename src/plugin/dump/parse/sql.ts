@@ -1,20 +1,31 @@
 /** SQL with a mask of the same length, in which comments are blank and quotes hold only `_`. A pattern on the mask cannot match a user's text. */
-import { PLAIN_COMMENT } from './split.ts';
+import {
+  endOfQuoted,
+  isQuote,
+  LINE_COMMENT,
+  PLAIN_COMMENT,
+  quotedPattern,
+} from '../../../mysql/sql/lexer.ts';
 
 /** An identifier, or a part of an account name, in the mask. */
 export const NAME = '(?:`_*`|"_*"|\'_*\'|[\\w$]+)';
 /** The same without strings. */
 export const IDENTIFIER = '(?:`_*`|"_*"|[\\w$]+)';
 
-const COMMENTS = String.raw`${PLAIN_COMMENT}[^]*?(?:\*/|$)|/\*!\d*|\*/|(?:#|--(?=[ \t-\r]))[^\n]*`;
-const plain = (quote: string): string => `${quote}(?:[^${quote}]+|${quote}${quote})*${quote}?`;
-const escaping = (quote: string): string =>
-  String.raw`${quote}(?:[^${quote}\\]+|\\[^]|${quote}${quote})*${quote}?`;
-const hidden = (string: typeof plain): RegExp =>
-  new RegExp(`(${string("'")}|${string('"')}|${plain('`')})|${COMMENTS}`, 'g');
-const [WITH_ESCAPES, WITHOUT_ESCAPES] = [hidden(escaping), hidden(plain)];
+const COMMENTS = String.raw`${PLAIN_COMMENT}[^]*?(?:\*/|$)|/\*!\d*|\*/|${LINE_COMMENT}[^\n]*`;
+const hidden = (backslashEscapes: boolean): RegExp =>
+  new RegExp(`(${quotedPattern(backslashEscapes)})|${COMMENTS}`, 'g');
+const [WITH_ESCAPES, WITHOUT_ESCAPES] = [hidden(true), hidden(false)];
 /** The end of a number in a list of values. */
 const FRACTION = /\.\d+(?:e[+-]?\d+)?[,)]/iy;
+
+function isPlainAt(text: string, at: number): boolean {
+  const char = text[at];
+  if (char === '-') return text[at + 1] !== '-';
+  if (char !== '.') return char !== ';' && char !== '/' && char !== '#';
+  FRACTION.lastIndex = at;
+  return FRACTION.test(text);
+}
 
 /** The text of a match and of its groups. A group that took no part is empty. */
 type Groups = readonly string[];
@@ -49,19 +60,10 @@ export class Sql {
    */
   isPlainFrom(from: number): boolean {
     const { text } = this;
-    let quote = '';
-    for (let at = from; at < text.length; at += 1) {
-      const char = text[at];
-      if (quote) {
-        if (char === quote) quote = '';
-        else if (char === '\\' && quote !== '`' && this.#backslashEscapes) at += 1;
-      } else if (char === "'" || char === '"' || char === '`') quote = char;
-      else if (char === ';' || char === '/' || char === '#' || (char === '-' && text[at + 1] === '-'))
-        return false;
-      else if (char === '.') {
-        FRACTION.lastIndex = at;
-        if (!FRACTION.test(text)) return false;
-      }
+    for (let at = from; at >= 0 && at < text.length; ) {
+      const char = text.charAt(at);
+      if (!isPlainAt(text, at)) return false;
+      at = isQuote(char) ? endOfQuoted(text, at + 1, char, this.#backslashEscapes) : at + 1;
     }
     return true;
   }
@@ -146,8 +148,3 @@ export class Sql {
 /** A pattern for `Sql`, in which a space stands for any white space. */
 export const pattern = (parts: TemplateStringsArray, ...values: readonly string[]): RegExp =>
   new RegExp(String.raw(parts, ...values).replaceAll(' ', '\\s+'), 'dgi');
-
-export function unquoted(name: string): string {
-  const quote = /^['"`]/.exec(name)?.[0];
-  return quote ? name.slice(1, -1).replaceAll(quote + quote, quote) : name;
-}

@@ -1,6 +1,8 @@
 /** The columns and indexes in the text of a CREATE TABLE. */
+
+import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { columnsAt } from './read.ts';
-import { NAME, pattern, type Sql, unquoted } from './sql.ts';
+import { NAME, pattern, type Sql } from './sql.ts';
 
 export interface Column {
   /** In lower case, as the type. */

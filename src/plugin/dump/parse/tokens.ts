@@ -1,5 +1,7 @@
 /** The words and names of a statement, for questions that a pattern cannot answer. */
-import { IDENTIFIER, type Sql, unquoted } from './sql.ts';
+
+import { unquoted } from '../../../mysql/sql/lexer.ts';
+import { IDENTIFIER, type Sql } from './sql.ts';
 
 export interface Token {
   /** A keyword or a sign, in upper case. Of anything else, its mask. */

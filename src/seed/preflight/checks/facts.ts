@@ -1,8 +1,9 @@
 /** What the preflight has read of both servers. The checks are pure functions of it. */
-import type { TableName } from '../../../mysql/checksum/tables.ts';
+
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Provider } from '../../../mysql/source/providers.ts';
 import type { Settings } from '../../../mysql/source/settings.ts';
+import type { TableName } from '../../../mysql/sql/catalog.ts';
 import type { Grants } from './grants.ts';
 
 export type Reading<Value> = { readonly value: Value } | { readonly failure: string };

@@ -1,6 +1,7 @@
 /** Whether the account of spec.follow can read everything, and replicate. */
-import { shownName } from '../../../mysql/identifier.ts';
+
 import { excludedSchemasOf } from '../../../mysql/source/providers.ts';
+import { shownName } from '../../../mysql/sql/quote.ts';
 import { type SourceFacts, valueIn } from './facts.ts';
 import { type Check, type Finding, naming, note, obstacle } from './finding.ts';
 import { includes, isGrantedOn } from './grants.ts';

@@ -1,5 +1,5 @@
 /** What is different about a managed service. Nothing is left out of the copy without being named. */
-import { shownTable } from '../../../mysql/checksum/tables.ts';
+import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { valueIn } from './facts.ts';
 import { type Check, judge, naming, note } from './finding.ts';
 import { failedRead } from './privileges.ts';

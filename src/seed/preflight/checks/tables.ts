@@ -1,5 +1,5 @@
 /** Whether a group can hold the source's tables, and the copy can create its views. */
-import { shownTable } from '../../../mysql/checksum/tables.ts';
+import { shownTable } from '../../../mysql/sql/catalog.ts';
 import { type Check, judge, naming, note, obstacle } from './finding.ts';
 import { failedRead } from './privileges.ts';
 import { canClone } from './version.ts';

@@ -5,8 +5,8 @@ export const certificates: readonly Guard[] = [
   {
     name: 'proof-of-member',
     against: 'a stranger at the address of a member gets the password',
-    file: 'src/mysql/sql/connect.ts',
-    find: '  if (certificates) demandProof(server, certificates);\n',
+    file: 'src/mysql/sql/driver.ts',
+    find: '  if (certificates) demandProof(this.#fields, certificates);\n',
     replace: '',
     killers: ['src/mysql/sql/connect.test.ts'],
   },

@@ -37,10 +37,10 @@ export const events: readonly Guard[] = [
   {
     name: 'reply-limit',
     against: 'one server fills the memory of a function',
-    file: 'src/mysql/sql/bounds.ts',
+    file: 'src/mysql/sql/driver.ts',
     find: 'bytes > limit',
     replace: 'false',
-    killers: ['src/mysql/sql/bounds.test.ts'],
+    killers: ['src/mysql/sql/driver.test.ts'],
   },
   {
     name: 'store-policy',

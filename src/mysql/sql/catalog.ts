@@ -1,7 +1,7 @@
-/** The tables of a server, and what a checksum needs to know of each. */
+/** The tables of a server, and what a checksum, a copy or an export needs to know of each. */
 import { groupBy } from '../../util/group-by.ts';
-import { shownName } from '../identifier.ts';
-import { QUERY_TIMEOUT, type Queryable, quoteName, quoteText } from './query.ts';
+import { QUERY_TIMEOUT, type Queryable } from './queryable.ts';
+import { quoteBytes, quoteName, quoteText, shownName } from './quote.ts';
 
 export interface TableName {
   readonly schema: string;
@@ -17,7 +17,13 @@ export interface Column {
   readonly charset: string | undefined;
   readonly collation: string | undefined;
   readonly generated: 'virtual' | 'stored' | undefined;
+  readonly isInvisible?: true;
 }
+
+export const isFloat = (type: string): boolean => type === 'float' || type === 'double';
+
+/** An expression for a FLOAT with all its digits: the server prints only six, unless it is made a double. */
+export const exactFloat = (expression: string): string => `${expression} * 1e0`;
 
 export interface Table extends TableName {
   readonly engine: string;
@@ -60,22 +66,43 @@ export async function listTables(
   return rows.map(([schema, name]) => ({ schema: schema ?? '', name: name ?? '' }));
 }
 
+const COLUMN_FIELDS = 'COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, EXTRA';
+const withoutNulls = (fields: string): string[] => fields.split(', ').map((field) => `IFNULL(${field}, '')`);
+
+/** A name in ASCII, so that it does not matter how the session encodes a statement. */
+const asciiName = (name: string): string => `CONVERT(${quoteBytes(name)} USING utf8mb3)`;
+
+/** The columns of many tables in one query. No `schema`: all but the system schemas. No `names`: all tables. */
+export async function listColumns(
+  db: Queryable,
+  schema: string | undefined,
+  names: readonly string[],
+): Promise<Pick<Table, 'schema' | 'name' | 'columns'>[]> {
+  const chosen = schema ? `= ${asciiName(schema)}` : `NOT IN (${SYSTEM_SCHEMAS.map(asciiName)})`;
+  const named = names.length > 0 ? `AND TABLE_NAME IN (${names.map(asciiName)})` : '';
+  const rows = await db.query(
+    `SELECT TABLE_SCHEMA, TABLE_NAME, ${withoutNulls(COLUMN_FIELDS)}
+      FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
+      WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA ${chosen} ${named} ORDER BY 1, 2, ORDINAL_POSITION`,
+    QUERY_TIMEOUT,
+  );
+  return [...groupBy(rows, (row) => JSON.stringify(row.slice(0, 2))).values()].map((own) => ({
+    schema: own[0]?.[0] ?? '',
+    name: own[0]?.[1] ?? '',
+    columns: own.map((row) => columnOf(row.slice(2))),
+  }));
+}
+
 /** Undefined: there is no such table. */
 export async function describeTable(db: Queryable, { schema, name }: TableName): Promise<Table | undefined> {
   const ask = (fields: string, view: string, rest: string) =>
     db.query(
-      `SELECT ${fields.split(', ').map((field) => `IFNULL(${field}, '')`)} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
+      `SELECT ${withoutNulls(fields)} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
       QUERY_TIMEOUT,
     );
   const [found] = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
   if (!found) return undefined;
-  const columns = (
-    await ask(
-      'COLUMN_NAME, DATA_TYPE, COLUMN_TYPE, CHARACTER_SET_NAME, COLLATION_NAME, EXTRA',
-      'COLUMNS',
-      'ORDER BY ORDINAL_POSITION',
-    )
-  ).map(columnOf);
+  const columns = (await ask(COLUMN_FIELDS, 'COLUMNS', 'ORDER BY ORDINAL_POSITION')).map(columnOf);
   if (columns.length === 0) return undefined;
 
   const parts = await ask(
@@ -113,6 +140,7 @@ const columnOf = ([name, type, definition, charset, collation, extra]: Fields): 
     : extra?.includes('STORED GENERATED')
       ? 'stored'
       : undefined,
+  ...(extra?.includes('INVISIBLE') && { isInvisible: true }),
 });
 
 /** An index sorts ENUM and SET by their number, and a comparison by their text. With tis620_thai_ci, a range of an index misses rows. */

@@ -2,11 +2,10 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { type AddressInfo, connect as connectTcp, createServer, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { createConnection } from 'mysql2';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
-import { bounded } from './bounds.ts';
 import { connect } from './connect.ts';
-import { inSession, rows } from './session.ts';
+import { Driver, loadDriver } from './driver.ts';
+import { onMember } from './member.ts';
 
 const TARGET = {
   name: 'db-0',
@@ -21,7 +20,7 @@ async function select(count: number, columns: number, value: string, more: objec
   const row = Object.fromEntries(Array.from({ length: columns }, (_, index) => [`c${index}`, value]));
   await using member = await scriptedServer('9.7.4', () => Array(count).fill(row));
   const target = { ...TARGET, port: member.port, ...more };
-  return (await inSession(target, 20_000, undefined, ({ server }) => rows(server, 'SELECT 1'))).length;
+  return (await onMember(target, 20_000, undefined, ({ server }) => server.rows('SELECT 1'))).length;
 }
 
 /** The port of a server that sends this and never closes a connection. */
@@ -52,6 +51,6 @@ test('the limit holds before TLS', async (context) => {
 test('a server cannot keep a connection open', { timeout: 20_000 }, async (context) => {
   const stream = connectTcp(await sending(context, Buffer.alloc(0)), TARGET.host);
   await once(stream, 'connect');
-  bounded((options) => createConnection({ ...options, stream })).destroy();
+  new Driver(await loadDriver(), { stream }, assert.ok).disconnect();
   await once(stream, 'close');
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { scriptedServer } from '../../../test/support/scripted-server.ts';
-import { inSession } from './sql.ts';
+import { inSession } from './session.ts';
 
 const LOGIN = { host: '127.0.0.1', user: 'u', ssl: { ca: [], rejectUnauthorized: false }, timeout: 20_000 };
 

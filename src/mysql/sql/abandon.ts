@@ -1,0 +1,40 @@
+/** Ends on the server what a session has given up on. A closed socket alone does not stop a statement. */
+import { isQuote, tokensOf } from './lexer.ts';
+import type { Sql } from './queryable.ts';
+import { quoteText } from './quote.ts';
+
+/** The connection attribute that holds a session's random tag. */
+export const TAG_ATTRIBUTE = 'mysql_operator_session';
+
+/** Patterns on tokens with single spaces between them, where each statement follows a semicolon. */
+const MUST_FINISH = [
+  // KILL only marks these, and the agent takes the mark as a request to restart the server
+  /; (START|STOP) GROUP_REPLICATION /,
+  // changes of a server's role or settings: a fence must still fall, and a series must reach its end
+  / GROUP_REPLICATION_\w+ \(/,
+  /; ((START|STOP) REPLICA|CHANGE|RESET|ALTER INSTANCE|SHUTDOWN|EXECUTE|COMMIT) /,
+  /(; SET|,) GLOBAL /,
+  // long work that each new attempt would begin again
+  /; (CLONE|DROP DATABASE|PURGE) /,
+];
+
+/** True if any of the statements is meant to go on when nobody waits for it any more. */
+export function mustFinish(statements: string): boolean {
+  const words = Array.from(tokensOf(statements), (token) => (isQuote(token.charAt(0)) ? '?' : token));
+  const text = `; ${words.join(' ').toUpperCase()} `;
+  return MUST_FINISH.some((pattern) => pattern.test(text));
+}
+
+/**
+ * Kills the session with this tag from another session of the same account, which needs no privilege. A
+ * remembered id could be a stranger's after a restart, or when the address leads to another server by now.
+ */
+export async function killTagged(sql: Sql, tag: string): Promise<void> {
+  // A new primary would hold the KILL until it has applied its backlog. Old servers lack the variable
+  await sql.results("SET SESSION group_replication_consistency = 'EVENTUAL'").catch(() => undefined);
+  const id = await sql.value(
+    'SELECT PROCESSLIST_ID FROM performance_schema.session_account_connect_attrs' +
+      ` WHERE ATTR_NAME = '${TAG_ATTRIBUTE}' AND ATTR_VALUE = ${quoteText(tag)}`,
+  );
+  if (id !== undefined) await sql.results(`KILL ${Number(id)}`);
+}

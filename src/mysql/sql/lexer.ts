@@ -1,0 +1,65 @@
+/**
+ * Where quotes and comments begin and end in MySQL's SQL. `backslashEscapes` is false under the sql_mode
+ * NO_BACKSLASH_ESCAPES. Patterns are sources of regular expressions, without groups that capture.
+ */
+
+export const isQuote = (char: string): boolean => char === "'" || char === '"' || char === '`';
+
+const hasEscapes = (quote: string, backslashEscapes: boolean): boolean => backslashEscapes && quote !== '`';
+
+/** A pattern for a string or a quoted name. One that is not closed reaches to the end of the text. */
+export const quotedPattern = (backslashEscapes: boolean): string =>
+  ["'", '"', '`']
+    .map((quote) => {
+      const content = hasEscapes(quote, backslashEscapes) ? String.raw`[^${quote}\\]+|\\[^]` : `[^${quote}]+`;
+      return `${quote}(?:${content}|${quote}${quote})*${quote}?`;
+    })
+    .join('|');
+
+/** Patterns for a closed string and a closed name, as SHOW CREATE prints them. */
+export const QUOTED_TEXT = String.raw`'(?:[^'\\]|\\[^]|'')*'`;
+export const QUOTED_NAME = '`(?:[^`]|``)*`';
+
+/** A pattern for the start of a comment that ends with its line. */
+export const LINE_COMMENT = String.raw`(?:#|--(?=[ \t-\r]))`;
+
+/** A pattern for the start of a block comment. The server runs `/*!` and `/*+`, except for MariaDB's versions. */
+export const PLAIN_COMMENT = String.raw`/\*(?:(?![!+])|!(?:999999|1\d{5}))`;
+
+/**
+ * The index after the closing `quote`, or -1 if `text` ends first. `from` is inside the quotes. Unlike a
+ * pattern, it can go on in the next line, and takes no memory for a long string.
+ */
+export function endOfQuoted(text: string, from: number, quote: string, backslashEscapes: boolean): number {
+  const escapes = hasEscapes(quote, backslashEscapes);
+  for (let at = text.indexOf(quote, from); at >= 0; at = text.indexOf(quote, at + 1)) {
+    if (escapes && isEscaped(text, from, at)) continue;
+    if (text[at + 1] !== quote) return at + 1;
+    at += 1;
+  }
+  return -1;
+}
+
+function isEscaped(text: string, from: number, at: number): boolean {
+  let first = at;
+  while (first > from && text[first - 1] === '\\') first -= 1;
+  return (at - first) % 2 === 1;
+}
+
+/** What is in `/*!` counts as run: a binary log has a comment for a later version as a plain one. */
+const SKIPPED = String.raw`/\*!\d*|/\*[^]*?(?:\*/|$)|${LINE_COMMENT}[^\n]*|\*/(?!\*)`;
+const tokenPattern = (backslashEscapes: boolean): RegExp =>
+  new RegExp(String.raw`${SKIPPED}|(${quotedPattern(backslashEscapes)}|[\w$\x80-\uffff]+|\S)`, 'g');
+const [WITH_ESCAPES, WITHOUT_ESCAPES] = [tokenPattern(true), tokenPattern(false)];
+
+/** The words, names, strings and signs of a text, without its comments. Quoted ones keep their quotes. */
+export function* tokensOf(text: string, backslashEscapes = true): Generator<string, undefined> {
+  for (const [, token] of text.matchAll(backslashEscapes ? WITH_ESCAPES : WITHOUT_ESCAPES))
+    if (token) yield token;
+}
+
+/** A name without its quotes, if it has any. */
+export function unquoted(name: string): string {
+  const quote = name.charAt(0);
+  return isQuote(quote) ? name.slice(1, -1).replaceAll(quote + quote, quote) : name;
+}

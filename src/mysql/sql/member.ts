@@ -1,0 +1,47 @@
+import { Retryable } from '../../errors.ts';
+import { dialectFor } from '../dialect.ts';
+import type { Dialect } from '../dialects/dialect.ts';
+import { connect, type Target } from './connect.ts';
+import { loadDriver } from './driver.ts';
+import type { Session } from './session.ts';
+
+export interface MemberSession {
+  readonly server: Session;
+  /** `SELECT @@version`. */
+  readonly version: string;
+  readonly dialect: Dialect;
+  /** server_uuid. */
+  readonly uuid: string;
+}
+
+/** Connects, works, and always disconnects. Throws Retryable when `timeLimit` (ms) or `signal` ends first. */
+export async function onMember<T>(
+  target: Target,
+  timeLimit: number,
+  signal: AbortSignal | undefined,
+  work: (session: MemberSession) => Promise<T>,
+): Promise<T> {
+  // loading the driver is not part of the time limit
+  await loadDriver();
+  const limits = AbortSignal.any([AbortSignal.timeout(timeLimit), ...(signal ? [signal] : [])]);
+  const late = () => new Retryable(`${target.name}: no answer in time`);
+  if (limits.aborted) throw late();
+  const ended = Promise.withResolvers<never>();
+  const end = () => ended.reject(late());
+  limits.addEventListener('abort', end, { once: true });
+  const run = async (): Promise<T> => {
+    using server = await connect(target, limits);
+    return await work(await identify(server));
+  };
+  try {
+    return await Promise.race([ended.promise, run()]);
+  } finally {
+    limits.removeEventListener('abort', end);
+  }
+}
+
+async function identify(server: Session): Promise<MemberSession> {
+  const [self] = await server.rows('SELECT @@version AS version, @@server_uuid AS uuid');
+  const version = self?.version ?? '';
+  return { server, version, dialect: dialectFor(version), uuid: self?.uuid ?? '' };
+}

@@ -1,0 +1,47 @@
+/**
+ * The first statement of each of our sessions. A session inherits the user's global settings and what
+ * init_connect sets; this statement overrides those that change a result or a commit.
+ *
+ * Left alone: what generated columns depend on (div_precision_increment, lc_time_names), policies
+ * (default_table_encryption, sql_require_primary_key), and waits, which each caller chooses.
+ */
+import { OPERATOR_USER } from '../../api/accounts.ts';
+
+const UNLIMITED = '18446744073709551615';
+const YEAR_SECONDS = 31_536_000;
+
+/** Assignments under which no SELECT is cut short or refused. scripts/job/clone.sh has them too. */
+export const NO_LIMITS = `sql_select_limit = ${UNLIMITED}, sql_big_selects = ON, max_execution_time = 0`;
+
+const NEVER_SLOW = `long_query_time = ${YEAR_SECONDS}`;
+/** log_queries_not_using_indexes has no session value, but it spares statements that examine fewer rows. */
+const NEVER_UNINDEXED = `min_examined_row_limit = ${UNLIMITED}`;
+export const NO_SLOW_LOG = `${NEVER_SLOW}, ${NEVER_UNINDEXED}`;
+
+const FOR_ANY_ACCOUNT = [
+  NO_LIMITS,
+  NEVER_SLOW,
+  // what a statement means
+  "sql_mode = '', time_zone = '+00:00', sql_auto_is_null = OFF, sql_safe_updates = OFF",
+  // how results and errors are printed
+  'group_concat_max_len = 1048576, max_sort_length = 1024, sql_quote_show_create = ON',
+  "lc_messages = 'en_US', sql_notes = ON, sql_buffer_result = OFF",
+  // whether it commits
+  "autocommit = ON, completion_type = 'NO_CHAIN'" +
+    " /*!50720 , transaction_read_only = OFF, transaction_isolation = 'REPEATABLE-READ' */",
+].join(', ');
+
+/** Since 8.0.27, servers demand SESSION_VARIABLES_ADMIN for these. */
+const RESTRICTED = `${NEVER_UNINDEXED}, max_error_count = 1024`;
+
+/** For a user's account, as on a follower's source. A server may ignore the character set of the login. */
+export const UNPRIVILEGED_PREAMBLE = `SET NAMES utf8mb4 COLLATE utf8mb4_general_ci, ${FOR_ANY_ACCOUNT}`;
+
+const PREAMBLE = `${UNPRIVILEGED_PREAMBLE}, ${RESTRICTED}`;
+
+/** The operator's account and the local one have all privileges. */
+export const preambleFor = (user: string | undefined): string =>
+  user === OPERATOR_USER || user === 'mysql' ? PREAMBLE : UNPRIVILEGED_PREAMBLE;
+
+/** For the mysql client. It keeps the default collation, in which mysqldump reads a user's `--where` too. */
+export const CLIENT_PREAMBLE = `SET NAMES utf8mb4, ${FOR_ANY_ACCOUNT}, ${RESTRICTED}`;

@@ -1,0 +1,29 @@
+/** The product talks to MySQL through src/mysql/sql. */
+import assert from 'node:assert/strict';
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { NO_LIMITS, NO_SLOW_LOG } from '../../src/mysql/sql/preamble.ts';
+
+const ROOT = join(import.meta.dirname, '../..');
+const read = (file: string): string => readFileSync(join(ROOT, file), 'utf8');
+
+const loadsMysql2 = (source: string): boolean =>
+  /(from |import |import\(|require\()'mysql2['/]/.test(source.replace(/^import type [^;]*;/gm, ''));
+
+test('only the driver imports values of mysql2', () => {
+  const product = globSync('{src,functions}/**/*.ts', { cwd: ROOT }).filter(
+    (file) => !/\.test\.ts$|^src\/dev\//.test(file),
+  );
+  assert.deepEqual(
+    product.filter((file) => loadsMysql2(read(file))),
+    ['src/mysql/sql/driver.ts'],
+  );
+  assert.ok(loadsMysql2("import { type Connection, escape } from 'mysql2/promise';"));
+});
+
+test('the scripts set what the preamble sets', () => {
+  for (const assignment of [NO_LIMITS, ...NO_SLOW_LOG.split(', ')])
+    assert.ok(read('src/mysql/scripts/job/clone.sh').includes(assignment), assignment);
+  assert.ok(read('src/mysql/scripts/lib/accounts.sh').includes(NO_SLOW_LOG));
+});
