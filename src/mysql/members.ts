@@ -23,7 +23,7 @@ export interface Member {
   /** The stable DNS name, by which the other members know it (`report_host`). */
   readonly host: string;
   /** It cannot show the certificate of the Secret (pods.ts), so it need not prove who it is. */
-  readonly provesNothing?: true;
+  readonly skipCertificateCheck?: true;
 }
 
 /** The accounts of one cluster, from its Secrets. Never logged. */

@@ -28,7 +28,7 @@ describe('a pod', () => {
 
   test('has to prove who it is, unless its server is too old for that, or it was made before there was a certificate', () => {
     const isFree = (template: PodTemplateSpec) =>
-      memberOf(aMysql(), pod('db-2', { podIP: '10.0.0.1' }, template))?.provesNothing;
+      memberOf(aMysql(), pod('db-2', { podIP: '10.0.0.1' }, template))?.skipCertificateCheck;
     const of = (image: string) => podTemplate(aMysql({ image }), 'operator:1');
     for (const image of ['mysql:8.0.16', 'mysql:8.0', 'mysql:8', 'registry:5000/mysql', 'mysql@sha256:57'])
       assert.equal(isFree(of(image)), undefined, image);

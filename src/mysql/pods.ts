@@ -13,7 +13,7 @@ export function memberOf(mysql: Mysql, pod: Live<Pod>): Member | undefined {
   const address = pod.status?.podIP;
   if (ordinal === undefined || !address) return undefined;
   const member = { name, ordinal, address, host: podHost(refOf(mysql), name) };
-  return canProve(mysql, pod) ? member : { ...member, provesNothing: true };
+  return canProve(mysql, pod) ? member : { ...member, skipCertificateCheck: true };
 }
 
 /** An old server cannot show the certificate of the Secret. A pod from before there was one has none to show, and is about to be replaced. */

@@ -3,7 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import { nextRun } from '../backup/status/schedule.ts';
-import { type Kubectl, Missing, Trouble } from './client/kubectl.ts';
+import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, NO_DATABASE_CRD } from './databases.ts';
 import type { Paint } from './text.ts';
 
@@ -26,7 +26,7 @@ interface Conditioned {
 }
 
 /** Worth saying, but the operator acts all the same. */
-export class Note extends Trouble {}
+export class Note extends CommandError {}
 
 /** Prints a line for each thing that is needed. Resolves with whether all are there. */
 export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
@@ -35,7 +35,7 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
     try {
       console.log(`${paint('green', 'ok  ')}  ${what}: ${await find()}`);
     } catch (error) {
-      if (!(error instanceof Trouble)) throw error;
+      if (!(error instanceof CommandError)) throw error;
       const isNote = error instanceof Note;
       if (!isNote) isGood = false;
       console.log(`${isNote ? 'note' : paint('red', 'no  ')}  ${what}: ${error.message}`);
@@ -44,7 +44,7 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   const isReady = async (kind: string): Promise<string> => {
     const { status } = await kubectl.json<Conditioned>('get', kind, NAMESPACE, `--namespace=${NAMESPACE}`);
     const ready = status?.conditions?.find(({ type }) => type === 'Ready');
-    if (ready?.status !== 'True') throw new Trouble(ready?.message ?? 'not ready');
+    if (ready?.status !== 'True') throw new CommandError(ready?.message ?? 'not ready');
     return 'ready';
   };
   await look('the definition of Mysql', async () => {
@@ -68,9 +68,9 @@ export async function check(kubectl: Kubectl, paint: Paint): Promise<boolean> {
   return isGood;
 }
 
-/** Throws Trouble when a run is overdue, and a Note before the first one is, or when that is unknown. */
+/** Throws CommandError when a run is overdue, and a Note before the first one is, or when that is unknown. */
 export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl, now: Date): string {
-  if (spec?.suspend) throw new Trouble('it is suspended: lost events are never recovered');
+  if (spec?.suspend) throw new CommandError('it is suspended: lost events are never recovered');
   const last = status?.lastSuccessfulTime;
   const next = spec && nextRun(spec.schedule, new Date(last ?? metadata?.creationTimestamp ?? 0));
   if (!next)
@@ -78,7 +78,7 @@ export function lastResync({ metadata, spec, status }: CronJob, kubectl: Kubectl
       `${last ?? 'none has succeeded yet'}; it is unknown whether one is overdue by the schedule "${spec?.schedule}"`,
     );
   if (now.getTime() > next.getTime() + RESYNC_ENDS_WITHIN)
-    throw new Trouble(
+    throw new CommandError(
       `none has succeeded ${last ? `since ${last}` : 'yet'}: ${kubectl.typed('kubectl get job', NAMESPACE)}`,
     );
   if (!last) throw new Note('none has succeeded yet, as is usual in the first minutes');
@@ -90,7 +90,7 @@ async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
   const there = `--namespace=${NAMESPACE}`;
   const template = spec?.jobTemplate;
   const [container, ...others] = template?.spec?.template.spec?.containers ?? [];
-  if (!template?.spec || !container) throw new Trouble(`the CronJob ${RESYNC} has no container`);
+  if (!template?.spec || !container) throw new CommandError(`the CronJob ${RESYNC} has no container`);
   const name = `mysql-operator-check-${Date.now().toString(36)}`;
   const pod = template.spec.template;
   const containers = [{ ...container, command: [...(container.command ?? []), '--wake'] }, ...others];
@@ -108,12 +108,12 @@ async function wake({ spec }: CronJob, kubectl: Kubectl): Promise<string> {
       if (status?.succeeded)
         return `answered, ${Math.round((performance.now() - started) / 1_000)} s after the Job was made`;
       if (status?.failed)
-        throw new Trouble(
+        throw new CommandError(
           `no answer, although Knative may call it ready: ${kubectl.typed('kubectl get revision,pod', NAMESPACE)}`,
         );
       await pause(1_000);
     }
-    throw new Trouble(
+    throw new CommandError(
       `the Job ${name} did not end within ${TIMEOUT} s: ${kubectl.typed(`kubectl describe job ${name}`, NAMESPACE)}`,
     );
   } finally {

@@ -6,7 +6,7 @@ import { Undecided } from '../mysql/checksum/compare-range.ts';
 import { prepareSession } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
 import type { Queryable, Rows } from '../mysql/sql/queryable.ts';
-import { type Kubectl, Trouble } from './client/kubectl.ts';
+import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
 import { primaryOf, SqlSession, toBinary, toText } from './client/sql-session.ts';
 import { table as layout } from './text.ts';
@@ -60,7 +60,7 @@ class ReopeningSession implements Queryable {
 
 export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: string): Promise<Comparison> {
   if (database && SYSTEM_SCHEMAS.includes(database))
-    throw new Trouble(`--database: ${database} is a system schema, in which members may differ`);
+    throw new CommandError(`--database: ${database} is a system schema, in which members may differ`);
   const primary = primaryOf(kubectl, mysql);
   const rest = (mysql.status?.members ?? []).filter(({ name }) => name !== primary);
   const secondaries = rest.filter(({ state }) => state === 'ONLINE').map(({ name }) => name);
@@ -89,11 +89,11 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
       }),
   )
     .catch((error: unknown) => {
-      throw error instanceof Undecided ? new Trouble(error.message) : error;
+      throw error instanceof Undecided ? new CommandError(error.message) : error;
     })
     .finally(() => Promise.all([original, ...copies].map(({ db }) => db.close())));
   if (database && equal + others.length === 0)
-    throw new Trouble(`--database: no member has a table in ${database}`);
+    throw new CommandError(`--database: no member has a table in ${database}`);
 
   const named = others.map((one) => ({ ...one, name: `${one.table.schema}.${one.table.name}` }));
   return {

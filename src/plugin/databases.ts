@@ -2,7 +2,7 @@
 import { type MysqlDatabase, mysqlOf } from '../api/database.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { DATABASE_PLURAL, GROUP, refKey, refOf } from '../api/names.ts';
-import { Forbidden, type Kubectl, lacksKind, Trouble } from './client/kubectl.ts';
+import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
 /** With the group: other operators have a kind of the same name. */
 export const DATABASE_RESOURCE: string = `${DATABASE_PLURAL}.${GROUP}`;
@@ -14,11 +14,11 @@ export interface Databases {
   readonly incomplete?: string;
 }
 
-/** Includes those that the Mysqls do not admit. Throws no Trouble. */
+/** Includes those that the Mysqls do not admit. Throws no CommandError. */
 export async function databasesOf(kubectl: Kubectl, mysqls: readonly Mysql[]): Promise<Databases> {
   const keys = new Set(mysqls.map((mysql) => refKey(refOf(mysql))));
   const found = await visible(kubectl).catch((error: unknown): Databases => {
-    if (!(error instanceof Trouble)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     return { items: [], incomplete: lacksKind(error) ? NO_DATABASE_CRD : error.message };
   });
   return { ...found, items: found.items.filter((one) => keys.has(refKey(mysqlOf(one)))) };

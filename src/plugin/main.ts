@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 /** `kubectl mysql`: kubectl runs this program because of its name. */
 import { parseArgs } from 'node:util';
-import { Kubectl, Trouble } from './client/kubectl.ts';
+import { CommandError, Kubectl } from './client/kubectl.ts';
 import { table } from './text.ts';
 import { VERBS } from './verbs.ts';
 
@@ -35,15 +35,17 @@ async function main(args: readonly string[]): Promise<number> {
     return values.help ? 0 : 2;
   }
   const verb = Object.hasOwn(VERBS, name) ? VERBS[name] : undefined;
-  if (!verb) throw new Trouble(`there is no verb ${name}: kubectl mysql --help lists them`);
+  if (!verb) throw new CommandError(`there is no verb ${name}: kubectl mysql --help lists them`);
   if (values.output !== undefined && values.output !== 'json')
-    throw new Trouble(`-o knows only json, not ${values.output}`);
+    throw new CommandError(`-o knows only json, not ${values.output}`);
   if (values.database && (values.database.length > 1 || !values.database[0]))
-    throw new Trouble('--database takes one name');
-  if (values.database && !verb.usage.includes('--database')) throw new Trouble(`${name} takes no --database`);
-  if (values.table && name !== 'export') throw new Trouble(`${name} takes no --table`);
+    throw new CommandError('--database takes one name');
+  if (values.database && !verb.usage.includes('--database'))
+    throw new CommandError(`${name} takes no --database`);
+  if (values.table && name !== 'export') throw new CommandError(`${name} takes no --table`);
   for (const flag of ['accept', 'writers-stopped'] as const)
-    if (values[flag] !== undefined && name !== 'promote') throw new Trouble(`${name} takes no --${flag}`);
+    if (values[flag] !== undefined && name !== 'promote')
+      throw new CommandError(`${name} takes no --${flag}`);
   const { namespace, context, kubeconfig } = values;
   return verb.run({
     kubectl: new Kubectl({ namespace, context, kubeconfig }),
@@ -81,7 +83,7 @@ function parse(args: readonly string[]) {
       },
     });
   } catch (error) {
-    throw new Trouble(`${(error as Error).message.split('. ')[0]} (--help lists what there is)`);
+    throw new CommandError(`${(error as Error).message.split('. ')[0]} (--help lists what there is)`);
   }
 }
 
@@ -97,7 +99,7 @@ main(process.argv.slice(2)).then(
     process.exitCode = code;
   },
   (error: unknown) => {
-    console.error(error instanceof Trouble ? error.message : error);
+    console.error(error instanceof CommandError ? error.message : error);
     process.exitCode = 1;
   },
 );

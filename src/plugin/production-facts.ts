@@ -3,7 +3,7 @@ import type { Node, Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL, podName } from '../api/names.ts';
-import { Forbidden, type Kubectl, lacksKind, Trouble } from './client/kubectl.ts';
+import { CommandError, Forbidden, type Kubectl, lacksKind } from './client/kubectl.ts';
 
 /** The objects, or why they could not be read. */
 export type Listed<T> = readonly T[] | { readonly unreadable: string };
@@ -48,7 +48,7 @@ async function listed<T>(reading: Promise<readonly T[]>): Promise<Listed<T>> {
   try {
     return await reading;
   } catch (error) {
-    if (!(error instanceof Trouble)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     return lacksKind(error) ? [] : { unreadable: error.message };
   }
 }

@@ -2,12 +2,12 @@
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
-import { type Kubectl, Trouble } from './client/kubectl.ts';
+import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
 
 /** Seconds. It waits for the comparison, and for a person to fence the source. */
-const LONGEST = 24 * 3_600;
+const PROMOTION_TIMEOUT_SECONDS = 24 * 3_600;
 /** Seconds, as in crds/mysql.yaml. */
 const LONGEST_QUIET = 3_600;
 
@@ -26,7 +26,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
   const typed = (command: string): string => kubectl.typed(command);
   const mysql = await read();
   if (!mysql.spec.follow)
-    throw new Trouble(
+    throw new CommandError(
       `${name} has no spec.follow, so there is nothing to promote. To choose its primary: ${typed(`kubectl mysql primary ${name} POD`)}`,
     );
   refuse(obstacleInSpec(mysql) ?? obstacleInState(mysql, typed));
@@ -45,7 +45,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
   }
   const { status } = await waitFor({
     read,
-    seconds: LONGEST,
+    seconds: PROMOTION_TIMEOUT_SECONDS,
     isDone(live) {
       if (isPromoted(live) && conditionOf(live.status, 'Available')?.reason === 'PrimaryWritable')
         return live;
@@ -60,7 +60,7 @@ export async function promote(kubectl: Cluster, name: string, options: PromoteOp
 }
 
 function refuse(obstacle: string | undefined): void {
-  if (obstacle) throw new Trouble(obstacle);
+  if (obstacle) throw new CommandError(obstacle);
 }
 
 /** As in a merge patch: undefined leaves a value, and null removes it. */

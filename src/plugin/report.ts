@@ -6,7 +6,7 @@ import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
 import type { Mysql } from '../api/mysql.ts';
 import { LABEL } from '../api/names.ts';
-import { type Kubectl, Trouble } from './client/kubectl.ts';
+import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './databases.ts';
 
 const OPERATOR = 'mysql-operator';
@@ -26,7 +26,7 @@ export async function collect(kubectl: Kubectl, name: string | undefined): Promi
   const files: Files = {};
   const add = async (file: string, args: readonly string[]): Promise<string> => {
     const text = await kubectl.text(args).catch((error: unknown) => {
-      if (error instanceof Trouble) return `${NOT_READ}${error.message}\n`;
+      if (error instanceof CommandError) return `${NOT_READ}${error.message}\n`;
       throw error;
     });
     files[file] = text;
@@ -62,7 +62,7 @@ export async function collect(kubectl: Kubectl, name: string | undefined): Promi
   ]);
   const texts = Object.values(files);
   if (texts.every((text) => text.startsWith(NOT_READ)))
-    throw new Trouble(`nothing can be read: ${texts[0]?.slice(NOT_READ.length).trim()}`);
+    throw new CommandError(`nothing can be read: ${texts[0]?.slice(NOT_READ.length).trim()}`);
   const mysqls = await kubectl
     .list<Mysql>('mysql', ...(name ? [`--field-selector=metadata.name=${name}`] : []))
     .catch(() => []);

@@ -1,9 +1,8 @@
 /** `kubectl mysql status`: how it is, and what to type now. */
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
-import type { Mysql, MysqlStatus } from '../api/mysql.ts';
-import { conditionOf } from '../api/mysql.ts';
+import { conditionOf, type Mysql, type MysqlStatus } from '../api/mysql.ts';
 import { traitsOf } from '../api/state-traits.ts';
-import { Forbidden, type Kubectl, Trouble } from './client/kubectl.ts';
+import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
 import { age, type Paint, table } from './text.ts';
@@ -181,7 +180,7 @@ export async function eventsOf(kubectl: Kubectl, { metadata }: Mysql): Promise<r
   try {
     return await kubectl.list<Event>('events', '-n', metadata.namespace, `--field-selector=${wanted}`);
   } catch (error) {
-    if (!(error instanceof Trouble)) throw error;
+    if (!(error instanceof CommandError)) throw error;
     return `No Events: ${error.message}${error instanceof Forbidden ? ' (kubectl mysql --help lists the RBAC permissions)' : ''}.`;
   }
 }

@@ -7,7 +7,7 @@ import { backupName, parsePodName, podName } from '../api/names.ts';
 import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
 import { compareMembers, describeComparison } from './checksum.ts';
-import { type Kubectl, Missing, Trouble } from './client/kubectl.ts';
+import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
 import { databasesOf } from './databases.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
@@ -55,7 +55,7 @@ const say = (text: string): number => {
 };
 
 const required = (value: string | undefined, what: string): string => {
-  if (!value) throw new Trouble(`${what} is missing: kubectl mysql --help shows how`);
+  if (!value) throw new CommandError(`${what} is missing: kubectl mysql --help shows how`);
   return value;
 };
 
@@ -86,7 +86,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   const secondary = members.find(({ role, state }) => role === 'SECONDARY' && state === 'ONLINE')?.name;
   const pod = read ? (secondary ?? primary) : primary;
   if (!pod)
-    throw new Trouble(
+    throw new CommandError(
       `${name} has no member that could answer. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
     );
   console.error(`connected to ${pod}`);
@@ -101,7 +101,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
 async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise<number> {
   const ordinal = parsePodName(pod)?.ordinal;
   if (!name || ordinal === undefined || pod !== podName(name, ordinal))
-    throw new Trouble('say the Mysql and the pod, as in kubectl mysql primary shop shop-1');
+    throw new CommandError('say the Mysql and the pod, as in kubectl mysql primary shop shop-1');
   await kubectl.patchSpec(name, { primary: ordinal });
   await waitFor({
     read: () => kubectl.json<Mysql>('get', 'mysql', name),
@@ -116,7 +116,9 @@ async function backup({ kubectl, args }: Order): Promise<number> {
   const name = required(args[0], 'the name of the Mysql');
   const { spec } = await kubectl.json<Mysql>('get', 'mysql', name);
   if (!spec.backup)
-    throw new Trouble(`${name} has no spec.backup: ${kubectl.typed('kubectl explain mysql.spec.backup')}`);
+    throw new CommandError(
+      `${name} has no spec.backup: ${kubectl.typed('kubectl explain mysql.spec.backup')}`,
+    );
   if (spec.sleep) await awake(kubectl, name);
   const cronJob = backupName(name);
   const job = `${cronJob}-${Date.now().toString(36)}`;
@@ -131,7 +133,9 @@ async function backup({ kubectl, args }: Order): Promise<number> {
       live?.conditions?.find(({ type, status: is }) => is === 'True' && /^(Complete|Failed)$/.test(type)),
   });
   if (end.type === 'Complete') return say('the backup is complete');
-  throw new Trouble(`it failed. To see why: ${kubectl.typed(`kubectl logs job/${job} --all-containers`)}`);
+  throw new CommandError(
+    `it failed. To see why: ${kubectl.typed(`kubectl logs job/${job} --all-containers`)}`,
+  );
 }
 
 async function backups({ kubectl, args, json }: Order): Promise<number> {
@@ -165,13 +169,13 @@ const STUCK: ReadonlySet<string> = new Set(['Restoring', 'Invalid', 'NameConflic
 
 async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Promise<number> {
   if (!name || !copy)
-    throw new Trouble(
+    throw new CommandError(
       'say which Mysql, and the name of the new one: kubectl mysql restore shop shop-restored',
     );
   const source = await kubectl.json<Mysql>('get', 'mysql', name);
   const { metadata, spec } = source;
   if (!spec.backup)
-    throw new Trouble(`${name} has no spec.backup, so the location of its backups is unknown`);
+    throw new CommandError(`${name} has no spec.backup, so the location of its backups is unknown`);
   const { store, encryptionSecret } = spec.backup;
   const { image, config, resources, podTemplate, jobPodTemplate, networkPolicy } = spec;
   // The data may need all that the volumes have grown to. A provider may have rounded that up beyond maxSize
@@ -199,7 +203,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
     isDone: ({ status: live }) => {
       const degraded = conditionOf(live, 'Degraded');
       if (degraded?.status === 'True' && STUCK.has(degraded.reason))
-        throw new Trouble(
+        throw new CommandError(
           `${degraded.message}\nTo try another target time, remove it first: ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
         );
       return conditionOf(live, 'Ready')?.status === 'True' || undefined;
@@ -209,7 +213,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
   const events = await kubectl
     .list<Event>('events', `--field-selector=involvedObject.uid=${uid},reason=Restored`)
     .catch((error: unknown) => {
-      if (error instanceof Trouble) return [];
+      if (error instanceof CommandError) return [];
       throw error;
     });
   if (events.length > 0) console.error(events.at(-1)?.message);
@@ -219,7 +223,7 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
 /** An argument that is ignored could be a second file, or the database that the user meant. */
 function refuseMore([extra]: readonly string[]): void {
   if (extra !== undefined)
-    throw new Trouble(`${extra} is one argument too many: kubectl mysql --help shows how`);
+    throw new CommandError(`${extra} is one argument too many: kubectl mysql --help shows how`);
 }
 
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
@@ -274,7 +278,7 @@ async function report({ kubectl, args: [name] }: Order): Promise<number> {
   // whatever else cannot be read is told in the report
   if (name)
     await kubectl.text(['get', 'mysql', name]).catch((error: unknown) => {
-      if (!(error instanceof Trouble) || error instanceof Missing) throw error;
+      if (!(error instanceof CommandError) || error instanceof Missing) throw error;
     });
   const file = `mysql-report-${new Date().toISOString().slice(0, 19).replaceAll(':', '-')}.tar.gz`;
   await archive(await collect(kubectl, name), file);

@@ -1,8 +1,7 @@
 /** Waits for something in the cluster, and says meanwhile for what. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { Mysql } from '../api/mysql.ts';
-import { conditionOf } from '../api/mysql.ts';
-import { Forbidden, Missing, Trouble } from './client/kubectl.ts';
+import { conditionOf, type Mysql } from '../api/mysql.ts';
+import { CommandError, Forbidden, Missing } from './client/kubectl.ts';
 
 /** Milliseconds between two looks. */
 const PERIOD = 1_000;
@@ -18,7 +17,7 @@ interface Wait<Live, Done> {
 
 export const stateMessageOf = ({ status }: Mysql): string => conditionOf(status, 'Ready')?.message ?? '';
 
-/** Resolves with what `isDone` gives. Throws Trouble after `seconds`, with what was said last. */
+/** Resolves with what `isDone` gives. Throws CommandError after `seconds`, with what was said last. */
 export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<Live, Done>): Promise<Done> {
   let said = '';
   const tell = (message: string): void => {
@@ -28,7 +27,8 @@ export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<
   for (const end = performance.now() + seconds * 1_000; performance.now() < end; await pause(PERIOD)) {
     const live = await read().catch((error: unknown) => {
       // an API server that is away for a moment ends no restore, and no wait for one
-      if (!(error instanceof Trouble) || error instanceof Forbidden || error instanceof Missing) throw error;
+      if (!(error instanceof CommandError) || error instanceof Forbidden || error instanceof Missing)
+        throw error;
       tell(error.message);
     });
     if (live === undefined) continue;
@@ -36,5 +36,5 @@ export async function waitFor<Live, Done>({ read, seconds, isDone, says }: Wait<
     if (done !== undefined) return done;
     tell(says?.(live) ?? '');
   }
-  throw new Trouble(`not within ${seconds} s. Last status: ${said || 'nothing'}`);
+  throw new CommandError(`not within ${seconds} s. Last status: ${said || 'nothing'}`);
 }

@@ -1,4 +1,5 @@
 /** What a seed that has succeeded tells the user, in an Event. */
+import { andMore } from '../util/and-more.ts';
 
 /** Kubernetes takes 1 kB for the note of an Event. */
 const MOST_BYTES = 900;
@@ -6,8 +7,7 @@ const MORE = 'The log of the Job has more notes.';
 const MOST_NAMED = 8;
 
 export function someOf(names: readonly string[]): string {
-  const more = names.length - MOST_NAMED;
-  return names.slice(0, MOST_NAMED).join(', ') + (more > 0 ? ` and ${more} more` : '');
+  return andMore(names.slice(0, MOST_NAMED), names.length);
 }
 
 /** `notes`: sentences, the most important first. Only whole ones are kept. */

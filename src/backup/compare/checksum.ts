@@ -2,6 +2,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { onMember } from '../../mysql/sql/member.ts';
 import { killsSettled } from '../../mysql/sql/session.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { targetOf } from '../full/ask.ts';
 import { findDonors } from '../full/check.ts';
 import { type Checksums, type NotCompared, writeChecksums } from '../job/checksums.ts';
@@ -35,7 +36,7 @@ export async function withRetry(
       doubtful = checksums;
     } catch (error) {
       signal.throwIfAborted();
-      why = `the live data could not be read: ${error instanceof Error ? error.message : error}`;
+      why = `the live data could not be read: ${messageOf(error)}`;
       say(why);
     }
   }

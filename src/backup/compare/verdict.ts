@@ -11,10 +11,10 @@ import type { TerminationMessage, Verified } from '../status/termination-message
 export type Restored = Pick<Checksums, 'executed' | 'tables'>;
 
 /** Characters that fit into a termination message, whichever they are. */
-const LONGEST = 450;
+const MOST_MESSAGE_CHARS = 450;
 
 export const notCompared = (backup: Verified, why: string): TerminationMessage => ({
-  verified: { ...backup, notCompared: shorten(why, LONGEST) },
+  verified: { ...backup, notCompared: shorten(why, MOST_MESSAGE_CHARS) },
 });
 
 /** A table that only one side has differs too. */

@@ -2,7 +2,7 @@
 import { readyOf } from '../../api/database.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
-import type { TenantOutcome, Tenants, Verdict, WantedTenants } from '../../mysql/tenants/port.ts';
+import type { TenantOutcome, TenantProblem, Tenants, WantedTenants } from '../../mysql/tenants/port.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Tenant } from './wanted.ts';
@@ -16,7 +16,7 @@ export interface OnServer {
   readonly failure?: unknown;
 }
 
-const failed = (reason: Verdict['reason'], message: string): TenantOutcome => ({
+const failed = (reason: TenantProblem['reason'], message: string): TenantOutcome => ({
   users: [],
   trouble: { reason, message },
 });

@@ -2,7 +2,7 @@
 import { type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { bindingName } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
-import type { TenantOutcome, Verdict } from '../../mysql/tenants/port.ts';
+import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/port.ts';
 import { shorten } from '../../util/shorten.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { eachAtOnce } from '../observe/at-once.ts';
@@ -25,7 +25,7 @@ const BUDGET = 3_000;
 /** Objects whose Secrets are read although nothing has changed: others in each hour. The function may not list Secrets. */
 const SAMPLE = 20;
 
-const READY: Verdict = { reason: 'Ready', message: 'Each user has logged in to the database.' };
+const READY: TenantProblem = { reason: 'Ready', message: 'Each user has logged in to the database.' };
 
 export async function publish(
   { observed, key, tenants, refused }: Publication,

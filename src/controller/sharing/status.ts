@@ -10,9 +10,9 @@ import {
 import { DATABASE_KIND, refKey } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
-import type { Verdict } from '../../mysql/tenants/port.ts';
+import type { TenantProblem } from '../../mysql/tenants/port.ts';
 
-export type Report = Verdict & Pick<MysqlDatabaseStatus, 'binding' | 'secretsDigest'>;
+export type Report = TenantProblem & Pick<MysqlDatabaseStatus, 'binding' | 'secretsDigest'>;
 
 /** From the object alone, so it tells nothing about the Mysql. */
 export const notShared = (object: MysqlDatabase): Report => ({

@@ -11,7 +11,7 @@ import { bindingName } from '../../api/names.ts';
 import { databasesOf, type GivenPassword } from '../../api/users.ts';
 import type { WantedUser } from '../../mysql/members.ts';
 import { NOT_DROPPED } from '../../mysql/tenants/plan.ts';
-import type { TenantRequest, Verdict, WantedTenants } from '../../mysql/tenants/port.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from '../../mysql/tenants/port.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { grantsOf } from '../desired/users.ts';
 
@@ -20,13 +20,13 @@ export interface Tenant {
   /** Undefined: nothing of it is to be done. */
   readonly request?: TenantRequest;
   /** What was left out of it. */
-  readonly trouble?: Verdict | undefined;
+  readonly trouble?: TenantProblem | undefined;
 }
 
 /** Of a user that names none, where the namespace has a limit. */
 const CONNECTIONS = 10;
 
-export const DROPPED: Verdict = {
+export const DROPPED: TenantProblem = {
   reason: 'Dropped',
   message: 'The database and its users are gone. This object can be deleted.',
 };
@@ -64,10 +64,10 @@ export function tenantsOf(
 
   function usersOf(object: MysqlDatabase, database: string) {
     const { namespace } = object.metadata;
-    const [users, untouched, troubles]: [WantedUser[], string[], Verdict[]] = [[], [], []];
+    const [users, untouched, troubles]: [WantedUser[], string[], TenantProblem[]] = [[], [], []];
     for (const user of object.spec.users) {
       const { name, access = 'owner' } = user;
-      const leaveOut = (reason: Verdict['reason'], why: string) =>
+      const leaveOut = (reason: TenantProblem['reason'], why: string) =>
         troubles.push({ reason, message: `spec.users[${name}]: ${why}.` });
       if (!isPresent(object, user)) {
         users.push({ name, password: undefined, grants: [], digest: '' });

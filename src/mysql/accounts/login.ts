@@ -11,12 +11,11 @@ const DENIED = 1045;
 const LOCKED = 3118;
 /** max_user_connections, and the account's own limit. The server checks these after the lock. */
 const AT_LIMIT: ReadonlySet<number> = new Set([1203, 1226]);
-/** Milliseconds. */
-const DEADLINE = 5_000;
+const LOGIN_TIMEOUT_MS = 5_000;
 
 /** Throws the server's error, unless the user only has all of its connections in use. */
 export const logIn = (target: Target, database?: string): Promise<void> =>
-  onMember(target, DEADLINE, undefined, async ({ server }) => {
+  onMember(target, LOGIN_TIMEOUT_MS, undefined, async ({ server }) => {
     if (database) await server.query(`USE ${quoteName(database)}`);
   }).catch((error: unknown) => {
     if (!AT_LIMIT.has(serverError(error) ?? 0)) throw error;

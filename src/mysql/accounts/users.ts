@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
+import { messageOf } from '../../util/message-of.ts';
 import type { Grant, SetUsers, WantedDatabase, WantedUser, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
@@ -45,8 +46,8 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
       if (why) refused[field] = why;
     } catch (error) {
       const code = serverError(error);
-      if (code === undefined || PASSING.has(code)) throw error;
-      refused[field] = error instanceof Error ? error.message : `error ${code}`;
+      if (code === undefined || TRANSIENT_ERRORS.has(code)) throw error;
+      refused[field] = messageOf(error);
     }
   };
   for (const database of wanted.databases)
@@ -68,7 +69,9 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
  * Errors that say nothing about the spec: the server shuts down, is read-only by now, waits for a lock, or its group refuses (MySQL manual, server
  * error reference).
  */
-export const PASSING: ReadonlySet<number> = new Set([1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101]);
+export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
+  1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,
+]);
 
 export async function setDatabase(
   { server }: MemberSession,

@@ -27,13 +27,13 @@ export interface Wait {
   readonly isFinal?: boolean;
 }
 
-export interface Verdict {
+export interface GraceVerdict {
   readonly awaited: readonly Activity[];
   /** To be ended once nothing is awaited. */
   readonly overdue: readonly Activity[];
 }
 
-export function verdictOn(all: readonly Activity[], change: Change, wait: Wait): Verdict {
+export function verdictOn(all: readonly Activity[], change: Change, wait: Wait): GraceVerdict {
   const concerned = inTheWayOf(change, all);
   return {
     awaited: concerned.filter((one) => isAwaited(one, wait)),

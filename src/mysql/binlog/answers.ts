@@ -10,7 +10,7 @@ const FRAME = 4;
 const EVENT = 0x00;
 const END = 0xfe;
 /** Bytes of a packet without an event, which is held until it is whole. */
-const LONGEST = 64 * 1024;
+const MOST_PACKET_BYTES = 64 * 1024;
 
 /** What the server has refused, with the number that mysql2 would give it. */
 export class Refused extends Error {
@@ -54,7 +54,8 @@ export async function* eventsIn(answers: AsyncIterable<Buffer>): AsyncGenerator<
         if (length === 0) throw new Error('it has sent an empty packet');
         ahead = length - 1;
       } else {
-        if (length > LONGEST) throw new Error(`its error message exceeds ${LONGEST / 1024} KiB`);
+        if (length > MOST_PACKET_BYTES)
+          throw new Error(`its error message exceeds ${MOST_PACKET_BYTES / 1024} KiB`);
         const end = from + FRAME + length;
         if (data.length < end) break;
         if (to > 0) yield data.subarray(0, to);

@@ -4,7 +4,7 @@ import { BEGINS, HEADER, LENGTH_AT, TELLS, TYPE_AT } from './events.ts';
 const BEGINNINGS: ReadonlySet<number | undefined> = new Set(Object.values(BEGINS));
 const TELLING: ReadonlySet<number | undefined> = new Set(Object.values(TELLS));
 /** Bytes of an event that begins something. The longest lists the previous GTIDs, in 40 bytes for each server. */
-const LONGEST = 1024 * 1024;
+const MOST_EVENT_BYTES = 1024 * 1024;
 
 /** An event may have a gigabyte. Only those that begin something are held until they are whole, and they are small. So is the beginning of a statement. */
 export class Scanner {
@@ -45,8 +45,8 @@ export class Scanner {
       const length = data.readUInt32LE(at + LENGTH_AT);
       if (length < HEADER) throw new Error('this is no binary log, or it is damaged');
       if (BEGINNINGS.has(data[at + TYPE_AT])) {
-        if (length > LONGEST)
-          throw new Error(`a control event of the binary log exceeds ${LONGEST / 1024} KiB`);
+        if (length > MOST_EVENT_BYTES)
+          throw new Error(`a control event of the binary log exceeds ${MOST_EVENT_BYTES / 1024} KiB`);
         if (data.length < at + length) break;
         const wanted = this.#wants(data.subarray(at, at + length));
         if (wanted !== this.#passes) {
@@ -55,7 +55,7 @@ export class Scanner {
           this.#passes = wanted;
         }
       } else if (this.#passes && TELLING.has(data[at + TYPE_AT])) {
-        const end = at + Math.min(length, LONGEST);
+        const end = at + Math.min(length, MOST_EVENT_BYTES);
         if (data.length < end) break;
         this.#sees(data.subarray(at, end));
       }

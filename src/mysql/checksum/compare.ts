@@ -15,6 +15,7 @@ import {
   all,
   catchUp,
   compareRange,
+  type Server,
   type Servers,
   sumsOf,
   Undecided,
@@ -162,27 +163,9 @@ async function compareOnce(request: CompareRequest, name: TableName, advance: Ad
   const unlike = copies.filter((_, at) => !areAlike([table, tables[at + 1]]));
   const alike = { original, copies: copies.filter((copy) => !unlike.includes(copy)) };
   const differing = new Set(unlike);
-  let total: Sum[] = [];
-  /** Why the copies that are not known to differ get no result. */
-  let doubt: string | undefined;
-  const isOpen = (): boolean => !doubt && differing.size < copies.length;
-  const read = async (table: Table, range: Range): Promise<Sum[]> => {
-    try {
-      if (isOpen())
-        return await retried(request, isPassing, () => compareRange(alike, table, range, differing));
-    } catch (error) {
-      if (differing.size === 0 || !isOfTable(error)) throw error;
-      doubt = reasonOf(error);
-    }
-    return completesSums ? sumsOf(alike, table, range) : [];
-  };
-  if (table && (completesSums || isOpen()))
-    for await (const range of ranges(original.db, table)) {
-      const sums = await read(table, range);
-      total = addEach(total, sums);
-      await advance(sums[0]?.rows ?? 0);
-      if (!completesSums && !isOpen()) break;
-    }
+  const { total, doubt }: RowsRead = table
+    ? await compareRows(request, alike, table, differing, advance)
+    : { total: [] };
   if (differing.size === 0) return [];
   if (differing.size > unlike.length) {
     // DDL changes rows without their locks, and at another time on each server
@@ -204,6 +187,45 @@ async function compareOnce(request: CompareRequest, name: TableName, advance: Ad
   return doubt && rest.length > 0
     ? [different, { result: 'unknown', reason: `${doubt}, so there is no result for ${rest.join(', ')}` }]
     : [different];
+}
+
+interface RowsRead {
+  /** For each server of `alike`, the original first. */
+  readonly total: readonly Sum[];
+  /** Why the copies that are not known to differ get no result. */
+  readonly doubt?: string | undefined;
+}
+
+/** Reads a table range by range on the servers that define it `alike`, and adds those with other rows to `differing`. */
+async function compareRows(
+  request: CompareRequest,
+  alike: Servers,
+  table: Table,
+  differing: Set<Server>,
+  advance: Advance,
+): Promise<RowsRead> {
+  const { original, copies, completesSums } = request;
+  let total: Sum[] = [];
+  let doubt: string | undefined;
+  const isOpen = (): boolean => !doubt && differing.size < copies.length;
+  const read = async (range: Range): Promise<Sum[]> => {
+    try {
+      if (isOpen())
+        return await retried(request, isPassing, () => compareRange(alike, table, range, differing));
+    } catch (error) {
+      if (differing.size === 0 || !isOfTable(error)) throw error;
+      doubt = reasonOf(error);
+    }
+    return completesSums ? sumsOf(alike, table, range) : [];
+  };
+  if (!completesSums && !isOpen()) return { total };
+  for await (const range of ranges(original.db, table)) {
+    const sums = await read(range);
+    total = addEach(total, sums);
+    await advance(sums[0]?.rows ?? 0);
+    if (!completesSums && !isOpen()) break;
+  }
+  return { total, doubt };
 }
 
 type Definitions = readonly (Table | undefined)[];

@@ -114,7 +114,7 @@ test('a member in ERROR is stopped, then begins a timeline and starts the group;
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '', history: 'abc' }, signal);
   const reported = server.reported.filter((one) =>
-    /read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one),
+    /(?<!transaction_)read_only =|gtid_next|^BEGIN|^COMMIT|^START|^STOP/.test(one),
   );
   assert.deepEqual(reported, [
     'STOP GROUP_REPLICATION',

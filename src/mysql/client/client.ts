@@ -49,10 +49,10 @@ export interface MysqlMembersOptions {
   readonly timeout?: number;
 }
 
-const DEADLINE = 1_000;
-const TIMEOUT = 1_500;
+const REPORT_TIMEOUT_MS = 1_000;
+const COMMAND_WAIT_MS = 1_500;
 /** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
-const LONGEST = 180_000;
+const COMMAND_TIMEOUT_MS = 180_000;
 /** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
 const LOCK_TIMEOUT = 5;
 
@@ -69,8 +69,8 @@ export class MysqlMembers implements Members {
   constructor({
     portOf = () => SQL_PORT,
     xcomPortOf = () => GROUP_PORT_57,
-    deadline = DEADLINE,
-    timeout = TIMEOUT,
+    deadline = REPORT_TIMEOUT_MS,
+    timeout = COMMAND_WAIT_MS,
   }: MysqlMembersOptions = {}) {
     this.#portOf = portOf;
     this.#xcomPortOf = xcomPortOf;
@@ -361,7 +361,9 @@ export class MysqlMembers implements Members {
     if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
     this.#underWay.set(key, command);
-    const done = onMember(target, LONGEST, undefined, work).finally(() => this.#underWay.delete(key));
+    const done = onMember(target, COMMAND_TIMEOUT_MS, undefined, work).finally(() =>
+      this.#underWay.delete(key),
+    );
     // after the reconcile has stopped waiting, a failed start shows in the next report, and any other command is given again
     done.catch(() => undefined);
     let timer: NodeJS.Timeout | undefined;

@@ -31,8 +31,9 @@ export const VARIABLES: readonly string[] = [
 ];
 
 /** Characters of a value. */
-const LONGEST = 16_000;
-const text = (expression: string): string => `LEFT(CONVERT(${expression} USING utf8mb4), ${LONGEST})`;
+const MOST_VALUE_CHARS = 16_000;
+const text = (expression: string): string =>
+  `LEFT(CONVERT(${expression} USING utf8mb4), ${MOST_VALUE_CHARS})`;
 
 const PERSISTED =
   `SELECT VARIABLE_NAME AS name, ${text('VARIABLE_VALUE')} AS value FROM performance_schema.persisted_variables` +

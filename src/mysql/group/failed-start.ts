@@ -21,7 +21,7 @@ export interface FailedStart {
 /** Kind, times, seconds since the epoch by the server's clock, message. */
 const NOTE = /^failed (group|standalone) (\d+) (\d+) (.*)$/s;
 /** Characters. The status has 1,000 for a member, advice included. */
-const LONGEST = 600;
+const MOST_NOTE_CHARS = 600;
 /** The errors of START GROUP_REPLICATION whose cause is only in the error log. */
 const SEE_THE_LOG: ReadonlySet<number> = new Set([3092, 3094, 3095, 3096, 3097]);
 
@@ -86,7 +86,7 @@ async function write(
   times: number,
   message: string,
 ): Promise<void> {
-  const note = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, LONGEST))})`;
+  const note = `CONCAT('failed ${kind} ${times} ', UNIX_TIMESTAMP(), ' ', ${quoteText(shorten(message, MOST_NOTE_CHARS))})`;
   await server.query(
     `SET GLOBAL group_replication_group_seeds = IF(${IS_STANDALONE}, 'standalone', ${note})`,
   );

@@ -43,7 +43,7 @@ export interface DifferingMember {
 }
 
 /** The members agree if none is different and nothing is unknown. */
-export interface Verdict {
+export interface ComparisonVerdict {
   readonly different: readonly DifferingMember[];
   /** Why some or all tables were not compared. */
   readonly unknown?: string;
@@ -52,7 +52,7 @@ export interface Verdict {
 export interface ComparisonReport {
   readonly id: string;
   /** Undefined: the first comparison for this request still runs. */
-  readonly verdict?: Verdict;
+  readonly verdict?: ComparisonVerdict;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

@@ -1,5 +1,6 @@
 /** Tables that take no writes in a group, as the agent of a primary publishes them. */
 
+import { andMore } from '../../util/and-more.ts';
 import type { MemberAnswer } from '../members.ts';
 import type { FaultyTable } from '../protocol/tables.ts';
 import { readValue } from '../protocol/values.ts';
@@ -17,8 +18,7 @@ export function incompatibleTables(answer: MemberAnswer | undefined): Incompatib
   if (!published) return undefined;
   const { count } = published;
   const named = published.tables.map(tableInWords);
-  const more = count > named.length ? ` and ${count - named.length} more` : '';
-  return { count, text: named.join(', ') + more };
+  return { count, text: andMore(named, count) };
 }
 
 export function tableInWords({ fault, database, name }: FaultyTable): string {

@@ -2,7 +2,7 @@
 
 import type { Difference } from '../protocol/difference.ts';
 import { fromHex } from '../protocol/hex.ts';
-import type { Settings } from './settings.ts';
+import type { GlobalVariables } from './settings.ts';
 
 /** The schema and the name in hexadecimal, with a dot between them. */
 export type EventId = string;
@@ -30,7 +30,7 @@ const stayOff = (events: readonly EventId[], why: string): EventPlan => ({
 });
 
 /** super_read_only stops the scheduler's thread, and leaves the variable. So a fenced server still says what it means to do. */
-export const schedules = (settings: Settings): boolean => settings.get('event_scheduler') === 'ON';
+export const schedules = (settings: GlobalVariables): boolean => settings.get('event_scheduler') === 'ON';
 
 /** Nobody can tell a scheduler that was stopped for the cutover from one that never ran. */
 export function planEvents(
@@ -39,7 +39,7 @@ export function planEvents(
     theirs,
     ours,
     isReplica,
-  }: { readonly theirs: Settings; readonly ours: Settings; readonly isReplica: boolean },
+  }: { readonly theirs: GlobalVariables; readonly ours: GlobalVariables; readonly isReplica: boolean },
 ): EventPlan {
   if (isReplica) return stayOff([...enabled, ...replicated], `the source is a replica: ${WAY_OUT}`);
   if (!schedules(theirs) && schedules(ours))

@@ -4,7 +4,7 @@ import { RESERVED } from '../config/reserved.ts';
 import type { Difference } from '../protocol/difference.ts';
 
 /** By name, as SHOW GLOBAL VARIABLES prints them. One that a server lacks is not compared. `SETTINGS` adds the clock of the time zone. */
-export type Settings = ReadonlyMap<string, string>;
+export type GlobalVariables = ReadonlyMap<string, string>;
 
 const asItIs = (value: string): string => value;
 const sorted = (list: readonly string[]): string => list.toSorted().join();
@@ -62,7 +62,7 @@ export const SETTINGS =
   ` WHERE VARIABLE_NAME IN ('${[...Object.keys(MEANINGS), ...OTHERS].join("', '")}')), '$.clock', (${CLOCK}))`;
 
 /** Throws SyntaxError: without the variables, nothing would differ. */
-export function parseSettings(json: string): Settings {
+export function parseSettings(json: string): GlobalVariables {
   const settings = new Map(
     Object.entries(JSON.parse(json) ?? {}).map(([name, value]) => [name, String(value)]),
   );
@@ -77,7 +77,7 @@ const LONGEST_SHOWN = 250;
 const setting = (name: string, detail: string): Difference[] => [{ kind: 'setting', name, detail }];
 const entry = (name: string, value: string): string => `${name}: ${JSON.stringify(value)}`;
 
-function cureOf(name: string, value: string, theirs: Settings): string {
+function cureOf(name: string, value: string, theirs: GlobalVariables): string {
   if (RESERVED.has(name))
     return `it is ${value} on the source, and cannot be changed here: have clients set it in their sessions`;
   // init_connect is SQL, and may hold anything
@@ -93,7 +93,7 @@ function offsetOf(minutes: number): string {
 }
 
 /** SYSTEM may be any zone, and UTC has many names. */
-function differingZone(theirs: Settings, ours: Settings): Difference[] {
+function differingZone(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
   const [zone, clock] = [theirs.get('time_zone'), theirs.get('clock')];
   const isSameName = zone === ours.get('time_zone');
   const hasClocks = clock !== undefined && ours.has('clock');
@@ -111,7 +111,7 @@ function differingZone(theirs: Settings, ours: Settings): Difference[] {
 }
 
 /** MySQL 9.5 has brought the variable, and turned it on. */
-function differingMandatoryRoles(theirs: Settings, ours: Settings): Difference[] {
+function differingMandatoryRoles(theirs: GlobalVariables, ours: GlobalVariables): Difference[] {
   const name = 'activate_mandatory_roles';
   const [there = 'OFF', here = 'OFF'] = [theirs.get(name), ours.get(name)];
   const matters = theirs.get('mandatory_roles') && theirs.get('activate_all_roles_on_login') === 'OFF';
@@ -119,7 +119,7 @@ function differingMandatoryRoles(theirs: Settings, ours: Settings): Difference[]
 }
 
 /** Each names the entry of spec.config that cures it. */
-export const differingSettings = (theirs: Settings, ours: Settings): Difference[] => [
+export const differingSettings = (theirs: GlobalVariables, ours: GlobalVariables): Difference[] => [
   ...differingZone(theirs, ours),
   ...Object.entries(MEANINGS).flatMap(([name, meaningOf]) => {
     const [there, here] = [theirs.get(name), ours.get(name)];

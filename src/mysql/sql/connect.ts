@@ -18,12 +18,12 @@ export interface Target {
 
 /** How a member is reached, and what it has to show. */
 export const placeOf = (
-  { name, address: host, provesNothing }: Member,
+  { name, address: host, skipCertificateCheck }: Member,
   { certificates }: Access,
 ): Pick<Target, 'name' | 'host' | 'certificates'> => ({
   name,
   host,
-  certificates: provesNothing ? undefined : certificates,
+  certificates: skipCertificateCheck ? undefined : certificates,
 });
 
 /**

@@ -1,6 +1,7 @@
 /** What a failed call to a member means: whether the reconcile should try again, and in words for a person. */
 
 import { Disconnected, type Failure, Permanent, Retryable } from '../../errors.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { MemberSilence } from '../members.ts';
 
@@ -24,11 +25,11 @@ export const serverError = (error: unknown): number | undefined =>
   error instanceof Error && 'errno' in error && Number(error.errno) > 0 ? Number(error.errno) : undefined;
 
 /** Characters of an error. MySQL's own have at most 512. */
-const LONGEST = 1_000;
+const MOST_ERROR_CHARS = 1_000;
 
 export function toFailure(member: string, error: unknown): Failure {
   if (error instanceof Retryable || error instanceof Permanent) return error;
-  const text = `${member}: ${shorten(error instanceof Error ? error.message : String(error), LONGEST)}`;
+  const text = `${member}: ${shorten(messageOf(error), MOST_ERROR_CHARS)}`;
   const code = serverError(error);
   if (code === undefined) return new Retryable(text, { cause: error });
   return new (PERMANENT.has(code) ? Permanent : Retryable)(text, { cause: error, code });
@@ -57,5 +58,5 @@ function whySilent(error: unknown): string {
   if (!(error instanceof Error)) return 'does not answer';
   if (error instanceof Unproven) return error.message;
   if (codeOf(error) === 'ER_ACCESS_DENIED_ERROR') return 'refuses the operator’s password';
-  return `does not answer (${shorten(error.message, LONGEST)})`;
+  return `does not answer (${shorten(error.message, MOST_ERROR_CHARS)})`;
 }

@@ -2,7 +2,7 @@
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { type Owner, ownerKey, ownersByKey, type ServerAccount } from '../accounts/owners.ts';
 import type { WantedUser } from '../members.ts';
-import type { TenantRequest, Verdict, WantedTenants } from './port.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
 
 export interface ServerState {
   readonly owners: readonly Owner[];
@@ -25,7 +25,7 @@ export interface RequestPlan {
   readonly steps: readonly Step[];
   /** Who can log in after the steps. */
   readonly users: readonly string[];
-  readonly trouble?: Verdict | undefined;
+  readonly trouble?: TenantProblem | undefined;
 }
 
 export interface Plan {
@@ -43,12 +43,12 @@ const SYSTEM = {
 };
 
 /** The same text whoever has it. */
-const taken = (field: string, name: string): Verdict => ({
+const taken = (field: string, name: string): TenantProblem => ({
   reason: 'NameTaken',
   message: `${field}: the name ${name} is not available on this Mysql: choose another one.`,
 });
 
-export const NOT_DROPPED: Verdict = {
+export const NOT_DROPPED: TenantProblem = {
   reason: 'DropRefused',
   message:
     'Nothing was dropped: the database belongs to somebody else, or to another object. To try again, create this object anew.',
@@ -102,7 +102,7 @@ class Planner {
     if (!absent) this.#used.add(ownerKey('database', database));
     const steps = absent ? [] : this.#createDatabase(request);
     const users: string[] = [];
-    let trouble: Verdict | undefined;
+    let trouble: TenantProblem | undefined;
     for (const name of request.untouched) if (this.#mayHaveUser(name, namespace)) this.#mayLogIn.add(name);
     for (const user of request.users) {
       const { name } = user;
@@ -129,7 +129,7 @@ class Planner {
     return { id, steps: absent ? [...this.#dropDatabase(request), ...steps] : steps, users, trouble };
   }
 
-  #refusal({ namespace, database, absent }: TenantRequest): Verdict | undefined {
+  #refusal({ namespace, database, absent }: TenantRequest): TenantProblem | undefined {
     const key = ownerKey('database', database);
     const owner = this.#owners.get(key);
     const isAvailable = owner

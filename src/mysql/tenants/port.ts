@@ -24,7 +24,7 @@ export interface WantedTenants {
   readonly maxDatabases: number | undefined;
 }
 
-export interface Verdict {
+export interface TenantProblem {
   readonly reason: DatabaseReason;
   readonly message: string;
 }
@@ -32,7 +32,7 @@ export interface Verdict {
 export interface TenantOutcome {
   /** Those whose login has worked, and whose account has not changed since. */
   readonly users: readonly string[];
-  readonly trouble?: Verdict | undefined;
+  readonly trouble?: TenantProblem | undefined;
 }
 
 export interface TenantsResult {

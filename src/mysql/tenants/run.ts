@@ -1,9 +1,9 @@
 /** Carries out a plan, so that no request's failure holds up another. */
 import { shorten } from '../../util/shorten.ts';
-import { PASSING } from '../accounts/users.ts';
+import { TRANSIENT_ERRORS } from '../accounts/users.ts';
 import { serverError } from '../sql/failure.ts';
 import type { Plan, RequestPlan, Step } from './plan.ts';
-import type { TenantOutcome, TenantsResult, Verdict } from './port.ts';
+import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
 
 /** ER_CON_COUNT_ERROR, of a login. */
 const CROWDED = 1040;
@@ -47,9 +47,9 @@ async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>)
   return { users, trouble };
 }
 
-function verdictOn(field: string, error: unknown): Verdict {
+function verdictOn(field: string, error: unknown): TenantProblem {
   const code = serverError(error);
   if (code === undefined) throw error;
-  const reason = PASSING.has(code) || code === CROWDED ? 'Pending' : 'Refused';
+  const reason = TRANSIENT_ERRORS.has(code) || code === CROWDED ? 'Pending' : 'Refused';
   return { reason, message: `${field}: ${shorten((error as Error).message, 500)}` };
 }

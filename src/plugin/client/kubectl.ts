@@ -4,26 +4,26 @@ import type { Readable, Writable } from 'node:stream';
 import { inUtf8 } from './locale.ts';
 
 /** Something that a person can mend. The message says how. */
-export class Trouble extends Error {
-  override readonly name: string = 'Trouble';
+export class CommandError extends Error {
+  override readonly name: string = 'CommandError';
 }
 
 /** The API server says that the user has no right to this. */
-export class Forbidden extends Trouble {
+export class Forbidden extends CommandError {
   override readonly name = 'Forbidden';
 }
 
 /** There is no such object. */
-export class Missing extends Trouble {
+export class Missing extends CommandError {
   override readonly name = 'Missing';
 }
 
 /** Whether a list has failed because its kind is not installed. Missing: kubectl's cache still has the kind. */
-export const lacksKind = (trouble: Trouble): boolean =>
+export const lacksKind = (trouble: CommandError): boolean =>
   trouble instanceof Missing || trouble.message.includes("doesn't have a resource type");
 
 /** Milliseconds that an answer may take. One thing that hangs must not hide all others. */
-const DEADLINE = 8_000;
+const ANSWER_TIMEOUT_MS = 8_000;
 
 /** As the user named it. What is undefined is as in kubectl's configuration. */
 export interface Target {
@@ -37,7 +37,7 @@ export interface Running {
   readonly stdin: Writable;
   readonly stdout: Readable;
   /** Resolves when all output is read: with the reason if it has failed. */
-  readonly ended: Promise<Trouble | undefined>;
+  readonly ended: Promise<CommandError | undefined>;
   /** Ends its input, and kubectl too if that is not enough. */
   stop(): Promise<void>;
 }
@@ -64,8 +64,8 @@ export class Kubectl {
     );
   }
 
-  /** Standard output. Throws Trouble. */
-  async text(args: readonly string[], { input = '', deadline = DEADLINE } = {}): Promise<string> {
+  /** Standard output. Throws CommandError. */
+  async text(args: readonly string[], { input = '', deadline = ANSWER_TIMEOUT_MS } = {}): Promise<string> {
     try {
       return await this.#run(args, input, deadline);
     } catch (cause) {
@@ -78,7 +78,11 @@ export class Kubectl {
   async #namespaceOf(args: readonly string[]): Promise<string> {
     const named = /(?:^| )(?:-n |--namespace=)(\S+)/.exec(args.join(' '))?.[1] ?? this.#target.namespace;
     if (named) return named;
-    return this.#run(['config', 'view', '--minify', '-o', 'jsonpath={..namespace}'], '', DEADLINE).then(
+    return this.#run(
+      ['config', 'view', '--minify', '-o', 'jsonpath={..namespace}'],
+      '',
+      ANSWER_TIMEOUT_MS,
+    ).then(
       (namespace) => namespace.trim() || 'default',
       () => 'of the current context',
     );
@@ -92,7 +96,7 @@ export class Kubectl {
         child.kill('SIGKILL');
         for (const pipe of child.stdio) pipe?.destroy();
         reject(
-          new Trouble(
+          new CommandError(
             `no answer within ${deadline / 1_000} s: the API server, or what logs you in there, hangs`,
           ),
         );
@@ -102,7 +106,7 @@ export class Kubectl {
       child.stderr.on('data', (chunk: Buffer) => errors.push(chunk));
       child.stdin.on('error', () => undefined);
       child.stdin.end(input);
-      child.once('error', () => reject(new Trouble('kubectl is not on the PATH')));
+      child.once('error', () => reject(new CommandError('kubectl is not on the PATH')));
       child.once('close', (code) => {
         clearTimeout(limit);
         if (code === 0) resolve(Buffer.concat(output).toString());
@@ -121,7 +125,7 @@ export class Kubectl {
     try {
       return JSON.parse(text) as T;
     } catch {
-      throw new Trouble(`kubectl ${args.join(' ')} gave no JSON, but: ${text.trim().slice(0, 200)}`);
+      throw new CommandError(`kubectl ${args.join(' ')} gave no JSON, but: ${text.trim().slice(0, 200)}`);
     }
   }
 
@@ -138,8 +142,8 @@ export class Kubectl {
       said = (said + text).slice(-8_192);
     });
     stdin.on('error', () => undefined);
-    const ended = new Promise<Trouble | undefined>((resolve) => {
-      child.once('error', () => resolve(new Trouble('kubectl is not on the PATH')));
+    const ended = new Promise<CommandError | undefined>((resolve) => {
+      child.once('error', () => resolve(new CommandError('kubectl is not on the PATH')));
       child.once('close', (code) => {
         const why = said
           .replace(KLOG, '')
@@ -166,7 +170,7 @@ export class Kubectl {
     const args = ['exec', input, pod, '-c', 'mysqld', '--', ...whole];
     return new Promise((resolve, reject) => {
       const child = spawn('kubectl', [...this.#options, ...args], { stdio: 'inherit' });
-      child.once('error', () => reject(new Trouble('kubectl is not on the PATH')));
+      child.once('error', () => reject(new CommandError('kubectl is not on the PATH')));
       child.once('close', (code) => resolve(code ?? 1));
     });
   }
@@ -185,12 +189,12 @@ const NAMESPACED_NOT_FOUND = /^(?!namespaces|nodes|customresourcedefinitions)\S+
 const KLOG = /^[EWI]\d{4} .*\n/gm;
 
 /** `Error from server (Forbidden): pods is forbidden: User "eve" cannot list resource "pods" in API group "" in the namespace "web"` */
-function troubleOf(said: string): Trouble {
+function troubleOf(said: string): CommandError {
   const [, right] =
     /cannot (.*?)( in API group "[^"]*")?( in the namespace "[^"]*"| at the cluster scope)?$/m.exec(said) ??
     [];
   if (/\(Forbidden\)/.test(said)) return new Forbidden(`you may not ${(right ?? said).replaceAll('"', '')}`);
   const why =
     said.replace(/^(error|Error from server \(\w+\)): /, '') || 'kubectl failed and did not say why';
-  return /\(NotFound\)/.test(said) ? new Missing(why) : new Trouble(why);
+  return /\(NotFound\)/.test(said) ? new Missing(why) : new CommandError(why);
 }

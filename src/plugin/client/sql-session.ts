@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import type { Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
-import { type Kubectl, type Running, Trouble } from './kubectl.ts';
+import { CommandError, type Kubectl, type Running } from './kubectl.ts';
 
 /** The server knows this account by the socket, so no password travels. */
 export const LOGIN: readonly string[] = [
@@ -28,13 +28,15 @@ export const toText = (binary: string): string => Buffer.from(binary, 'latin1').
 
 export function primaryOf(kubectl: Kubectl, { metadata: { name }, status }: Mysql): string {
   if (status?.primary) return status.primary;
-  throw new Trouble(`${name} has no primary. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`);
+  throw new CommandError(
+    `${name} has no primary. To see why: ${kubectl.typed(`kubectl mysql status ${name}`)}`,
+  );
 }
 
 interface Pending {
   readonly onLine: (line: string) => void;
   readonly resolve: () => void;
-  readonly reject: (error: Trouble) => void;
+  readonly reject: (error: CommandError) => void;
 }
 
 export class SqlSession {
@@ -43,7 +45,7 @@ export class SqlSession {
   readonly #token = randomBytes(6).toString('hex');
   readonly #delimiter = `~${this.#token}~`;
   readonly #pending: Pending[] = [];
-  #failure: Trouble | undefined;
+  #failure: CommandError | undefined;
 
   constructor(kubectl: Kubectl, pod: string, options: readonly string[] = []) {
     this.pod = pod;
@@ -65,7 +67,7 @@ export class SqlSession {
     void this.#client.ended.then((trouble) => {
       // the client's line number counts what was sent, which is not the user's file
       const [, code, why] = /^(ERROR.*?) at line \d+(: .*)/ms.exec(trouble?.message ?? '') ?? [];
-      this.#failure = new Trouble(
+      this.#failure = new CommandError(
         code ? `${code}${why}` : `no connection to ${pod}${trouble ? `: ${trouble.message}` : ''}`,
       );
       for (const { reject } of this.#pending.splice(0)) reject(this.#failure);

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
+import { andMore } from '../../util/and-more.ts';
 import { createObjects } from './create-objects.ts';
 import { hasFullText } from './create-table.ts';
 import { Ddl } from './ddl.ts';
@@ -114,6 +115,5 @@ async function copyWith(sessions: Sessions, request: CopyRequest): Promise<Copie
 }
 
 function inexactNote(names: readonly string[]): string {
-  const more = names.length > MOST_NAMED ? ` and ${names.length - MOST_NAMED} more` : '';
-  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${names.slice(0, MOST_NAMED).join(', ')}${more}.`;
+  return `SQL cannot carry some values exactly, such as decimals and dates inside JSON: they differ in ${andMore(names.slice(0, MOST_NAMED), names.length)}.`;
 }

@@ -5,7 +5,7 @@ import { sameSum, sumOf } from '../../mysql/checksum/sum.ts';
 import type { Column, Table } from '../../mysql/sql/catalog.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 
-export type Verdict =
+export type CopyVerdict =
   /** Equal but for these columns, which hold what SQL cannot carry. */
   | { readonly kind: 'proven'; readonly inexact: readonly string[] }
   /** Without columns, the number of rows differs. */
@@ -17,7 +17,7 @@ export type Prove = (
   range: Range,
   /** Columns that another range has found inexact, so that nothing is left to learn about them. */
   named?: ReadonlySet<string>,
-) => Promise<Verdict>;
+) => Promise<CopyVerdict>;
 
 /** MySQL shows a member with a character beyond U+FFFF as `?`, wherever it is asked. The checksum of such a column is that of its numbers. */
 const membersAsText = ({ columns }: Table): Column[] =>

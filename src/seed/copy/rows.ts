@@ -3,7 +3,7 @@ import { type Range, ranges, WHOLE } from '../../mysql/checksum/ranges.ts';
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
 import { CopyFailed, during, explained, ofJsonValue } from './failure.ts';
-import type { Prove, Verdict } from './proof.ts';
+import type { CopyVerdict, Prove } from './proof.ts';
 import type { CopySession, Warning } from './session.ts';
 import { type Pair, transfer, transferWithSurrogates } from './transfer.ts';
 
@@ -125,7 +125,7 @@ async function* chunksOf(planner: CopySession, table: Table): AsyncGenerator<Chu
 }
 
 /** Exact values may warn too, as the error value of an ENUM does, so the proof decides what a warning means. */
-async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promise<Verdict>) {
+async function copyChunk(pair: Pair, { table, range }: Chunk, prove: () => Promise<CopyVerdict>) {
   const { source, target } = pair;
   const attempt = async (carry: typeof transferWithSurrogates) => {
     await target.query('START TRANSACTION');

@@ -1,7 +1,7 @@
 /** What the checks need to know of this Mysql, before it has a member. */
 
 import { optionLines } from '../../mysql/config/options.ts';
-import type { Settings } from '../../mysql/source/settings.ts';
+import type { GlobalVariables } from '../../mysql/source/settings.ts';
 import { releaseOf } from '../../mysql/source/versions.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { OwnServer } from './checks/facts.ts';
@@ -14,7 +14,7 @@ const SET_BY: Readonly<Record<string, string>> = {
 };
 
 /** The settings of a member that are known from those of the private server, which has little of my.cnf and no event scheduler. */
-export function memberSettings(ofPrivate: Settings, myCnf: string): Settings {
+export function memberSettings(ofPrivate: GlobalVariables, myCnf: string): GlobalVariables {
   const options = Object.fromEntries((myCnf.match(/^[a-z][\w.]*/gm) ?? []).map((name) => [name, null]));
   const isSet = (name: string): boolean => optionLines(options, [name, SET_BY[name] ?? name]).length > 0;
   return new Map([...ofPrivate, ['event_scheduler', 'ON'] as const].filter(([name]) => !isSet(name)));

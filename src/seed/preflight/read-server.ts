@@ -1,6 +1,6 @@
 /** What is read of the source and of our own server alike. */
 
-import { parseSettings, SETTINGS, type Settings } from '../../mysql/source/settings.ts';
+import { type GlobalVariables, parseSettings, SETTINGS } from '../../mysql/source/settings.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../../mysql/sql/queryable.ts';
 import type { Clocks, Variables } from './checks/facts.ts';
 
@@ -18,7 +18,7 @@ export async function readVariables(db: Queryable): Promise<Variables> {
   return new Map(rows.map(([name = '', value = '']) => [name, value]));
 }
 
-export async function readSettings(db: Queryable): Promise<Settings> {
+export async function readSettings(db: Queryable): Promise<GlobalVariables> {
   const [[json = ''] = []] = await textRows(db, `SELECT ${SETTINGS}`);
   return parseSettings(json);
 }

@@ -14,6 +14,7 @@ import { logStatusOf, releaseOf } from '../../mysql/source/versions.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
+import { messageOf } from '../../util/message-of.ts';
 import { type Reading, type SourceFacts, type Variables, valueIn } from './checks/facts.ts';
 import { parseGrants } from './checks/grants.ts';
 import { readLeftOut } from './read-left-out.ts';
@@ -29,7 +30,7 @@ import {
 
 export function errorInWords(error: unknown): string {
   const code = serverError(error);
-  const text = error instanceof Error ? error.message : String(error);
+  const text = messageOf(error);
   return code === undefined ? text : `error ${code}: ${text}`;
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
-import type { Verdict } from '../../../mysql/protocol/unlogged.ts';
+import type { ComparisonVerdict } from '../../../mysql/protocol/unlogged.ts';
 import { shownTable } from '../../../mysql/sql/catalog.ts';
 import type { Row, Sql } from '../../../mysql/sql/queryable.ts';
 import { Session } from '../../../mysql/sql/session.ts';
@@ -35,7 +35,7 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
 }
 
 /** `copies`: the server_uuid of each, by the name that it has in the comparison. */
-export function verdictOf({ others }: Comparison, copies: ReadonlyMap<string, string>): Verdict {
+export function verdictOf({ others }: Comparison, copies: ReadonlyMap<string, string>): ComparisonVerdict {
   const different = [...copies].flatMap(([name, uuid]) => {
     const tables = others.filter((one) => one.result === 'different' && one.servers.includes(name));
     const named = tables.slice(0, MOST_NAMED).map(({ table }) => shownTable(table));

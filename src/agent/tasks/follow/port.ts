@@ -5,7 +5,7 @@ import type { GtidSet } from '../../../mysql/gtid.ts';
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Accounts } from '../../../mysql/source/accounts-query.ts';
 import type { EventId, SourceEvents } from '../../../mysql/source/events.ts';
-import type { Settings } from '../../../mysql/source/settings.ts';
+import type { GlobalVariables } from '../../../mysql/source/settings.ts';
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 
 export type Address = Pick<FollowSettings, 'host' | 'port' | 'verifies'>;
@@ -73,7 +73,7 @@ export interface Source {
 /** What decides results besides the data. */
 export interface Setup {
   readonly accounts: Accounts;
-  readonly settings: Settings;
+  readonly settings: GlobalVariables;
 }
 
 export interface SourceSetup extends Setup {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
-import type { Verdict } from '../../../mysql/protocol/unlogged.ts';
+import type { ComparisonVerdict } from '../../../mysql/protocol/unlogged.ts';
 import { comparing } from './comparing.ts';
 
 const EQUAL = { different: [] };
 const DIFFERENT = { different: [{ uuid: 'b', count: 1, tables: ['app.t'] }] };
 
-function aGroup(compare: () => Promise<Verdict>) {
+function aGroup(compare: () => Promise<ComparisonVerdict>) {
   const group = { request: '1 db-0 a b', executed: '1', compare, signals: [] as AbortSignal[] };
   const run = new TaskRun((context) =>
     comparing(context, {
@@ -34,7 +34,7 @@ test('only the agent that is asked compares', async () => {
 });
 
 test('a new request ends the comparison for the one before, and takes no verdict from it', async () => {
-  const first = Promise.withResolvers<Verdict>();
+  const first = Promise.withResolvers<ComparisonVerdict>();
   const { group, after } = aGroup(() => first.promise);
   await after(5);
   Object.assign(group, { request: '2 db-0 a b', compare: () => new Promise(() => undefined) });

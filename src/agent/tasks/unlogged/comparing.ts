@@ -2,7 +2,11 @@
  * Compares the rows of the members when the operator asks this agent to, and again until they agree or the request is withdrawn. A new agent
  * starts from the beginning.
  */
-import { type ComparisonRequest, comparisonRequest, type Verdict } from '../../../mysql/protocol/unlogged.ts';
+import {
+  type ComparisonRequest,
+  type ComparisonVerdict,
+  comparisonRequest,
+} from '../../../mysql/protocol/unlogged.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
 import { type Context, doubled, type Task } from '../task.ts';
@@ -14,7 +18,7 @@ export interface ComparingPort {
   request(): string;
   executed(): Promise<string>;
   /** Rejects unless these members are ONLINE, with the first one as their primary. */
-  compare(members: readonly string[], signal: AbortSignal): Promise<Verdict>;
+  compare(members: readonly string[], signal: AbortSignal): Promise<ComparisonVerdict>;
 }
 
 /** Failures in a row before they are published: a member may just be restarting. */
@@ -29,7 +33,7 @@ class Comparisons {
   readonly #context: Context;
   readonly #port: ComparingPort;
   readonly #request: ComparisonRequest;
-  readonly #work = new Background<Verdict>();
+  readonly #work = new Background<ComparisonVerdict>();
   #backoff: number;
   #failures = 0;
   #beganAt = 0;
@@ -59,7 +63,7 @@ class Comparisons {
     this.#work.cancel();
   }
 
-  #conclude(result: Result<Verdict>, now: number): void {
+  #conclude(result: Result<ComparisonVerdict>, now: number): void {
     const { log, publish, published } = this.#context;
     const verdict = result.ok
       ? result.value

@@ -3,7 +3,11 @@ import { describe, test } from 'node:test';
 import { aCluster, type ClusterBuilder, settings, steps, uuidOf } from '../../../../test/support/cluster.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import type { MemberAnswer } from '../../../mysql/members.ts';
-import { type AgentSigns, comparisonRequest, type Verdict } from '../../../mysql/protocol/unlogged.ts';
+import {
+  type AgentSigns,
+  type ComparisonVerdict,
+  comparisonRequest,
+} from '../../../mysql/protocol/unlogged.ts';
 import { decide } from '../../decide/decide.ts';
 import { configDigest } from '../../desired/config-digest.ts';
 import { factsOf } from '../../facts/facts.ts';
@@ -14,7 +18,7 @@ interface Says {
   readonly read?: MemberAnswer['unlogged'];
   /** Null: its agent is of an earlier release. */
   readonly agent?: AgentSigns | null;
-  readonly report?: { readonly id: string | undefined; readonly verdict: Verdict };
+  readonly report?: { readonly id: string | undefined; readonly verdict: ComparisonVerdict };
   readonly skips?: boolean;
   readonly blocker?: MemberAnswer['blocker'];
 }

@@ -1,5 +1,9 @@
 /** The comparison of the members' rows that follows a sign of unlogged writes. */
-import { type ComparisonRequest, comparisonRequest, type Verdict } from '../../../mysql/protocol/unlogged.ts';
+import {
+  type ComparisonRequest,
+  type ComparisonVerdict,
+  comparisonRequest,
+} from '../../../mysql/protocol/unlogged.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { andMore } from '../../../util/and-more.ts';
 import { digest } from '../../desired/digest.ts';
@@ -60,13 +64,13 @@ export function comparisonOf(
   return { state, recorded, request, compared, obstacle: verdict.unknown ?? undefined };
 }
 
-function stateAfter(verdict: Verdict, found: readonly Difference[], input: Input): ComparisonState {
+function stateAfter(verdict: ComparisonVerdict, found: readonly Difference[], input: Input): ComparisonState {
   if (verdict.unknown !== undefined) return 'incomplete';
   if (found.length > 0) return 'different';
   return verdict.different.length === 0 && unreadMembers(input).length === 0 ? 'equal' : 'incomplete';
 }
 
-const differencesIn = ({ different }: Verdict, compared: readonly Answering[]): Difference[] =>
+const differencesIn = ({ different }: ComparisonVerdict, compared: readonly Answering[]): Difference[] =>
   compared.flatMap(({ name, answer }) => {
     const member = different.find(({ uuid }) => uuid === answer.uuid);
     if (!member) return [];

@@ -2,7 +2,7 @@
 
 import { type Column, listColumns, quoteTable, type TableName } from '../../../mysql/sql/catalog.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toBinary, toText } from '../../client/sql-session.ts';
 import type { RowOptions } from './options.ts';
 
@@ -89,7 +89,7 @@ function missingCharacters(column: Column, { charset }: RowOptions): readonly Lo
   ];
 }
 
-/** A line for each column that has such a value. It reads the tables that may have one. Throws Trouble for a value that would be missing. */
+/** A line for each column that has such a value. It reads the tables that may have one. Throws CommandError for a value that would be missing. */
 export async function inexactColumns(
   session: SqlSession,
   tables: readonly Table[],
@@ -110,7 +110,7 @@ export async function inexactColumns(
       (SELECT ${losses.map(({ condition }, at) => `${condition} AS c${at}`)} FROM ${quoteTable(table)} ${whereOf(options)}) AS found`);
     for (const [at, { name, what, isFatal }] of losses.entries()) {
       if (!(Number(counts[at]) > 0)) continue;
-      if (isFatal) throw new Trouble(`${name}: ${what}`);
+      if (isFatal) throw new CommandError(`${name}: ${what}`);
       lines.push(`Not exact in ${counts[at]} of the rows of ${name}: ${what}.`);
     }
   }

@@ -8,10 +8,10 @@ import type { Mysql } from '../../../api/mysql.ts';
 import { compareVersions } from '../../../mysql/dialect.ts';
 import { quoteTable, SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { NO_LIMITS, NO_SLOW_LOG } from '../../../mysql/sql/preamble.ts';
-import { type Kubectl, type Running, Trouble } from '../../client/kubectl.ts';
+import { CommandError, type Kubectl, type Running } from '../../client/kubectl.ts';
 import { size, withProgress } from '../../client/progress.ts';
 import { LOGIN, primaryOf, SqlSession, toBinary, toText } from '../../client/sql-session.ts';
-import { asTrouble } from '../parse/source.ts';
+import { asCommandError } from '../parse/source.ts';
 import { inexactColumns, needsOwnRows, type Table, tablesOf } from './columns.ts';
 import { type RowOptions, refusalOf, rowOptionsOf } from './options.ts';
 import { replacedTable, type Tablespaces, tablespacesOf } from './renames.ts';
@@ -72,7 +72,7 @@ class Export {
     else {
       const frame = await buffer(this.#mysqldump([...words, WITHOUT_ROWS]));
       if (JSON.stringify(await tablesOf(this.#session, database, names)) !== JSON.stringify(all))
-        throw new Trouble('tables were created, altered or dropped during the export: export again');
+        throw new CommandError('tables were created, altered or dropped during the export: export again');
       const parts = await cutAtRows(frame, database && toBinary(database), all);
       yield* withRows(this.#start(ROW_CLIENT), parts, options);
     }
@@ -85,7 +85,7 @@ class Export {
     this.#session = new SqlSession(this.#kubectl, this.#session.pod);
     const replaced = replacedTable(tables, before, await tablespacesOf(this.#session));
     if (replaced)
-      throw new Trouble(
+      throw new CommandError(
         `another table was renamed to ${toText(quoteTable(replaced))} during the export: export again`,
       );
   }
@@ -112,7 +112,7 @@ class Export {
     if (trouble) throw trouble;
     // kubectl can end with 0 when its connection is closed
     if (!/\n(-- Dump completed.*|<\/mysqldump>)\n$/.test(tail))
-      throw new Trouble(`the output of mysqldump on ${this.#session.pod} ended early`);
+      throw new CommandError(`the output of mysqldump on ${this.#session.pod} ended early`);
   }
 
   /** Options for mysqldump, which under sql_select_limit omits rows and tables without a word. */
@@ -122,7 +122,7 @@ class Export {
     );
     if (compareVersions(version, '8.4.0') >= 0) return [`--init-command=SET ${NO_LIMITS}, ${NO_SLOW_LOG}`];
     if (isLimited !== '1') return [];
-    throw new Trouble(
+    throw new CommandError(
       `mysqldump ${version} would omit the rows beyond sql_select_limit: unset that variable, and export again`,
     );
   }
@@ -131,7 +131,7 @@ class Export {
     const own = (await this.#session.rows('SHOW DATABASES'))
       .flat()
       .filter((name) => !SYSTEM_SCHEMAS.includes(name));
-    if (own.length === 0) throw new Trouble(`${this.#session.pod} has no database to export`);
+    if (own.length === 0) throw new CommandError(`${this.#session.pod} has no database to export`);
     return own.map(toText);
   }
 
@@ -166,12 +166,12 @@ export async function exportDump(
   path: string,
   selection: Selection,
 ): Promise<string> {
-  if (selection.tables.length > 0 && !selection.database) throw new Trouble('--table needs --database');
+  if (selection.tables.length > 0 && !selection.database) throw new CommandError('--table needs --database');
   const rowOptions = rowOptionsOf(selection.options);
   const refusal = refusalOf(rowOptions);
-  if (refusal) throw new Trouble(refusal);
+  if (refusal) throw new CommandError(refusal);
   if (path !== '-' && existsSync(path))
-    throw new Trouble(`${path} exists: remove it, or choose another name`);
+    throw new CommandError(`${path} exists: remove it, or choose another name`);
   const pod = primaryOf(kubectl, mysql);
   const run = new Export(kubectl, pod, selection, rowOptions);
   const whole = run.chunks();
@@ -186,9 +186,9 @@ export async function exportDump(
             ),
     );
   } catch (cause) {
-    const error = asTrouble(cause);
-    if (!(error instanceof Trouble)) throw error;
-    throw new Trouble(
+    const error = asCommandError(cause);
+    if (!(error instanceof CommandError)) throw error;
+    throw new CommandError(
       `${error.message}\n${path === '-' ? 'The export is incomplete.' : `${path} was not written.`}`,
       { cause },
     );

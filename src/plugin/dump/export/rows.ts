@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { type Column, exactFloat, isFloat, quoteTable } from '../../../mysql/sql/catalog.ts';
 import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
-import { type Running, Trouble } from '../../client/kubectl.ts';
+import { CommandError, type Running } from '../../client/kubectl.ts';
 import { LOGIN, toText } from '../../client/sql-session.ts';
 import { DumpReader, tableOf } from '../parse/read.ts';
 import { losesBytes, mayLoseBytes, type Table, whereOf } from './columns.ts';
@@ -122,7 +122,7 @@ export async function cutAtRows(
     if (statement.kind !== 'alter table' || !statement.sql.is(/\bENABLE KEYS\s*$/)) continue;
     const name = tableOf(statement);
     const table = byName.get(name) ?? byName.get(name.toLowerCase());
-    if (!table) throw new Trouble(`${toText(name)} was created during the export: export again`);
+    if (!table) throw new CommandError(`${toText(name)} was created during the export: export again`);
     starts.push(statement.line - 1);
     tables.push(table);
   }
@@ -160,6 +160,6 @@ export async function* withRows(
     yield Buffer.from(text, 'latin1');
     text = '';
   }
-  if (done < writers.length) throw (await client.ended) ?? new Trouble('the rows ended early');
+  if (done < writers.length) throw (await client.ended) ?? new CommandError('the rows ended early');
   yield Buffer.from(text, 'latin1');
 }

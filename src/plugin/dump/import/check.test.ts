@@ -37,7 +37,7 @@ async function checked(dump: string, database = 'shop') {
   const variables = new Map<string, string>();
   const [parsed, executed]: [string[], string[]] = [[], []];
   async function errorOf(sql: string): Promise<undefined> {
-    const [, name, hex = ''] = /^SET @(\w+) = X'(.*)'$/.exec(sql) ?? [];
+    const [, name, hex = ''] = /^SET @(\w+) = x'(.*)'$/.exec(sql) ?? [];
     const text = variables.get(/\w+$/.exec(sql)?.[0] ?? '') ?? '';
     if (name) variables.set(name, Buffer.from(hex, 'hex').toString('latin1').replace(/\s+/g, ' '));
     else if (sql.startsWith('PREPARE import_parse')) parsed.push(text.trim());

@@ -1,6 +1,6 @@
 /** Goes through a dump as the import would, without writing, and collects all that would stop it. */
 
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 import { size } from '../../client/progress.ts';
 import type { Statement } from '../parse/read.ts';
 import { AtLine } from '../parse/split.ts';
@@ -112,8 +112,8 @@ export class Check {
   async #drain(left: number): Promise<void> {
     while (this.#outstanding.length > left) {
       let timer: NodeJS.Timeout | undefined;
-      const late = new Promise<Trouble>((resolve) => {
-        timer = setTimeout(resolve, TIMEOUT, new Trouble('the server has stopped answering'));
+      const late = new Promise<CommandError>((resolve) => {
+        timer = setTimeout(resolve, TIMEOUT, new CommandError('the server has stopped answering'));
       });
       const outcome = await Promise.race([this.#outstanding.shift(), late]);
       clearTimeout(timer);

@@ -61,7 +61,7 @@ export interface Constraint {
 const NAMED = pattern`(\bCONSTRAINT\s*)(${IDENTIFIER})(?=\s*\b(CHECK|FOREIGN)\b)`;
 const DROPPED = pattern`\bDROP (?:CHECK|CONSTRAINT|FOREIGN KEY)\s*(${IDENTIFIER})`;
 /** Characters in a name. */
-const LONGEST = 64;
+const MOST_NAME_CHARS = 64;
 
 /** The name of a check or a foreign key is unique in its database in MySQL, and may be only in its table in MariaDB. */
 export class ConstraintNames {
@@ -91,7 +91,7 @@ export class ConstraintNames {
       let name = wanted;
       for (let attempt = 1; this.#taken.has(keyOf(database, type, name)); attempt += 1) {
         const long = `${table}_${wanted}`;
-        name = attempt === 1 && long.length <= LONGEST ? long : `constraint_${attempt}`;
+        name = attempt === 1 && long.length <= MOST_NAME_CHARS ? long : `constraint_${attempt}`;
       }
       this.#take({ database, table, name, type });
       if (name === wanted) return all;

@@ -2,11 +2,11 @@
 
 import type { Mysql } from '../../../api/mysql.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
-import { type Kubectl, Trouble } from '../../client/kubectl.ts';
+import { CommandError, type Kubectl } from '../../client/kubectl.ts';
 import { counted, size, withProgress } from '../../client/progress.ts';
 import { FOR_USERS_SQL, primaryOf, SqlSession, toBinary } from '../../client/sql-session.ts';
 import { DumpReader, type Statement } from '../parse/read.ts';
-import { asTrouble, openSource, type Source } from '../parse/source.ts';
+import { asCommandError, openSource, type Source } from '../parse/source.ts';
 import { KEY_ADVICE } from './advice.ts';
 import { Check } from './check.ts';
 import { LateKeys } from './keys.ts';
@@ -77,7 +77,9 @@ class Import {
     );
     const lines = obstacles.lines();
     if (lines.length > 0)
-      throw new Trouble((lines.length > 1 ? [`${lines.length} obstacles:`, ...lines] : lines).join('\n'));
+      throw new CommandError(
+        (lines.length > 1 ? [`${lines.length} obstacles:`, ...lines] : lines).join('\n'),
+      );
   }
 
   async load(
@@ -130,7 +132,7 @@ export async function importDump(
   database?: string,
 ): Promise<string> {
   if (database && isSystemSchema(database))
-    throw new Trouble(`--database: ${database} is a system schema, choose another`);
+    throw new CommandError(`--database: ${database} is a system schema, choose another`);
   const pod = primaryOf(kubectl, mysql);
   const run = new Import(database);
   let source: Source | undefined;
@@ -158,13 +160,13 @@ export async function importDump(
       },
     );
   } catch (cause) {
-    const error = asTrouble(cause);
-    if (!(error instanceof Trouble)) throw error;
+    const error = asCommandError(cause);
+    if (!(error instanceof CommandError)) throw error;
     const outcome = run.loader
       ? 'The import is incomplete. What it has committed stays.'
       : 'Nothing was imported.';
     const failure = `${path === '-' ? 'standard input' : path}: ${error.message}`;
-    throw new Trouble([...run.notes.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
+    throw new CommandError([...run.notes.lines(run.loader?.line), failure, outcome].join('\n'), { cause });
   } finally {
     await session?.close();
     await source?.close();

@@ -1,7 +1,7 @@
 /** Sends statements to the server, and knows the line of the first one that it has not confirmed. */
 
 import { quoteName } from '../../../mysql/sql/quote.ts';
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 import { type SqlSession, toText } from '../../client/sql-session.ts';
 import type { Statement } from '../parse/read.ts';
 import { atLine } from '../parse/split.ts';
@@ -34,7 +34,7 @@ export class Loader {
   readonly #unconfirmed: { readonly bytes: number; readonly settled: Promise<void> }[] = [];
   readonly #columns = new Map<string, Promise<string[][]>>();
   #bytes = 0;
-  #failure: Trouble | undefined;
+  #failure: CommandError | undefined;
 
   constructor(session: SqlSession, notes: Notes) {
     this.#session = session;
@@ -59,7 +59,7 @@ export class Loader {
         for (const warning of warnings) await this.#judge(warning, statement);
         if (!this.#failure) this.line = Math.max(this.line, line);
       })
-      .catch((error: Trouble) => this.#fail(line, error.message));
+      .catch((error: CommandError) => this.#fail(line, error.message));
     this.#unconfirmed.push({ bytes, settled });
   }
 
@@ -75,9 +75,9 @@ export class Loader {
 
   /** The server would roll back an open transaction without a word. */
   async requireCommitted(): Promise<void> {
-    await this.#session.run('SET TRANSACTION READ WRITE').catch((error: Trouble) => {
+    await this.#session.run('SET TRANSACTION READ WRITE').catch((error: CommandError) => {
       if (!error.message.startsWith('ERROR 1568')) throw error;
-      throw new Trouble(
+      throw new CommandError(
         'it ends inside a transaction, which was rolled back: it is truncated, or COMMIT is missing',
       );
     });
@@ -94,7 +94,7 @@ export class Loader {
     else if (NOTABLE.test(warning)) this.#notes.add(warning.replace(VALUE, ''), statement.line);
     else if (column && statement.table && (await this.#isEnum(statement, column)))
       this.#notes.add(`the ENUM ${statement.table}.${column} got the error value ''`, statement.line);
-    else throw new Trouble(`the server did not store a value as it is in the dump. ${toText(warning)}`);
+    else throw new CommandError(`the server did not store a value as it is in the dump. ${toText(warning)}`);
   }
 
   async #isEnum({ database, table }: Statement, column: string): Promise<boolean> {

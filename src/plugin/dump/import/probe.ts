@@ -14,7 +14,7 @@ export interface ServerError {
   readonly errno: number;
   readonly message: string;
 }
-export type Verdict = Promise<ServerError | undefined>;
+export type ProbeResult = Promise<ServerError | undefined>;
 
 const [PARSE_ERROR, NOT_PREPARABLE, NO_SUCH_FUNCTION] = [1064, 1295, 1305];
 /** Errors that do not depend on what earlier statements would have created: syntax, and unknown or overlong names. */
@@ -53,7 +53,7 @@ export class Probe {
   }
 
   /** `sql` is what would be sent for the statement. `defaults`: the character set of its database. Calls may overlap. */
-  judge(sql: Sql, statement: Statement, defaults: string): Verdict {
+  judge(sql: Sql, statement: Statement, defaults: string): ProbeResult {
     const { kind, isInDump } = statement;
     if (kind === 'set' && !sql.is(/;/)) return first([this.#parse(sql, isInDump), this.#set(sql)]);
     if (sql.is(BOILERPLATE) && isInDump) return Promise.resolve(undefined);
@@ -79,7 +79,7 @@ export class Probe {
     return (await this.#prepare(`DO ${name}()`))?.errno === NO_SUCH_FUNCTION;
   }
 
-  async #parse(sql: Sql, isInDump: boolean): Verdict {
+  async #parse(sql: Sql, isInDump: boolean): ProbeResult {
     const error = await this.#prepare(sql.text);
     if (!error || error.errno === NOT_PREPARABLE || OF_THE_DATABASE.test(error.message)) return undefined;
     const kind = programKind(sql);
@@ -89,7 +89,7 @@ export class Probe {
     return (kind && kind !== 'VIEW') || OF_THE_TEXT.includes(error.errno) ? error : undefined;
   }
 
-  async #set(set: Sql): Verdict {
+  async #set(set: Sql): ProbeResult {
     const known = set.list(set.mask.search(/SET/i) + 3).items.filter((item) => {
       const [head, variable = ''] = item.match(READING);
       if (!head) return false;
@@ -124,7 +124,7 @@ export class Probe {
   }
 
   /** The verdict is on the last step. The others have had theirs. */
-  async #build(steps: readonly string[]): Verdict {
+  async #build(steps: readonly string[]): ProbeResult {
     const results = steps.map((step) => this.#execute(step));
     const dropped = this.#session.errorOf(`DROP TEMPORARY TABLE IF EXISTS ${this.#scratch}`);
     const errors = (await Promise.all([dropped, ...results])).slice(1);
@@ -136,12 +136,12 @@ export class Probe {
   }
 
   /** Through PREPARE, which refuses a second statement behind the first. Under its own name, so that no failure makes it run one of the dump's. */
-  #execute(sql: string): Verdict {
+  #execute(sql: string): ProbeResult {
     return first([this.#prepare(sql, 'import_run'), this.#session.errorOf('EXECUTE import_run')]);
   }
 
   /** In hexadecimal, so that no SQL mode or character set changes the text. */
-  #prepare(sql: string, name = 'import_parse'): Verdict {
+  #prepare(sql: string, name = 'import_parse'): ProbeResult {
     return first([
       this.#session.errorOf(`SET @${name} = ${quoteBytes(sql, 'latin1')}`),
       this.#session.errorOf(`PREPARE ${name} FROM @${name}`),
@@ -149,7 +149,8 @@ export class Probe {
   }
 }
 
-const first = async (verdicts: readonly Verdict[]): Verdict => (await Promise.all(verdicts)).find(Boolean);
+const first = async (verdicts: readonly ProbeResult[]): ProbeResult =>
+  (await Promise.all(verdicts)).find(Boolean);
 
 const variableName = (variable: string): string => variable.replace(/['"`]/g, '').toLowerCase();
 const variablesIn = (sql: Sql): readonly string[] =>

@@ -54,7 +54,7 @@ const LAX = 'ALLOW_INVALID_DATES';
 
 export const isSystemSchema = (database: string): boolean => SYSTEM_SCHEMAS.includes(database.toLowerCase());
 
-/** Throws Trouble for a statement after which the dump cannot be split. */
+/** Throws CommandError for a statement after which the dump cannot be split. */
 export function refuseUnreadable({ kind, sql, line }: Statement): void {
   // the second byte of a character can be that of a backslash
   const characterSet = kind === 'set' ? unquoted(sql.match(CHARACTER_SET)[1] ?? '') : '';
@@ -65,7 +65,7 @@ export function refuseUnreadable({ kind, sql, line }: Statement): void {
     );
 }
 
-/** Throws Trouble for a statement that would do harm, or that cannot be adapted. */
+/** Throws CommandError for a statement that would do harm, or that cannot be adapted. */
 export function refuseUnsafe(statement: Statement, chosen: string | undefined): void {
   refuseUnreadable(statement);
   if (chosen) refuseOthers(statement, chosen);

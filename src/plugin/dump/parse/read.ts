@@ -1,7 +1,7 @@
-/** The statements of a dump, each with what it acts on. Throws Trouble if the dump is not complete. */
+/** The statements of a dump, each with what it acts on. Throws CommandError if the dump is not complete. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 import { atLine, type Piece, Splitter } from './split.ts';
 import { IDENTIFIER, NAME, pattern, Sql } from './sql.ts';
 
@@ -74,7 +74,7 @@ export class DumpReader {
     for await (const chunk of chunks) yield* this.#read(this.#splitter.push(chunk), onComment);
     yield* this.#read(this.#splitter.end(), onComment);
     if (this.#open) throw this.#truncated();
-    if (this.#count === 0) throw new Trouble('there is no SQL statement in it');
+    if (this.#count === 0) throw new CommandError('there is no SQL statement in it');
   }
 
   *#read(pieces: Iterable<Piece>, onComment?: (comment: Piece) => void): Generator<Statement> {
@@ -87,7 +87,7 @@ export class DumpReader {
     }
   }
 
-  #truncated(): Trouble {
+  #truncated(): CommandError {
     return atLine(
       this.#splitter.line,
       'the dump is truncated: its closing lines are missing. If you shortened it on purpose, end it with the line "-- Dump completed"',

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline, type Readable } from 'node:stream';
 import { createGunzip, createGzip } from 'node:zlib';
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 
 type Chunks = AsyncIterable<Buffer>;
 
@@ -30,12 +30,15 @@ const OTHER_FORMATS: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Errors of files and of zlib are the user's to mend. */
-export function asTrouble(error: unknown): unknown {
+export function asCommandError(error: unknown): unknown {
   if (!(error instanceof Error && 'errno' in error && 'code' in error)) return error;
   const isGzip = String(error.code).startsWith('Z_');
-  return new Trouble(isGzip ? `the gzip data are truncated or damaged: ${error.message}` : error.message, {
-    cause: error,
-  });
+  return new CommandError(
+    isGzip ? `the gzip data are truncated or damaged: ${error.message}` : error.message,
+    {
+      cause: error,
+    },
+  );
 }
 
 /** The first bytes, and all of them. */
@@ -58,7 +61,7 @@ async function* unpacked(chunks: Chunks): Chunks {
   const [head, all] = await peek(chunks);
   const magic = head.toString('hex');
   const refusal = OTHER_FORMATS.find(([start]) => start.test(magic));
-  if (refusal) throw new Trouble(refusal[1]);
+  if (refusal) throw new CommandError(refusal[1]);
   // errors reach the reader through the last stream
   yield* magic.startsWith('1f8b') ? unpacked(pipeline(all, createGunzip(), () => undefined)) : all;
 }
@@ -93,7 +96,7 @@ async function fromPipe(pipe: Readable): Promise<Source> {
     await file?.close();
     if (!(cause instanceof Error && 'syscall' in cause && /^(open|write)$/.test(String(cause.syscall))))
       throw cause;
-    throw new Trouble(
+    throw new CommandError(
       `it cannot be kept in ${tmpdir()} for checking (${cause.message}): set TMPDIR to a folder with room for it, or import a file`,
       { cause },
     );

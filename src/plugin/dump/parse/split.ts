@@ -1,7 +1,7 @@
 /** Splits a dump into statements as the mysql client does. It holds one statement at a time, as a binary string. */
 
 import { endOfQuoted, isQuote, LINE_COMMENT, PLAIN_COMMENT } from '../../../mysql/sql/lexer.ts';
-import { Trouble } from '../../client/kubectl.ts';
+import { CommandError } from '../../client/kubectl.ts';
 
 export interface Piece {
   /** Only comments between statements are pieces of their own. */
@@ -12,7 +12,7 @@ export interface Piece {
   readonly line: number;
 }
 
-export class AtLine extends Trouble {
+export class AtLine extends CommandError {
   readonly why: string;
 
   constructor(line: number, why: string) {
@@ -21,9 +21,9 @@ export class AtLine extends Trouble {
   }
 }
 
-export const atLine = (line: number, why: string): Trouble => new AtLine(line, why);
+export const atLine = (line: number, why: string): CommandError => new AtLine(line, why);
 
-const LONGEST = 256 * 2 ** 20;
+const MOST_STATEMENT_BYTES = 256 * 2 ** 20;
 const OPENS_COMMENT = new RegExp(`^${PLAIN_COMMENT}`);
 /** What `2>&1` or `docker exec -t` mixes into a dump. */
 export const TOOL_WARNING =
@@ -52,7 +52,7 @@ export class Splitter {
     for (let from = 0; from < chunk.length; ) {
       const end = chunk.indexOf(0x0a, from) + 1;
       this.#partialLine += chunk.toString('latin1', from, end || chunk.length);
-      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > LONGEST)
+      if (this.#partialLine.length + (this.#piece?.text.length ?? 0) > MOST_STATEMENT_BYTES)
         throw atLine(
           this.#piece?.line ?? this.line + 1,
           'this statement is longer than 256 MiB, or a quote is not closed',

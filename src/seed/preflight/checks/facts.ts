@@ -2,7 +2,7 @@
 
 import type { Difference } from '../../../mysql/protocol/difference.ts';
 import type { Provider } from '../../../mysql/source/providers.ts';
-import type { Settings } from '../../../mysql/source/settings.ts';
+import type { GlobalVariables } from '../../../mysql/source/settings.ts';
 import type { TableName } from '../../../mysql/sql/catalog.ts';
 import type { Grants } from './grants.ts';
 
@@ -43,7 +43,7 @@ export interface SourceFacts {
   readonly nativeAccounts: Reading<readonly string[]>;
   /** How its accounts would differ from even an exact copy. */
   readonly shutOut: Reading<readonly Difference[]>;
-  readonly settings: Reading<Settings>;
+  readonly settings: Reading<GlobalVariables>;
   readonly providerAccounts: Reading<readonly string[]>;
   /** The user's accounts, and objects in `mysql` and `sys`, that only a clone would carry. */
   readonly leftOut: Reading<readonly string[]>;
@@ -57,7 +57,7 @@ export interface OwnServer {
   readonly variables: Variables;
   readonly clocks: Clocks;
   /** Without those that spec.config sets: only a member knows what they come to. */
-  readonly settings: Settings;
+  readonly settings: GlobalVariables;
   readonly hasNativePassword: boolean;
 }
 

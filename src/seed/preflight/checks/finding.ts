@@ -1,4 +1,6 @@
 /** What a check finds. An obstacle stops the copy, and a note does not. Each is a sentence without its full stop. */
+
+import { andMore } from '../../../util/and-more.ts';
 import type { Facts, Reading } from './facts.ts';
 
 export interface Finding {
@@ -27,6 +29,5 @@ const MOST_NAMES = 8;
 /** One finding about all these names, or none when there are none. */
 export function naming(names: readonly string[], finding: (list: string) => Finding): readonly Finding[] {
   if (names.length === 0) return [];
-  const more = names.length > MOST_NAMES ? ` and ${names.length - MOST_NAMES} more` : '';
-  return [finding(names.slice(0, MOST_NAMES).join(', ') + more)];
+  return [finding(andMore(names.slice(0, MOST_NAMES), names.length))];
 }
