@@ -1,5 +1,5 @@
 /** The keys of the Secrets `<name>-credentials` and `<name>-certificate`, and how they are read. */
-import { X509Certificate } from 'node:crypto';
+import { hash, X509Certificate } from 'node:crypto';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 
 export const SECRET_KEY = {
@@ -35,8 +35,24 @@ export const PAIR_KEY = { certificate: 'tls.crt', key: 'tls.key', authority: 'ca
 export const textIn = (secret: Secret | undefined, key: string): string =>
   Buffer.from(secret?.data?.[key] ?? '', 'base64').toString('utf8');
 
+/** A reconcile reads the same few certificates several times, and OpenSSL is slow to parse them. */
+const parsed = new Map<string, X509Certificate | undefined>();
+const MOST_PARSED = 32;
+const MOST_CACHED_PEM_CHARACTERS = 8_192;
+
 /** The first certificate of a PEM; undefined when there is none that can be read. */
 export function certificateIn(pem: string): X509Certificate | undefined {
+  if (pem.length > MOST_CACHED_PEM_CHARACTERS) return parse(pem);
+  // a substring as the key would keep the whole text of its Secret in memory
+  const key = hash('sha256', pem);
+  if (!parsed.has(key)) {
+    if (parsed.size >= MOST_PARSED) parsed.clear();
+    parsed.set(key, parse(pem));
+  }
+  return parsed.get(key);
+}
+
+function parse(pem: string): X509Certificate | undefined {
   try {
     return new X509Certificate(pem);
   } catch {

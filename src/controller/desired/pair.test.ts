@@ -53,6 +53,7 @@ describe('the certificate in a Secret', () => {
     const [pair, other] = [await newPair(), await newPair()];
     const expired = await newPair(new Date('2025-06-01T00:00:00Z'));
     const reported = (secret: Secret) => pairIn(secret, now);
+    assert.equal(typeof reported(secretOf(pair)), 'object', 'a check that has passed excuses no later one');
     assert.equal(reported({}), 'has no tls.crt');
     assert.equal(reported(secretOf(pair, { 'tls.key': '' })), 'has no tls.key');
     assert.equal(reported(secretOf(pair, { 'ca.crt': ' \n' })), 'has no ca.crt');

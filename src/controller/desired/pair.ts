@@ -1,6 +1,6 @@
 /** A certificate with its key and its CA, all as PEM, and how they lie in a Secret: cert-manager uses the same names. */
 
-import { createPrivateKey, type X509Certificate } from 'node:crypto';
+import { createPrivateKey, hash, type X509Certificate } from 'node:crypto';
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../api/secrets.ts';
 import { timestamp } from '../../api/timestamp.ts';
@@ -52,19 +52,35 @@ export function pairIn(secret: Secret, now: Date): Pair | string {
   };
 }
 
+/** Checks that have passed, for as long as `certificateIn` keeps the certificate. Every reconcile repeats them. */
+const keyDigests = new WeakMap<X509Certificate, string>();
+const signerFingerprints = new WeakMap<X509Certificate, string>();
+
 export function fits(certificate: X509Certificate | undefined, key: string): boolean {
+  if (!certificate) return false;
+  const keyDigest = hash('sha256', key);
+  if (keyDigests.get(certificate) === keyDigest) return true;
   try {
-    return certificate?.checkPrivateKey(createPrivateKey(key)) ?? false;
+    const isItsKey = certificate.checkPrivateKey(createPrivateKey(key));
+    if (isItsKey) keyDigests.set(certificate, keyDigest);
+    return isItsKey;
   } catch {
     return false;
   }
+}
+
+function isSignedBy(certificate: X509Certificate, issuer: X509Certificate): boolean {
+  if (signerFingerprints.get(certificate) === issuer.fingerprint256) return true;
+  const isSigned = certificate.checkIssued(issuer) && certificate.verify(issuer.publicKey);
+  if (isSigned) signerFingerprints.set(certificate, issuer.fingerprint256);
+  return isSigned;
 }
 
 function rootOf(
   certificate: X509Certificate,
   others: readonly X509Certificate[],
 ): X509Certificate | undefined {
-  const issuer = others.find((one) => certificate.checkIssued(one) && certificate.verify(one.publicKey));
+  const issuer = others.find((one) => isSignedBy(certificate, one));
   if (!issuer || issuer.checkIssued(issuer)) return issuer;
   // each step leaves one out, so that a circle ends
   return rootOf(
