@@ -61,10 +61,9 @@ async function run(all: readonly Guard[], json: boolean): Promise<number> {
   await Promise.all(
     Array.from({ length: Math.min(availableParallelism(), all.length) }, async () => {
       using copy = new Copy(ROOT);
-      using untouched = new Copy(ROOT);
       for (let guard = waiting.shift(); guard; guard = waiting.shift()) {
         const fate = await fateOf(guard, copy, (killer) => {
-          const known = sound.get(killer) ?? untouched.fails(killer).then((fails) => !fails);
+          const known = sound.get(killer) ?? copy.fails(killer).then((fails) => !fails);
           sound.set(killer, known);
           return known;
         });

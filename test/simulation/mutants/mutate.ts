@@ -60,7 +60,8 @@ export class Copy implements Disposable {
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const child = spawn(process.execPath, args, {
       cwd: this.folder,
-      env,
+      // Node checks each entry against its source, so only the mutated file is compiled again
+      env: { ...env, NODE_COMPILE_CACHE: join(this.folder, '.cache/compiled') },
       stdio: 'ignore',
       timeout: DEADLINE * timeScale,
     });
