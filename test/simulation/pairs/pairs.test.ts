@@ -1,4 +1,4 @@
-/** A sample of ../pairs, and tests of its oracles. It stands here to share a process with the other scenarios. `npm run plans -- --only pair` runs all. */
+/** A sample of the pairs, and tests of their oracles. `npm run plans -- --only pair` runs all. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { promotionSource } from '../../../src/mysql/group/follower.ts';

@@ -76,7 +76,7 @@ async function checked(id: string, check: () => Promise<string[]>): Promise<Resu
   }
 }
 
-/** At most `limit` ids, evenly chosen, so that all kinds and workloads are among them. */
+/** At most `limit` ids, at even distances. A rare kind may be left out. */
 export const thinned = (ids: readonly string[], limit: number): string[] =>
   ids.length <= limit
     ? [...ids]

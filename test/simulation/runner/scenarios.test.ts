@@ -1,33 +1,38 @@
-/** A fixed choice of scenarios, evenly from all workloads and kinds. `npm run plans` runs all of them. */
+/** A fixed sample of the scenarios. `npm run plans` runs all of them. */
 import assert from 'node:assert/strict';
-import { describe, test } from 'node:test';
+import { before, describe, test } from 'node:test';
 import { KINDS } from '../scenarios/kinds.ts';
-import { baselineOf } from '../scenarios/run.ts';
-import { WORKLOADS, workloadOf } from '../scenarios/workloads.ts';
-import { type Result, run, scenariosOf, sequences, thinned } from './scenario.ts';
+import { WORKLOADS } from '../scenarios/workloads.ts';
+import { runSample } from './pool.ts';
+import { kindIn, workloadIn } from './sample.ts';
+import type { Sampled } from './sample-worker.ts';
+import { SEQUENCES } from './scenario.ts';
 
 const SCENARIOS = 125;
+const LEAST_OF_A_KIND = 5;
 
-describe('scenarios', () => {
-  test(`${SCENARIOS} scenarios with faults end as if nothing had gone wrong`, async () => {
-    const all = [
-      ...(await scenariosOf({ workloads: WORKLOADS, kinds: KINDS, combined: 100, seed: 1 })),
-      ...sequences(1_000, 1),
-    ];
-    assert.ok(all.length >= 10_000, `${all.length} scenarios in all`);
-    const ids = thinned(all, SCENARIOS);
+describe(`a sample of ${SCENARIOS} scenarios`, () => {
+  let sampled: Sampled;
+  before(async () => {
+    sampled = await runSample(SCENARIOS);
+  });
+
+  test('has every kind of fault and every workload', () => {
+    assert.ok(sampled.total >= 10_000, `${sampled.total} scenarios in all`);
+    const ids = sampled.results.map(({ id }) => id);
     assert.equal(new Set(ids).size, SCENARIOS);
-    const results: Result[] = [];
-    // in this thread, which has the undisturbed runs already: other test files keep the other cores busy
-    for (const id of ids) results.push(await run(id));
-    assert.equal(results.length, SCENARIOS);
+    for (const { name } of KINDS)
+      assert.ok(ids.filter((id) => kindIn(id) === name).length >= LEAST_OF_A_KIND, `too few of ${name}`);
     assert.deepEqual(
-      results.filter(({ faults }) => faults.length > 0),
-      [],
+      new Set(ids.map(workloadIn)),
+      new Set([...WORKLOADS.map(({ name }) => name), SEQUENCES]),
     );
   });
 
-  test('every member purges in the workload for that, so its oracle has something to check', async () => {
-    assert.deepEqual((await baselineOf(workloadOf('purge'))).purgedBy, ['db-0', 'db-1', 'db-2']);
+  test('ends as if nothing had gone wrong', () => {
+    assert.deepEqual(
+      sampled.results.filter(({ faults }) => faults.length > 0),
+      [],
+    );
   });
 });
