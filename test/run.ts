@@ -13,10 +13,10 @@ const ON_FAKES = ['unit', 'simulation'];
  * loading and warming up the operator and its fakes. The longest come first.
  */
 const TOGETHER = [
-  'test/simulation/{scenarios,pairs,runner}/*',
-  'src/controller/*',
-  'src/backup/**',
-  'src/controller/**',
+  'src/controller/reconcile.*.test.ts',
+  'test/simulation/runner/scenarios.test.ts',
+  '{src/controller,test/simulation/{scenarios,pairs,runner}}/**',
+  'src/{backup,dev}/**',
   '**',
 ];
 

@@ -6,11 +6,13 @@ const ROOT = join(import.meta.dirname, '..');
 
 export const SUITES: Readonly<Record<string, readonly string[]>> = {
   unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
-  // hours of virtual time with the whole operator, which take too long for `npm test`
+  // the tests on the fakes that take too long for `npm test`
   simulation: [
     'test/simulation/runner/scenarios.test.ts',
     'test/simulation/pairs/*.test.ts',
-    'src/controller/**/reconcile.{sleep,stopped}.test.ts',
+    'src/controller/reconcile.*.test.ts',
+    'src/controller/{decide/invariants,sharing/sharing}.test.ts',
+    'src/backup/{archiver/chance,archiver/run,job/commands,repository/limits,restore/moment}.test.ts',
   ],
   integration: ['test/{integration,gitops}/**/*.test.ts'],
   mysqld: ['test/mysqld/*/*.test.ts'],
