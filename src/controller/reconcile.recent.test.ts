@@ -20,7 +20,7 @@ function processOf(stage: Stage) {
 
 /** The primary's server was killed, and one reconcile has seen it. */
 async function aFailover() {
-  const stage = await aConvergedStage();
+  const stage = await aConvergedStage({}, { usesSockets: true });
   const reconcile = processOf(stage);
   stage.cluster.model.kill(stage.server(0));
   assert.equal((await reconcile()).reads, 9);

@@ -26,7 +26,8 @@ function start(
 ): Run {
   bench.write('termination-log', '');
   const [program = '', ...args] = [...through, process.execPath, PROGRAM, command];
-  const child = spawn(program, args, { env: { ...bench.env, ...env } });
+  const { NODE_COMPILE_CACHE } = process.env;
+  const child = spawn(program, args, { env: { NODE_COMPILE_CACHE, ...bench.env, ...env } });
   const log = text(child.stdout);
   const ended = once(child, 'exit').then(async ([code]) => ({ code, log: await log }));
   return { child, ended };

@@ -46,7 +46,11 @@ describe('before anything is touched', () => {
       const { status, stdout, stderr } = spawnSync(process.execPath, ['test/e2e/run.ts', ...options], {
         cwd,
         encoding: 'utf8',
-        env: { PATH: process.env.PATH, KUBECONFIG: '/nowhere' },
+        env: {
+          PATH: process.env.PATH,
+          NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+          KUBECONFIG: '/nowhere',
+        },
       });
       assert.match(stderr, mistake);
       assert.deepEqual({ status, stdout }, { status: 2, stdout: '' });

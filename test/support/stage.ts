@@ -1,17 +1,22 @@
 /**
- * Passes over one Mysql on an embedded cluster, without the function's own server. The test moves the time. Requests to the API server go
- * over HTTP and are recorded; the members are modelled.
+ * Passes over one Mysql on an embedded cluster, without the function's own server. The test moves the time. Requests to the API server
+ * are recorded; the members are modelled.
  */
 
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { MysqlSpec } from '../../src/api/mysql.ts';
 import { API_VERSION, podName } from '../../src/api/names.ts';
 import { type Ports, reconcile } from '../../src/controller/reconcile.ts';
 import type { ReconcileResult } from '../../src/controller/result.ts';
 import type { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
-import { type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
+import { handlerFor, type Interception, textAt } from '../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../src/dev/fakes/mysql/index.ts';
 import { serveCluster } from '../../src/dev/fakes/served.ts';
+import { KubernetesClient } from '../../src/kubernetes/client.ts';
+import { type Send, sender } from '../../src/kubernetes/request.ts';
+import { withCachedReads } from './cached-reads.ts';
 import { applyMysql } from './hands.ts';
+import { sendTo } from './in-process.ts';
 import { samePair } from './pair.ts';
 import { someSettings } from './settings.ts';
 
@@ -71,7 +76,12 @@ export const objectsIn = ({ api }: EmbeddedCluster): string[] =>
     )
     .sort();
 
-export async function aStage(): Promise<Stage> {
+interface StageOptions {
+  /** No request is answered in process or from a cache: for tests of connections and of memory. */
+  readonly usesSockets?: boolean;
+}
+
+export async function aStage({ usesSockets }: StageOptions = {}): Promise<Stage> {
   let now = Date.parse('2026-01-02T03:04:05.678Z');
   const clock = () => new Date(now);
   const requests: Sent[] = [];
@@ -82,11 +92,20 @@ export async function aStage(): Promise<Stage> {
       return stage.intercept?.(sent);
     },
   });
-  const { cluster, client } = served;
+  const { cluster, api } = served;
+  const overSocket = sender({ server: new URL(api.url), options: async () => ({}) });
+  const inProcess = withCachedReads(sendTo(handlerFor(cluster.api, { clock })), cluster.api);
+  // sockets are slow, so only requests that may be dropped or aborted use them
+  const send: Send = async (request, signal) => {
+    await nextTurn();
+    if (usesSockets || stage.intercept || signal.aborted) return overSocket(request, signal);
+    requests.push({ method: request.method, path: request.path });
+    return inProcess(request, signal);
+  };
   // the tests run the functions themselves
   cluster.agents.sinks = { operator: async () => 204, archiver: async () => 204 };
   const ports: Ports = {
-    cluster: client,
+    cluster: new KubernetesClient({ send, clock, instance: 'embedded' }),
     members: cluster.members,
     clock,
     issue: samePair,
@@ -142,8 +161,8 @@ export async function aStage(): Promise<Stage> {
 export const isWrite = ({ method }: Sent): boolean => method !== 'GET';
 
 /** A stage whose Mysql is converged. The requests until then are not recorded. */
-export async function aConvergedStage(spec: Partial<MysqlSpec> = {}): Promise<Stage> {
-  const stage = await aStage();
+export async function aConvergedStage(spec: Partial<MysqlSpec> = {}, options?: StageOptions): Promise<Stage> {
+  const stage = await aStage(options);
   stage.apply(spec);
   await stage.converged();
   stage.requests.length = 0;

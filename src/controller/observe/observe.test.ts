@@ -70,7 +70,7 @@ describe('a reconcile of a converged cluster', () => {
   });
 
   test('costs nine reads; after the first one, all are sent before one is answered', async () => {
-    await using stage = await aConvergedStage();
+    await using stage = await aConvergedStage({}, { usesSockets: true });
     const all = Promise.withResolvers<undefined>();
     stage.intercept = () => {
       if (stage.requests.length === 1) return undefined;

@@ -25,7 +25,10 @@ export function runFunction(
   const kubeconfig = join(folder, 'kubeconfig');
   writeFileSync(kubeconfig, kubeconfigFor(api ?? 'http://127.0.0.1:1'));
   const main = new URL(`../../../functions/${name}/main.ts`, import.meta.url).pathname;
-  const child = spawn(process.execPath, [main, ...args], { env: { KUBECONFIG: kubeconfig, ...env } });
+  const { NODE_COMPILE_CACHE } = process.env;
+  const child = spawn(process.execPath, [main, ...args], {
+    env: { NODE_COMPILE_CACHE, KUBECONFIG: kubeconfig, ...env },
+  });
   let output = '';
   const grown = new Set<() => void>();
   for (const stream of [child.stdout, child.stderr]) {

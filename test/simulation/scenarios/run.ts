@@ -32,7 +32,7 @@ const STEP = 60_000;
 const END = 600_000;
 const SECOND = 1_000;
 
-const rests = new Map<string, Promise<Rest>>();
+const rests = new Map<Workload['before'], Promise<Rest>>();
 const recorded = new Map<string, Promise<Recorded>>();
 
 /** The undisturbed run; with `requeues` false, the function never requeues. All other runs are compared with its end. */
@@ -110,8 +110,8 @@ async function replayed(world: World): Promise<string[]> {
 }
 
 function restBefore(workload: Workload): Promise<Rest> {
-  const known = rests.get(workload.name) ?? converge(workload);
-  rests.set(workload.name, known);
+  const known = rests.get(workload.before) ?? converge(workload);
+  rests.set(workload.before, known);
   return known;
 }
 

@@ -42,6 +42,8 @@ const atRest =
   (world: World) => {
     for (const ref of refs) world.apply(ref, SPEC);
   };
+/** Workloads with the same function as `before` share its run. */
+const oneAtRest = atRest(DB);
 const nothing = (): void => undefined;
 
 const APP: JsonObject = { name: 'app', owner: ['shop'] };
@@ -149,7 +151,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'scale',
     about: 'size 3 → 5 → 3, the second before the first is done',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       apply('size 5', { ...SPEC, size: 5 }, 2_200),
       apply('size 3', SPEC),
@@ -160,19 +162,19 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'image',
     about: 'another image: a rollout with a switchover',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [apply('another image', { ...SPEC, image: 'mysql:9.0' })],
   },
   {
     name: 'config',
     about: 'another variable: a rollout with a switchover',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [apply('another variable', { ...SPEC, config: { max_connections: '500' } })],
   },
   {
     name: 'users',
     about: 'databases and users, and a failover while they change',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       apply('a user', { ...SPEC, databases: [{ name: 'shop' }], users: [APP] }),
       apply('one more', { ...SPEC, users: [APP, { name: 'other' }] }, 600),
@@ -203,13 +205,13 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'bad-image',
     about: 'an image that nobody can pull, and back',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [apply('a bad image', { ...SPEC, image: 'bad:8.4' }), apply('the good one', SPEC)],
   },
   {
     name: 'primary-lost',
     about: "the primary's pod is gone without a word, under writes",
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       { say: 'a client writes', act: write },
       { say: 'the primary is gone', act: (world) => losePod(world, 0) },
@@ -219,7 +221,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'function-down',
     about: 'the primary crashes while the function is down: its successor moves the labels',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       {
         say: 'the function is down, and the primary crashes',
@@ -243,7 +245,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'all-lost',
     about: 'all pods are gone; the last writes are on ordinals 1 and 2 only',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       {
         say: 'another primary, and a write',
@@ -274,7 +276,7 @@ export const WORKLOADS: readonly Workload[] = [
     name: 'all-crashed',
     about:
       'all servers crash in their pods; only the secondaries have the last write, so one of them bootstraps',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       { say: 'a client writes', act: write, most: 2_000 },
       {
@@ -291,7 +293,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'lowered-by-hand',
     about: 'replicas lowered by hand while the last writes are on the members that go',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       {
         say: 'ordinal 2 is the primary, ordinal 0 is cut off',
@@ -323,7 +325,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'majority-paused',
     about: 'two of three stand still until the third gives up, then go on',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       { say: 'a client writes', act: write },
       {
@@ -386,7 +388,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'switchover',
     about: 'spec.primary 2, then 1',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [apply('primary 2', { ...SPEC, primary: 2 }), apply('primary 1', { ...SPEC, primary: 1 })],
   },
   {
@@ -401,7 +403,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'edited',
     about: 'children deleted and edited by hand',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       {
         say: 'Services, the budget and the ConfigMap',
@@ -431,7 +433,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'set-deleted',
     about: 'the StatefulSet is deleted by hand, and all pods with it',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       { say: 'a client writes', act: write },
       { say: 'the StatefulSet is deleted', act: (world) => world.delete('apps/v1', 'StatefulSet', DB) },
@@ -440,7 +442,7 @@ export const WORKLOADS: readonly Workload[] = [
   {
     name: 'errant',
     about: 'a member with transactions of its own is kept out, then rebuilt',
-    before: atRest(DB),
+    before: oneAtRest,
     steps: [
       { say: 'a client writes', act: write },
       {

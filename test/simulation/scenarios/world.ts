@@ -20,7 +20,6 @@ import type { AgentContainer, AgentStep } from '../../../src/dev/fakes/agent/ind
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { EventSources, notificationHeaders } from '../../../src/dev/fakes/event-sources.ts';
 import {
-  type Api,
   earliest,
   handlerFor,
   type JsonObject,
@@ -33,8 +32,8 @@ import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
 import { VirtualTime } from '../../../src/dev/fakes/time/virtual-time.ts';
 import { KubernetesClient } from '../../../src/kubernetes/client.ts';
 import type { Cluster } from '../../../src/kubernetes/cluster.ts';
-import type { Send } from '../../../src/kubernetes/request.ts';
 import { NOTIFICATION, RESYNC } from '../../../src/runtime/event/concern.ts';
+import { withCachedReads } from '../../support/cached-reads.ts';
 import { applyMysql, deleteObject, editObject, primaryOf, runNow } from '../../support/hands.ts';
 import { sendTo } from '../../support/in-process.ts';
 import { someSettings } from '../../support/settings.ts';
@@ -149,7 +148,7 @@ export class World {
     this.past = new Past(this.cluster.api);
     this.#ports = {
       cluster: new KubernetesClient({
-        send: remembering(sendTo(handlerFor(this.cluster.api, { clock })), this.cluster.api),
+        send: withCachedReads(sendTo(handlerFor(this.cluster.api, { clock })), this.cluster.api),
         clock,
         instance: 'plan',
       }),
@@ -560,25 +559,6 @@ export class World {
     };
     return { around, end };
   }
-}
-
-/** Most reads of a reconcile repeat those of the last reconcile. While no object of the kind was written, the last answer is given again. */
-function remembering(send: Send, api: Api): Send {
-  const known = new Map<string, Map<string, unknown>>();
-  api.onChange(({ stored }) => known.delete(stored.resource.split('.')[0] ?? ''));
-  return async (request, signal) => {
-    if (request.method !== 'GET') return send(request, signal);
-    const plural =
-      /\/namespaces\/[^/]+\/([^/]+)/.exec(request.path)?.[1] ?? request.path.split('/').at(-1) ?? '';
-    const answers = known.get(plural) ?? new Map<string, unknown>();
-    known.set(plural, answers);
-    const key = `${request.path} ${JSON.stringify(request.query ?? {})}`;
-    if (answers.has(key)) return answers.get(key);
-    const answer = await send(request, signal);
-    // a write in the meantime has dropped this map, and the stale answer with it
-    answers.set(key, answer);
-    return answer;
-  };
 }
 
 const resyncOf = ({ namespace, name }: MysqlRef): Sent => ({

@@ -32,10 +32,22 @@ function compiled(rule: string): Program {
   return program;
 }
 
-/** As in Kubernetes, a rule that mentions oldSelf is checked only when there is an old value. */
+/** The last input that each schema's rules have passed. Most writes leave the spec as it is. */
+const lastValid = new WeakMap<Schema, string>();
+
 export function celFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
+  if (!schema['x-kubernetes-validations']) return childFaults(schema, value, before, path);
+  const input = JSON.stringify({ value, before });
+  if (lastValid.get(schema) === input) return [];
+  const faults = ruleFaults(schema, value, before, path);
+  if (faults.length === 0) lastValid.set(schema, input);
+  return faults;
+}
+
+/** As in Kubernetes, a rule that mentions oldSelf is checked only when there is an old value. */
+function ruleFaults(schema: Schema, value: Json, before: Json | undefined, path: string): Fault[] {
   const { 'x-kubernetes-validations': rules = [] } = schema;
-  const self = rules.length > 0 ? toCel(value) : null;
+  const self = toCel(value);
   const own = rules.flatMap((rule): Fault[] => {
     const transition = /\boldSelf\b/.test(rule.rule);
     if (transition && before === undefined) return [];

@@ -37,7 +37,8 @@ export function copy(value: Json): Json {
   if (Array.isArray(value)) return value.map((item) => copy(item));
   if (!isObject(value)) return value;
   const result = { ...value };
-  for (const [key, item] of Object.entries(value)) {
+  for (const key in value) {
+    const item = value[key];
     if (typeof item === 'object') result[key] = copy(item);
   }
   return result;

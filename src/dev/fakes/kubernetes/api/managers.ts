@@ -28,7 +28,7 @@ export function withManager(managers: Managers, manager: Manager, taken: Iterabl
   const lost = new Set(taken);
   const others = managers
     .filter((one) => !isSame(one, manager))
-    .map((one) => (lost.size === 0 ? one : { ...one, fields: one.fields.difference(lost) }));
+    .map((one) => (one.fields.isDisjointFrom(lost) ? one : { ...one, fields: one.fields.difference(lost) }));
   return [...others, manager].filter((one) => one.fields.size > 0);
 }
 

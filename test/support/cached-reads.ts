@@ -1,0 +1,24 @@
+/** Most reads of a reconcile repeat those of the one before, and answering them is much of a test's time. */
+import { parseRoute } from '../../src/dev/fakes/kubernetes/api/route.ts';
+import type { Api } from '../../src/dev/fakes/kubernetes/index.ts';
+import type { Send } from '../../src/kubernetes/request.ts';
+
+/** Gives a read its last answer or refusal again, until an object of that kind or a CRD is written. */
+export function withCachedReads(send: Send, api: Api): Send {
+  const byPlural = new Map<string | undefined, Map<string, Promise<unknown>>>();
+  api.onChange(({ stored }) => {
+    const [plural] = stored.resource.split('.');
+    if (plural === 'customresourcedefinitions') byPlural.clear();
+    else byPlural.delete(plural);
+  });
+  return async (request, signal) => {
+    if (request.method !== 'GET') return send(request, signal);
+    const plural = parseRoute(request.path)?.plural;
+    const answers = byPlural.get(plural) ?? new Map<string, Promise<unknown>>();
+    byPlural.set(plural, answers);
+    const key = `${request.path} ${JSON.stringify(request.query ?? {})}`;
+    const answer = answers.get(key) ?? send(request, signal);
+    answers.set(key, answer);
+    return await answer;
+  };
+}
