@@ -15,7 +15,7 @@ import { runFunction } from './child.ts';
 import { notify } from './server.ts';
 import { aWorld, mysqlYaml, type World } from './world.ts';
 
-const signal = AbortSignal.timeout(30_000);
+const RESYNC_TIMEOUT_MS = 30_000;
 
 /** A world in which these Mysqls are Healthy, in namespace default. */
 async function aWorldWith(...names: string[]): Promise<World> {
@@ -64,7 +64,7 @@ async function run(world: World, options: Partial<ResyncOptions> = {}) {
       },
       ...options,
     },
-    signal,
+    AbortSignal.timeout(RESYNC_TIMEOUT_MS),
   );
   return { asked: asked.sort(), result };
 }
