@@ -62,9 +62,11 @@ async function run(all: readonly Guard[], json: boolean): Promise<number> {
     Array.from({ length: Math.min(availableParallelism(), all.length) }, async () => {
       using copy = new Copy(ROOT);
       for (let guard = waiting.shift(); guard; guard = waiting.shift()) {
+        const { testPattern } = guard;
         const fate = await fateOf(guard, copy, (killer) => {
-          const known = sound.get(killer) ?? copy.fails(killer).then((fails) => !fails);
-          sound.set(killer, known);
+          const key = [killer, testPattern].join();
+          const known = sound.get(key) ?? copy.passes(killer, testPattern);
+          sound.set(key, known);
           return known;
         });
         fates.push(fate);

@@ -34,11 +34,15 @@ export class Copy implements Disposable {
     symlinkSync(join(root, 'node_modules'), join(this.folder, 'node_modules'));
   }
 
-  /** Whether the killer fails while the guard is away; without a guard, on the project as it is. */
-  async fails(killer: string, guard?: Guard): Promise<boolean> {
-    if (!guard) return (await this.#run(killer)) !== 0;
+  /** Whether the killer passes on the project as it is. */
+  async passes(killer: string, testPattern?: string): Promise<boolean> {
+    return (await this.#run(killer, testPattern)) === 0;
+  }
+
+  /** Whether the killer fails while the guard is away. */
+  async fails(killer: string, guard: Guard): Promise<boolean> {
     using _ = this.remove(guard);
-    return (await this.#run(killer)) !== 0;
+    return !(await this.passes(killer, guard.testPattern));
   }
 
   /** Takes the guard away. It comes back when the result is disposed of. */
@@ -49,13 +53,14 @@ export class Copy implements Disposable {
     return { [Symbol.dispose]: () => writeFileSync(file, source) };
   }
 
-  #run(killer: string): Promise<number> {
+  #run(killer: string, testPattern: string | undefined): Promise<number> {
     const [, only, kinds] = killer.startsWith(SCENARIOS) ? killer.split(' ') : [];
     const timeScale = killer.startsWith('test/mysqld/') ? 10 : 1;
+    const filter = testPattern ? [`--test-name-pattern=${testPattern}`] : [];
     const args =
       only && kinds
         ? ['test/simulation/runner/main.ts', '--threads', '1', '--only', only, '--kinds', kinds]
-        : ['--test', `--test-timeout=${20_000 * timeScale}`, killer];
+        : ['--test', `--test-timeout=${20_000 * timeScale}`, ...filter, killer];
     // a test runner inside a test runner would report to the outer one
     const { NODE_TEST_CONTEXT: _, ...env } = process.env;
     const child = spawn(process.execPath, args, {

@@ -43,6 +43,7 @@ export const shutdown: readonly Guard[] = [
     find: '!contains(transactions, written.transactions)',
     replace: 'false',
     killers: STOPPED,
+    testPattern: 'not Protected until the writes have arrived',
   },
   {
     name: 'stopped-unknown',

@@ -33,6 +33,7 @@ export const unsafe: readonly Guard[] = [
     find: 'if (!lacking) return',
     replace: 'if (true) return',
     killers: ['src/backup/restore/moment.test.ts'],
+    testPattern: 'rows would be missing',
   },
   {
     name: 'import-confined',
