@@ -67,6 +67,7 @@ async function ofOperator(
   await writeFile(reported, '');
   const all = {
     PATH: process.env.PATH,
+    NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
     VOLUME: at('volume'),
     RUN: at('run'),
     CONFIG: at('config'),

@@ -140,7 +140,8 @@ export class Site implements AsyncDisposable {
   /** As root, once; through the Service, or on the member at this port. */
   async sql(name: string, statements: readonly string[], port?: number): Promise<Rows> {
     const password = await this.secret(`${name}-credentials`, 'root-password');
-    return sqlAs('root', password, port ?? (await this.port(name)), statements);
+    // the process that relays the connection is also the API server and the reconciler
+    return sqlAs('root', password, port ?? (await this.port(name)), statements, 10_000);
   }
 
   /** The ports of the members, the primary's first. */

@@ -1,0 +1,23 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { Results } from '../results.ts';
+import { temporaryFolder } from '../support/folder.ts';
+
+test('the summary of test:all tells what has run over several sittings, and at which commits', () => {
+  using folder = temporaryFolder();
+  const step = { script: 'test:mysqld', on: '8.4.2' } as const;
+  const [first, second] = [new Results(folder.path, 'aaa'), new Results(folder.path, 'bbb')];
+  assert.match(
+    first.lineOf({ ...step, missing: ['a server'] }),
+    /^not run +test:mysqld 8.4.2; needs a server$/,
+  );
+  first.record(step, { outcome: 'unfinished', seconds: 5, missing: [] });
+  writeFileSync(first.checkpointOf(step), 'a\nb\n');
+  assert.match(first.lineOf(step), /^unfinished +5 s .*; 2 of its parts passed$/);
+  second.record(step, { outcome: 'passed', seconds: 7, missing: [] });
+  assert.match(second.lineOf(step), /^passed +12 s .*; ran at aaa, bbb$/);
+  assert.equal(second.of({ ...step, on: '9.7.4' }), undefined);
+  second.forget(step);
+  assert.match(second.lineOf(step), /^not run +test:mysqld 8.4.2$/);
+});
