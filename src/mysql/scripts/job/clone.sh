@@ -35,9 +35,8 @@ fi
 (umask 077; printf '%s\n' '[client]' "user = $(quoted "$user")" "password = $(quoted "$password")" >"$RUN/donor.cnf")
 fixed=$(fixed_variables)
 
-# The donor's settings must not cut an answer short (src/mysql/sql/preamble.ts). A user's account may be refused the last variable
+# The donor's settings must not cut an answer short (src/mysql/sql/preamble.ts). This account may set only unrestricted variables
 preamble="SET sql_select_limit = 18446744073709551615, sql_big_selects = ON, max_execution_time = 0, sql_mode = '', long_query_time = 31536000"
-[ -n "${CLONE_USER:-}" ] || preamble+=', min_examined_row_limit = 18446744073709551615'
 
 # --- one donor: `host` and `port`. When one of these functions fails, `trouble` says why
 ask() { # ask QUERY: sets `answer`. A server that hangs still accepts connections: hence the deadline
