@@ -8,14 +8,13 @@ export const TAG_ATTRIBUTE = 'mysql_operator_session';
 
 /** Patterns on tokens with single spaces between them, where each statement follows a semicolon. */
 const MUST_FINISH = [
-  // KILL only marks these, and the agent takes the mark as a request to restart the server
-  /; (START|STOP) GROUP_REPLICATION /,
+  // All but reads and locks. mysqld aborts when a commit that waits on a full volume is killed. The agent
+  // takes a killed START or STOP GROUP_REPLICATION as a request to restart the server
+  /; (?!(SELECT|WITH|SHOW|DO|SET|USE|LOCK|START TRANSACTION) )\w/,
   // changes of a server's role or settings: a fence must still fall, and a series must reach its end
   / GROUP_REPLICATION_\w+ \(/,
-  /; ((START|STOP) REPLICA|CHANGE|RESET|ALTER INSTANCE|SHUTDOWN|EXECUTE|COMMIT) /,
   /(; SET|,) GLOBAL /,
-  // long work that each new attempt would begin again
-  /; (CLONE|DROP DATABASE|PURGE) /,
+  /; SET @ @ GLOBAL /,
 ];
 
 /** True if any of the statements is meant to go on when nobody waits for it any more. */

@@ -13,7 +13,7 @@ import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
 import { readPublished } from '../../../src/mysql/report/agent.ts';
 import { readBlocker } from '../../../src/mysql/report/blocker.ts';
 import type { MemberSession } from '../../../src/mysql/sql/member.ts';
-import { Session } from '../../../src/mysql/sql/session.ts';
+import { killsSettled, Session } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { requires } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
@@ -90,8 +90,13 @@ describe('writes', { skip, concurrency: 2 }, () => {
     after(() => cleanup.disposeAsync());
 
     test('wait while it is full, and commit when it has room', async () => {
+      const { server: own } = await sessionOn(pod);
+      await own.results('CREATE TABLE app.own LIKE app.t');
       await fill();
       await published(session, 'DiskFull');
+      // a KILL would make this write to the binary log fail, and mysqld abort
+      await assert.rejects(own.results(INSERT.replace('app.t', 'app.own'), 2_000), /no answer within/);
+      await killsSettled();
       const write = pod.sql(INSERT);
       await shown(session, 'DiskFull');
       const [report] = await membersOf(pod).report([pod.member], ACCESS, signal);
@@ -100,6 +105,7 @@ describe('writes', { skip, concurrency: 2 }, () => {
       await published(session, 'none');
       assert.equal((await pod.sql('SELECT id FROM app.t')).length, 1, 'no all-clear before the commit');
       await write;
+      assert.equal((await pod.sql('SELECT id FROM app.own')).length, 1);
       assert.doesNotMatch(pod.log, /CommitsStalled/);
     });
 
