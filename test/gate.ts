@@ -5,7 +5,7 @@ import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
 /** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
 const ON_8_4 = `members mixed mysql-57 follow-members follow-workers data follow-source moment follow-identity time-zone
   converted accepted-loss unsafe-settings follow-migration restore-comparison released routing tables dumps
-  standalone copy checksum connect follow-cutover follow-checks preflight dumps-exact follow-login shutdown`;
+  standalone copy checksum connect follow-cutover follow-checks preflight dumps-exact follow-login sql-layer shutdown`;
 const ON_9_7 = `jobs users rounds replay writable binlog-purge events backup lost-cluster sessions unlogged objects defaults
   config tenants unsafe settings accounts own-scripts options-review`;
 

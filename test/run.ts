@@ -1,4 +1,6 @@
 /** The suites that need no cluster. */
+import { existsSync, statfsSync } from 'node:fs';
+import { totalmem } from 'node:os';
 import { matchesGlob } from 'node:path';
 import { command, Misused, type Values, wholeNumber } from '../src/tools/command.ts';
 import { filesOf, SUITES } from './suites.ts';
@@ -25,8 +27,19 @@ const together = (files: readonly string[]): readonly string[][] => {
   return TOGETHER.map((pattern) => groups.get(pattern)).filter((group) => group !== undefined);
 };
 
-/** Unit tests also wait for sockets and timers, so a third process keeps two cores busy. */
-const atOnce = (suite: string): string => (suite === 'unit' ? '3' : '2');
+/** Processes that keep two cores busy. Unit tests also wait for sockets and timers, and real servers for elections and joins. */
+const AT_ONCE: Readonly<Record<string, string>> = { unit: '3', integration: '3', mysqld: '4' };
+const atOnce = (suite: string): string => AT_ONCE[suite] ?? '2';
+
+const TMPFS = '/dev/shm';
+const MIN_TMPFS_BYTES = 10 * 2 ** 30;
+
+/** Servers start twice as fast in a tmpfs. No test here cuts the power, so none depends on fsync. */
+function preferTmpfs(): void {
+  if (!existsSync(TMPFS)) return;
+  const { bavail, bsize } = statfsSync(TMPFS);
+  if (Math.min(bavail * bsize, totalmem() / 2) >= MIN_TMPFS_BYTES) process.env.TMPDIR ??= TMPFS;
+}
 
 const helpOf = (suite: string): string => `npm run test:${suite} -- [options]
 
@@ -60,6 +73,7 @@ async function main({ suite, only, name, concurrency, verbose }: Values<typeof O
   });
   const [shard = 1, shards = 1] = process.env.SHARD?.split('/').map(Number) ?? [];
   const files = (chosen ?? all).filter((_, index) => index % shards === shard - 1);
+  if (suite === 'mysqld') preferTmpfs();
   // for test/mysqld/support/template.ts
   using templates = temporaryFolder();
   process.env.TEST_TEMPLATES = templates.path;

@@ -11,7 +11,7 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
-import { atLeast, noMysqld, without } from '../support/installation.ts';
+import { atLeast, noMysqld, uncached, without } from '../support/installation.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
 
 const { signal } = new AbortController();
@@ -29,6 +29,7 @@ describe('the pod’s scripts', { skip: noMysqld }, () => {
   test('a pod that is killed during the initialisation has a working server after its next start', async () => {
     const pod = await machine.pod(0);
     await pod.prepare();
+    pod.image = uncached();
     const fresh = join(pod.folder, 'volume', 'data.new');
     const moments: (() => Promise<boolean>)[] = [
       async () => existsSync(fresh),

@@ -5,12 +5,16 @@ import { join } from 'node:path';
 import { installationIn } from '../../../src/dev/fakes/processes/index.ts';
 import { compareVersions } from '../../../src/mysql/dialect.ts';
 import { missing } from '../../support/requires.ts';
+import { withCachedInitialize } from './cached-initialize.ts';
 
 export type { Installation } from '../../../src/dev/fakes/processes/index.ts';
 
 const { MYSQLD_DIR, MYSQLD_BEFORE_DIR } = process.env;
-export const INSTALLED = installationIn(MYSQLD_DIR);
-export const BEFORE = MYSQLD_BEFORE_DIR ? installationIn(MYSQLD_BEFORE_DIR) : undefined;
+export const INSTALLED = installationIn(withCachedInitialize(MYSQLD_DIR));
+export const BEFORE = MYSQLD_BEFORE_DIR ? installationIn(withCachedInitialize(MYSQLD_BEFORE_DIR)) : undefined;
+
+/** For a test of the initialisation itself. */
+export const uncached = () => installationIn(MYSQLD_DIR);
 
 /** Undefined when it is not installed beside the server. */
 function programIn(folder: string | undefined, name: string): string | undefined {

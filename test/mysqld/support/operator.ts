@@ -79,7 +79,7 @@ export function operatorOf(
     reconcile: reconcileOnce,
     until: async (state) => {
       let last: ReconcileResult | undefined;
-      for (const end = performance.now() + 120_000; performance.now() < end; await pause(200)) {
+      for (const end = performance.now() + 120_000; performance.now() < end; await pause(400)) {
         last = await reconcileOnce(own);
         if (last.state === state && last.writes === 0) return last;
       }

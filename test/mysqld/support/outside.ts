@@ -1,8 +1,6 @@
 /** A MySQL server that the operator knows nothing of, with MySQL's defaults and GTIDs: the source of a migration. */
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { Container } from '../../../src/dev/fakes/processes/index.ts';
@@ -10,7 +8,6 @@ import { eventually } from '../../support/eventually.ts';
 import { BEFORE, INSTALLED, type Installation } from './installation.ts';
 import { freePorts, podFolder, removeFolder, sqlAs } from './pod.ts';
 import type { Rows } from './site.ts';
-import { sharedTemplate } from './template.ts';
 
 /** What a managed service grants: neither RELOAD nor BACKUP_ADMIN. */
 export const PRIVILEGES =
@@ -47,21 +44,10 @@ export class Outside implements AsyncDisposable {
     ...options: string[]
   ): Promise<Outside> {
     const outside = new Outside(image, await podFolder(), (await freePorts(1))[0] ?? assert.fail());
-    await outside.#initialize();
+    await promisify(execFile)(image.mysqld, [...outside.#options, '--initialize-insecure']);
     await outside.start(...options);
     await outside.sql(...CREATE_MOVER);
     return outside;
-  }
-
-  async #initialize(): Promise<void> {
-    const data = join(this.folder, 'data');
-    const template = await sharedTemplate(['outside', this.#image], async () => {
-      await promisify(execFile)(this.#image.mysqld, [...this.#options, '--initialize-insecure']);
-      // without this file, each copy gives itself a server_uuid
-      await rm(join(data, 'auto.cnf'));
-      return data;
-    });
-    if (!existsSync(data)) await cp(template, data, { recursive: true });
   }
 
   get version(): string {
@@ -76,6 +62,7 @@ export class Outside implements AsyncDisposable {
     const own = [
       `datadir=${join(this.folder, 'data')}`,
       'innodb_buffer_pool_size=64M',
+      'innodb_log_buffer_size=8M',
       // Debian's build names a folder that only its package makes
       'secure_file_priv=NULL',
       'loose_innodb_redo_log_capacity=32M',

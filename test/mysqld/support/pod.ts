@@ -23,7 +23,14 @@ import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
 
 /** Small servers, because several of them share one machine. */
-const SMALL = ['innodb_buffer_pool_size=32M', 'loose_innodb_redo_log_capacity=16M', 'max_connections=40'];
+const SMALL = [
+  'innodb_buffer_pool_size=32M',
+  'loose_innodb_redo_log_capacity=16M',
+  'max_connections=40',
+  'innodb_log_buffer_size=8M',
+  'performance_schema_digests_size=2000',
+  'performance_schema_events_statements_history_long_size=100',
+];
 
 /** Or each agent would strip the types of its source anew. */
 const NODE_COMPILE_CACHE = process.env.NODE_COMPILE_CACHE ?? join(tmpdir(), 'node-compile-cache');
@@ -319,6 +326,8 @@ export async function connectAs(
     password,
     connectTimeout,
     ssl: { rejectUnauthorized: false },
+    // their cache is allocated with each connection
+    maxPreparedStatements: 16,
   });
   server.on('error', () => undefined);
   return server;

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# Stands in for mysqld, beside the link mysqld.real. The first --initialize-insecure with given options and files is real; later ones copy its result.
+set -euo pipefail
+here=${0%/*}
+real=$(readlink "$here/mysqld.real")
+[[ " $* " = *' --initialize-insecure '* ]] || exec "$real" "$@"
+
+for option; do [[ $option != --datadir=* ]] || data=${option#*=}; done
+recipe=$(
+  for option; do
+    case $option in
+      --datadir=* | --tmpdir=*) ;;
+      --defaults-file=* | --init-file=*) cat "${option#*=}" ;;
+      *) echo "$option" ;;
+    esac
+  done | cksum
+)
+template=$here/data-${recipe// /-}
+[ ! -d "$template" ] || [ -e "$data" ] || exec cp -a "$template" "$data"
+
+"$real" "$@"
+cp -a "$data" "$template.$$"
+# without this file, each copy gives itself a server_uuid
+rm "$template.$$/auto.cnf"
+# another process may have been quicker
+mv -T "$template.$$" "$template" 2>/dev/null || rm -r "$template.$$"

@@ -1,0 +1,24 @@
+/** A new data directory costs five seconds of CPU, and a run needs over a hundred, nearly all alike. */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+
+/** Returns a folder with the programs of `folder`, whose mysqld makes each kind of data directory once in a run. */
+export function withCachedInitialize(folder: string | undefined): string | undefined {
+  const { TEST_TEMPLATES } = process.env;
+  if (!folder || !TEST_TEMPLATES || !existsSync(folder)) return folder;
+  const cached = join(TEST_TEMPLATES, createHash('sha256').update(folder).digest('hex').slice(0, 8));
+  const link = (target: string, name: string): void => {
+    try {
+      symlinkSync(target, join(cached, name));
+    } catch (error) {
+      // the processes of a run share the folder
+      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
+    }
+  };
+  mkdirSync(cached, { recursive: true });
+  for (const name of readdirSync(folder))
+    link(resolve(folder, name), name === 'mysqld' ? 'mysqld.real' : name);
+  link(join(import.meta.dirname, 'cached-initialize.sh'), 'mysqld');
+  return cached;
+}
