@@ -2,6 +2,7 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { command, Misused, type Values } from '../../../src/tools/command.ts';
+import { takeCheckpoint } from '../../support/checkpoint.ts';
 import type { Guard } from './areas/guard.ts';
 import { guards } from './guards.ts';
 import { Copy } from './mutate.ts';
@@ -52,7 +53,9 @@ function chosen(names: readonly string[] | undefined): readonly Guard[] {
       });
 }
 
-async function run(all: readonly Guard[], json: boolean): Promise<number> {
+async function run(wanted: readonly Guard[], json: boolean): Promise<number> {
+  const checkpoint = takeCheckpoint();
+  const all = wanted.filter(({ name }) => !checkpoint.passed.has(name));
   const begun = performance.now();
   const waiting = [...all];
   const fates: Fate[] = [];
@@ -70,6 +73,7 @@ async function run(all: readonly Guard[], json: boolean): Promise<number> {
           return known;
         });
         fates.push(fate);
+        if (fate.killedBy) checkpoint.add(guard.name);
         console.error(
           `${fates.length} of ${all.length}: ${guard.name} ${fate.killedBy ? 'killed' : 'SURVIVES'}`,
         );

@@ -1,6 +1,7 @@
 /** `npm run plans`: all scenarios on all cores, or one of them with its trace. */
 import { availableParallelism } from 'node:os';
 import { command, Misused, type Values, wholeNumber } from '../../../src/tools/command.ts';
+import { takeCheckpoint } from '../../support/checkpoint.ts';
 import { PAIRS, pairs } from '../pairs/scenarios.ts';
 import { KINDS } from '../scenarios/kinds.ts';
 import { WORKLOADS, workloadOf } from '../scenarios/workloads.ts';
@@ -85,7 +86,8 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
     ...sequences(has(SEQUENCES) ? count : 0, seed),
     ...(has(PAIRS) ? pairs() : []),
   ];
-  const ids = thinned(all, limit);
+  const checkpoint = takeCheckpoint();
+  const ids = thinned(all, limit).filter((id) => !checkpoint.passed.has(id));
   const results: Result[] = [];
   const diverging = () => results.filter(({ faults }) => faults.length > 0);
   const progress = setInterval(() => {
@@ -96,6 +98,7 @@ async function runMany(options: Values<typeof OPTIONS>): Promise<number> {
       results.push(result);
       // printed at once, so that it can be replayed while the others run
       if (result.faults.length > 0) console.error(`${seconds()} s: ${result.id} diverges`);
+      else checkpoint.add(result.id);
     });
   } finally {
     clearInterval(progress);
