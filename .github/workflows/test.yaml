@@ -33,7 +33,7 @@ jobs:
           install_only: true
       - run: npm ci
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends sysbench prometheus # the last for promtool
-      - run: test/env/tools.sh && test/env/mysql.sh 8.0 8.4 9
+      - run: test/env/tools.sh && test/env/mysql.sh 5.7 8.0 8.4 9
       - run: |
           variables=$(test/env/kind.sh)
           eval "$variables"
