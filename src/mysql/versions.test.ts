@@ -147,6 +147,12 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       '8.0.23 to 9.7.4',
   },
   forget_sources: { 'RESET SLAVE ALL': '5.7.22 to 8.0.21', 'RESET REPLICA ALL': '8.0.22 to 9.7.4' },
+  replay_channel: {
+    "CHANGE MASTER TO RELAY_LOG_FILE = 'X', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';":
+      '5.7.22 to 8.0.22',
+    "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = 'X', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';":
+      '8.0.23 to 9.7.4',
+  },
   replay_log: {
     "CHANGE MASTER TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';":
       '5.7.22 to 8.0.22',

@@ -141,6 +141,22 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     await pod.kill();
   });
 
+  test('goes on when such a change is the last of its segment', async () => {
+    // the server's threads race at each of these ends
+    for (let segment = 0; segment < 10; segment += 1) {
+      await source.sql(
+        'UPDATE app.counter SET hits = hits + 1',
+        `CREATE TABLE app.last${segment} (id INT PRIMARY KEY)`,
+        `INSERT INTO app.last${segment} VALUES (1)`,
+        'UPDATE app.moved SET hits = hits + 1',
+      );
+      if (segment < 9) await bucket.archive(source);
+    }
+    const pod = await restored();
+    assert.deepEqual(await pod.sql('SELECT hits FROM app.counter'), [{ hits: 4010 }]);
+    await pod.kill();
+  });
+
   test('fails at a missing row of an InnoDB table after that, in a restore and in a verification', async () => {
     await source.sql(
       'SET sql_log_bin = 0',

@@ -31,6 +31,17 @@ WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAV
   table=$answer
   [ -n "$table" ]
 }
+# When one of a file's last transactions fails, the server may note the start of the next file as its position, and cannot resume from there.
+# So the channel begins anew with the oldest file that is left, and skips by GTID what it has
+rewind() {
+  local left=("$JOB"/log/relay-restore.[0-9]*)
+  # the reset deletes the files that it finds
+  rm -rf "$JOB/log.kept"; mv "$JOB/log" "$JOB/log.kept"; mkdir "$JOB/log"
+  own "$(forget_sources) FOR CHANNEL 'restore'"
+  rm -r "$JOB/log"; mv "$JOB/log.kept" "$JOB/log"
+  printf '%s\n' "${left[@]}" >"$JOB/log/relay-restore.index"
+  own "$(replay_channel "${left[0]##*/}")"
+}
 # The server can tolerate errors only in all tables at once. So the rows of these tables are left out, and only up to the next statement, which may
 # give their names to InnoDB tables
 resume() { # with `ignored`. Sets `statements`: the GTIDs before which the server stops by itself
@@ -48,7 +59,7 @@ SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
 AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'
 SQL
 
-look() { # sets `running`, `error_number`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
+look() { # sets `running`, `error_number`, `source_position`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
   local name value file=1 position=0 size
   own "$(replay_status)" --vertical --column-names
   while IFS=: read -r name value; do
@@ -56,6 +67,7 @@ look() { # sets `running`, `error_number`, and how many bytes of the log it has 
       Relay_Log_File) file=$((10#${value##*.})) ;;
       Relay_Log_Pos) position=${value# } ;;
       Replica_SQL_Running|Slave_SQL_Running) running=${value# } ;;
+      Exec_Source_Log_Pos|Exec_Master_Log_Pos) source_position=${value# } ;;
       Last_SQL_Errno) error_number=${value# } ;;
     esac
   done <<<"$answer"
@@ -63,7 +75,7 @@ look() { # sets `running`, `error_number`, and how many bytes of the log it has 
   for size in "${sizes[@]:0:file-1}"; do reached=$((reached + size)); done
 }
 replay() { # replay GTID_SET (a literal): returns when the server has these transactions, or when the log has no more
-  local running reached files sizes=() total=0 size was_busy=yes error_number table ignored='' statements='' wait=$LOOK told=$SECONDS
+  local running reached files sizes=() total=0 size was_busy=yes error_number source_position table ignored='' statements='' wait=$LOOK told=$SECONDS
   has_log || return 0
   files=("$JOB"/log/relay-restore.[0-9]*)
   printf '%s\n' "${files[@]}" >"$JOB/log/relay-restore.index"
@@ -81,6 +93,7 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
       elif [ -e "$JOB/statements" ] && stopped_at_memory_table && [[ ,$ignored, != *",$table,"* ]]; then
         say "the log does not fit the rows of the MEMORY table $table: they are left out"
         ignored+=${ignored:+,}$table wait=0.05 # more stops will follow
+        [ "$source_position" != 4 ] || rewind # 4: at the start of a file
       else broken 'the log cannot be replayed' "channel 'restore'"; fi
       resume
       was_busy=yes

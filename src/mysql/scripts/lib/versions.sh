@@ -101,14 +101,13 @@ recovery_account() { # recovery_account PASSWORD (a literal): the account with w
 }
 forget_sources() { if at_least 8.0.22; then echo 'RESET REPLICA ALL'; else echo 'RESET SLAVE ALL'; fi; }
 # A log is replayed through a channel of the name `restore`, which is also in the names of its files (src/backup/restore/relay.ts)
+replay_channel() { # replay_channel FIRST_FILE
+  if at_least 8.0.23; then echo "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';"
+  else echo "CHANGE MASTER TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';"; fi
+}
 replay_log() {
-  if at_least 8.0.23; then
-    echo "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';"
-    echo "START REPLICA SQL_THREAD FOR CHANNEL 'restore';"
-  else
-    echo "CHANGE MASTER TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';"
-    echo "START SLAVE SQL_THREAD FOR CHANNEL 'restore';"
-  fi
+  replay_channel relay-restore.000001
+  if at_least 8.0.23; then echo "START REPLICA SQL_THREAD FOR CHANNEL 'restore';"; else echo "START SLAVE SQL_THREAD FOR CHANNEL 'restore';"; fi
 }
 replay_status() { if at_least 8.0.22; then echo "SHOW REPLICA STATUS FOR CHANNEL 'restore'"
   else echo "SHOW SLAVE STATUS FOR CHANNEL 'restore'"; fi; }
