@@ -53,7 +53,8 @@ export async function eventually<T>(
   seconds: number,
   ask: () => Promise<T | undefined | false>,
 ): Promise<T> {
-  const end = performance.now() + seconds * 1_000;
+  const began = performance.now();
+  const end = began + seconds * 1_000;
   for (let trouble: unknown; ; ) {
     try {
       const answer = await ask();
@@ -62,6 +63,7 @@ export async function eventually<T>(
       trouble = error;
     }
     if (performance.now() > end) throw new Error(`not within ${seconds} s: ${what}`, { cause: trouble });
-    await pause(500);
+    // each kubectl costs a tenth of a second of CPU, which the nodes may share
+    await pause(performance.now() - began < 5_000 ? 500 : 1_000);
   }
 }

@@ -18,6 +18,7 @@ import { initCnf, myCnf } from '../../../src/mysql/config/config.ts';
 import type { Config } from '../../../src/mysql/config/options.ts';
 import type { Access, Member } from '../../../src/mysql/members.ts';
 import { readScripts } from '../../../src/mysql/scripts.ts';
+import { eventually } from '../../support/eventually.ts';
 import { PAIR } from '../../support/pair.ts';
 import type { Cgroup } from './cgroup.ts';
 import { INSTALLED, type Installation } from './installation.ts';
@@ -303,7 +304,27 @@ export async function sqlAs(
   statements: readonly string[],
   connectTimeout?: number,
 ): Promise<Record<string, unknown>[]> {
-  const server = await connectAs(user, password, port, connectTimeout);
+  return runOn(await connectAs(user, password, port, connectTimeout), statements);
+}
+
+/** As root through a Service. Its endpoint may come a moment after the status, and until then it closes each connection. */
+export async function sqlThrough(
+  port: number,
+  password: string,
+  statements: readonly string[],
+): Promise<Record<string, unknown>[]> {
+  const login = await eventually('the Service has an endpoint', 15, () =>
+    // the process that relays the connection is also the API server and the reconciler
+    connectAs('root', password, port, 10_000).catch((error: NodeJS.ErrnoException) => {
+      if (error.code === 'PROTOCOL_CONNECTION_LOST') throw error;
+      return error;
+    }),
+  );
+  if (login instanceof Error) throw login;
+  return runOn(login, statements);
+}
+
+async function runOn(server: Connection, statements: readonly string[]): Promise<Record<string, unknown>[]> {
   try {
     let last: unknown;
     for (const statement of statements) [last] = await server.query(statement);

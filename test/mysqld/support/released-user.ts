@@ -6,7 +6,7 @@ import { API_VERSION, KIND, secretName } from '../../../src/api/names.ts';
 import { type JsonObject, nameOf, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { eventually } from '../../support/eventually.ts';
 import { applyMysql, editObject } from '../../support/hands.ts';
-import { sqlAs } from './pod.ts';
+import { sqlThrough } from './pod.ts';
 import type { Released } from './released.ts';
 
 export const TABLE = [
@@ -38,8 +38,7 @@ export function userOf(released: Released) {
   async function sql(name: string, ...statements: string[]) {
     const secret = all('Secret').find((one) => nameOf(one) === secretName(name));
     const password = atob(textAt(secret, 'data', 'root-password') ?? '');
-    // this process relays the connection, and is also the API server and the reconciler
-    return sqlAs('root', password, await released.servers.primaryPort(refOf(name)), statements, 10_000);
+    return sqlThrough(await released.servers.primaryPort(refOf(name)), password, statements);
   }
   const ids = async (name: string) =>
     (await sql(name, 'SELECT id FROM app.t ORDER BY id')).map(({ id }) => id);

@@ -13,7 +13,7 @@ import { eventually } from '../../support/eventually.ts';
 import { type PluginRun, runPlugin } from '../../support/plugin.ts';
 import { requires } from '../../support/requires.ts';
 import { noMysqld, without } from './installation.ts';
-import { sqlAs } from './pod.ts';
+import { sqlThrough } from './pod.ts';
 import { Start } from './start.ts';
 
 export const noSite: string | false =
@@ -140,8 +140,7 @@ export class Site implements AsyncDisposable {
   /** As root, once; through the Service, or on the member at this port. */
   async sql(name: string, statements: readonly string[], port?: number): Promise<Rows> {
     const password = await this.secret(`${name}-credentials`, 'root-password');
-    // the process that relays the connection is also the API server and the reconciler
-    return sqlAs('root', password, port ?? (await this.port(name)), statements, 10_000);
+    return sqlThrough(port ?? (await this.port(name)), password, statements);
   }
 
   /** The ports of the members, the primary's first. */
