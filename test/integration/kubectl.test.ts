@@ -343,7 +343,7 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
     );
     assert.match(
       await reported('delete', 'mysql', 'gone', '--dry-run=server'),
-      /"gone" deleted \(server dry run\)/,
+      /"gone" deleted (from \S+ namespace )?\(server dry run\)/,
     );
     assert.match(await reported('delete', 'mysql', '-l', 'go=now'), /"gone" deleted/);
     assert.match(await reported('delete', '-f', join(folder, 'service.json')), /"front" deleted/);
