@@ -19,7 +19,7 @@ const HELP = `npm run test:all -- [options]
 Runs every suite, which takes hours, and ends with what has and has not run. With CI set, a step that lacks a tool is a failure.
 
   --gate                      only the fixed set that CI runs after npm test
-  --only local|cluster        only the suites without a cluster, or those with one
+  --only PART                 only the suites on fakes, on servers or on a cluster; local is the first two
   --shard I/N                 only the Ith of every N steps, to spread them over N machines
   --resume                    leave out the steps, files, plans and mutants that have passed since the last run without it
   --status                    print what has and has not run, and run nothing; fails unless all have passed
@@ -52,6 +52,15 @@ const OPTIONS = {
 
 type Options = Values<typeof OPTIONS>;
 
+/** What the steps of each value of --only need. */
+const PARTS = new Map<string | undefined, readonly Step['needs'][]>([
+  ['fakes', [undefined]],
+  ['servers', ['server']],
+  ['local', [undefined, 'server']],
+  ['cluster', ['cluster']],
+  [undefined, [undefined, 'server', 'cluster']],
+]);
+
 function serversIn(folders: readonly string[]): Server[] {
   return folders
     .map((folder) => {
@@ -65,8 +74,8 @@ function serversIn(folders: readonly string[]): Server[] {
 
 function stepsOf(options: Options): readonly Step[] {
   const { gate: isGate, only, shard, mysqld, kubeconfig } = options;
-  if (only && only !== 'local' && only !== 'cluster')
-    throw new Misused(`--only is local or cluster, not ${only}`);
+  const kinds = PARTS.get(only);
+  if (!kinds) throw new Misused(`--only is fakes, servers, local or cluster, not ${only}`);
   const [index = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
   if (index < 1 || index > count) throw new Misused(`--shard is one of several, such as 2/3, not ${shard}`);
   // 5.7 has only its own test, which finds it
@@ -78,7 +87,7 @@ function stepsOf(options: Options): readonly Step[] {
     images: options['mysql-images'].split(','),
     cluster: kubeconfig ? ofCluster.map(([name, value]) => `--${name}=${value}`) : undefined,
   });
-  const wanted = steps.filter(({ needsCluster }) => !only || only === (needsCluster ? 'cluster' : 'local'));
+  const wanted = steps.filter(({ needs }) => kinds.includes(needs));
   return shardOf(wanted, index, count);
 }
 
@@ -117,8 +126,8 @@ async function runSteps(
     const began = performance.now();
     results.record(step, { outcome: 'unfinished', seconds: 0, missing: [] });
     // one image for all suites, which also spares each of them a new revision of the functions
-    if (step.needsCluster) built ??= buildImage(WORK);
-    const args = [...(step.args ?? []), ...(step.needsCluster ? [`--image=${built}`] : [])];
+    if (step.needs === 'cluster') built ??= buildImage(WORK);
+    const args = [...(step.args ?? []), ...(step.needs === 'cluster' ? [`--image=${built}`] : [])];
     const env = { ...step.env, TEST_CHECKPOINT: results.checkpointOf(step) };
     const ended = await run({ ...step, args, env }, interrupted.signal);
     results.record(step, { ...ended, seconds: (performance.now() - began) / 1_000 });

@@ -3,11 +3,12 @@ import VERSIONS from './env/versions.json' with { type: 'json' };
 import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
 
 /** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
-const ON_8_4 = `members mixed mysql-57 follow-members follow-workers data follow-source moment follow-identity time-zone
-  converted accepted-loss unsafe-settings follow-migration restore-comparison released routing tables dumps
-  standalone copy checksum connect follow-cutover follow-checks preflight dumps-exact follow-login sql-layer shutdown`;
-const ON_9_7 = `jobs users rounds replay writable binlog-purge events backup lost-cluster sessions unlogged objects defaults
-  config tenants unsafe settings accounts own-scripts options-review`;
+const ON_8_4 = `members moment mixed data follow-source mysql-57 follow-members restore-comparison accepted-loss
+  follow-workers unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
+  dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
+  shutdown follow-login`;
+const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged events lost-cluster backup sessions objects
+  tenants unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));
 
@@ -17,9 +18,9 @@ export function gate(parts: Parts): readonly Step[] {
     imageOf(parts, '9') ?? parts.images.at(-1),
   ];
   return [
-    { script: 'test:simulation' },
-    { script: 'test:integration' },
     { script: 'mutants', args: ['--sample'] },
+    { script: 'test:integration' },
+    { script: 'test:simulation' },
     onSeries(parts, ['8.4'], 'test:tools', only('tools')),
     onSeries(parts, ['8.4', '8.0'], 'test:mysqld', files(ON_8_4)),
     onSeries(parts, ['9.7', '8.4'], 'test:mysqld', files(ON_9_7)),

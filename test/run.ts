@@ -28,7 +28,7 @@ const together = (files: readonly string[]): readonly string[][] => {
 };
 
 /** Processes that keep two cores busy. Unit tests also wait for sockets and timers, and real servers for elections and joins. */
-const AT_ONCE: Readonly<Record<string, string>> = { unit: '3', integration: '3', mysqld: '4' };
+const AT_ONCE: Readonly<Record<string, string>> = { unit: '3', mysqld: '4' };
 const atOnce = (suite: string): string => AT_ONCE[suite] ?? '2';
 
 const TMPFS = '/dev/shm';

@@ -6,7 +6,7 @@ export interface Step {
   readonly script: keyof typeof project.scripts;
   /** The server's version or the image. */
   readonly on?: string;
-  readonly needsCluster?: boolean;
+  readonly needs?: 'server' | 'cluster';
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** What this machine lacks to run it. */
@@ -38,9 +38,9 @@ export function onServer(
   script: Step['script'],
   ...args: string[]
 ): Step {
-  if (!server) return { script, args, missing: ['real servers (test/env/mysql.sh)'] };
+  if (!server) return { script, needs: 'server', args, missing: ['real servers (test/env/mysql.sh)'] };
   const env = { MYSQLD_DIR: server.folder, ...(before && { MYSQLD_BEFORE_DIR: before.folder }) };
-  return { script, on: server.version, args, env };
+  return { script, on: server.version, needs: 'server', args, env };
 }
 
 export function onImage(
@@ -53,7 +53,7 @@ export function onImage(
   return {
     script,
     on: image,
-    needsCluster: true,
+    needs: 'cluster',
     args: [...(cluster ?? []), `--mysql-image=${image}`, `--next-mysql-image=${next}`, ...args],
     missing: cluster ? [] : ['a cluster (test/env/kind.sh, --kubeconfig)'],
   };

@@ -112,8 +112,9 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   let tally: Tally;
   try {
     const pattern = selectsTests(values.suite, values.only) ? `^(${names.join('|')})` : undefined;
-    // one file after the other: they disturb the operator that they share
-    tally = await runFiles({ files: [...new Set(files)], concurrency: 1, pattern, isVerbose: true });
+    // other files than the contracts disturb the operator that they share
+    const concurrency = values.only === 'contract' ? 3 : 1;
+    tally = await runFiles({ files: [...new Set(files)], concurrency, pattern, isVerbose: true });
   } finally {
     await log.stop();
     await cleanUp(suite, values.keep);

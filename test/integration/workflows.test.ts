@@ -41,7 +41,7 @@ describe('the workflows', () => {
     const servers = ['8.0', '8.4', '9'].map((version) => ({ version, folder: version }));
     const all = everything({ servers, images: ['8.4', '9.7'], cluster: [] });
     for (const only of ['local', 'cluster']) {
-      const steps = all.filter(({ needsCluster = false }) => needsCluster === (only === 'cluster'));
+      const steps = all.filter(({ needs }) => (needs === 'cluster') === (only === 'cluster'));
       const shards: readonly number[] = jobs[only].strategy.matrix.shard;
       const shares = shards.map((shard) => shardOf(steps, shard, shards.length));
       assert.deepEqual(new Set(shares.flat()), new Set(steps));

@@ -20,7 +20,7 @@ const gateWith = (...versions: string[]) =>
   });
 const STEPS = gateWith('8.0.33', '8.4.2', '9.6.0', '9.7.4');
 
-function filesIn({ script, args = [], needsCluster }: Step): readonly string[] {
+function filesIn({ script, args = [], needs }: Step): readonly string[] {
   const suite = script.replace('test:', '');
   const all = filesOf(suite);
   const names = args
@@ -29,9 +29,10 @@ function filesIn({ script, args = [], needsCluster }: Step): readonly string[] {
     .split(',');
   if (!names) return all;
   return names.flatMap((name) => {
-    const files = needsCluster
-      ? clusterFilesOf(suite, name)
-      : all.filter((file) => basename(file) === `${name}.test.ts`);
+    const files =
+      needs === 'cluster'
+        ? clusterFilesOf(suite, name)
+        : all.filter((file) => basename(file) === `${name}.test.ts`);
     assert.notEqual(files.length, 0, `${script} has no ${name}`);
     return files;
   });
@@ -61,11 +62,8 @@ test('a guarantee whose test leaves the gate is found', () => {
 });
 
 test('the contracts of the embedded API run on it and on a real one', () => {
-  const real = STEPS.filter(({ needsCluster }) => needsCluster).flatMap(filesIn);
-  const embedded = [
-    ...filesOf('unit'),
-    ...STEPS.filter(({ needsCluster }) => !needsCluster).flatMap(filesIn),
-  ];
+  const real = STEPS.filter(({ needs }) => needs === 'cluster').flatMap(filesIn);
+  const embedded = [...filesOf('unit'), ...STEPS.filter(({ needs }) => needs !== 'cluster').flatMap(filesIn)];
   const contracts = clusterFilesOf('cluster', 'contract');
   assert.ok(contracts.includes('test/contract/api.test.ts'));
   for (const file of contracts) assert.ok(real.includes(file) && embedded.includes(file), file);
