@@ -19,7 +19,7 @@ export async function readDocument(
   const timer = setTimeout(
     () => late.abort(new StoreError('unavailable', `${key} did not arrive within ${MOST_MINUTES} minutes`)),
     MOST_MINUTES * 60_000,
-  );
+  ).unref();
   try {
     const bytes = await readAtMost(store.get(key, AbortSignal.any([signal, late.signal])), most);
     const values = most / BYTES_PER_VALUE;
