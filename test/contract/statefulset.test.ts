@@ -486,7 +486,12 @@ describe('a pod that a quota forbids', () => {
     );
     await deleteNow(core('resourcequotas', 'few'));
     await until(
-      () => podsOf('quota'),
+      async () => {
+        // a real controller's backoff may have grown to minutes, and a change ends it
+        const body = { metadata: { annotations: { changed: `${Math.floor(Date.now() / 1_000)}` } } };
+        if (endpoint.real) await wire.call('PATCH', sets('quota'), { body, type: MERGE });
+        return podsOf('quota');
+      },
       (pods) => pods.length === 2,
     );
   });
