@@ -140,6 +140,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     CLONE_ADMIN: '8.0.17 to 9.7.4',
     GROUP_REPLICATION_STREAM: '8.0.27 to 9.7.4',
   },
+  replica_word: { SLAVE: '5.7.22 to 8.0.21', REPLICA: '8.0.22 to 9.7.4' },
   recovery_account: {
     [`CHANGE MASTER TO MASTER_USER = 'mysql_replication', MASTER_PASSWORD = X ${CHANNEL}`]:
       '5.7.22 to 8.0.22',
@@ -152,14 +153,6 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
       '5.7.22 to 8.0.22',
     "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = 'X', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';":
       '8.0.23 to 9.7.4',
-  },
-  replay_log: {
-    "CHANGE MASTER TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';":
-      '5.7.22 to 8.0.22',
-    "START SLAVE SQL_THREAD FOR CHANNEL 'restore';": '5.7.22 to 8.0.22',
-    "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = 'relay-restore.000001', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';":
-      '8.0.23 to 9.7.4',
-    "START REPLICA SQL_THREAD FOR CHANNEL 'restore';": '8.0.23 to 9.7.4',
   },
   replay_status: {
     "SHOW SLAVE STATUS FOR CHANNEL 'restore'": '5.7.22 to 8.0.21',

@@ -23,7 +23,8 @@ test('only the driver imports values of mysql2', () => {
 });
 
 test('the scripts set what the preamble sets', () => {
-  for (const assignment of [NO_LIMITS, ...NO_SLOW_LOG.split(', ')])
+  // a donor refuses the replication account the rest of NO_SLOW_LOG
+  for (const assignment of [NO_LIMITS, ...NO_SLOW_LOG.split(', ', 1)])
     assert.ok(read('src/mysql/scripts/job/clone.sh').includes(assignment), assignment);
   assert.ok(read('src/mysql/scripts/lib/accounts.sh').includes(NO_SLOW_LOG));
 });

@@ -31,16 +31,19 @@ WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAV
   table=$answer
   [ -n "$table" ]
 }
+open_channel() { # on the files that are there. Sets `files`
+  files=("$JOB"/log/relay-restore.[0-9]*)
+  printf '%s\n' "${files[@]}" >"$JOB/log/relay-restore.index"
+  own "$(replay_channel "${files[0]##*/}")"
+}
 # When one of a file's last transactions fails, the server may note the start of the next file as its position, and cannot resume from there.
 # So the channel begins anew with the oldest file that is left, and skips by GTID what it has
 rewind() {
-  local left=("$JOB"/log/relay-restore.[0-9]*)
   # the reset deletes the files that it finds
   rm -rf "$JOB/log.kept"; mv "$JOB/log" "$JOB/log.kept"; mkdir "$JOB/log"
   own "$(forget_sources) FOR CHANNEL 'restore'"
   rm -r "$JOB/log"; mv "$JOB/log.kept" "$JOB/log"
-  printf '%s\n' "${left[@]}" >"$JOB/log/relay-restore.index"
-  own "$(replay_channel "${left[0]##*/}")"
+  open_channel
 }
 # The server can tolerate errors only in all tables at once. So the rows of these tables are left out, and only up to the next statement, which may
 # give their names to InnoDB tables
@@ -77,15 +80,14 @@ look() { # sets `running`, `error_number`, `source_position`, and how many bytes
 replay() { # replay GTID_SET (a literal): returns when the server has these transactions, or when the log has no more
   local running reached files sizes=() total=0 size was_busy=yes error_number source_position table ignored='' statements='' wait=$LOOK told=$SECONDS
   has_log || return 0
-  files=("$JOB"/log/relay-restore.[0-9]*)
-  printf '%s\n' "${files[@]}" >"$JOB/log/relay-restore.index"
+  open_channel
   # a month has more files than one command takes
   while [ "${#sizes[@]}" -lt "${#files[@]}" ]; do mapfile -t -O "${#sizes[@]}" sizes < <(stat -c %s "${files[@]:${#sizes[@]}:1000}"); done
   for size in "${sizes[@]}"; do total=$((total + size)); done
   load_zones
   [ ! -d "$RECORDED" ] || own "$(<"$RECORDED/dynamic.sql")"
   say "replaying $((total / 1048576)) MiB"
-  own "$(replay_log)"
+  resume
   while own "SELECT WAIT_FOR_EXECUTED_GTID_SET($1, $wait)"; [ "$answer" != 0 ]; do
     look
     if [ "$running" != Yes ]; then

@@ -92,30 +92,25 @@ replication_privileges() {
   if can_clone; then echo CLONE_ADMIN; fi
   if ! uses_xcom; then echo GROUP_REPLICATION_STREAM; fi
 }
+replica_word() { if at_least 8.0.22; then echo REPLICA; else echo SLAVE; fi; }
 recovery_account() { # recovery_account PASSWORD (a literal): the account with which this member recovers from another one
-  if at_least 8.0.23; then
-    echo "CHANGE REPLICATION SOURCE TO SOURCE_USER = 'mysql_replication', SOURCE_PASSWORD = $1 FOR CHANNEL 'group_replication_recovery'"
-  else
-    echo "CHANGE MASTER TO MASTER_USER = 'mysql_replication', MASTER_PASSWORD = $1 FOR CHANNEL 'group_replication_recovery'"
-  fi
+  local word=SOURCE change='REPLICATION SOURCE'
+  at_least 8.0.23 || word=MASTER change=MASTER
+  echo "CHANGE $change TO ${word}_USER = 'mysql_replication', ${word}_PASSWORD = $1 FOR CHANNEL 'group_replication_recovery'"
 }
-forget_sources() { if at_least 8.0.22; then echo 'RESET REPLICA ALL'; else echo 'RESET SLAVE ALL'; fi; }
+forget_sources() { echo "RESET $(replica_word) ALL"; }
 # A log is replayed through a channel of the name `restore`, which is also in the names of its files (src/backup/restore/relay.ts)
 replay_channel() { # replay_channel FIRST_FILE
-  if at_least 8.0.23; then echo "CHANGE REPLICATION SOURCE TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, SOURCE_HOST = 'none' FOR CHANNEL 'restore';"
-  else echo "CHANGE MASTER TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, MASTER_HOST = 'none' FOR CHANNEL 'restore';"; fi
+  local word=SOURCE change='REPLICATION SOURCE'
+  at_least 8.0.23 || word=MASTER change=MASTER
+  echo "CHANGE $change TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, ${word}_HOST = 'none' FOR CHANNEL 'restore';"
 }
-replay_log() {
-  replay_channel relay-restore.000001
-  if at_least 8.0.23; then echo "START REPLICA SQL_THREAD FOR CHANNEL 'restore';"; else echo "START SLAVE SQL_THREAD FOR CHANNEL 'restore';"; fi
-}
-replay_status() { if at_least 8.0.22; then echo "SHOW REPLICA STATUS FOR CHANNEL 'restore'"
-  else echo "SHOW SLAVE STATUS FOR CHANNEL 'restore'"; fi; }
+replay_status() { echo "SHOW $(replica_word) STATUS FOR CHANNEL 'restore'"; }
 resume_replay() { # resume_replay TABLES: without the changes to these. UNTIL and FOR CHANNEL may follow
   echo "CHANGE REPLICATION FILTER REPLICATE_IGNORE_TABLE = ($1) FOR CHANNEL 'restore';"
-  if at_least 8.0.22; then echo 'START REPLICA SQL_THREAD'; else echo 'START SLAVE SQL_THREAD'; fi
+  echo "START $(replica_word) SQL_THREAD"
 }
-end_replay() { if at_least 8.0.22; then echo "STOP REPLICA FOR CHANNEL 'restore'"; else echo "STOP SLAVE FOR CHANNEL 'restore'"; fi; }
+end_replay() { echo "STOP $(replica_word) FOR CHANNEL 'restore'"; }
 
 # --- fencing (src/mysql/group/fence.ts): without this member action, an elected primary stays read-only
 FENCE_ACTION=mysql_disable_super_read_only_if_primary
