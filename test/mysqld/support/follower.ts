@@ -38,6 +38,9 @@ export async function aFollower(
   const follow = { host: '127.0.0.1', port: source.port, credentialsSecret: 'old' };
   await site.setSecret('old', MOVER);
   await site.apply('db', { size, follow, ...spec });
+  await eventually('the seeded member is the primary', 90, async () =>
+    Boolean((await site.mysql('db')).status?.primary),
+  );
   await site.until('db', 'Following');
   const sql = (...statements: string[]) => site.sql('db', statements);
   const ids = async () => (await sql('SELECT id FROM app.t ORDER BY id')).map(({ id }) => Number(id));
