@@ -11,7 +11,7 @@ import { Cgroup, noCgroup } from '../support/cgroup.ts';
 import { clientsOf } from '../support/clients.ts';
 import { contentOf, executedOn } from '../support/content.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
-import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { INSTALLED, noMysqld, uncached, without } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
 import { freePorts, type Pod } from '../support/pod.ts';
 
@@ -252,7 +252,9 @@ describe('clone.sh', { skip }, () => {
   });
 
   test('says when its server needed more memory than the limit', { skip: noCgroup }, async () => {
-    const job = await jobFor(machine, server);
+    await using onDisk = await Machine.onDisk();
+    const job = await jobFor(onDisk, server);
+    job.image = uncached();
     using small = new Cgroup(64);
     job.cgroup = small;
     await assert.rejects(
