@@ -66,12 +66,18 @@ const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}
   OR t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND t.PROCESSLIST_ID IN
     (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '_client_name' AND ATTR_VALUE LIKE 'Node-MySQL%'))`;
 
+/**
+ * The `+ 0` keeps the server off the workers' index on THREAD_ID. While STOP REPLICA waits, that index reads
+ * the freed sessions of the workers that have ended, and mysqld can crash (seen on 8.4.2).
+ */
+const IS_WORKER = 'w.THREAD_ID + 0 = t.THREAD_ID';
+
 /** Without a derived table: during an election the server refuses a query that names any table outside performance_schema (error 4094). */
 const SESSIONS = `SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, t.PROCESSLIST_TIME AS unchanged, ${IS_OWN} AS own,
     w.THREAD_ID IS NOT NULL AS applies, ${BEHIND} AS behind, ${IS_DDL} AS ddl, ${HAS_LOCKS} AS locks,
     ${holds('GLOBAL', "'INTENTION_EXCLUSIVE'")} AS writes, ${ofThread(AGE, TRANSACTIONS)} AS transaction_age, ${ofThread(AGE, STATEMENTS)} AS statement_age,
     ${ofThread("MAX(IF(EVENT_NAME LIKE 'statement/sql/%', SUBSTRING(EVENT_NAME, 15), NULL))", STATEMENTS)} AS type
-  FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w USING (THREAD_ID)
+  FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w ON ${IS_WORKER}
   WHERE (t.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR t.NAME = 'thread/sql/event_worker' OR w.THREAD_ID IS NOT NULL)
     AND (${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
   ORDER BY ddl DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;

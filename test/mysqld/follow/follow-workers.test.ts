@@ -4,6 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { AGENT_CONTAINER } from '../../../src/api/names.ts';
 import { showsJoinDeadlock } from '../../../src/mysql/dialect.ts';
 import { CHANNEL_LOCK, FOR_CHANNEL } from '../../../src/mysql/group/channel.ts';
+import { readActivities } from '../../../src/mysql/group/server-sessions.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aFollower, type Follower, noFollower } from '../support/follower.ts';
 import { INSTALLED } from '../support/installation.ts';
@@ -96,6 +97,16 @@ describe('a follower with several workers', { skip }, () => {
     await eventually('it has several', 60, async () => (await follower.workers()) > 1);
     await delay(0);
     await assertFollows();
+  });
+
+  test('has its sessions listed without the index that can crash mysqld while workers stop', async () => {
+    const keys: unknown[] = [];
+    await readActivities(async (query) => {
+      const plan = await follower.sql(`EXPLAIN FORMAT=TRADITIONAL ${query}`);
+      keys.push(...plan.filter(({ table }) => table === 'w').map(({ key }) => key));
+      return [];
+    });
+    assert.deepEqual(keys, [null]);
   });
 
   test('goes back to one before a member joins', async () => {
