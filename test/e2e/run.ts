@@ -106,6 +106,10 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   rmSync(suite.dumps, { recursive: true, force: true });
   progress(`installing ${image}`);
   await install(suite.overlay);
+  const isContract = values.only === 'contract';
+  // the contracts are about the API alone, and the operator would start pods for each of their many Mysqls
+  if (isContract)
+    await kubectl('delete', 'apiserversource', '-n', NAMESPACE, '--all', '--cascade=foreground');
   const log = collectLog(suite.log);
   process.env.CLUSTER_SUITE = JSON.stringify(suite);
   if (process.env.KUBECONFIG) process.env.CONTRACT_KUBECONFIG = process.env.KUBECONFIG;
@@ -113,10 +117,11 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
   try {
     const pattern = selectsTests(values.suite, values.only) ? `^(${names.join('|')})` : undefined;
     // other files than the contracts disturb the operator that they share
-    const concurrency = values.only === 'contract' ? 3 : 1;
+    const concurrency = isContract ? 3 : 1;
     tally = await runFiles({ files: [...new Set(files)], concurrency, pattern, isVerbose: true });
   } finally {
     await log.stop();
+    if (isContract) await kubectl('apply', '-k', suite.overlay);
     await cleanUp(suite, values.keep);
   }
   return conclude(tally);
