@@ -67,9 +67,9 @@ describe('a Mysql with backups', { skip: noSite, concurrency: true }, () => {
       "SELECT REPLACE(@@gtid_executed, '\\n', '') AS gtids",
     ]);
     const long = site.sql('busy', ['INSERT INTO app.t VALUES (SLEEP(15))']).then(() => 'committed', String);
-    await eventually('the write runs', 30, async () => {
+    await eventually('the write is old enough to be waited for', 30, async () => {
       const query =
-        "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND INFO LIKE 'INSERT%'";
+        "SELECT 1 FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep' AND INFO LIKE 'INSERT%' AND TIME >= 2";
       return (await site.sql('busy', [query])).length > 0;
     });
     await site.patch('busy', { size: 0 });
