@@ -19,12 +19,24 @@ const STRIPPED = new RegExp(`(${VERBATIM.source})|${COMMENT.source}|^ +`, 'gm');
  */
 export const stripComments = (script: string): string => script.replace(STRIPPED, '$1');
 
+const QUOTED = /\\.|'[^']*'|"(?:\\.|\$\([^()\n]*\)|[^"\\])*"/;
+/** Tests, arithmetic and expansions, which have a syntax of their own. */
+const BRACKETED = /\[\[ .*? \]\]|\(\(.*\)\)|\$\{.*?\}/;
+const SPARE = /^#!.*| (?=\|\|? |&& |;;)|(?<= \|\|?| &&|;) (?![;&])|(?<=["'a-z]) (?=[<>][^(<])/;
+const SQUEEZED = new RegExp(
+  `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${SPARE.source}`,
+  'gm',
+);
+
+/** Drops the blanks around operators, and the shebang: every script is given to bash by name. */
+const squeeze = (uncommented: string): string => uncommented.replace(SQUEEZED, '$1');
+
 /** Without comments. Throws when there are none: a function without its scripts must not start. */
 export function scriptsIn(folder: string): Scripts {
   const scripts: Record<string, string> = {};
   for (const path of globSync('**/*.sh', { cwd: folder }).sort()) {
     if (basename(path) in scripts) throw new Error(`${path} has the name of another script in ${folder}`);
-    scripts[basename(path)] = stripComments(readFileSync(join(folder, path), 'utf8'));
+    scripts[basename(path)] = squeeze(stripComments(readFileSync(join(folder, path), 'utf8')));
   }
   if (Object.keys(scripts).length === 0) throw new Error(`there are no scripts in ${folder}`);
   return scripts;

@@ -81,36 +81,36 @@ export function storageSettings(bytes: number, percent: number | undefined, conf
 const BASE: readonly string[] = [
   '# Written by mysql-operator: changes are overwritten. Set variables in spec.config of the Mysql.',
   '[mysqld]',
-  '# every acknowledged write is on disk',
+  // every acknowledged write is on disk
   'sync_binlog = 1',
   'innodb_flush_log_at_trx_commit = 1',
-  '# what Group Replication asks for',
+  // what Group Replication asks for
   'gtid_mode = ON',
   'enforce_gtid_consistency = ON',
   'log_bin = binlog',
   'binlog_format = ROW',
   'relay_log = relay',
-  '# an applied relay log is deleted only when it is complete, by default at 1 GiB',
+  // an applied relay log is deleted only when it is complete, by default at 1 GiB
   'max_relay_log_size = 16M',
-  '# purged undo pages are freed after so many batches of 5 MB: the default of 128 would fill a small volume',
+  // purged undo pages are freed after so many batches of 5 MB: the default of 128 would fill a small volume
   'loose_innodb_purge_rseg_truncate_frequency = 16',
   'disabled_storage_engines = "MyISAM,BLACKHOLE,FEDERATED,ARCHIVE"',
-  '# triggers and functions without SUPER: the check protects only statement-based replication',
+  // triggers and functions without SUPER: the check protects only statement-based replication
   'loose_log_bin_trust_function_creators = ON',
-  '# a started member serves nothing stale: it is read-only until the group makes it the primary',
+  // a started member serves nothing stale: it is read-only until the group makes it the primary
   'super_read_only = ON',
   'loose_group_replication_start_on_boot = OFF',
   'loose_group_replication_bootstrap_group = OFF',
   'loose_group_replication_single_primary_mode = ON',
-  '# measured: 0 expels a dead member after about 6.5 s, any other value after 21 s',
+  // measured: 0 expels a dead member after about 6.5 s, any other value after 21 s
   'loose_group_replication_member_expel_timeout = 0',
   'loose_group_replication_autorejoin_tries = 3',
-  '# a primary that is cut off from the majority fences itself',
+  // a primary that is cut off from the majority fences itself
   'loose_group_replication_unreachable_majority_timeout = 20',
-  '# a new primary answers once it has what the old one acknowledged; the default since 8.4',
+  // a new primary answers once it has what the old one acknowledged; the default since 8.4
   'loose_group_replication_consistency = BEFORE_ON_PRIMARY_FAILOVER',
   'loose_group_replication_exit_state_action = READ_ONLY',
-  '# a joining member that reaches nobody tries again soon, not after a minute: DNS may not know the others yet',
+  // a joining member that reaches nobody tries again soon, not after a minute: DNS may not know the others yet
   'loose_group_replication_recovery_reconnect_interval = 3',
   'loose_group_replication_recovery_use_ssl = ON',
   'loose_group_replication_ssl_mode = REQUIRED',
