@@ -1,0 +1,89 @@
+/** Who waits for whose lock. Only performance_schema is read, which a server allows during an election too. */
+
+type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
+
+export interface LockWait {
+  /** Session ids, as KILL takes them. */
+  readonly waiter: number;
+  readonly holder: number;
+  /** The holder's. */
+  readonly user: string;
+  /** For a person, as `table shop.orders`. */
+  readonly object: string;
+}
+
+/** The rest show once these have ended. */
+const MOST = 500;
+
+/** A condition on the waiting thread `w`: it applies transactions for any channel. */
+export const IS_APPLIER =
+  "w.NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql', 'thread/sql/slave_worker', 'thread/sql/slave_sql')";
+/** The server's own threads are never named as holders: nobody may end them. */
+const IS_CLIENT =
+  "(h.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR h.NAME = 'thread/sql/event_worker')";
+
+const WRITES = "'SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'";
+const NO_WRITES = "'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'";
+const UPGRADABLE = `'SHARED_UPGRADABLE', ${NO_WRITES}`;
+/** One half of the symmetric compatibility matrix of metadata locks (sql/mdl.cc). */
+const excludes = (one: string, other: string): string =>
+  `${one} = 'EXCLUSIVE' OR ${one} = 'SHARED' AND ${other} = 'INTENTION_EXCLUSIVE'
+  OR ${one} = 'SHARED_NO_READ_WRITE' AND ${other} NOT IN ('SHARED', 'SHARED_HIGH_PRIO')
+  OR ${one} IN ('SHARED_READ_ONLY', ${NO_WRITES}) AND ${other} IN (${WRITES})
+  OR ${one} IN (${UPGRADABLE}) AND ${other} IN (${UPGRADABLE})`;
+/** Ordinary reads and writes also queue behind a stronger request that is still pending. */
+const IS_AHEAD = `held.LOCK_STATUS = 'PENDING' AND held.LOCK_TYPE IN ('SHARED', 'EXCLUSIVE', ${NO_WRITES})
+  AND wanted.LOCK_TYPE IN ('INTENTION_EXCLUSIVE', 'SHARED_READ', ${WRITES})`;
+
+const countOf = (type: string): string =>
+  `(SELECT COUNT_STAR FROM performance_schema.events_statements_summary_by_thread_by_event_name
+    WHERE THREAD_ID = h.THREAD_ID AND EVENT_NAME = 'statement/sql/${type}')`;
+const HAS_LOCKED_TABLES = `${countOf('lock_tables')} > ${countOf('unlock_tables')}`;
+/** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
+const IS_READ_LOCAL = `held.LOCK_TYPE = 'SHARED_READ' AND wanted.LOCK_TYPE IN (${WRITES}) AND ${HAS_LOCKED_TABLES}`;
+
+const select = (object: string): string =>
+  `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user, ${object} AS object`;
+const OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
+  CONCAT(LOWER(held.OBJECT_TYPE), ' ', CONCAT_WS('.', held.OBJECT_SCHEMA, held.OBJECT_NAME)))`;
+
+const QUERIES = {
+  metadata: `${select(OBJECT)} FROM performance_schema.threads w
+    JOIN performance_schema.metadata_locks wanted ON wanted.OWNER_THREAD_ID = w.THREAD_ID AND wanted.LOCK_STATUS = 'PENDING'
+    JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = wanted.OBJECT_TYPE
+      AND IFNULL(HEX(held.OBJECT_SCHEMA), '') = IFNULL(HEX(wanted.OBJECT_SCHEMA), '')
+      AND IFNULL(HEX(held.OBJECT_NAME), '') = IFNULL(HEX(wanted.OBJECT_NAME), '')
+    JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
+    WHERE (held.LOCK_STATUS = 'GRANTED' OR ${IS_AHEAD})
+      AND (${excludes('held.LOCK_TYPE', 'wanted.LOCK_TYPE')} OR ${excludes('wanted.LOCK_TYPE', 'held.LOCK_TYPE')} OR ${IS_READ_LOCAL})`,
+  /** FLUSH TABLES waits for the tables that were open when it began. */
+  flush: `${select(OBJECT)} FROM performance_schema.threads w
+    JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = 'TABLE' AND held.LOCK_STATUS = 'GRANTED'
+    JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
+    WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE
+      AND held.OBJECT_SCHEMA <> 'performance_schema'
+      AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 OR ${HAS_LOCKED_TABLES})`,
+  /** Since 8.0. */
+  row: `${select("'rows'")} FROM performance_schema.data_lock_waits waits
+    JOIN performance_schema.threads w ON w.THREAD_ID = waits.REQUESTING_THREAD_ID
+    JOIN performance_schema.threads h ON h.THREAD_ID = waits.BLOCKING_THREAD_ID WHERE TRUE`,
+} as const;
+
+export type LockKind = keyof typeof QUERIES;
+
+/** `waiters`: a condition on `w`, a row of performance_schema.threads. A pair of sessions may show more than once. */
+export async function readLockWaits(
+  rows: Rows,
+  waiters: string,
+  kind: LockKind = 'metadata',
+): Promise<LockWait[]> {
+  const found = await rows(
+    `${QUERIES[kind]} AND (${waiters}) AND ${IS_CLIENT} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MOST}`,
+  );
+  return found.map(({ waiter, holder, user, object }) => ({
+    waiter: Number(waiter),
+    holder: Number(holder),
+    user: String(user),
+    object: String(object),
+  }));
+}
