@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const ROOT = join(import.meta.dirname, '..');
 
 export const SUITES: Readonly<Record<string, readonly string[]>> = {
-  unit: ['test/{simulation,contract,repo,support,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
+  unit: ['test/{simulation,contract,repo,support,workload,bench/pairs}/**/*.test.ts', 'src/**/*.test.ts'],
   // the tests on the fakes that take too long for `npm test`
   simulation: [
     'test/simulation/runner/scenarios.test.ts',

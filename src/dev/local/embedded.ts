@@ -228,7 +228,14 @@ function showReadiness({ api }: EmbeddedCluster, show: Show, servers: Servers | 
       const password = valueIn(secret as Secret | undefined, SECRET_KEY.root) ?? '';
       show.client(`${namespace}/${service}`, servers.client, port, password);
     };
-    if (begins('Ready')) void servers.primaryPort({ namespace, name }).then(showClient(name));
+    const showReads = (readPort: number) =>
+      show.say(`Its read Service is on port ${readPort}.`, { readsOf: `${namespace}/${name}`, readPort });
+    if (begins('Ready'))
+      void servers
+        .primaryPort({ namespace, name })
+        .then(showClient(name))
+        .then(() => servers.readPort({ namespace, name }))
+        .then(showReads);
     if (begins('PoolerReady'))
       void servers.poolerPort({ namespace, name }).then(showClient(poolerName(name)));
   });

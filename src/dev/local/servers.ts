@@ -1,7 +1,7 @@
 /** Real MySQL servers for `npm start`, and a real client's way to their primary. */
 import { mkdirSync, readdirSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { type MysqlRef, poolerName, primaryServiceName } from '../../api/names.ts';
+import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '../../api/names.ts';
 import { readFrom } from '../../backup/archiver/function.ts';
 import type { Ports as ArchivePorts } from '../../backup/archiver/run.ts';
 import type { AskPooler } from '../../controller/features/pooler/observe.ts';
@@ -45,6 +45,7 @@ export interface Servers extends AsyncDisposable {
   connect(api: Api, names: Readonly<Record<string, string>>): void;
   /** The local port that leads to the primary of a Mysql. */
   primaryPort(ref: MysqlRef): Promise<number>;
+  readPort(ref: MysqlRef): Promise<number>;
   poolerPort(ref: MysqlRef): Promise<number>;
 }
 
@@ -88,6 +89,8 @@ async function startServers(
         });
       },
       reach,
+      // set by test/workload/local.ts
+      cgroups: JSON.parse(process.env.POD_CGROUPS ?? '{}'),
       env: () => ({ STORE_ENDPOINT: store.url }),
     }),
   );
@@ -107,6 +110,7 @@ async function startServers(
       [api, names] = [served, known];
     },
     primaryPort: ({ namespace, name }) => reach(namespace, primaryServiceName(name), FIRST_PORT),
+    readPort: ({ namespace, name }) => reach(namespace, readServiceName(name)),
     poolerPort: ({ namespace, name }) => reach(namespace, poolerName(name), FIRST_PORT),
     async [Symbol.asyncDispose]() {
       for (const port of ports.values()) await (await port)[Symbol.asyncDispose]();

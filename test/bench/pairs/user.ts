@@ -1,20 +1,13 @@
 /** A user who follows the advice of the status where it is right, and notes where it is not. */
-import type { Mysql, MysqlStatus } from '../../../src/api/mysql.ts';
+import type { Mysql } from '../../../src/api/mysql.ts';
 import { ANNOTATION } from '../../../src/api/names.ts';
 import { signal } from '../../e2e/support/members.ts';
+import { offeredIn } from '../../support/offers.ts';
 import type { Scene } from './faults.ts';
 import { SIZE } from './pair.ts';
 
 /** Milliseconds that the status may take to notice that a node is back. */
 const NOTICES_WITHIN = 10_000;
-
-/** The members whose loss the status offers to accept. */
-export function offeredIn(status: MysqlStatus | undefined): string[] {
-  const offers = (status?.conditions ?? []).map(
-    ({ message }) => message.split(`${ANNOTATION.acceptDataLoss}: `)[1] ?? '',
-  );
-  return [...new Set(offers.flatMap((offer) => /^[\w,-]+/.exec(offer)?.[0].split(',') ?? []))];
-}
 
 /** Its node is connected and its server's process is there, whether that answers or not. */
 async function isReachable(pod: string, { at, backAt }: Scene): Promise<boolean> {

@@ -23,11 +23,11 @@ export type Rows = Record<string, unknown>[];
 
 export class Site implements AsyncDisposable {
   readonly #start: Start;
-  readonly #kubeconfig: string;
+  readonly kubeconfig: string;
   readonly #client: KubernetesClient;
 
   private constructor(start: Start, kubeconfig: string, client: KubernetesClient) {
-    [this.#start, this.#kubeconfig, this.#client] = [start, kubeconfig, client];
+    [this.#start, this.kubeconfig, this.#client] = [start, kubeconfig, client];
   }
 
   static async create(...options: string[]): Promise<Site> {
@@ -47,7 +47,7 @@ export class Site implements AsyncDisposable {
   }
 
   async kubectl(args: readonly string[], input = ''): Promise<string> {
-    const run = promisify(execFile)('kubectl', [`--kubeconfig=${this.#kubeconfig}`, ...args], {
+    const run = promisify(execFile)('kubectl', [`--kubeconfig=${this.kubeconfig}`, ...args], {
       maxBuffer: 2 ** 26,
     });
     run.child.stdin?.on('error', () => undefined).end(input);
@@ -55,7 +55,7 @@ export class Site implements AsyncDisposable {
   }
 
   plugin(...args: string[]): PluginRun {
-    return runPlugin([`--kubeconfig=${this.#kubeconfig}`, ...args], '');
+    return runPlugin([`--kubeconfig=${this.kubeconfig}`, ...args], '');
   }
 
   async apply(name: string, spec: Partial<MysqlSpec>): Promise<void> {
@@ -135,6 +135,12 @@ export class Site implements AsyncDisposable {
   /** Of the Service. Known once the Mysql has been Ready. */
   async port(name: string): Promise<number> {
     return Number((await this.#start.reported('client', ({ client }) => client === `default/${name}`)).port);
+  }
+
+  async readPort(name: string): Promise<number> {
+    return Number(
+      (await this.#start.reported('readsOf', ({ readsOf }) => readsOf === `default/${name}`)).readPort,
+    );
   }
 
   /** As root, once; through the Service, or on the member at this port. */

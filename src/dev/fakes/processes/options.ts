@@ -11,6 +11,8 @@ export interface ProcessesOptions {
   readonly resolve: (text: string) => string;
   /** A port of this machine that follows the selector of a Service. */
   readonly reach?: (namespace: string, service: string) => Promise<number>;
+  /** Real memory limits for the container mysqld, by pod: its /sys/fs/cgroup, and its cgroup.procs. */
+  readonly cgroups?: Readonly<Record<string, { readonly mount: string; readonly processes: string }>>;
   /** More variables for all containers. */
   readonly env: () => Readonly<Record<string, string>>;
 }

@@ -30,7 +30,7 @@ import { HERE, isListening, type PortBook } from './ports.ts';
 import { Sidecar } from './sidecar.ts';
 
 export interface PodOptions
-  extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'reach' | 'env'> {
+  extends Pick<ProcessesOptions, 'installation' | 'folder' | 'resolve' | 'reach' | 'cgroups' | 'env'> {
   readonly pod: JsonObject;
   readonly address: string;
   readonly book: PortBook;
@@ -219,6 +219,10 @@ export class PodProcesses implements Running {
     return Promise.all([...this.#sidecars.values()].map((sidecar) => sidecar.end(seconds)));
   }
 
+  get #cgroup() {
+    return this.#options.cgroups?.[nameOf(this.#options.pod)];
+  }
+
   get #grace(): number {
     return Number(at(this.#options.pod, 'spec', 'terminationGracePeriodSeconds') ?? 30);
   }
@@ -350,6 +354,7 @@ export class PodProcesses implements Running {
           .map((arg) => PROGRAMS[arg] ?? this.#here(container, arg)),
       ],
       env: this.#environment(container),
+      cgroup: name === 'mysqld' ? this.#cgroup?.processes : undefined,
       log: (text) => void this.#logs.set(name, ((this.#logs.get(name) ?? '') + text).slice(-LOG)),
     });
   }
@@ -381,7 +386,7 @@ export class PodProcesses implements Running {
       MYSQL: installation.mysql,
       MYSQLD_INIT_OPTIONS: installation.options.map((option) => `--${option}`).join(' '),
       EXTRA_CONFIG: [...installation.options, `bind_address=${HERE}`].join('\n'),
-      CGROUP: join(folder, 'cgroup'),
+      CGROUP: this.#cgroup?.mount ?? join(folder, 'cgroup'),
       TERMINATION_LOG: join(folder, 'termination-log'),
       ...env(),
     };

@@ -19,7 +19,8 @@ export async function forward(
 ): Promise<ServicePort> {
   const open = new Set<Socket>();
   const server = createServer({ noDelay: true }, (near) => {
-    const [port] = portsOf(api, book, namespace, service);
+    const ports = portsOf(api, book, namespace, service);
+    const port = ports[service.endsWith('-read') ? Math.floor(Math.random() * ports.length) : 0];
     if (!port) return void near.destroy();
     const far = connect({ port, host: HERE, noDelay: true });
     for (const socket of [near, far]) {

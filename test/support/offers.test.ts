@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MysqlStatus } from '../../../src/api/mysql.ts';
-import { acceptLossOf } from '../../../src/controller/decide/sentences.ts';
-import type { Facts } from '../../../src/controller/facts/facts.ts';
-import { offeredIn } from './user.ts';
+import type { MysqlStatus } from '../../src/api/mysql.ts';
+import { acceptLossOf } from '../../src/controller/decide/sentences.ts';
+import type { Facts } from '../../src/controller/facts/facts.ts';
+import { offeredIn } from './offers.ts';
 
 const saying = (...messages: string[]) =>
   ({ conditions: messages.map((message) => ({ message })) }) as MysqlStatus;

@@ -1,0 +1,10 @@
+import type { MysqlStatus } from '../../src/api/mysql.ts';
+import { ANNOTATION } from '../../src/api/names.ts';
+
+/** The members whose loss the status offers to accept. */
+export function offeredIn(status: MysqlStatus | undefined): string[] {
+  const offers = (status?.conditions ?? []).map(
+    ({ message }) => message.split(`${ANNOTATION.acceptDataLoss}: `)[1] ?? '',
+  );
+  return [...new Set(offers.flatMap((offer) => /^[\w,-]+/.exec(offer)?.[0].split(',') ?? []))];
+}

@@ -1,0 +1,73 @@
+/** A connection of the application, through a Service. */
+import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise';
+
+const CONNECT_TIMEOUT_MS = 3_000;
+export const REQUEST_TIMEOUT_MS = 10_000;
+export const JOB_TIMEOUT_MS = 120_000;
+
+export const errnoOf = (error: unknown): number => Number((error as { errno?: number }).errno);
+
+/** The server, or the account, has no connection left. */
+export const isFull = (error: unknown): boolean => [1040, 1203, 1226].includes(errnoOf(error));
+
+export class Client implements Disposable {
+  serverId = 0;
+  isOpen = true;
+  readonly #connection: Connection;
+  readonly #timeoutMs: number;
+
+  private constructor(connection: Connection, timeoutMs: number) {
+    [this.#connection, this.#timeoutMs] = [connection, timeoutMs];
+    connection.on('error', () => this.close());
+  }
+
+  static async open(uri: string, timeoutMs = REQUEST_TIMEOUT_MS): Promise<Client> {
+    const client = new Client(await createConnection({ uri, connectTimeout: CONNECT_TIMEOUT_MS }), timeoutMs);
+    try {
+      client.serverId = await client.number('SELECT @@server_id');
+      return client;
+    } catch (error) {
+      client.close();
+      throw error;
+    }
+  }
+
+  /** With `values`, as a prepared statement. */
+  async query(sql: string, values?: (number | Buffer)[]): Promise<RowDataPacket[]> {
+    const options = { sql, timeout: this.#timeoutMs, rowsAsArray: true };
+    const [rows] = await (values
+      ? this.#connection.execute<RowDataPacket[]>(options, values)
+      : this.#connection.query<RowDataPacket[]>(options));
+    return rows;
+  }
+
+  async number(sql: string): Promise<number> {
+    return Number((await this.query(sql))[0]?.[0]);
+  }
+
+  close(): void {
+    this.isOpen = false;
+    this.#connection.destroy();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+}
+
+/** One slot of a pool: it keeps its connection, and opens another after any error. */
+export function pooled(uri: string, setUp?: string) {
+  let client: Client | undefined;
+  return async (use: (client: Client) => Promise<unknown>): Promise<void> => {
+    try {
+      if (!client?.isOpen) {
+        client = await Client.open(uri);
+        if (setUp) await client.query(setUp);
+      }
+      await use(client);
+    } catch (error) {
+      client?.close();
+      throw error;
+    }
+  };
+}

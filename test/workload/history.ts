@@ -1,0 +1,69 @@
+/** What was seen during a part of a run, and the figures that follow from it. Times are milliseconds since 1970. */
+import type { MysqlStatus } from '../../src/api/mysql.ts';
+import type { AppEvent, Read, Write } from './events.ts';
+
+export interface Span {
+  readonly from: number;
+  readonly until: number;
+}
+
+export interface StatusChange {
+  readonly at: number;
+  readonly status: MysqlStatus | undefined;
+}
+
+/** The span is what counts. The lists are in order, and may begin before it. */
+export interface History extends Span {
+  readonly events: readonly AppEvent[];
+  readonly statuses: readonly StatusChange[];
+}
+
+export const secondsOf = ({ from, until }: Span): number => (until - from) / 1_000;
+const most = (values: readonly number[]): number => values.reduce((a, b) => Math.max(a, b), 0);
+
+export const eventsIn = ({ events, from, until }: History): AppEvent[] =>
+  events.filter(({ at }) => at >= from && at <= until);
+
+/** With the one that held at its beginning. */
+export const statusesDuring = (statuses: readonly StatusChange[], { from, until }: Span): StatusChange[] =>
+  statuses.filter(
+    ({ at }, index) => at <= until && (statuses[index + 1]?.at ?? Number.POSITIVE_INFINITY) > from,
+  );
+
+export const isHeartbeat = (event: AppEvent): event is Write =>
+  event.kind === 'write' && event.table === 'heartbeats';
+
+/** Also before the first and after the last, so that an outage without an end counts. */
+function gapsBetween(history: History, counts: (event: AppEvent) => boolean): Span[] {
+  const times = eventsIn(history).flatMap((event) => (counts(event) ? event.at : []));
+  return [history.from, ...times].map((from, index) => ({ from, until: times[index] ?? history.until }));
+}
+
+export const writeGaps = (history: History): Span[] => gapsBetween(history, isHeartbeat);
+
+/** The age of a read is the time for which the oldest heartbeat that it missed had been acknowledged. */
+export function agedReads(history: History): (Read & { readonly ageSeconds: number })[] {
+  const heartbeats = history.events.filter(isHeartbeat);
+  return eventsIn(history)
+    .filter((event) => event.kind === 'read')
+    .map((read) => {
+      const missed = heartbeats[heartbeats.findLastIndex(({ id }) => id <= read.heartbeat) + 1];
+      return { ...read, ageSeconds: Math.max(0, secondsOf({ from: missed?.at ?? read.at, until: read.at })) };
+    });
+}
+
+/** The worst of each, in seconds. Reads are those of new connections to the read Service. */
+export interface Figures {
+  readonly withoutWrites: number;
+  readonly withoutReads: number;
+  readonly staleness: number;
+}
+
+const isAnswer = (event: AppEvent): boolean =>
+  event.kind === 'crowded-out' || (event.kind === 'read' && event.isNewConnection);
+
+export const figuresOf = (history: History): Figures => ({
+  withoutWrites: most(writeGaps(history).map(secondsOf)),
+  withoutReads: most(gapsBetween(history, isAnswer).map(secondsOf)),
+  staleness: most(agedReads(history).map((read) => (read.isNewConnection ? read.ageSeconds : 0))),
+});

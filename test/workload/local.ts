@@ -1,0 +1,42 @@
+/** The Mysql `m` on local servers with real memory limits, under the whole operator. */
+import { API_VERSION, KIND } from '../../src/api/names.ts';
+import { e2eTestIn } from '../e2e/support/e2e.ts';
+import { AGENT_MIB, Cgroup } from '../mysqld/support/cgroup.ts';
+import { Site } from '../mysqld/support/site.ts';
+import { eventually } from '../support/eventually.ts';
+import { SEED } from '../support/random.ts';
+import { PROGRAM } from './remote.ts';
+import { MEMBERS, SECRET, Workload } from './workload.ts';
+
+/** `memoryMib` must be the limit in `spec`. It changes the environment, so a process can have only one. */
+export async function localWorkload(
+  cleanup: AsyncDisposableStack,
+  spec: object,
+  memoryMib: number,
+): Promise<Workload> {
+  const cgroups = MEMBERS.map((pod) => {
+    const cgroup = new Cgroup(memoryMib - AGENT_MIB);
+    cleanup.defer(() => eventually('the cgroup is empty', 30, async () => cgroup[Symbol.dispose]()));
+    return [pod, { mount: cgroup.mount, processes: cgroup.processes }];
+  });
+  process.env.POD_CGROUPS = JSON.stringify(Object.fromEntries(cgroups));
+  // a tmpfs would count against the limits
+  process.env.TMPDIR = '/var/tmp';
+  const site = cleanup.use(await Site.create());
+  process.env.KUBECONFIG = site.kubeconfig;
+  const mysql = {
+    apiVersion: API_VERSION,
+    kind: KIND,
+    metadata: { name: 'm' },
+    spec: { image: 'mysql', ...spec },
+  };
+  // an earlier commit lacks some fields, and should fail for what it does
+  await site.kubectl(['create', '--validate=warn', '-f', '-'], JSON.stringify(mysql));
+  await site.until('m', 'Healthy', /./, 300);
+  const uri = await site.secret(SECRET, 'uri');
+  const through = (port: number) => Object.assign(new URL(uri), { host: `127.0.0.1:${port}` }).href;
+  const env = { uri: through(await site.port('m')), 'read-uri': through(await site.readPort('m')) };
+  return cleanup.use(
+    new Workload(e2eTestIn('default'), { command: process.execPath, args: [PROGRAM], env }, `${SEED}`),
+  );
+}

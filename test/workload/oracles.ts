@@ -1,0 +1,111 @@
+/** What must hold under the workload. Each oracle returns its violations, in words. */
+import { conditionOf } from '../../src/api/mysql.ts';
+import { offeredIn } from '../support/offers.ts';
+import type { Write } from './events.ts';
+import {
+  agedReads,
+  eventsIn,
+  type Figures,
+  figuresOf,
+  type History,
+  type StatusChange,
+  secondsOf,
+  statusesDuring,
+  writeGaps,
+} from './history.ts';
+
+/** Seconds. */
+export interface Bounds extends Figures {
+  /** For how long writes may be away before the status must say so. */
+  readonly unnoticed: number;
+}
+
+/** By container, as oom-kills.ts counts them. */
+export type OomKills = ReadonlyMap<string, number>;
+
+export const noOomKill = (before: OomKills, after: OomKills): string[] =>
+  [...after].flatMap(([container, count]) =>
+    Array.from({ length: count - (before.get(container) ?? 0) }, () => `an OOM kill in ${container}`),
+  );
+
+export function noLostRow(
+  acknowledged: readonly Write[],
+  member: string,
+  stored: ReadonlySet<number>,
+): string[] {
+  const lost = acknowledged.filter(({ id }) => !stored.has(id));
+  return lost
+    .slice(0, 1)
+    .map(({ table, id }) => `${member} lacks ${lost.length} acknowledged rows, first ${id} of ${table}`);
+}
+
+const FIGURES = [
+  ['withoutWrites', 'no write passed for'],
+  ['withoutReads', 'the read Service did not answer for'],
+  ['staleness', 'a new connection to the read Service was behind by'],
+] as const;
+
+export function withinBounds(history: History, bounds: Figures): string[] {
+  const figures = figuresOf(history);
+  return FIGURES.filter(([key]) => figures[key] > bounds[key]).map(
+    ([key, words]) => `${words} ${figures[key].toFixed(1)} s; the bound is ${bounds[key]} s`,
+  );
+}
+
+const stateOf = ({ status }: StatusChange) => conditionOf(status, 'Ready')?.reason;
+const isAllClear = (change: StatusChange): boolean =>
+  stateOf(change) === 'Healthy' && conditionOf(change.status, 'Degraded')?.status !== 'True';
+
+export function troubleIsReported(history: History, { unnoticed, staleness }: Bounds): string[] {
+  const wasAllClear = (from: number, until = from) =>
+    statusesDuring(history.statuses, { from, until }).some(isAllClear);
+  const outage = writeGaps(history).find(
+    (gap) => secondsOf(gap) > unnoticed && wasAllClear(gap.from + unnoticed * 1_000, gap.until),
+  );
+  // a pool still sees the lag of a member that has left the read Service
+  const stale = agedReads(history).findLast(
+    ({ ageSeconds, at }) => ageSeconds > staleness && wasAllClear(at),
+  );
+  return [
+    outage && `Healthy during ${secondsOf(outage).toFixed(1)} s without writes`,
+    stale && `Healthy while server ${stale.serverId} was ${stale.ageSeconds.toFixed(1)} s behind`,
+  ].filter((violation) => violation !== undefined);
+}
+
+/** For runs in which each member keeps its volume and its network, and a killed server restarts at once. */
+export function noFalseCause(history: History): string[] {
+  const violations = statusesDuring(history.statuses, history).flatMap((change) => [
+    ...offeredIn(change.status).map(
+      (pod) => `${stateOf(change)} offers accept-data-loss for ${pod}, which runs`,
+    ),
+    ...(stateOf(change) === 'LockedOut' ? ['the operator was LockedOut'] : []),
+  ]);
+  return [...new Set(violations)];
+}
+
+const workIn = (history: History) => eventsIn(history).filter((event) => event.kind === 'work');
+
+/** For runs without faults: a server forgets its rejections when it restarts. */
+export function rejectionIsExplained(history: History, { unnoticed }: Bounds): string[] {
+  const isExplained = (from: number) =>
+    statusesDuring(history.statuses, { from, until: history.until }).some(
+      ({ status }) => conditionOf(status, 'WritesRejected')?.reason === 'TransactionTooLarge',
+    );
+  return workIn(history)
+    .filter(({ outcome, at }) => outcome === 'too-large' && at + unnoticed * 1_000 < history.until)
+    .filter(({ beganAt }) => !isExplained(beganAt))
+    .map(({ name }) => `the status does not say why ${name} was rejected`);
+}
+
+const MAY_BE_TOO_LARGE = ['batch-past-limit', 'batch-120mb'];
+
+/** For runs without faults. A database that refuses the work would satisfy all other oracles. */
+export function workGetsDone(history: History): string[] {
+  const judged = workIn(history).filter(({ outcome }) => outcome !== 'own-lock');
+  return [...Map.groupBy(judged, ({ name }) => name)].flatMap(([name, attempts]) => {
+    const fine = MAY_BE_TOO_LARGE.includes(name) ? ['done', 'too-large'] : ['done'];
+    return attempts.some(({ outcome }) => fine.includes(outcome))
+      ? []
+      : `${name} never passed: ${attempts.at(-1)?.error}`;
+  });
+}

@@ -1,0 +1,117 @@
+/** What can happen to a Mysql under the workload, and the verdict on it. */
+import { setTimeout as pause } from 'node:timers/promises';
+import { conditionOf } from '../../src/api/mysql.ts';
+import { messageOf } from '../../src/util/message-of.ts';
+import { eventually } from '../support/eventually.ts';
+import { JOBS } from './events.ts';
+import { agedReads, eventsIn, type Figures, figuresOf, isHeartbeat, secondsOf } from './history.ts';
+import {
+  type Bounds,
+  noFalseCause,
+  rejectionIsExplained,
+  troubleIsReported,
+  withinBounds,
+  workGetsDone,
+} from './oracles.ts';
+import { timelineOf } from './timeline.ts';
+import { MEMBERS, type Workload } from './workload.ts';
+
+const RECOVERY_SECONDS = 150;
+
+/** The jobs beside a fault. A storm would take the connections that the test itself needs. */
+export const JOBS_BESIDE_FAULTS = JOBS.filter((job) => job !== 'storm');
+
+/** One that kills servers returns the seconds from its last kill until all members were back. */
+export type Scenario = (workload: Workload) => Promise<number | undefined>;
+
+export interface Result extends Figures {
+  readonly membersBack: number | undefined;
+  readonly oomKills: number;
+  readonly violations: readonly string[];
+  readonly timeline: string;
+}
+
+export async function play(workload: Workload, scenario: Scenario, bounds: Bounds): Promise<Result> {
+  const { at, application, observer } = workload;
+  await eventually(
+    'the Mysql is Healthy',
+    RECOVERY_SECONDS,
+    async () => conditionOf(observer.status, 'Ready')?.reason === 'Healthy',
+  );
+  const from = Date.now();
+  const failures: string[] = [];
+  const membersBack = await scenario(workload).catch(
+    (error: unknown) => void failures.push(messageOf(error)),
+  );
+  await application.call('release');
+  const lostRows = await workload.lostRows();
+  const oomKills = await workload.newOomKills();
+  const history = workload.since(from);
+  const hadNoFault = membersBack === undefined && failures.length === 0;
+  const violations = [
+    ...failures,
+    ...oomKills,
+    ...lostRows,
+    ...withinBounds(history, bounds),
+    ...troubleIsReported(history, bounds),
+    ...noFalseCause(history),
+    ...(hadNoFault ? [...workGetsDone(history), ...rejectionIsExplained(history, bounds)] : []),
+  ];
+  const timeline = await timelineOf(at, MEMBERS, history, observer.notes);
+  return { ...figuresOf(history), membersBack, oomKills: oomKills.length, violations, timeline };
+}
+
+export function inWords(result: Omit<Result, 'timeline'>): string {
+  const { withoutWrites, withoutReads, staleness, membersBack, oomKills, violations } = result;
+  const figures = [
+    `${withoutWrites.toFixed(1)} s without writes`,
+    `${withoutReads.toFixed(1)} s without reads`,
+    `staleness ${staleness.toFixed(1)} s`,
+    ...(membersBack === undefined ? [] : [`all members back after ${membersBack.toFixed(1)} s`]),
+    `${oomKills} OOM kills`,
+  ];
+  return [figures.join(', '), ...violations.map((violation) => `  FAILED: ${violation}`)].join('\n');
+}
+
+async function recovery(workload: Workload, killedAt: number): Promise<number> {
+  const back = await eventually('all members are back', RECOVERY_SECONDS, async () => {
+    const changes = workload.observer.statuses.filter(({ at }) => at > killedAt);
+    const lastWithout = changes.findLastIndex(({ status }) => status?.nodes?.length !== MEMBERS.length);
+    return (lastWithout >= 0 && changes[lastWithout + 1]) || false;
+  });
+  await eventually('writes pass', RECOVERY_SECONDS, async () =>
+    eventsIn(workload.since(back.at)).some(isHeartbeat),
+  );
+  return secondsOf({ from: killedAt, until: back.at });
+}
+
+export const crashWithBlockedAppliers: Scenario = async (workload) => {
+  const blocked = await workload.application.call('blockAppliers', MEMBERS.length - 1);
+  const from = Date.now();
+  workload.observer.note('idle readers block the appliers');
+  await eventually('a secondary falls behind', 60, async () =>
+    agedReads(workload.since(from)).some(
+      ({ serverId, ageSeconds }) => blocked.includes(serverId) && ageSeconds > 2,
+    ),
+  );
+  return recovery(workload, await workload.kill(workload.primary));
+};
+
+export const crashWithAllConnectionsTaken: Scenario = async (workload) => {
+  const { primary, application, observer } = workload;
+  observer.note(`a storm has taken ${await application.call('takeAllConnections')} connections`);
+  return recovery(workload, await workload.kill(primary));
+};
+
+/** The primary, and `seconds` later the first or second of the others. */
+export const twoCrashes =
+  (seconds: number, other: number): Scenario =>
+  async (workload) => {
+    const { primary } = workload;
+    const second = MEMBERS.filter((pod) => pod !== primary)[other] ?? primary;
+    const [, killedAt] = await Promise.all([
+      workload.kill(primary),
+      pause(seconds * 1_000).then(() => workload.kill(second)),
+    ]);
+    return recovery(workload, killedAt);
+  };

@@ -1,0 +1,118 @@
+/** The application at work on the Mysql `m`, and the test's hands on that. It needs only kubectl. */
+import assert from 'node:assert/strict';
+import type { E2eTest } from '../e2e/support/e2e.ts';
+import { eventually } from '../e2e/support/kubectl.ts';
+import { inMember, podsOf } from '../e2e/support/members.ts';
+import { type AppEvent, CHECKED_TABLES, JOBS } from './events.ts';
+import { type History, type Span, secondsOf } from './history.ts';
+import { Observer } from './observer.ts';
+import { noLostRow, noOomKill, type OomKills } from './oracles.ts';
+import { type Launch, type Remote, startApplication } from './remote.ts';
+
+export const MEMBERS = podsOf('m', 3);
+export const SECRET = 'm-shop';
+/** RUN is set only for local processes. */
+const RUN = `"\${RUN:-/var/run/mysqld}"`;
+const IDS = CHECKED_TABLES.map((table) => `SELECT id FROM shop.${table}`).join(' UNION ALL ');
+const CATCH_UP_SECONDS = 90;
+
+/** What the spec of `m` needs. */
+export const specFor = (memory: string) => ({
+  size: MEMBERS.length,
+  resources: { limits: { memory } },
+  storage: { size: '10Gi' },
+  databases: [{ name: 'shop' }],
+  users: [{ name: 'shop', owner: ['shop'] }],
+});
+
+export class Workload implements AsyncDisposable {
+  readonly at: E2eTest;
+  readonly application: Remote;
+  readonly observer: Observer;
+  readonly #events: AppEvent[] = [];
+  readonly #givenUp: Span[] = [];
+  #oomKills: OomKills = new Map();
+
+  constructor(at: E2eTest, launch: Launch, seed: string) {
+    this.at = at;
+    this.observer = new Observer(at);
+    this.application = startApplication(launch, seed, (event) => this.#record(event));
+  }
+
+  /** Fills the database, and starts the pools and probes once all members have it. Returns its size in words. */
+  async start(tables: number): Promise<string> {
+    const from = Date.now();
+    const sizes = await this.application.call('fill', tables);
+    const last = `SELECT id FROM shop.archive WHERE id = ${sizes.archived - 1}; SELECT 1 FROM shop.site_${tables - 1}`;
+    for (const pod of MEMBERS)
+      await eventually(`${pod} has the data`, 600, async () => (await this.#sql(pod, last)) !== '');
+    await this.application.call('serve', sizes);
+    const [data, pool, limit] = [sizes.dataBytes, sizes.bufferPoolBytes, sizes.transactionLimitBytes].map(
+      (bytes) => `${Math.round(bytes / 1e6)} MB`,
+    );
+    const seconds = Math.round(secondsOf(this.since(from)));
+    return `${data} and ${tables} tables in ${seconds} s; buffer pool ${pool}, transaction limit ${limit}`;
+  }
+
+  since(from: number): History {
+    return { from, until: Date.now(), events: this.#events, statuses: this.observer.statuses };
+  }
+
+  get primary(): string {
+    return this.observer.status?.primary ?? assert.fail('there is no primary');
+  }
+
+  /** Returns when mysqld got its SIGKILL. */
+  async kill(pod: string): Promise<number> {
+    const at = Number(await inMember(this.at, pod, `kill -KILL "$(<${RUN}/mysqld.pid)" && date +%s%3N`));
+    this.observer.note(`KILLED ${pod}`, at);
+    return at;
+  }
+
+  /** One violation for each since the last call. */
+  async newOomKills(): Promise<string[]> {
+    const before = this.#oomKills;
+    this.#oomKills = await this.observer.oomKills();
+    return noOomKill(before, this.#oomKills);
+  }
+
+  /** After an accepted loss: the rows of that time are no longer expected. */
+  giveUp(span: Span): void {
+    this.#givenUp.push(span);
+  }
+
+  /** Violations, unless each of these servers soon has every row that was acknowledged so far. */
+  async lostRows(pods: readonly string[] = MEMBERS): Promise<string[]> {
+    const acknowledged = this.#events
+      .filter((event) => event.kind === 'write')
+      .filter(({ at }) => !this.#givenUp.some(({ from, until }) => at >= from && at <= until));
+    const check = (pod: string) =>
+      eventually(`${pod} has every row`, CATCH_UP_SECONDS, async () => {
+        const stored = new Set((await this.#sql(pod, IDS)).split('\n').map(Number));
+        const [violation] = noLostRow(acknowledged, pod, stored);
+        if (violation) throw new Error(violation);
+        return [];
+      }).catch((error: Error) => [`${error.message} (${error.cause})`]);
+    return (await Promise.all(pods.map(check))).flat();
+  }
+
+  #sql(pod: string, statement: string): Promise<string> {
+    const client = `timeout 20 mysql --no-defaults --socket=${RUN}/mysqld.sock --user=mysql -NBe "$1"`;
+    return inMember(this.at, pod, client, statement);
+  }
+
+  #record(event: AppEvent): void {
+    this.#events.push(event);
+    if (event.kind !== 'work' || !JOBS.some((job) => job === event.name)) return;
+    const { name, outcome, beganAt: from, at: until, error = '' } = event;
+    this.observer.note(
+      `job ${name}: ${outcome} after ${secondsOf({ from, until }).toFixed(1)} s ${error}`,
+      until,
+    );
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.observer[Symbol.dispose]();
+    await this.application[Symbol.asyncDispose]();
+  }
+}
