@@ -22,6 +22,7 @@ import { POOLER_PARTS } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep, costOfWake } from './sleep.ts';
 import { costOfDatabases } from './tenant-databases.ts';
+import { playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
 
 const HELP = `npm run bench:cluster -- [options]
 
@@ -44,9 +45,17 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
   --from REF          for that (${RELEASED})
-  --only pairs        only how long writes wait after two faults that overlap: the named pairs, then --rounds drawn ones; needs four
-                      nodes, --s3-image and CLUSTER_POWER
-  --seed TEXT         from which they are drawn (1)
+  --only workload     only these four under an application's workload, on one Mysql; or name some, with commas:
+    steady              OOM kills and the staleness of reads during --minutes
+    blocked-appliers    --rounds crashes of the primary while idle readers block the appliers
+    full-connections    --rounds crashes of the primary while all connections are taken
+    two-kills           --rounds crashes of the primary and, within seconds, of another member
+  --minutes N         (20)
+  --memory SIZE       the members' limit under the workload (1Gi)
+  --tables N          of the workload (2000)
+  --only pairs        only how long writes wait after two faults that overlap, under the workload: the named pairs, then --rounds drawn
+                      ones; needs four nodes, --s3-image and CLUSTER_POWER
+  --seed TEXT         from which they and the workload are drawn (1)
   --pair PAIR         only this pair, --rounds times (1); may be repeated
   --gb N              of data for that (2)
   --mysql-image NAME  for these (mysql:8.4)
@@ -88,13 +97,16 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
   ['databases', costOfDatabases],
   ...Object.entries(POOLER_PARTS),
 ]);
-const PARTS = ['rest', 'backup', ...WAITS.keys(), 'agent', 'pairs'];
+const PARTS = ['rest', 'backup', ...WAITS.keys(), 'agent', 'pairs', 'workload', ...WORKLOAD_PARTS];
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
   image: { type: 'string' },
   rounds: { type: 'string' },
   seed: { type: 'string', default: '1' },
+  minutes: { type: 'string', default: '20' },
+  memory: { type: 'string', default: '1Gi' },
+  tables: { type: 'string', default: '2000' },
   pair: { type: 'string', multiple: true },
   only: { type: 'string' },
   from: { type: 'string', default: RELEASED },
@@ -106,11 +118,14 @@ const OPTIONS = {
 } as const;
 
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
-  if (values.only !== undefined && !PARTS.includes(values.only))
+  const parts = workloadPartsIn(values.only);
+  if (values.only !== undefined && !parts && !PARTS.includes(values.only))
     throw new Misused(`--only knows ${PARTS.join(', ')}, not ${values.only}`);
   if (values.kubeconfig) process.env.KUBECONFIG = resolve(values.kubeconfig);
   const rounds = wholeNumber('rounds', values.rounds ?? (values.pair ? '1' : '20'));
   const gigabytes = wholeNumber('gb', values.gb);
+  const minutes = wholeNumber('minutes', values.minutes);
+  const workload = { seed: values.seed, memory: values.memory, tables: wholeNumber('tables', values.tables) };
   const [mysqlImage, s3Image] = [values['mysql-image'], values['s3-image']];
   if ((values.only === 'backup' || values.only === 'pairs') && !s3Image)
     throw new Misused(`--only ${values.only} needs an S3 server: say --s3-image`);
@@ -132,14 +147,32 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     return console.log(values.json ? JSON.stringify({ before, after }) : comparison(before, after));
   }
   await installThis();
+  if (parts) {
+    const dumps = join(work, 'workload', new Date().toISOString().replaceAll(':', '').slice(0, 17));
+    process.env.CLUSTER_SUITE = JSON.stringify({
+      image,
+      mysqlImage,
+      log: join(dumps, 'function.log'),
+      dumps,
+    });
+    const played = await playWorkload(parts, { ...workload, minutes, rounds, tell });
+    return conclude(
+      values,
+      played,
+      worstOf(played),
+      played.flatMap((round) => round.violations),
+    );
+  }
   if (pairs) {
     const [log, dumps] = [join(work, 'function.log'), join(work, 'pairs')];
     process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, s3Image, log, dumps });
-    const played = await playPairs(pairs, tell);
-    console.log(values.json ? JSON.stringify(played) : summaryOf(played));
-    const failures = played.flatMap((round) => round.failures);
-    if (failures.length > 0) throw new Error(failures.join('\n'));
-    return;
+    const played = await playPairs(pairs, workload, tell);
+    return conclude(
+      values,
+      played,
+      summaryOf(played),
+      played.flatMap((round) => round.failures),
+    );
   }
   const waits = WAITS.get(values.only ?? '');
   if (values.only === 'backup' || waits) {
@@ -179,6 +212,21 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   } finally {
     await kubectl('delete', 'namespace', BENCH, '--wait=false');
   }
+}
+
+function conclude(
+  { json }: Values<typeof OPTIONS>,
+  rounds: object,
+  summary: string,
+  failures: string[],
+): void {
+  console.log(json ? JSON.stringify(rounds) : summary);
+  if (failures.length > 0) throw new Error(failures.join('\n'));
+}
+
+function workloadPartsIn(only = ''): string[] | undefined {
+  const names = only === 'workload' ? WORKLOAD_PARTS : only.split(',');
+  return names.every((name) => WORKLOAD_PARTS.includes(name)) ? names : undefined;
 }
 
 const pairsOf = ({ pair, seed }: Values<typeof OPTIONS>, rounds: number): Pair[] =>

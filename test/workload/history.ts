@@ -1,6 +1,6 @@
 /** What was seen during a part of a run, and the figures that follow from it. Times are milliseconds since 1970. */
 import type { MysqlStatus } from '../../src/api/mysql.ts';
-import type { AppEvent, Read, Write } from './events.ts';
+import type { AppEvent, Read, Write } from './app/events.ts';
 
 export interface Span {
   readonly from: number;

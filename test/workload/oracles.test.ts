@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { MysqlStatus } from '../../src/api/mysql.ts';
 import { ANNOTATION } from '../../src/api/names.ts';
-import type { AppEvent, Read, Work, Write } from './events.ts';
+import type { AppEvent, Read, Work, Write } from './app/events.ts';
 import { figuresOf, type History, type StatusChange } from './history.ts';
 import { endedByOom } from './oom-kills.ts';
 import {

@@ -1,7 +1,7 @@
 /** What must hold under the workload. Each oracle returns its violations, in words. */
 import { conditionOf } from '../../src/api/mysql.ts';
 import { offeredIn } from '../support/offers.ts';
-import type { Write } from './events.ts';
+import type { Write } from './app/events.ts';
 import {
   agedReads,
   eventsIn,
@@ -18,6 +18,7 @@ import {
 export interface Bounds extends Figures {
   /** For how long writes may be away before the status must say so. */
   readonly unnoticed: number;
+  readonly membersBack?: number;
 }
 
 /** By container, as oom-kills.ts counts them. */

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Application } from './app/application.ts';
-import type { AppEvent } from './events.ts';
+import type { AppEvent } from './app/events.ts';
 
 export const PROGRAM = join(import.meta.dirname, 'app/main.ts');
 

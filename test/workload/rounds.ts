@@ -3,7 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { conditionOf } from '../../src/api/mysql.ts';
 import { messageOf } from '../../src/util/message-of.ts';
 import { eventually } from '../support/eventually.ts';
-import { JOBS } from './events.ts';
+import { JOBS } from './app/events.ts';
 import { agedReads, eventsIn, type Figures, figuresOf, isHeartbeat, secondsOf } from './history.ts';
 import {
   type Bounds,
@@ -33,6 +33,7 @@ export interface Result extends Figures {
 
 export async function play(workload: Workload, scenario: Scenario, bounds: Bounds): Promise<Result> {
   const { at, application, observer } = workload;
+  await workload.avoidCrashLoop();
   await eventually(
     'the Mysql is Healthy',
     RECOVERY_SECONDS,
@@ -53,6 +54,9 @@ export async function play(workload: Workload, scenario: Scenario, bounds: Bound
     ...oomKills,
     ...lostRows,
     ...withinBounds(history, bounds),
+    ...(bounds.membersBack && (membersBack ?? 0) > bounds.membersBack
+      ? [`the members were not back within ${bounds.membersBack} s`]
+      : []),
     ...troubleIsReported(history, bounds),
     ...noFalseCause(history),
     ...(hadNoFault ? [...workGetsDone(history), ...rejectionIsExplained(history, bounds)] : []),

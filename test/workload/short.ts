@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { conditionOf } from '../../src/api/mysql.ts';
 import { eventually } from '../support/eventually.ts';
-import { JOBS } from './events.ts';
+import { JOBS } from './app/events.ts';
 import type { Bounds } from './oracles.ts';
 import {
   crashWithAllConnectionsTaken,

@@ -1,9 +1,10 @@
 /** The application at work on the Mysql `m`, and the test's hands on that. It needs only kubectl. */
 import assert from 'node:assert/strict';
+import { setTimeout as pause } from 'node:timers/promises';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { eventually } from '../e2e/support/kubectl.ts';
 import { inMember, podsOf } from '../e2e/support/members.ts';
-import { type AppEvent, CHECKED_TABLES, JOBS } from './events.ts';
+import { type AppEvent, CHECKED_TABLES, JOBS } from './app/events.ts';
 import { type History, type Span, secondsOf } from './history.ts';
 import { Observer } from './observer.ts';
 import { noLostRow, noOomKill, type OomKills } from './oracles.ts';
@@ -15,6 +16,14 @@ export const SECRET = 'm-shop';
 const RUN = `"\${RUN:-/var/run/mysqld}"`;
 const IDS = CHECKED_TABLES.map((table) => `SELECT id FROM shop.${table}`).join(' UNION ALL ');
 const CATCH_UP_SECONDS = 90;
+/** After more crashes within this time, run.sh ends its container. */
+const [MOST_CRASHES, CRASH_WINDOW_MS] = [5, 302_000];
+
+export interface WorkloadOptions {
+  readonly seed: string;
+  readonly memory: string;
+  readonly tables: number;
+}
 
 /** What the spec of `m` needs. */
 export const specFor = (memory: string) => ({
@@ -31,6 +40,7 @@ export class Workload implements AsyncDisposable {
   readonly observer: Observer;
   readonly #events: AppEvent[] = [];
   readonly #givenUp: Span[] = [];
+  readonly #kills: { pod: string; at: number }[] = [];
   #oomKills: OomKills = new Map();
 
   constructor(at: E2eTest, launch: Launch, seed: string) {
@@ -66,7 +76,16 @@ export class Workload implements AsyncDisposable {
   async kill(pod: string): Promise<number> {
     const at = Number(await inMember(this.at, pod, `kill -KILL "$(<${RUN}/mysqld.pid)" && date +%s%3N`));
     this.observer.note(`KILLED ${pod}`, at);
+    this.#kills.push({ pod, at });
     return at;
+  }
+
+  /** Waits until each member would restart a killed server in place. */
+  async avoidCrashLoop(): Promise<void> {
+    const times = MEMBERS.map(
+      (member) => this.#kills.filter(({ pod }) => pod === member).at(-MOST_CRASHES)?.at ?? 0,
+    );
+    await pause(Math.max(0, Math.max(...times) + CRASH_WINDOW_MS - Date.now()));
   }
 
   /** One violation for each since the last call. */

@@ -7,10 +7,16 @@ import type { E2eTest } from '../../e2e/support/e2e.ts';
 import { eventually } from '../../e2e/support/kubectl.ts';
 import { local, podsOf, routesItself } from '../../e2e/support/members.ts';
 import { realMysql } from '../../e2e/support/samples.ts';
+import { specFor } from '../../workload/workload.ts';
 import { SIZE } from './pair.ts';
 
 /** Its members and Jobs run on `nodes`, although those are cordoned to keep the operator and the store away from the faults. */
-export async function createMysql(at: E2eTest, store: object, nodes: readonly string[]): Promise<void> {
+export async function createMysql(
+  at: E2eTest,
+  store: object,
+  nodes: readonly string[],
+  memory: string,
+): Promise<void> {
   const matchExpressions = [{ key: 'kubernetes.io/hostname', operator: 'In', values: nodes }];
   const podTemplate = {
     tolerations: [{ key: 'node.kubernetes.io/unschedulable', operator: 'Exists' }],
@@ -21,7 +27,12 @@ export async function createMysql(at: E2eTest, store: object, nodes: readonly st
       },
     },
   };
-  await at.apply(realMysql('m', { ...APP, size: SIZE, backup: { store }, podTemplate }));
+  const shop = specFor(memory);
+  const [databases, users] = [
+    [...APP.databases, ...shop.databases],
+    [...APP.users, ...shop.users],
+  ];
+  await at.apply(realMysql('m', { ...shop, databases, users, size: SIZE, backup: { store }, podTemplate }));
   await at.until('m', 'Healthy', 600);
   await routesItself(at, 'm');
 }

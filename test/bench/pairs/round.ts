@@ -19,6 +19,8 @@ export interface Round extends Waits {
   readonly pair: string;
   /** Set when a loss was accepted, from which the waits then count: the acknowledged transfers that went with it. */
   readonly givenUp?: number;
+  /** Milliseconds since 1970. */
+  readonly acceptedAt?: number;
   /** What the operator did wrong. */
   readonly failures: readonly string[];
 }
@@ -60,7 +62,10 @@ export async function playRound(
   return {
     pair: formatPair(pair),
     ...waitsOf(ledger.timesSince(began), user.acceptedAt ?? end),
-    ...(user.acceptedAt && { givenUp: await ledger.giveUp(began, user.acceptedAt) }),
+    ...(user.acceptedAt && {
+      acceptedAt: user.acceptedAt,
+      givenUp: await ledger.giveUp(began, user.acceptedAt),
+    }),
     failures: [...user.failures],
   };
 }

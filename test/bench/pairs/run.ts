@@ -1,4 +1,5 @@
 /** How soon a Mysql takes writes again after two faults that overlap, and whether its ledger is right on every member and in a restore. */
+import assert from 'node:assert/strict';
 import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { reachesArchive } from '../../../src/controller/features/backup/desired-now.ts';
@@ -14,6 +15,10 @@ import { firstNode, memberNodes, nodeNames, onlyOn } from '../../e2e/support/nod
 import { s3In } from '../../e2e/support/s3.ts';
 import { realMysql } from '../../e2e/support/samples.ts';
 import { spreadOf } from '../../support/spread.ts';
+import { clusterWorkload } from '../../workload/cluster.ts';
+import { figuresOf } from '../../workload/history.ts';
+import { JOBS_BESIDE_FAULTS } from '../../workload/rounds.ts';
+import type { Workload, WorkloadOptions } from '../../workload/workload.ts';
 import { type Ledger, openLedger } from './ledger.ts';
 import { createMysql, reset } from './mysql.ts';
 import { formatPair, type Pair, SIZE } from './pair.ts';
@@ -39,7 +44,11 @@ export async function assertFitForPairs(): Promise<void> {
 }
 
 /** Throws when the Mysql does not recover, or its ledger is wrong. */
-export async function playPairs(pairs: readonly Pair[], tell: Tell): Promise<Round[]> {
+export async function playPairs(
+  pairs: readonly Pair[],
+  { seed, memory, tables }: WorkloadOptions,
+  tell: Tell,
+): Promise<Round[]> {
   const home = await firstNode();
   await using cleanup = new AsyncDisposableStack();
   cleanup.use(await onlyOn([home]));
@@ -62,11 +71,17 @@ export async function playPairs(pairs: readonly Pair[], tell: Tell): Promise<Rou
   });
   try {
     const store = await s3In(at);
-    await createMysql(at, store, await memberNodes());
+    await createMysql(at, store, await memberNodes(), memory);
+    const workload = cleanup.use(await clusterWorkload(at, seed));
+    tell(await workload.start(tables));
     const ledger = cleanup.use(await openLedger(at));
     await eventually('the first backup is made', 300, () => lastBackupOf(at));
-    const rounds = await playRounds(at, ledger, pairs, tell);
+    await workload.application.call('startJobs', JOBS_BESIDE_FAULTS);
+    const rounds = await playRounds(workload, ledger, pairs, tell);
+    await workload.application.call('stopJobs');
+    await workload.application[Symbol.asyncDispose]();
     await checkRestore(at, ledger, store);
+    assert.deepEqual([...(await workload.newOomKills()), ...(await workload.lostRows(['restored-0']))], []);
     tell(`${ledger.count()} acknowledged transfers are on every member and in the restore`);
     return rounds;
   } catch (error) {
@@ -75,7 +90,13 @@ export async function playPairs(pairs: readonly Pair[], tell: Tell): Promise<Rou
   }
 }
 
-async function playRounds(at: E2eTest, ledger: Ledger, pairs: readonly Pair[], tell: Tell): Promise<Round[]> {
+async function playRounds(
+  workload: Workload,
+  ledger: Ledger,
+  pairs: readonly Pair[],
+  tell: Tell,
+): Promise<Round[]> {
+  const { at } = workload;
   const timeline = join(suite().dumps, 'timeline.txt');
   const note = (text: string) => appendFileSync(timeline, `${new Date().toISOString()} ${text}\n`);
   tell(`each fault and state goes to ${timeline}`);
@@ -85,13 +106,18 @@ async function playRounds(at: E2eTest, ledger: Ledger, pairs: readonly Pair[], t
     await reset(at);
     note(`=== ${name}: ${formatPair(pair)}`);
     tell(`${name}: ${formatPair(pair)}`);
-    const round = await playRound(at, ledger, pair, note);
+    const from = Date.now();
+    const played = await playRound(at, ledger, pair, note);
+    const history = workload.since(from);
+    if (played.acceptedAt) workload.giveUp({ from, until: played.acceptedAt });
+    const members = podsOf('m', (await at.get('mysql', 'm')).spec.size);
+    const violations = [...(await workload.newOomKills()), ...(await workload.lostRows(members))];
+    const round = { ...played, failures: [...played.failures, ...violations] };
     rounds.push(round);
-    tell(`  ${outcomeOf(round)}`);
+    tell(`  ${outcomeOf(round)}; staleness ${figuresOf(history).staleness.toFixed(1)} s`);
     if (round.longestAfter > SLOW || round.failures.length > 0)
       tell(`  logs: ${await saveLogs(name, at.namespace)}`);
-    const { spec } = await at.get('mysql', 'm');
-    await ledger.check(podsOf('m', spec.size));
+    await ledger.check(members);
   }
   await reset(at);
   return rounds;
@@ -109,8 +135,9 @@ async function checkRestore(at: E2eTest, ledger: Ledger, store: object): Promise
     if (!archive || !reachesArchive(backup, archive)) return false;
     return contains(parseGtidSet(archive.gtids), parseGtidSet(executed.trim()));
   });
-  await at.apply(realMysql('restored', { size: 1, restore: { store, name: 'm' } }));
-  await at.until('restored', 'Healthy', 300);
+  const { storage } = (await at.get('mysql', 'm')).spec;
+  await at.apply(realMysql('restored', { size: 1, storage, restore: { store, name: 'm' } }));
+  await at.until('restored', 'Healthy', 900);
   await ledger.check(['restored-0']);
   await ledger.compare([...MEMBERS, 'restored-0']);
 }

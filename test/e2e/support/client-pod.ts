@@ -1,4 +1,4 @@
-/** The pod `clients`, with a program of the tests in it. That runs in the function's image, which has Node. */
+/** A pod with a program of the tests in it. That runs in the function's image, which has Node. */
 import { build } from 'esbuild';
 import type { E2eTest } from './e2e.ts';
 import { kubectlWith } from './kubectl.ts';
@@ -9,7 +9,7 @@ import { firstNode } from './nodes.ts';
 export async function clientPod(
   at: E2eTest,
   program: string,
-  { secret = '', others = [] as object[] } = {},
+  { name = 'clients', secret = '', others = [] as object[] } = {},
 ): Promise<string[]> {
   const { outputFiles } = await build({
     entryPoints: [program],
@@ -37,7 +37,7 @@ export async function clientPod(
   await at.apply({
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name: 'clients' },
+    metadata: { name },
     spec: {
       nodeName: await firstNode(),
       terminationGracePeriodSeconds: 0,
@@ -54,8 +54,8 @@ export async function clientPod(
       volumes: [{ name: 'tmp', emptyDir: {} }],
     },
   });
-  await at.kubectl('wait', '--for=condition=Ready', 'pod/clients', '--timeout=60s');
-  const exec = ['exec', '-i', 'clients', '-c', 'node', '--', node];
+  await at.kubectl('wait', '--for=condition=Ready', `pod/${name}`, '--timeout=60s');
+  const exec = ['exec', '-i', name, '-c', 'node', '--', node];
   // too large for a ConfigMap
   const save = "process.stdin.pipe(fs.createWriteStream('/tmp/client.cjs'))";
   await kubectlWith(outputFiles[0]?.text ?? '', '-n', at.namespace, ...exec, '-e', save);

@@ -2,9 +2,9 @@
 import assert from 'node:assert/strict';
 import { eventually } from '../../support/eventually.ts';
 import { Random } from '../../support/random.ts';
-import type { Job, Work } from '../events.ts';
 import { Client } from './client.ts';
 import { attempt, type Context, repeat } from './context.ts';
+import type { Job, Work } from './events.ts';
 import { jobsOf, migrate } from './jobs.ts';
 import { startPools } from './pools.ts';
 import { startProbes } from './probes.ts';

@@ -1,7 +1,7 @@
 /** What the parts of the application share. */
 import { setTimeout as pause } from 'node:timers/promises';
-import type { AppEvent, Work } from '../events.ts';
 import { errnoOf } from './client.ts';
+import type { AppEvent, Work } from './events.ts';
 
 export interface Context {
   /** Of the primary Service and the read Service, with the login of a database's owner. */

@@ -2,9 +2,9 @@
 import { randomBytes } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Random } from '../../support/random.ts';
-import type { Job } from '../events.ts';
 import { Client, errnoOf, JOB_TIMEOUT_MS } from './client.ts';
 import type { Context } from './context.ts';
+import type { Job } from './events.ts';
 import { commitOrder } from './pools.ts';
 import { FIXED_BATCH_BYTES, PAST_LIMIT, type Sizes, UPDATE_BYTES } from './schema.ts';
 import type { Storm } from './storm.ts';

@@ -5,7 +5,7 @@
 import { createInterface } from 'node:readline';
 import { Application } from './application.ts';
 
-const MAX_LIFETIME_MS = 6 * 3_600_000;
+const MAX_LIFETIME_MS = 2 * 3_600_000;
 
 const { uri = '', 'read-uri': readUri = '' } = process.env;
 const emit = (line: object) => console.log(JSON.stringify(line));
