@@ -364,6 +364,22 @@ spec:
                   minimum: 0
                   maximum: 8
                   description: Ordinal of the member that should be the primary. A change is a planned switchover.
+                replication:
+                  type: object
+                  description: How far secondaries may fall behind. A change restarts nothing.
+                  properties:
+                    maxLagSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 86400
+                      description: 'A secondary that is further behind leaves the read Service, and the Mysql is Degraded. 0: no bound. Default: 60.'
+                    applierGracePeriodSeconds:
+                      type: integer
+                      format: int32
+                      minimum: 0
+                      maximum: 86400
+                      description: 'How long sessions on a secondary or a follower may hold up a replicated transaction with their locks. Then they are ended. On a newly elected primary they are ended at once. Default: 30.'
                 transactionGracePeriodSeconds:
                   type: integer
                   format: int32
@@ -960,6 +976,9 @@ spec:
                         description: MEMBER_STATE of Group Replication, or Missing, NotReady or Unanswering if the server cannot be queried.
                       version: { type: string, description: Version of the server. }
                       message: { type: string, description: What keeps this member from serving. }
+                      lagSeconds: { type: integer, format: int64, description: 'For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.' }
+                      lagging: { type: boolean, description: 'It has passed `spec.replication.maxLagSeconds`, and is out of the read Service.' }
+                      blockersEndedAt: { type: string, format: date-time, description: 'When its agent last ended sessions that blocked replication. An Event names them.' }
                       agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
                       crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
                       silentSince: { type: string, format: date-time, description: 'When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }

@@ -83,6 +83,14 @@ spec:
             summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} no longer replicates from its source
             description: For five minutes, the replication channel of a follower has been broken
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlfollowbroken
+        - alert: MysqlReplicaLagging
+          expr: max by (namespace, name) (mysql_cluster_member_lag_seconds{lagging="true"})
+          for: 5m
+          labels: { severity: warning }
+          annotations:
+            summary: A secondary of the Mysql {{ $labels.namespace }}/{{ $labels.name }} is too far behind to serve reads
+            description: For five minutes, a secondary has been out of the read Service for its lag
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlreplicalagging
         - alert: MysqlFollowerLagging
           expr: |
             max by (namespace, name) (mysql_cluster_follow_lag_seconds) >= 60

@@ -52,6 +52,11 @@ spec:
         - name: restore_differing_tables
           help: Tables in which a restore differed from the live data, until a comparison holds
           each: { type: Gauge, gauge: { path: [status, backup, difference, count], nilIsZero: true } }
+        - name: member_lag_seconds
+          help: How far a secondary is behind, rounded down as in status.members[].lagSeconds; 0 for any other member
+          each:
+            type: Gauge
+            gauge: { path: [status, members], valueFrom: [lagSeconds], nilIsZero: true, labelsFromPath: { member: [name], lagging: [lagging] } }
         - name: member_info
           help: 1 for each member, as the operator last saw it
           each:

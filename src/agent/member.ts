@@ -3,6 +3,7 @@
 import { rootPort } from './adapters/accounts/root.ts';
 import { rotationPort } from './adapters/accounts/rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/user-passwords.ts';
+import { applierPort } from './adapters/applier.ts';
 import { configPort, settingsPort } from './adapters/config/port.ts';
 import { eventsPort } from './adapters/events/events.ts';
 import { followPort } from './adapters/follow/port.ts';
@@ -32,6 +33,7 @@ import { writablePort } from './adapters/writable.ts';
 import { checkingRoot } from './tasks/accounts/root.ts';
 import { Rotation } from './tasks/accounts/rotation.ts';
 import { watchingUserPasswords } from './tasks/accounts/user-passwords.ts';
+import { watchingApplier } from './tasks/applier/task.ts';
 import { applyingConfig } from './tasks/config/apply.ts';
 import { watchingSettings } from './tasks/config/settings.ts';
 import { managingEvents } from './tasks/events/events.ts';
@@ -54,7 +56,7 @@ import { managingStorage } from './tasks/storage/storage.ts';
 import { TableFindings } from './tasks/tables/findings.ts';
 import { reportingRejected } from './tasks/tables/rejected.ts';
 import { watchingTables } from './tasks/tables/tables.ts';
-import type { Context, Task, Tick } from './tasks/task.ts';
+import { afterTakeover, type Context, type Task, type Tick } from './tasks/task.ts';
 import { confirmingTimeZones } from './tasks/time-zones.ts';
 import { reloadingTls } from './tasks/tls.ts';
 import { comparing } from './tasks/unlogged/comparing.ts';
@@ -78,29 +80,30 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
   const rotation = new Rotation(context, rotationPort(pod));
 
   const tasks = {
-    routing: routing(context, routingPort(pod)),
+    routing: afterTakeover(routing(context, routingPort(pod))),
     hang: restartingIfHung(context, hangPort(pod), signs.finish),
     offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
     config: applyingConfig(context, configPort(pod)),
     settings: watchingSettings(context, settingsPort(pod, statements)),
-    ...(pod.env.INIT_SQL_KIND && { initSql: runningInitSql(context, initSqlPort(pod)) }),
+    ...(pod.env.INIT_SQL_KIND && { initSql: afterTakeover(runningInitSql(context, initSqlPort(pod))) }),
     probeState: writingProbeState(pod),
+    applier: watchingApplier(context, applierPort(pod)),
     sessions: sessions.task,
     handover: handover.task,
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
     writable: checkingWritable(context, writablePort(pod)),
-    tables: watchingTables(context, tablesPort(pod), findings),
-    rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
+    tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),
+    rejected: afterTakeover(reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod))),
     signs: signs.task,
-    comparison: comparing(context, comparingPort(pod)),
+    comparison: afterTakeover(comparing(context, comparingPort(pod))),
     idle: watchingIdle(context, idlePort(pod)),
-    follow: following(context, followPort(pod)),
-    timeZones: confirmingTimeZones(context, timeZonesPort(pod)),
-    events: managingEvents(context, eventsPort(pod)),
-    peers: aligningPeers(context, peersPort(pod)),
-    rotation: rotation.task,
+    follow: afterTakeover(following(context, followPort(pod))),
+    timeZones: afterTakeover(confirmingTimeZones(context, timeZonesPort(pod))),
+    events: afterTakeover(managingEvents(context, eventsPort(pod))),
+    peers: afterTakeover(aligningPeers(context, peersPort(pod))),
+    rotation: afterTakeover(rotation.task),
     root: checkingRoot(context, rootPort(pod), rotation),
     userPasswords: watchingUserPasswords(context, userPasswordsPort(pod)),
     tls: reloadingTls(context, tlsPort(pod)),

@@ -411,6 +411,19 @@ paused?: boolean
  */
 primary?: number
 /**
+ * How far secondaries may fall behind. A change restarts nothing.
+ */
+replication?: {
+/**
+ * A secondary that is further behind leaves the read Service, and the Mysql is Degraded. 0: no bound. Default: 60.
+ */
+maxLagSeconds?: number
+/**
+ * How long sessions on a secondary or a follower may hold up a replicated transaction with their locks. Then they are ended. On a newly elected primary they are ended at once. Default: 30.
+ */
+applierGracePeriodSeconds?: number
+}
+/**
  * The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on writing. Then its session is ended. DDL is always waited for. A terminating pod waits 30 s at most. Default: 30.
  */
 transactionGracePeriodSeconds?: number
@@ -1211,6 +1224,18 @@ version?: string
  * What keeps this member from serving.
  */
 message?: string
+/**
+ * For how long the oldest transaction that this secondary has not applied has been waiting. Rounded down to 5, 10, 30, 60, 120, 300, 600, 1800 or whole hours. Absent below 5.
+ */
+lagSeconds?: number
+/**
+ * It has passed `spec.replication.maxLagSeconds`, and is out of the read Service.
+ */
+lagging?: boolean
+/**
+ * When its agent last ended sessions that blocked replication. An Event names them.
+ */
+blockersEndedAt?: string
 /**
  * Why its agent does not come up. Its server may serve all the same.
  */

@@ -21,6 +21,7 @@ export const STATES = {
   NotBootstrapped: 'the cluster is new and about to bootstrap its group',
   Starting:
     'members start with existing data: after a restore, after hibernation, or on retained volumes; or a follower starts to replicate',
+  ApplyingBacklog: 'a new primary applies what the old one has committed, and holds statements until then',
   Errant: 'a member holds transactions that the group does not have, and stays out of it',
   TablesDiffer: 'members have different tables or rows although they have applied the same transactions',
   Comparing:
@@ -41,6 +42,8 @@ export const STATES = {
   FollowBroken: '`spec.follow`: replication from the source has stopped. Reads go on',
   Promoting: '`spec.follow`: a promotion is asked for; the message says what it waits for',
   Following: '`spec.follow`: the primary replicates from the source and is read-only. Ready is True',
+  ReplicaLagging:
+    'a secondary is further behind than `spec.replication.maxLagSeconds`, and gets no reads. Writes go on',
   ReadOnly: 'every member is ONLINE, and `spec.readOnly` refuses writes. Ready is True',
   Healthy: 'every member is ONLINE and matches the spec',
 } as const;
@@ -137,7 +140,8 @@ export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
 /** Reasons that only Events have. */
 export const EVENTS = {
   PrimaryChanged: 'another member is the primary now',
-  SessionsEnded: 'a planned change has ended sessions whose grace period was over; the message names them',
+  SessionsEnded:
+    'sessions were ended, as they held up a planned change or replication; the message names them',
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',

@@ -40,6 +40,7 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
   FullOutage: { health: 'degraded', isOutage: true, namesUnsafe: true },
   NotBootstrapped: { health: 'pending' },
   Starting: { health: 'pending' },
+  ApplyingBacklog: { health: 'pending' },
   Errant: { health: 'degraded', namesUnsafe: true },
   TablesDiffer: { health: 'degraded', namesUnsafe: true },
   Comparing: { health: 'pending', namesUnsafe: true },
@@ -58,6 +59,7 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
   FollowBroken: { health: 'degraded', namesUnsafe: true },
   Promoting: { health: 'pending', namesUnsafe: true },
   Following: { health: 'ready', isSteady: true, mayLast: true },
+  ReplicaLagging: { health: 'degraded' },
   ReadOnly: { health: 'ready', isSteady: true, mayLast: true, maySleep: true },
   Healthy: { health: 'ready', isSteady: true, mayLast: true, maySleep: true },
 };

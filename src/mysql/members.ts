@@ -86,6 +86,8 @@ export interface MemberAnswer {
   readonly becomingReadOnly?: boolean;
   /** As the primary it stays read-only (fence.ts). Undefined: its server cannot. */
   readonly fenced?: boolean | undefined;
+  /** Only of a fenced primary, where being read-only tells nothing: its election is not over. */
+  readonly electing?: true;
   /** START GROUP_REPLICATION runs. It is OFFLINE until a group has admitted it. */
   readonly starting?: true;
   /** That start is no bootstrap, and no group has admitted it yet. */
@@ -130,6 +132,8 @@ export interface MemberSilence {
   readonly lockedOut?: boolean;
   /** It has no free connection, not even the one that it keeps for administrators. */
   readonly crowded?: true;
+  /** It has taken the login, and then not answered in time. */
+  readonly slow?: true;
   /** It is reachable, and will answer again. `restarting`: nothing listens at its address. */
   readonly busy?: 'leaving' | 'restarting';
 }

@@ -42,6 +42,9 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   next,
 });
 
+const lagText = (seconds: number | undefined, isLagging: boolean | undefined): string =>
+  `${seconds ? `${seconds}s+` : '-'}${isLagging ? ' (no reads)' : ''}`;
+
 /** `isEverywhere`: they are those of all namespaces. */
 export function overview(all: readonly Mysql[], isEverywhere: boolean, paint: Paint): string {
   if (all.length === 0)
@@ -89,6 +92,7 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
   const unsaid = (text = ''): string => (said.includes(text.replace(/[.\s]+$/, '')) ? '' : text);
   const degraded = holds(mysql, 'Degraded') ? unsaid(conditionOf(status, 'Degraded')?.message) : '';
   const usage = status?.storage?.members;
+  const hasLag = status?.members?.some(({ lagSeconds, lagging }) => lagSeconds || lagging);
   const volumeOf = (member: string): string => {
     const own = usage?.find(({ name }) => name === member);
     return own ? `${own.usedPercent}% (binlogs ${own.binlogPercent}%)` : '-';
@@ -98,13 +102,14 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
     headline,
     '',
     table([
-      ['MEMBER', 'ROLE', 'STATE', 'VERSION', ...(usage ? ['VOLUME'] : []), ''],
-      ...(status?.members ?? []).map(({ name, role, state, version, message }) => [
+      ['MEMBER', 'ROLE', 'STATE', 'VERSION', ...(usage ? ['VOLUME'] : []), ...(hasLag ? ['LAG'] : []), ''],
+      ...(status?.members ?? []).map(({ name, role, state, version, message, lagSeconds, lagging }) => [
         name,
         role?.toLowerCase() ?? '-',
         paint(state === 'ONLINE' ? 'green' : 'red', state),
         version ?? '-',
         ...(usage ? [volumeOf(name)] : []),
+        ...(hasLag ? [lagText(lagSeconds, lagging)] : []),
         unsaid(message),
       ]),
     ]),

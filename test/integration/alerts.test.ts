@@ -94,6 +94,12 @@ const lately = (minutes: number, value: number): string => `_x${MINUTES - minute
 
 const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
   ['a healthy cluster', HEALTHY, []],
+  ['a secondary within its bound', but({ [`mysql_cluster_member_lag_seconds{${SHOP}}`]: always(120) }), []],
+  [
+    'a secondary past its bound',
+    but({ [`mysql_cluster_member_lag_seconds{${SHOP}, lagging="true"}`]: always(60) }),
+    ['MysqlReplicaLagging'],
+  ],
   ['a follower that keeps up', but(following('Running', always(30))), []],
   ['a follower that lags', but(following('Running', always(60))), ['MysqlFollowerLagging']],
   ['a follower that has lagged for a moment', but(following('Running', lately(3, 300))), []],

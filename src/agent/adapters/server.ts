@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
+import { IS_TAKING_OVER, NEVER_WAIT_FOR_GROUP } from '../../mysql/group/election.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
@@ -20,7 +21,7 @@ const IDLE_TIMEOUT = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
-  ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
+  ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
 /**
  * As `Sql`, it is the one session that the agent keeps, for quick statements within a tick. After a timeout, all of them fail at once until the next
@@ -45,9 +46,13 @@ export class Server implements Sql, StatusPort, PublishPort {
 
   async status(): Promise<Status> {
     let row: Row | undefined;
+    let isTakingOver = false;
     try {
       if (!this.#session?.isOpen) await this.#connect();
-      [row] = await this.rows(statusQuery(this.dialect));
+      const [found] = await this.rows(statusQuery(this.dialect));
+      if (found?.role === 'PRIMARY' && found.readonly === '1')
+        isTakingOver = (await this.value(`SELECT ${IS_TAKING_OVER}`)) === '1';
+      row = found;
     } catch (error) {
       this.#session?.close();
       this.#noteRefusal(error);
@@ -59,6 +64,7 @@ export class Server implements Sql, StatusPort, PublishPort {
       total: standalone ? 1 : Number(row?.total ?? 0),
       unreachable: Number(row?.unreachable ?? 0),
       standalone,
+      isTakingOver,
       version: row ? this.version : '',
       connection: this.#connection,
     };
@@ -110,6 +116,7 @@ export class Server implements Sql, StatusPort, PublishPort {
     this.#connection += 1;
     this.version = (await this.value(`SET SESSION wait_timeout = ${IDLE_TIMEOUT}; SELECT @@version`)) ?? '';
     this.dialect = dialectFor(this.version);
+    await this.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);
   }
 
   #noteRefusal(error: unknown): void {

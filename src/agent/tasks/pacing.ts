@@ -16,6 +16,8 @@ export interface PacingPort {
 }
 
 const [POLLS, POLL_EVERY] = [13, 50];
+/** At the start of a takeover. Not more, as other tasks count ticks for their timeouts. */
+const QUICK_TICKS = 20;
 /** Milliseconds. A slow server must not age what the probe reads. */
 const LONGEST_POLLING = 1_500;
 /** Milliseconds after a demotion in which refused writers are closed between ticks too. */
@@ -30,8 +32,12 @@ export function pacing(
   let executed: string | undefined;
   let wasReadOnly: boolean | undefined;
   let alertUntil = 0;
+  let takeoverTicks = 0;
 
-  return async ({ state, total, unreachable, isFull }) => {
+  return async ({ state, total, unreachable, isFull, isTakingOver }) => {
+    // nobody can write until the next blocker of the applier is found, and the labels have moved
+    takeoverTicks = isTakingOver ? takeoverTicks + 1 : 0;
+    if (isTakingOver && takeoverTicks <= QUICK_TICKS) return clock.sleep(2 * POLL_EVERY);
     if (state !== 'ONLINE' || total <= 1) return clock.sleep(port.interval);
     const digest = isFull ? await port.executedDigest().catch(() => executed) : executed;
     if (digest !== executed) [executed, alertUntil] = [digest, clock.now() + port.alertFor];

@@ -99,12 +99,14 @@ function patchesFor(
 ): Map<string, LabelPatch> {
   // This changes the resourceVersion also where the labels stay, and so fences an earlier primary's patches that are still on their way
   const annotations = { [ANNOTATION.routedBy]: claimant.stamp() };
+  // whether a pod without a role may serve is for the reconciler to say, and so is the return of one that lags
+  const secondaries = pods.filter(({ name, labels }) => view.others.includes(name) && labels[LABEL.role]);
+  const readers = secondaries.filter(({ labels }) => labels[LABEL.reads] || labels[LABEL.role] === 'primary');
   return new Map(
-    pods.map(({ name, resourceVersion, labels }) => {
-      // whether a pod without a role may serve is for the reconciler to say
-      const isSecondary = view.others.includes(name) && labels[LABEL.role] !== undefined;
-      const role = name === claimant.pod ? 'primary' : isSecondary ? 'secondary' : null;
-      const reads = role === 'secondary' || (role === 'primary' && view.others.length === 0) ? 'true' : null;
+    pods.map((pod) => {
+      const { name, resourceVersion } = pod;
+      const role = name === claimant.pod ? 'primary' : secondaries.includes(pod) ? 'secondary' : null;
+      const reads = readers.includes(pod) || (role === 'primary' && readers.length === 0) ? 'true' : null;
       return [name, { resourceVersion, annotations, labels: { [LABEL.role]: role, [LABEL.reads]: reads } }];
     }),
   );

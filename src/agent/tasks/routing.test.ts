@@ -26,7 +26,11 @@ function aMember() {
       return {
         name,
         resourceVersion: '7',
-        labels: { [LABEL.cluster]: 'db', ...(role && { [LABEL.role]: role }) },
+        labels: {
+          [LABEL.cluster]: 'db',
+          ...(role && { [LABEL.role]: role }),
+          ...(role === 'secondary' && { [LABEL.reads]: 'true' }),
+        },
       };
     },
     async patchPod(name, patch, isDryRun) {

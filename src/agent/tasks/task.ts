@@ -11,6 +11,8 @@ export interface Status {
   readonly total: number;
   readonly unreachable: number;
   readonly standalone: boolean;
+  /** It is the elected primary, and has not applied its backlog yet. */
+  readonly isTakingOver?: boolean;
   /** `SELECT @@version`; empty while DOWN. */
   readonly version: string;
   /** Goes up with each new session of the agent. The server may have restarted in between. */
@@ -28,6 +30,12 @@ export interface Tick extends Status {
 export type Task = (tick: Tick) => void | Promise<void>;
 
 export const isPrimary = ({ state, role }: Status): boolean => state === 'ONLINE' && role === 'PRIMARY';
+
+/** For a task that acts on a primary's data, which are out of date until it has taken over. */
+export const afterTakeover =
+  (task: Task): Task =>
+  (tick) =>
+    tick.isTakingOver ? undefined : task(tick);
 
 export const lacksMajority = ({ total, unreachable }: Status): boolean =>
   unreachable > 0 && unreachable * 2 >= total;

@@ -64,9 +64,7 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
   const [only] = free;
   if (!only)
     return { donors: [], wait: 'each ONLINE member is already the donor of another clone', busy: true };
-  const donors = free
-    .toSorted((a, b) => Number(a.answer.role === 'PRIMARY') - Number(b.answer.role === 'PRIMARY'))
-    .map(({ donor }) => donor);
+  const donors = free.toSorted((a, b) => rankOf(a.answer) - rankOf(b.answer)).map(({ donor }) => donor);
   const ahead = members.find(({ answer }) => newestTimeline([answer]) > current);
   if (ahead)
     return {
@@ -81,6 +79,10 @@ export function chooseDonors(replies: readonly Reply[]): Choice {
       : undefined;
   return { donors, wait, ...(settings && { settings }) };
 }
+
+/** The primary has enough to do, but the copy of a lagging secondary would be older than its time says. */
+const rankOf = ({ role, agent }: MemberAnswer): number =>
+  readValue(agent, 'lag')?.isLagging ? 2 : Number(role === 'PRIMARY');
 
 const said = (replies: readonly Reply[]): string =>
   replies

@@ -1,3 +1,4 @@
+import { seesMajority } from '../../mysql/group/group.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
 import { isLongAgo } from '../facts/outage.ts';
@@ -11,8 +12,23 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
   const overdue = facts.isLongOutage && !missing.some((view) => isOnItsWay(view, facts.at));
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
+  const busy = perhapsGone.filter((view) => isAlive(view, facts));
+  if (busy.length > 0) return { transitional: true, wayOut: adviceOnBusy(busy) };
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
+
+/** Its server has taken our login, or a member that has a majority hears from it. */
+const isAlive = ({ name }: MemberView, { observed: { reports }, sayInGroup }: Facts): boolean =>
+  reports.some((report) => report.name === name && !report.answered && report.slow) ||
+  sayInGroup.some(
+    ({ answer }) =>
+      answer &&
+      seesMajority(answer) &&
+      answer.peers.some(({ host, state }) => host.split('.')[0] === name && state === 'ONLINE'),
+  );
+
+const adviceOnBusy = (busy: readonly MemberView[]): string =>
+  ` The server of ${names(busy)} is running and has its data. Check its load, volume and network; deleting its pod restarts it without loss.`;
 
 /** However long its image or its crash recovery takes. */
 const isOnItsWay = ({ pod, stuck, busy, silentSince }: MemberView, now: Date): boolean =>

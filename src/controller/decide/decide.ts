@@ -7,6 +7,7 @@ import type { Facts } from '../facts/facts.ts';
 import { agentSentences } from '../features/agent/decide-failing.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-warnings.ts';
+import { lagMessage } from '../features/lag/decide.ts';
 import { digestWarnings } from '../features/unlogged/decide.ts';
 import { afterSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
@@ -63,9 +64,12 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...actions,
   ]);
   // a rule may repeat the message of the status
-  const notes = [...sessions.notes, ...notesOn(state, facts), ...agentSentences(facts)].filter(
-    (note) => !message.includes(note),
-  );
+  const notes = [
+    ...sessions.notes,
+    ...notesOn(state, facts),
+    ...agentSentences(facts),
+    lagMessage(facts),
+  ].filter((note) => !message.includes(note));
   return {
     state,
     message: [message, ...notes].join(' '),

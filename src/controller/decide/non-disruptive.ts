@@ -22,6 +22,7 @@ import { type AllowedWork, owned } from '../desired/owned.ts';
 import { isOurs } from '../desired/owner.ts';
 import { isTooEarly } from '../desired/revisions.ts';
 import type { DesiredSettings, Membership } from '../desired/settings.ts';
+import { isTakingOver } from '../facts/blocked.ts';
 import { markedNames } from '../facts/claims.ts';
 import { isCloneUnderWay, joinsByClone } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -34,6 +35,7 @@ import { backupDueNow, backupNow, isPremature } from '../features/backup/desired
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
 import { noteFollow } from '../features/follow/decide.ts';
 import { followKeys } from '../features/follow/desired.ts';
+import { readersOf } from '../features/lag/decide.ts';
 import { dropNote, isHeldBack } from '../features/sleep/decide-note.ts';
 import { route } from '../features/sleep/decide-routes.ts';
 import { isWakeUnrecorded } from '../features/sleep/facts.ts';
@@ -88,7 +90,7 @@ function wantedLabels(facts: Facts, view: MemberView): Wanted | undefined {
   const isPrimary = view.ordinal === facts.primary?.ordinal;
   return {
     role: isPrimary ? 'primary' : 'secondary',
-    reads: !isPrimary || facts.online.length === 1 ? 'true' : null,
+    reads: readersOf(facts).includes(view) ? 'true' : null,
   };
 }
 
@@ -216,7 +218,13 @@ const join: Step = (facts, { isRebuilding }) => {
 
 /** Databases and users go to the primary when the spec or a password has changed. */
 const setUsers: Step = ({ users, primary, readOnly }) =>
-  users && !users.areSet && !readOnly && primary?.answer && !primary.answer.fenced && primary.member
+  users &&
+  !users.areSet &&
+  !readOnly &&
+  primary?.answer &&
+  !primary.answer.fenced &&
+  !isTakingOver(primary.answer) &&
+  primary.member
     ? [{ do: 'setUsers', primary: primary.member, wanted: users.wanted }]
     : [];
 

@@ -75,7 +75,7 @@ describe('a primary that cannot commit', () => {
     assert.equal(reconcile(aCluster().online(), { 0: readOnly }).reported, 'Joining, True PrimaryWritable');
     assert.equal(reconcile(since({}).online(1), { 1: readOnly }).reported, 'Joining, True PrimaryWritable');
     const behind = { ...readOnly, received: gtids('1-20') };
-    assert.equal(reconcile(since({}), { 0: behind }).reported, 'Joining, False PrimaryCatchingUp');
+    assert.equal(reconcile(since({}), { 0: behind }).reported, 'ApplyingBacklog, False PrimaryCatchingUp');
     assert.equal(
       reconcile(since({}), { 0: readOnly }).reported,
       'NotWritable, False PrimaryReadOnly, degraded',

@@ -6,6 +6,7 @@ import { isAsAsked } from '../desired/revisions.ts';
 import { agentImageFor, statefulSet } from '../desired/statefulset.ts';
 import type { Facts } from '../facts/facts.ts';
 import { isServing, type MemberView } from '../facts/member-view.ts';
+import { freshestOf } from '../features/lag/decide.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
 import { UNKNOWN_AGENT_IMAGE } from './waiting-for-pods.ts';
@@ -69,11 +70,10 @@ const whyNot = ({ answer }: MemberView): string =>
     ? `cannot hand over on command in MySQL ${answer.version}`
     : 'cannot hand over to a newer version';
 
-/** By default the one that was replaced first: the last one has only just joined, and its caches are cold. */
+/** Of equally fresh ones, by default the one that was replaced first: the last one has only just joined, and its caches are cold. */
 function successorOf({ staying, preferredPrimary }: Facts): MemberView | undefined {
-  return preferredPrimary && !preferredPrimary.outdated
-    ? preferredPrimary
-    : staying.findLast((view) => !view.outdated);
+  const candidates = [preferredPrimary ?? [], staying.toReversed()].flat();
+  return freshestOf(candidates.filter((view) => !view.outdated));
 }
 
 export function replace({ name, pod }: MemberView, why: string): Conclusion {

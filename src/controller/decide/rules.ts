@@ -3,6 +3,7 @@
 import { failingAgents } from '../features/agent/decide-failing.ts';
 import { restoring } from '../features/backup/decide-restoring.ts';
 import { following } from '../features/follow/decide.ts';
+import { applyingBacklog, replicaLagging } from '../features/lag/decide.ts';
 import { asleep, awake, fallingAsleep, startingToSleep, waking } from '../features/sleep/decide.ts';
 import { wakingForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import { keepingUncompared, onceSignsAreRead, uncompared } from '../features/unlogged/decide.ts';
@@ -91,6 +92,7 @@ export const rules: readonly Rule[] = [
   lockedOut, // members run and do not let us in: conclude nothing from their silence
   growingUnstarted, // more members before there ever was a group: add them
   shrinkingUnstarted, // fewer members before there ever was a group: remove the ones without data
+  applyingBacklog, // the new primary is not up to date yet: tell how much is left
   askingVolumes, // a volume has no member that could tell what is on it: bring the member back
   replacingBroken, // an outdated pod does not serve anyway: replace it first
   waitingForPods, // pods are missing or do not run: name them and why
@@ -151,6 +153,7 @@ export const rules: readonly Rule[] = [
   uncompared, // the user has let the primary move although rows may differ: still name them
   failingAgents, // an agent cannot be pulled, crashes or hangs: name the cause and the way out
   following, // spec.follow: tell how the channel is, or what the promotion waits for
+  replicaLagging, // secondaries are too far behind to serve reads: name them, and what they wait for
   startingToSleep, // no client has come for spec.sleep.afterIdle: note it
   healthy, // nothing is left to do
 ];

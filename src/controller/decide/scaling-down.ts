@@ -1,4 +1,5 @@
 import type { MemberView } from '../facts/member-view.ts';
+import { freshestOf } from '../features/lag/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
@@ -12,7 +13,7 @@ export const scalingDown: Rule = (facts) => {
   const doomed = facts.members.filter((view) => view.ordinal >= size);
   if (!group || doomed.length === 0) return undefined;
   const base = { state: 'ScalingDown', transitional: true } as const;
-  const successor = facts.preferredPrimary ?? facts.staying[0];
+  const successor = freshestOf([facts.preferredPrimary ?? [], facts.staying].flat());
   if (primary && primary.ordinal >= size && successor && canSwitchTo(facts, successor)) {
     return {
       ...base,

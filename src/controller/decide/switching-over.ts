@@ -12,6 +12,8 @@ export const switchingOver: Rule = (facts) => {
   if (!target || !primary || target.ordinal === primary.ordinal) return undefined;
   // it could not commit: storageDegraded tells why
   if (isOfDisk(target.blocker)) return undefined;
+  // nobody could write until it has caught up: replicaLagging tells so
+  if (target.lag.isLagging) return undefined;
   if (target.answer && !canSwitchTo(facts, target)) {
     return {
       state: 'SwitchingOver',

@@ -9,6 +9,7 @@ import { configMapName } from '../../api/names.ts';
 import { GRACE_PERIOD_KEY } from '../../mysql/activity/grace-period.ts';
 import { initCnf, myCnf, storageSettings } from '../../mysql/config/config.ts';
 import { REPLICAS_KEY } from '../../mysql/config/follow-settings.ts';
+import { REPLICATION_KEY, replicationSettings } from '../../mysql/protocol/applier.ts';
 import { followKeys } from '../features/follow/desired.ts';
 import { idleSettings } from '../features/sleep/desired-idle.ts';
 import { configStamp } from './config-digest.ts';
@@ -49,6 +50,7 @@ export function configMap(
       ...(follow && { ...follow, [REPLICAS_KEY]: `${replicas}` }),
       ...(comparison && { 'member-comparison': comparison }),
       ...(gracePeriod !== undefined && { [GRACE_PERIOD_KEY]: `${gracePeriod}` }),
+      ...(mysql.spec.replication && { [REPLICATION_KEY]: replicationSettings.write(mysql.spec.replication) }),
       'nudge-url': settings.notifyUrl,
       'archive-url': isArchived(mysql) ? settings.archiveUrl : '',
       storage: storageSettings(volume, mysql.spec.storage?.binlogPercent, mysql.spec.config),

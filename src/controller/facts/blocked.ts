@@ -29,6 +29,10 @@ export const isCatchingUp = (answer: MemberAnswer | undefined): boolean =>
   isReadOnlyPrimary(answer) &&
   !contains(parseGtidSet(answer.executed), parseGtidSet(answer.received));
 
+/** The commits under way on a follower's primary, or behind a fence that is going up, look like a backlog too. */
+export const isTakingOver = (answer: MemberAnswer | undefined): boolean =>
+  isCatchingUp(answer) && !answer?.becomingReadOnly && (!answer?.fenced || answer.electing === true);
+
 /** Milliseconds after the start of a group in which a read-only primary proves nothing. */
 const JUST_STARTED = 30_000;
 

@@ -16,8 +16,10 @@ import type {
   Peer,
 } from '../../mysql/members.ts';
 import { memberOf } from '../../mysql/pods.ts';
+import type { Lag } from '../../mysql/protocol/applier.ts';
 import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
+import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
 import { BLOCKED, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
@@ -47,6 +49,7 @@ export interface MemberView extends Silence {
   /** Of a member of the group: as the group's majority sees it. Otherwise as the member itself says, or why it says nothing. */
   readonly state: MemberViewState;
   readonly role: MemberRole | undefined;
+  readonly lag: Lag;
   /** The majority's view lists it. For some seconds a view also lists an incarnation that is gone, until the group expels it. */
   readonly listed: boolean;
   /** Listed and not declared lost, and its own answer does not contradict. */
@@ -127,6 +130,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
     blocker,
     state: pod ? (peer?.state ?? answer?.state ?? (trouble ? 'NotReady' : 'Unanswering')) : 'Missing',
     role: peer?.role,
+    lag: lagOf(peer, answer, saidBefore),
     listed: listing !== undefined,
     inGroup: peer !== undefined,
     steady: peer?.state === 'ONLINE' && answer?.state === 'ONLINE' && !deleting,

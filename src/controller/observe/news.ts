@@ -37,6 +37,8 @@ const gistOf = (reports: readonly MemberReport[]): string =>
         report.agent?.follow,
         report.blocker,
         report.agent?.ended_sessions,
+        // the progress of a takeover
+        role === 'PRIMARY' && report.superReadOnly && (!report.fenced || report.electing) && report.executed,
       ];
       return [name, uuid, state, role, viewId, peers, cloning, halfCloned, refused?.times, trouble, writes];
     }),

@@ -10,6 +10,7 @@ import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from '../features/backup/report.ts';
 import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-proof.ts';
+import { ofEndedBlockers } from '../features/lag/report.ts';
 import { ofAgents } from './ended-sessions.ts';
 
 export function announcements(
@@ -22,6 +23,7 @@ export function announcements(
     ...ofRoles(facts, decision, status),
     ...ofWarnings(facts, status),
     ...ofAgents(facts),
+    ...ofEndedBlockers(facts),
     ...ofBackups(facts),
     ...ofRestore(facts, decision.state),
   ];

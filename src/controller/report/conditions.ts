@@ -9,10 +9,11 @@ import type { Failure } from '../../errors.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Decision } from '../decide/decision.ts';
 import { blockers } from '../decide/sentences.ts';
-import { isCatchingUp } from '../facts/blocked.ts';
+import { isCatchingUp, isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { hasBlockedPrimary } from '../facts/outage.ts';
 import { rejectionOf } from '../facts/rejections.ts';
+import { lagMessage } from '../features/lag/decide.ts';
 
 /** Only failures that trying again does not mend are told on the resource: the others come and go. */
 export function conditions(
@@ -41,14 +42,19 @@ export function conditions(
     ['Ready', health === 'ready' && !refused, decision.state, decision.message],
     availability(facts, decision),
     progress(decision),
-    refused
-      ? ['Degraded', true, 'Refused', refused]
-      : ['Degraded', broken, broken ? decision.state : 'AsExpected', broken ? decision.message : ''],
+    refused ? ['Degraded', true, 'Refused', refused] : degradation(facts, decision, broken),
     ['Protected', protection.holds, protection.reason, [protection.message, ...pending].join(' ')],
     ...(pooler ? [['PoolerReady', pooler.holds, pooler.reason, pooler.message] as const] : []),
     ...(rejection ? [['WritesRejected', true, rejection.reason, rejection.message] as const] : []),
   ];
   return drafts.map((draft) => toCondition(draft, facts));
+}
+
+/** Lag also counts beside a state that is no trouble, as on a follower. */
+function degradation(facts: Facts, { state, message }: Decision, isBroken: boolean): Draft {
+  if (isBroken) return ['Degraded', true, state, message];
+  const lag = lagMessage(facts);
+  return lag ? ['Degraded', true, 'ReplicaLagging', lag] : ['Degraded', false, 'AsExpected', ''];
 }
 
 function progress({ state, transitional, agentProgress }: Decision): Draft {
@@ -78,7 +84,7 @@ function availability(facts: Facts, { state }: Decision): Draft {
   if (observed.sleepNote?.phase === 'Asleep') return ['Available', false, 'Asleep', 'No member runs.'];
   if (!primary && state === 'Waking') return ['Available', false, state, 'Connections are held.'];
   if (primary?.blocker) return ['Available', false, primary.blocker, blockers([primary])];
-  const isMeant = primary?.answer?.fenced || TRAITS[state].stopsMembers;
+  const isMeant = (primary?.answer?.fenced && !isTakingOver(primary.answer)) || TRAITS[state].stopsMembers;
   if (primary && (primary.answer ? isMeant && primary.answer.superReadOnly : facts.readOnly))
     return ['Available', true, 'ReadOnly', `${primary.name} serves reads and refuses writes.`];
   if (primary && isCatchingUp(primary.answer))

@@ -12,6 +12,7 @@ import { initSqlStatus } from '../facts/init-sql.ts';
 import type { MemberView } from '../facts/member-view.ts';
 import { isPlannedStart } from '../facts/planned-start.ts';
 import { followStatus } from '../features/follow/facts.ts';
+import { lagStatus } from '../features/lag/report.ts';
 import { sleepStatus } from '../features/sleep/facts.ts';
 import { conditions } from './conditions.ts';
 import { routingOf } from './routing.ts';
@@ -25,7 +26,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
   const [bound] = presentUsers(mysql);
   return withShortTexts({
     ...(decision.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
-    members: facts.memberViews.map(memberStatus),
+    members: facts.memberViews.map((view) => ({ ...memberStatus(view), ...lagStatus(view, facts) })),
     replicas: pods.length,
     selector: Object.entries(selectorLabels(facts.name))
       .map(([key, value]) => `${key}=${value}`)

@@ -14,6 +14,7 @@ import type { Decision } from '../decide/decision.ts';
 import { keyedDigest } from '../desired/digest.ts';
 import { mendedSecret } from '../desired/secret.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
+import { isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
@@ -42,7 +43,8 @@ interface Seen {
 
 /** An election or a wake is over in seconds, and is not worth two writes for each object. */
 const isBetweenPrimaries = ({ facts: { primary, bootstrapRecord, isLongOutage }, decision }: Seen): boolean =>
-  !primary?.answer && decision.transitional && bootstrapRecord !== undefined && !isLongOutage;
+  isTakingOver(primary?.answer) ||
+  (!primary?.answer && decision.transitional && bootstrapRecord !== undefined && !isLongOutage);
 
 /** Never throws. */
 export async function reconcileSharing(

@@ -95,8 +95,10 @@ export class MysqlMembers implements Members {
     { withoutSigns, duringBootstrap }: ReportOptions,
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
+    let login: { slow: true } | undefined;
     try {
       return await this.#ask(member, access, signal, async (session) => {
+        login = { slow: true };
         const report = await readAnswer(member.name, session, duringBootstrap);
         if (!report.answered) return report;
         answer = report;
@@ -110,7 +112,7 @@ export class MysqlMembers implements Members {
         return { ...answer, activities: await readActivities(ask) };
       });
     } catch (error) {
-      if (!answer) return silenceOf(member.name, error);
+      if (!answer) return { ...silenceOf(member.name, error), ...(error instanceof Retryable && login) };
       return serverError(error) === undefined ? { unlogged: 'late', ...answer } : answer;
     }
   }

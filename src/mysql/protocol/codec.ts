@@ -1,3 +1,5 @@
+import { isRecord } from '../../util/is-record.ts';
+
 /** How one value that the agent publishes is written as text, and read back. */
 export interface Codec<Value> {
   write(value: Value): string;
@@ -10,4 +12,18 @@ export const plainText: Codec<string> = { write: (value) => value, read: (text) 
 export const oneOf = <const Word extends string>(...words: readonly Word[]): Codec<Word> => ({
   write: (word) => word,
   read: (text) => words.find((word) => word === text),
+});
+
+export const json = <Value>(
+  isValid: (fields: Readonly<Record<string, unknown>>) => boolean,
+): Codec<Value> => ({
+  write: (value) => JSON.stringify(value),
+  read(text) {
+    try {
+      const value: unknown = JSON.parse(text);
+      return isRecord(value) && isValid(value) ? (value as Value) : undefined;
+    } catch {
+      return undefined;
+    }
+  },
 });

@@ -1,5 +1,5 @@
 /** Signs of writes that have bypassed the binary log, and the comparison of the members that follows one. */
-import type { Codec } from './codec.ts';
+import { type Codec, json } from './codec.ts';
 
 /**
  * - set: a statement has set sql_log_bin
@@ -60,18 +60,6 @@ const isObject = (value: unknown): value is Fields => typeof value === 'object' 
 const isText = (value: unknown): value is string => typeof value === 'string';
 const isListOf = (value: unknown, is: (item: unknown) => boolean): boolean =>
   Array.isArray(value) && value.every(is);
-
-const json = <Value>(isValid: (fields: Fields) => boolean): Codec<Value> => ({
-  write: (value) => JSON.stringify(value),
-  read(text) {
-    try {
-      const value: unknown = JSON.parse(text);
-      return isObject(value) && isValid(value) ? (value as Value) : undefined;
-    } catch {
-      return undefined;
-    }
-  },
-});
 
 export const agentSigns = json<AgentSigns>(
   ({ marks }) => isObject(marks) && Object.values(marks).every(isText),

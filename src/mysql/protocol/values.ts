@@ -3,6 +3,7 @@
  * format never changes: a new one needs a new name.
  */
 
+import { endedBlockers, lag } from './applier.ts';
 import { BLOCKERS } from './blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
 import { comparison } from './comparison.ts';
@@ -26,6 +27,9 @@ const CODECS = {
   holds_joins: oneOf('yes'),
   /** `ok`, or why the member cannot move the role labels. */
   routing: plainText,
+  /** Only of an ONLINE secondary. */
+  lag,
+  ended_blockers: endedBlockers,
   /** The key `sleep` of the ConfigMap, by which `idle` is judged. */
   sleep: plainText,
   idle: oneOf('yes'),

@@ -3,6 +3,7 @@
 import { settingsDigest } from '../config/replay-settings.ts';
 import { readSettings } from '../config/settings.ts';
 import { type LastClone, lastClone } from '../group/clone.ts';
+import { IS_TAKING_OVER, NEVER_WAIT_FOR_GROUP } from '../group/election.ts';
 import { isFenced } from '../group/fence.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
@@ -20,11 +21,7 @@ export async function readAnswer(
 ): Promise<MemberReport> {
   const { server, dialect, version, uuid } = session;
   const [, [self], [running], peers] = await Promise.all([
-    // spec.config may ask for a level at which reads fail during recovery, and wait without a majority. A server without the plugin has no level
-    dialect.users &&
-      server
-        .query("SET SESSION group_replication_consistency = 'BEFORE_ON_PRIMARY_FAILOVER'")
-        .catch(() => undefined),
+    dialect.users && server.query(NEVER_WAIT_FOR_GROUP).catch(() => undefined),
     server.rows(
       `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
         ' @@global.max_connections AS connections, @@global.require_secure_transport AS secure',
@@ -76,6 +73,7 @@ export async function readAnswer(
     superReadOnly: Number(self?.readonly) === 1,
     ...(Number(self?.readonly) === 1 && Number(self?.writable) === 1 && { becomingReadOnly: true }),
     fenced,
+    ...(fenced && (await electionOf(session, own?.role))),
     ...(starting && { starting }),
     ...(!up && running?.doing === 'join' && { joining: true }),
     cloning: clone.running,
@@ -97,6 +95,11 @@ export async function readAnswer(
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
   };
 }
+
+const electionOf = async ({ server }: MemberSession, role: MemberRole | undefined) =>
+  role === 'PRIMARY' &&
+  (await server.value(`SELECT ${IS_TAKING_OVER}`)) === '1' &&
+  ({ electing: true } as const);
 
 /** The id cannot be read until START returns. A member that is alone shares its view with nobody, so any id of its own will do. */
 async function viewOf(session: MemberSession, mayBeBootstrapping: boolean): Promise<string | undefined> {

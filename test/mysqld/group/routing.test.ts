@@ -98,7 +98,11 @@ describe('member routing', { skip }, () => {
     pods = [await machine.prepared(0), await machine.prepared(1), await machine.prepared(2)];
     for (const pod of pods) {
       const { name } = pod.member;
-      const metadata = { ...DB, name, labels: { [LABEL.cluster]: 'db', [LABEL.role]: 'secondary' } };
+      const metadata = {
+        ...DB,
+        name,
+        labels: { [LABEL.cluster]: 'db', [LABEL.role]: 'secondary', [LABEL.reads]: 'true' },
+      };
       const spec = { schedulerName: 'nobody', containers: [{ name: 'mysqld', image: SPEC.image }] };
       cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Pod', metadata, spec }));
       await writeFile(join(pod.folder, 'config', 'member-routing'), 'on');
@@ -130,7 +134,7 @@ describe('member routing', { skip }, () => {
     for (const pod of pods) await publishes(pod, /^ok$/);
     requests.length = 0;
     await sees(pods[0], 'ONLINE PRIMARY', 7);
-    assert.deepEqual([requests, labels()], [[], 'secondary,secondary,secondary']);
+    assert.deepEqual([requests, labels()], [[], 'secondary+true,secondary+true,secondary+true']);
   });
 
   test('follows a switchover, and leaves the last word to the function', async () => {
@@ -139,6 +143,8 @@ describe('member routing', { skip }, () => {
     edit('db-1', { metadata: { labels: { [LABEL.role]: 'secondary' } } });
     await sees(pods[1], 'ONLINE PRIMARY', 3);
     assert.equal(labels(), 'secondary+true,secondary,secondary+true');
+    // without reads, it would pass for a lagging member from now on
+    edit('db-1', { metadata: { labels: { [LABEL.reads]: 'true' } } });
   });
 
   test('changes nothing while the Mysql is paused', async () => {

@@ -3,6 +3,7 @@
 import { agentAccounts } from './areas/agent-accounts.ts';
 import { agentUpgrades } from './areas/agent-upgrades.ts';
 import { apiWrites } from './areas/api-writes.ts';
+import { applier } from './areas/applier.ts';
 import { archive } from './areas/archive.ts';
 import { backups } from './areas/backups.ts';
 import { binlog } from './areas/binlog.ts';
@@ -38,6 +39,7 @@ import { writeBlockers } from './areas/write-blockers.ts';
 
 export const guards: readonly Guard[] = [
   ...followers,
+  ...applier,
   ...copy,
   ...promotionProof,
   ...cutover,

@@ -1,5 +1,6 @@
 /** The tasks of a modelled member, in the order of src/agent/member.ts. README.md says which are left out. */
 
+import { watchingApplier } from '../../../agent/tasks/applier/task.ts';
 import { following } from '../../../agent/tasks/follow/task.ts';
 import { handingOver } from '../../../agent/tasks/handover.ts';
 import { watchingIdle } from '../../../agent/tasks/idle.ts';
@@ -19,6 +20,7 @@ import type { Context, Task } from '../../../agent/tasks/task.ts';
 import { comparing } from '../../../agent/tasks/unlogged/comparing.ts';
 import { watchingSigns } from '../../../agent/tasks/unlogged/signs.ts';
 import { checkingWritable } from '../../../agent/tasks/writable.ts';
+import { applierPort } from './ports/applier.ts';
 import { followPort } from './ports/follow.ts';
 import { handoverPort } from './ports/handover.ts';
 import { idlePort } from './ports/idle.ts';
@@ -57,6 +59,7 @@ export function memberOf(context: Context, publisher: Publisher, { pod, session,
     routing: routing(context, port('routing', routingPort(pod, inSteps))),
     stall: killingIfStalled(context, port('stall', stallPort(pod))),
     ...(pod.config('init-sql') && { initSql: runningInitSql(context, port('initSql', initSqlPort(pod))) }),
+    applier: watchingApplier(context, port('applier', applierPort(pod))),
     sessions: sessions.task,
     handover: handover.task,
     storage: managingStorage(context, port('storage', storagePort(pod)), progress),

@@ -287,6 +287,7 @@ export class GroupModel {
   lag(server: Server, lags = true): void {
     server.lags = lags;
     if (!lags) server.catchUp();
+    this.#changed(server);
   }
 
   // --- commands, as a client of the server gives them --------------------------------------------------------------------------------

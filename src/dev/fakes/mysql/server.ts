@@ -100,6 +100,8 @@ export class Server {
   hangs = false;
   /** It receives transactions and does not execute them. */
   lags = false;
+  /** group_replication_member_weight. */
+  weight = 50;
   /** Tables without a primary key, as `shop.shelf`. */
   keylessTables: readonly string[] = [];
   /** DDL statements that have begun. */

@@ -148,12 +148,17 @@ export class Views {
 
   /**
    * Makes a new view of exactly these members. If the old primary is not among them, the ONLINE member with the lowest version becomes the
-   * primary, and of those the one with the lowest uuid.
+   * primary, and of those the one with the highest weight, then the lowest uuid.
    */
   #install(members: readonly Server[], before: Server | undefined): void {
     const [first] = members
       .filter((member) => member.state === 'ONLINE')
-      .sort((a, b) => compareVersions(a.version, b.version) || (a.volume.uuid < b.volume.uuid ? -1 : 1));
+      .sort(
+        (a, b) =>
+          compareVersions(a.version, b.version) ||
+          b.weight - a.weight ||
+          (a.volume.uuid < b.volume.uuid ? -1 : 1),
+      );
     const primary = before && members.includes(before) ? before : first;
     this.#views += 1;
     const [group] = members.find((member) => member.view)?.view?.id.split(':') ?? [];

@@ -1,0 +1,38 @@
+/** How the agent measures its applier's backlog, and finds what blocks it. */
+import { readApplierBlockers } from '../../mysql/group/lock-waits.ts';
+import { killSession } from '../../mysql/group/server-sessions.ts';
+import { count, parseGtidSet, subtract } from '../../mysql/gtid.ts';
+import { REPLICATION_KEY, replicationSettingsIn } from '../../mysql/protocol/applier.ts';
+import type { ApplierPort } from '../tasks/applier/port.ts';
+import { readLine } from './files.ts';
+import type { Pod } from './pod.ts';
+
+const GTIDS =
+  'SELECT RECEIVED_TRANSACTION_SET AS received, @@global.gtid_executed AS executed' +
+  " FROM performance_schema.replication_connection_status WHERE CHANNEL_NAME = 'group_replication_applier'";
+/** Transactions stay in this queue, without a GTID, while the relay log cannot be written. */
+const UNCERTIFIED =
+  'SELECT COUNT_TRANSACTIONS_IN_QUEUE FROM performance_schema.replication_group_member_stats WHERE MEMBER_ID = @@server_uuid';
+
+export function applierPort({ server, folders }: Pod): ApplierPort {
+  const rows = (query: string) => server.rows(query);
+  let uncertified = 0;
+
+  return {
+    settings: () => replicationSettingsIn(readLine(folders.config, REPLICATION_KEY)),
+    isFollower: () => readLine(folders.config, 'follow') !== '',
+    async backlog(isFull) {
+      if (isFull || uncertified > 0) uncertified = Number((await server.value(UNCERTIFIED)) ?? 0);
+      const [row] = await rows(GTIDS);
+      const executed = parseGtidSet(row?.executed ?? '');
+      const unapplied = subtract(parseGtidSet(row?.received ?? ''), executed);
+      return { applied: count(executed), pending: count(unapplied) + uncertified };
+    },
+    blockers: () => readApplierBlockers(rows, server.dialect.hasDataDictionary),
+    kill: (session) => killSession(rows, session),
+    weight: async () => Number(await server.value('SELECT @@global.group_replication_member_weight')),
+    async setWeight(weight) {
+      await rows(`SET GLOBAL group_replication_member_weight = ${weight}`);
+    },
+  };
+}

@@ -1,0 +1,82 @@
+/** Ends the sessions that an applier waits for, the operator's own included. */
+import type { LockWait } from '../../../mysql/group/lock-waits.ts';
+import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
+import type { Context } from '../task.ts';
+import type { ApplierPort } from './port.ts';
+
+/** However far behind a secondary is, an ordinary query gets this long to finish. */
+const LEAST_WAIT_MS = 1_000;
+const MOST_NAMED = 3;
+/** The operator may read them only after several more. */
+const MOST_REMEMBERED = 5;
+
+function describe(all: readonly LockWait[]): string {
+  const named = all
+    .slice(0, MOST_NAMED)
+    .map(({ holder, user, object }) => `session ${holder} of ${user} (a lock on ${object})`);
+  return [...named, ...(all.length > MOST_NAMED ? [`${all.length - MOST_NAMED} more`] : [])].join(', ');
+}
+
+interface Blocker extends LockWait {
+  /** By `Clock.now`. */
+  readonly since: number;
+  /** It keeps its locks until it has rolled back. */
+  isKilled: boolean;
+}
+
+export class Blockers {
+  readonly #context: Context;
+  readonly #port: ApplierPort;
+  #known = new Map<number, Blocker>();
+
+  constructor(context: Context, port: ApplierPort) {
+    [this.#context, this.#port] = [context, port];
+  }
+
+  /** Empty: the last check found none. */
+  get description(): string {
+    return describe([...this.#known.values()]);
+  }
+
+  forget(): void {
+    this.#known.clear();
+  }
+
+  /**
+   * The grace period counts from the arrival of the transaction that waits, as on a PostgreSQL standby. If it
+   * began anew for each session, a pool that reconnects would delay each statement of a migration by it.
+   */
+  async endOverdue(now: number, lagMs: number, isElected: boolean): Promise<void> {
+    const found = (await this.#port.blockers()).toSorted((one, other) => one.holder - other.holder);
+    this.#known = new Map(
+      found.map((one) => [
+        one.holder,
+        this.#known.get(one.holder) ?? { ...one, since: now, isKilled: false },
+      ]),
+    );
+    const graceMs = this.#port.settings().applierGracePeriodSeconds * 1_000;
+    const isOverdue = ({ since }: Blocker): boolean =>
+      now - since >= LEAST_WAIT_MS && Math.max(lagMs, now - since) >= graceMs;
+    const ended: Blocker[] = [];
+    try {
+      for (const one of this.#known.values()) {
+        if (one.isKilled || !(isElected || isOverdue(one))) continue;
+        if (await this.#port.kill(one.holder)) ended.push(one);
+        one.isKilled = true;
+      }
+    } finally {
+      if (ended.length > 0) this.#report(describe(ended));
+    }
+  }
+
+  #report(sessions: string): void {
+    const { clock, log, publish, published } = this.#context;
+    log(`ended what blocked replication: ${sessions}`);
+    const before: EndedBlockers['ended'] = published('ended_blockers')?.ended ?? [];
+    publish(
+      'ended_blockers',
+      { ended: [...before, { at: clock.date(), sessions }].slice(-MOST_REMEMBERED) },
+      true,
+    );
+  }
+}

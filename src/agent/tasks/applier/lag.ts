@@ -1,0 +1,40 @@
+/** Judges a secondary's lag so that neither the status nor the read Service flaps. */
+import type { Lag } from '../../../mysql/protocol/applier.ts';
+
+const HOUR_SECONDS = 3_600;
+const STEPS_SECONDS = [5, 10, 30, 60, 120, 300, 600, 1_800];
+/** A lower step is told only once it has lasted so long. */
+const LOWER_AFTER_MS = 5_000;
+/** A lagging member serves again after so long within half the bound. A shorter bound shortens it. */
+const RECOVERY_SECONDS = 30;
+
+const stepOf = (seconds: number): number =>
+  seconds >= HOUR_SECONDS
+    ? Math.floor(seconds / HOUR_SECONDS) * HOUR_SECONDS
+    : (STEPS_SECONDS.findLast((step) => step <= seconds) ?? 0);
+
+export interface Verdict {
+  readonly lag: Lag;
+  /** When the lag last reached `lag.seconds`, and when it was last above half the bound, in milliseconds. */
+  readonly stepAt: number;
+  readonly highAt: number;
+}
+
+export const firstVerdict = (now: number, lag: Lag = { seconds: 0 }): Verdict => ({
+  lag,
+  stepAt: now,
+  highAt: now,
+});
+
+export function nextVerdict(before: Verdict, seconds: number, maxLagSeconds: number, now: number): Verdict {
+  const step = stepOf(seconds);
+  const isHeld = step < before.lag.seconds && now - before.stepAt < LOWER_AFTER_MS;
+  const highAt = seconds > maxLagSeconds / 2 ? now : before.highAt;
+  const hasRecovered = now - highAt >= Math.min(RECOVERY_SECONDS, maxLagSeconds) * 1_000;
+  const isLagging = maxLagSeconds > 0 && (before.lag.isLagging ? !hasRecovered : seconds > maxLagSeconds);
+  return {
+    lag: { seconds: isHeld ? before.lag.seconds : step, ...(isLagging && { isLagging }) },
+    stepAt: isHeld ? before.stepAt : now,
+    highAt,
+  };
+}

@@ -1,0 +1,84 @@
+/** Keeps a member's applier going, and publishes how far it is behind (docs/adr/0042). */
+import { isDeepStrictEqual } from 'node:util';
+import type { Lag } from '../../../mysql/protocol/applier.ts';
+import { type Context, isPrimary, lacksMajority, type Task, type Tick } from '../task.ts';
+import { type Arrival, stillWaiting } from './backlog.ts';
+import { Blockers } from './blockers.ts';
+import { firstVerdict, nextVerdict } from './lag.ts';
+import type { ApplierPort } from './port.ts';
+import { weighing } from './weight.ts';
+
+/** So that a new agent does not take an old backlog for a fresh one. Its times are by `Clock.date`. */
+interface Memory {
+  readonly lag: Lag;
+  readonly waiting: readonly Arrival[];
+}
+
+const NO_LAG: Lag = { seconds: 0 };
+const shifted = (all: readonly Arrival[], by: number): Arrival[] =>
+  all.map(({ at, count }) => ({ at: at + by, count }));
+const isSecondary = ({ state, role }: Tick): boolean => state === 'ONLINE' && role !== 'PRIMARY';
+
+export function watchingApplier(context: Context, port: ApplierPort): Task {
+  const { clock, publish, published } = context;
+  const memory = context.remembered<Memory>('lag');
+  const blockers = new Blockers(context, port);
+  const weigh = weighing(context, port);
+  let waiting: readonly Arrival[] = shifted(memory.get()?.waiting ?? [], clock.now() - clock.date());
+  let verdict = firstVerdict(clock.now(), memory.get()?.lag);
+  let connection: number | undefined;
+  const lagMsAt = (now: number): number => now - (waiting[0]?.at ?? now);
+
+  async function measure(tick: Tick): Promise<void> {
+    if (tick.state !== 'ONLINE') waiting = [];
+    // the query would wait for a STOP GROUP_REPLICATION that hangs
+    else if (lacksMajority(tick)) return;
+    else if (isSecondary(tick)) waiting = stillWaiting(waiting, await port.backlog(tick.isFull), tick.now);
+    // a primary only works off what it had at its election: its own commits count as received too
+    else if (waiting.length > 0)
+      waiting = stillWaiting(waiting, await port.backlog(false), tick.now).filter(({ at }) => at < tick.now);
+  }
+
+  async function unblock(tick: Tick): Promise<void> {
+    const lagMs = lagMsAt(tick.now);
+    // 5.7 shows no election, and takes writes while it has a backlog
+    const isElected = tick.isTakingOver === true || (isPrimary(tick) && lagMs > 0);
+    // their backlog is not measured
+    const hasOtherChannel = (): boolean => (isPrimary(tick) ? port.isFollower() : tick.state !== 'ONLINE');
+    const isDue = tick.isFull || blockers.description !== '';
+    if (isElected || lagMs > 0 || (isDue && hasOtherChannel()))
+      await blockers.endOverdue(tick.now, lagMs, isElected);
+    else blockers.forget();
+  }
+
+  function report(tick: Tick): void {
+    const before = verdict.lag;
+    const seconds = lagMsAt(tick.now) / 1_000;
+    if (!isSecondary(tick)) verdict = firstVerdict(tick.now);
+    else if (seconds > 0 || !isDeepStrictEqual(before, NO_LAG))
+      verdict = nextVerdict(verdict, seconds, port.settings().maxLagSeconds, tick.now);
+    const { lag } = verdict;
+    const blockedBy = lag.isLagging && blockers.description;
+    const told = { ...lag, ...(blockedBy && { blockedBy }) };
+    const isNews = !isDeepStrictEqual(told, published('lag') ?? before);
+    publish('lag', isSecondary(tick) ? told : undefined, isNews);
+    if (isDeepStrictEqual(lag, NO_LAG)) memory.set(undefined);
+    else if (isNews || tick.isFull)
+      memory.set({ lag, waiting: shifted(waiting, clock.date() - clock.now()) });
+  }
+
+  return async (tick) => {
+    // perhaps only slow
+    if (tick.state === 'DOWN') return;
+    if (tick.connection !== connection) blockers.forget();
+    connection = tick.connection;
+    try {
+      await measure(tick);
+      await unblock(tick);
+    } finally {
+      report(tick);
+    }
+    // Members exchange their weights as a view changes, and each then elects by itself: all must see the same
+    if (tick.unreachable === 0 && !tick.isTakingOver) await weigh(verdict.lag.seconds);
+  };
+}

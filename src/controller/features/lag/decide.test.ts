@@ -1,0 +1,50 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, type ClusterBuilder, gtids, NOW, settings } from '../../../../test/support/cluster.ts';
+import type { MemberReport } from '../../../mysql/members.ts';
+import { decide } from '../../decide/decide.ts';
+import { factsOf } from '../../facts/facts.ts';
+import { statusOf } from '../../report/status.ts';
+
+function reconcile(cluster: ClusterBuilder, says: Record<number, object> = {}, seconds = 0) {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((report, ordinal): MemberReport => ({ ...report, ...says[ordinal] }));
+  const facts = factsOf({ ...observed, reports, at: new Date(NOW.getTime() + seconds * 1_000) });
+  const decision = decide(facts, settings);
+  return { ...decision, status: statusOf(facts, decision, []) };
+}
+const BEHIND = { superReadOnly: true, received: gtids('1-4321') };
+
+test('a new primary with a backlog shows its progress, and is not switched away from', () => {
+  const { state, message, actions } = reconcile(aCluster({ primary: 1 }).online(), { 0: BEHIND });
+  assert.deepEqual([state, actions], ['ApplyingBacklog', []]);
+  assert.match(message, /about 4000 transactions to go/);
+});
+
+test('commits under way on a fenced primary are no backlog', () => {
+  const stateOf = (more: object) =>
+    reconcile(aCluster({ readOnly: true }).online(), { 0: { ...BEHIND, fenced: true, ...more } }).state;
+  assert.deepEqual([stateOf({}), stateOf({ electing: true })], ['ReadOnly', 'ApplyingBacklog']);
+});
+
+test('a scale-down hands over to the freshest member', () => {
+  const cluster = aCluster().online(2).spec({ size: 2 });
+  assert.match(reconcile(cluster).message, /switching over to db-0/);
+  assert.match(
+    reconcile(cluster, { 0: { agent: { lag: '{"seconds":10}' } } }).message,
+    /switching over to db-1/,
+  );
+});
+
+test('the loss of a member that is only busy is never offered', () => {
+  const afterAnHour = (says: Record<number, object>) => {
+    const cluster = () => aCluster().online().silent(0).silent(1);
+    return reconcile(cluster().status(reconcile(cluster(), says).status), says, 3_600).message;
+  };
+  const OUTSIDE = { state: 'OFFLINE', viewId: undefined, peers: [] };
+  assert.match(afterAnHour({ 2: OUTSIDE }), /accept-data-loss/);
+  for (const says of [{}, { 1: { slow: true }, 2: OUTSIDE }]) {
+    assert.match(afterAnHour(says), /db-1 is running and has its data/);
+    assert.doesNotMatch(afterAnHour(says), /accept-data-loss/);
+  }
+});

@@ -1,0 +1,40 @@
+/** A member's lag in the status, and Events for the sessions that its agent has ended. */
+import type { MemberStatus } from '../../../api/mysql.ts';
+import { millisOf } from '../../../api/timestamp.ts';
+import type { Announcement } from '../../../kubernetes/cluster.ts';
+import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
+import type { Facts } from '../../facts/facts.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+
+/** The Mysql's author chooses the image, and so what is published. */
+const MOST_EVENTS = 5;
+
+const announcedUntil = ({ name }: MemberView, { observed }: Facts): string | undefined =>
+  observed.mysql.status?.members?.find((one) => one.name === name)?.blockersEndedAt;
+
+const unannounced = (view: MemberView, facts: Facts): EndedBlockers['ended'] =>
+  (readValue(view.answer?.agent, 'ended_blockers')?.ended ?? [])
+    .filter(({ at }) => Math.floor(at) > millisOf(announcedUntil(view, facts)))
+    .slice(-MOST_EVENTS);
+
+export function lagStatus(view: MemberView, facts: Facts): Partial<MemberStatus> {
+  const last = unannounced(view, facts).at(-1);
+  const blockersEndedAt = last ? new Date(last.at).toISOString() : announcedUntil(view, facts);
+  return {
+    ...(view.lag.seconds > 0 && { lagSeconds: view.lag.seconds }),
+    ...(view.lag.isLagging && { lagging: true }),
+    ...(blockersEndedAt && { blockersEndedAt }),
+  };
+}
+
+export const ofEndedBlockers = (facts: Facts): readonly Announcement[] =>
+  facts.memberViews.flatMap((view) =>
+    unannounced(view, facts).map(({ sessions }) => ({
+      regarding: facts.observed.mysql,
+      type: 'Warning',
+      reason: 'SessionsEnded',
+      action: 'Kill',
+      note: `Ended on ${view.name} for blocking replication: ${sessions}.`,
+    })),
+  );

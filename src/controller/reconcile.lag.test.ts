@@ -1,0 +1,90 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { condition } from '../../test/support/protected.ts';
+import { aConvergedStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { LABEL } from '../api/names.ts';
+
+const readers = (stage: Stage) =>
+  [0, 1, 2].filter((one) => stage.live('Pod', `db-${one}`).metadata.labels[LABEL.reads]);
+const SPEC = { replication: { maxLagSeconds: 10 } };
+
+async function fallBehind(stage: Stage, ordinal: number) {
+  stage.cluster.model.lag(stage.server(ordinal));
+  stage.cluster.model.write(stage.server(0), stage.server(0).volume.uuid);
+  await stage.pass(20_000);
+  return stage.converged();
+}
+async function catchUp(stage: Stage, ordinal: number) {
+  stage.cluster.model.lag(stage.server(ordinal), false);
+  await stage.pass(20_000);
+  return stage.converged();
+}
+
+test('lagging members leave the read Service, the primary stands in for the last, and they return', async () => {
+  await using stage = await aConvergedStage(SPEC);
+  assert.equal((await fallBehind(stage, 1)).state, 'ReplicaLagging');
+  assert.deepEqual([readers(stage), condition(stage, 'Degraded')?.reason], [[2], 'ReplicaLagging']);
+  assert.partialDeepStrictEqual(stage.live('Mysql').status.members[1], { lagSeconds: 10, lagging: true });
+  stage.requests.length = 0;
+  await stage.pass(2_000);
+  await stage.reconcile();
+  assert.deepEqual(stage.requests.filter(isWrite), []);
+
+  assert.match(
+    (await fallBehind(stage, 2)).message ?? '',
+    /^db-1 and db-2 fell more than 10 s.* db-0 serves reads/,
+  );
+  assert.deepEqual([readers(stage), condition(stage, 'Available')?.status], [[0], 'True']);
+  await catchUp(stage, 1);
+  assert.deepEqual(readers(stage), [1]);
+  assert.deepEqual([(await catchUp(stage, 2)).state, readers(stage)], ['Healthy', [1, 2]]);
+});
+
+test('a lagging member stays out while its agent tells nothing', async () => {
+  await using stage = await aConvergedStage(SPEC);
+  await fallBehind(stage, 1);
+  stage.server(1).published = { ...stage.server(1).published, lag: '' };
+  await stage.reconcile();
+  assert.deepEqual(readers(stage), [2]);
+});
+
+for (const [behind, fresh] of [
+  [1, 2],
+  [2, 1],
+] as const)
+  test(`a failover passes over db-${behind} while it lags, and gives it no reads`, async () => {
+    await using stage = await aConvergedStage(SPEC);
+    await fallBehind(stage, behind);
+    stage.cluster.model.kill(stage.server(0));
+    await stage.pass(15_000);
+    assert.deepEqual([stage.server(fresh).role, readers(stage)], ['PRIMARY', [fresh]]);
+  });
+
+test('a switchover waits for its lagging target, and says so', async () => {
+  await using stage = await aConvergedStage(SPEC);
+  await fallBehind(stage, 1);
+  stage.apply({ ...SPEC, primary: 1 });
+  assert.match((await stage.converged()).message ?? '', /switchover to db-1 waits/);
+  await catchUp(stage, 1);
+  assert.equal(stage.server(1).role, 'PRIMARY');
+});
+
+test('sessions that an agent has ended get one Event each time', async () => {
+  await using stage = await aConvergedStage();
+  const ended = [1, 2].map((id) => ({ at: 1e12 + id, sessions: `session ${id}` }));
+  for (const told of [ended.slice(0, 1), [], ended, ended]) {
+    stage.server(1).published = {
+      ...stage.server(1).published,
+      ended_blockers: JSON.stringify({ ended: told }),
+    };
+    await stage.reconcile();
+  }
+  const { api } = stage.cluster;
+  const events = api
+    .list(api.kindOf('v1', 'Event'), REF.namespace)
+    .filter((one) => one.reason === 'SessionsEnded');
+  assert.deepEqual(
+    events.map((one) => one.message ?? one.note).sort(),
+    [1, 2].map((id) => `Ended on db-1 for blocking replication: session ${id}.`),
+  );
+});

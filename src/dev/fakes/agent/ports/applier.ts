@@ -1,0 +1,21 @@
+import type { ApplierPort } from '../../../../agent/tasks/applier/port.ts';
+import { count, subtract } from '../../../../mysql/gtid.ts';
+import { REPLICATION_KEY, replicationSettingsIn } from '../../../../mysql/protocol/applier.ts';
+import type { Pod } from './pod.ts';
+import { connected } from './session.ts';
+
+/** No session ever blocks a modelled applier. */
+export const applierPort = (pod: Pod): ApplierPort => ({
+  settings: () => replicationSettingsIn(pod.config(REPLICATION_KEY)),
+  isFollower: () => false,
+  async backlog() {
+    const { executed, received } = connected(pod).volume;
+    return { applied: count(executed), pending: count(subtract(received, executed)) };
+  },
+  blockers: async () => [],
+  kill: async () => false,
+  weight: async () => connected(pod).weight,
+  async setWeight(weight) {
+    connected(pod).weight = weight;
+  },
+});

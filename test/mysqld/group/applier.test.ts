@@ -1,0 +1,169 @@
+/** Readers that hold up the appliers of real secondaries. The tests share a group of three. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, test } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import { REPLICATION_KEY } from '../../../src/mysql/protocol/applier.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS, Machine } from '../support/group.ts';
+import { finds } from '../support/group-of-two.ts';
+import { noMysqld, without } from '../support/installation.ts';
+import { type Operator, operatorOf } from '../support/operator.ts';
+import type { Pod } from '../support/pod.ts';
+
+const IDLE_READER = ['SET autocommit = 0', 'SELECT * FROM app.t'];
+const [ALTER, UPDATE] = ['ALTER TABLE app.t FORCE', 'UPDATE app.t SET n = n + 1'];
+const isOpen = (session: Connection) =>
+  session.ping().then(
+    () => true,
+    () => false,
+  );
+const value = async (pod: Pod, expression: string) => (await pod.sql(`SELECT ${expression} AS v`))[0]?.v;
+
+describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', '8.0.27') }, () => {
+  let machine: Machine;
+  let operator: Operator;
+  let primary: Pod;
+  /** At equal weights, the group elects `first`. */
+  let first: Pod;
+  let second: Pod;
+  const opened: Connection[] = [];
+
+  async function session(pod: Pod, ...statements: string[]) {
+    const connection = await pod.connect();
+    opened.push(connection);
+    for (const statement of statements) await connection.query(statement);
+    return connection;
+  }
+  async function configure(applierGracePeriodSeconds: number) {
+    const text = JSON.stringify({ maxLagSeconds: 3, applierGracePeriodSeconds });
+    for (const { folder } of [primary, first, second])
+      await writeFile(join(folder, 'config', REPLICATION_KEY), text);
+  }
+  async function isApplied(statement: string) {
+    await primary.sql(statement);
+    const executed = await value(primary, '@@gtid_executed');
+    for (const pod of [first, second])
+      assert.equal(
+        await value(pod, `WAIT_FOR_EXECUTED_GTID_SET('${executed}', 40)`),
+        0,
+        pod.log.slice(-1_500),
+      );
+  }
+
+  before(async () => {
+    machine = await Machine.create();
+    [primary, first, second] = await Promise.all([
+      machine.started(0),
+      machine.started(1),
+      machine.started(2),
+    ]);
+    operator = operatorOf([primary, first, second]);
+    operator.apply();
+    await operator.until('Healthy');
+    if (String(await value(first, '@@server_uuid')) > String(await value(second, '@@server_uuid')))
+      [first, second] = [second, first];
+    await primary.sql('CREATE DATABASE app', 'CREATE TABLE app.t (id INT PRIMARY KEY, n INT)');
+    await primary.sql('CREATE TABLE app.other LIKE app.t');
+    await isApplied('INSERT INTO app.t VALUES (1, 1)');
+    await configure(0);
+  });
+  afterEach(() => {
+    for (const connection of opened.splice(0)) connection.destroy();
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  for (const [statement, one, other] of [
+    [ALTER, IDLE_READER, ['LOCK INSTANCE FOR BACKUP']],
+    [
+      UPDATE,
+      ['LOCK TABLES app.t READ LOCAL'],
+      ['START TRANSACTION READ ONLY', 'SELECT * FROM app.t FOR SHARE'],
+    ],
+    [UPDATE, ['LOCK TABLES app.t READ'], ['FLUSH TABLES WITH READ LOCK']],
+  ] as const)
+    test(`gets past ${one.at(-1)} and ${other.at(-1)}, and spares a harmless reader`, async () => {
+      const harmless = await session(
+        first,
+        'BEGIN',
+        `SELECT * FROM app.${statement === ALTER ? 'other' : 't'}`,
+      );
+      const holders = [await session(first, ...one), await session(second, ...other)];
+      await isApplied(statement);
+      assert.deepEqual(await Promise.all([harmless, ...holders].map(isOpen)), [true, false, false]);
+    });
+
+  test('gets past a report that FLUSH TABLES waits for', async () => {
+    const report = await session(first);
+    report.query('SELECT SLEEP(600) FROM app.t').catch(() => undefined);
+    await finds(first, "threads WHERE PROCESSLIST_STATE = 'User sleep'");
+    await isApplied('FLUSH TABLES');
+    assert.equal(await isOpen(report), false);
+  });
+
+  test('gets past the clone of a backup', async () => {
+    const { user, password } = ACCESS.replication;
+    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)');
+    await isApplied("INSERT INTO app.big VALUES (1, REPEAT('x', 12000000))");
+    const backup = await session(
+      primary,
+      `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${first.port}', GLOBAL clone_max_concurrency = 1`,
+      'SET GLOBAL clone_max_data_bandwidth = 1',
+    );
+    const stage = (name: string) =>
+      finds(primary, `clone_progress WHERE STAGE = '${name}' AND STATE = 'In Progress'`);
+    const copy = backup
+      .query(
+        `CLONE INSTANCE FROM ${user}@'127.0.0.1':${first.port} IDENTIFIED BY ? DATA DIRECTORY ? REQUIRE SSL`,
+        [password, join(primary.folder, 'copy')],
+      )
+      .catch(String);
+    await stage('FILE COPY');
+    await isApplied("UPDATE app.big SET b = REPEAT('y', 12000000)");
+    await first.sql('FLUSH TABLES app.big FOR EXPORT');
+    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 10');
+    await stage('PAGE COPY');
+    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
+    await isApplied('DROP TABLE app.big');
+    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
+    console.log(await copy, first.log.slice(-1500));
+    assert.match(first.log, /for a clone/);
+  });
+
+  test('is named in the status, and passed over by an election; an elected one answers, and is freed at once', async () => {
+    await configure(3_600);
+    await eventually(
+      'it has its full weight',
+      30,
+      async () => (await value(second, '@@group_replication_member_weight')) === 50,
+    );
+    const reader = await session(first, ...IDLE_READER);
+    await primary.sql(ALTER, 'INSERT INTO app.other VALUES (1, 1)');
+    await eventually('the status names it', 60, async () => {
+      const { message = '' } = await operator.until('ReplicaLagging');
+      assert.ok(
+        message.includes(
+          `${first.member.name} waits for session ${reader.threadId} of root (a lock on table app.t)`,
+        ),
+        message,
+      );
+      assert.ok(Number(await value(first, '@@group_replication_member_weight')) < 50);
+    });
+    await primary.kill();
+    await eventually('the fresh one takes writes', 60, () =>
+      second.sql('INSERT INTO app.other VALUES (2, 2)'),
+    );
+    assert.equal(await isOpen(reader), true);
+
+    await first.stopAgent();
+    await second.stop();
+    assert.match((await operator.until('ApplyingBacklog')).message ?? '', /about \d transactions to go/);
+    first.startAgent();
+    await eventually('it takes writes', 60, () => first.sql('SET wait_timeout = 2', UPDATE));
+    assert.deepEqual(
+      [await isOpen(reader), await value(first, '(SELECT COUNT(*) FROM app.other)')],
+      [false, 2],
+    );
+  });
+});

@@ -1,0 +1,44 @@
+/** Guards: lagging members, and the sessions that an agent ends for its applier. */
+import type { Guard } from './guard.ts';
+
+const TASK = { file: 'src/agent/tasks/applier/task.ts', killers: ['src/agent/tasks/applier/task.test.ts'] };
+const BLOCKERS = { ...TASK, file: 'src/agent/tasks/applier/blockers.ts' };
+
+export const applier: readonly Guard[] = [
+  {
+    name: 'applier-grace-period',
+    against: 'a reader is ended before its time is up',
+    find: ' && Math.max(lagMs, now - since) >= graceMs',
+    replace: '',
+    ...BLOCKERS,
+  },
+  {
+    name: 'applier-short-query',
+    against: 'a lagging member ends ordinary queries',
+    find: 'now - since >= LEAST_WAIT_MS && ',
+    replace: '',
+    ...BLOCKERS,
+  },
+  {
+    name: 'applier-own-channel',
+    against: "sessions on a primary are ended for a user's own channel",
+    find: 'port.isFollower()',
+    replace: 'true',
+    ...TASK,
+  },
+  {
+    name: 'applier-weight',
+    against: 'members elect by different weights',
+    find: 'tick.unreachable === 0 && ',
+    replace: '',
+    ...TASK,
+  },
+  {
+    name: 'applier-busy-member',
+    against: 'the loss of a running member is offered',
+    file: 'src/controller/decide/awaiting.ts',
+    find: 'busy.length > 0',
+    replace: 'false',
+    killers: ['src/controller/features/lag/decide.test.ts'],
+  },
+];
