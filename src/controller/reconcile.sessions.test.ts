@@ -84,10 +84,22 @@ describe('a switchover', () => {
     const applier = begin(stage, 1, { ...ALTER, isOwn: true });
     await after(stage, 600);
     assert.match(said(stage), /Waiting on db-1 for ALTER TABLE/);
+    assert.doesNotMatch(said(stage), /KILL/);
     applier.end();
     const young = begin(stage, 0, IDLE);
     await stage.reconcile();
     assert.deepEqual([young.isOpen(), isPrimary(stage, 0)], [true, true]);
+  });
+
+  test('passes a stream of short DDL', async () => {
+    await using stage = await aConvergedStage();
+    stage.apply({ primary: 1, transactionGracePeriodSeconds: 1 });
+    for (let rounds = 0; rounds < 4 && isPrimary(stage, 0); rounds += 1) {
+      const alter = begin(stage, 0, ALTER);
+      await stage.reconcile();
+      alter.end();
+    }
+    assert.ok(isPrimary(stage, 1));
   });
 
   test('is not ordered when DDL has begun since the decision', async () => {
@@ -120,6 +132,31 @@ describe('DDL on the primary', () => {
       assert.deepEqual([alter.isOpen(), isPrimary(stage, primary)], [true, true]);
       alter.end();
       assert.equal((await stage.converged()).state, 'Healthy');
+    });
+});
+
+describe('the reader that DDL waits for is named and then ended', () => {
+  for (const [change, size, ordinal, spec] of [
+    ['in a switchover', 2, 0, { primary: 1 }],
+    ['on the successor', 2, 1, { primary: 1 }],
+    ['for a fence', 2, 0, { readOnly: true }],
+    ['in the rollout of a single member', 1, 0, { podTemplate: { annotations: { new: 'yes' } } }],
+  ] as const)
+    test(change, async () => {
+      await using stage = await aConvergedStage({ size });
+      const alter = begin(stage, ordinal, { ...ALTER, isOwn: ordinal === 1 });
+      const reader = begin(stage, ordinal, { ...IDLE, blocks: [1] });
+      stage.apply({ size, ...spec });
+      await until(
+        stage,
+        () => /which waits for an idle transaction of app \(session 2/.test(said(stage)),
+        1_000,
+      );
+      assert.doesNotMatch(said(stage), /KILL/);
+      assert.ok(reader.isOpen());
+      await after(stage, 30);
+      assert.deepEqual([reader.isOpen(), alter.isOpen(), isPrimary(stage, 0)], [false, true, true]);
+      assert.equal(ended(stage).length, 1);
     });
 });
 

@@ -79,7 +79,7 @@ export async function modelGroup(): Promise<Group> {
     write: async (member) => model.write(server(member), GROUP_NAME),
     writeErrant: async (member) => model.writeErrant(server(member)),
     blockDdl: async (primary) => {
-      server(primary).sessions.begin('root', { kind: 'transaction' }, model.now);
+      server(primary).sessions.begin('root', { kind: 'transaction', blocks: [2] }, model.now);
       server(primary).sessions.begin('root', { kind: 'ddl', statement: 'ALTER TABLE' }, model.now);
     },
     until: async (what, seconds, ask) => {

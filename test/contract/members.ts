@@ -393,11 +393,17 @@ export function membersKeepTheContract(
       activities.map(({ id: _, seconds: __, ...rest }) => rest),
       [
         { user: 'root', kind: 'ddl', statement: 'ALTER TABLE', isOwn: false, blocksReadOnly: true },
-        { user: 'root', kind: 'transaction', isOwn: false, blocksReadOnly: false },
+        {
+          user: 'root',
+          kind: 'transaction',
+          isOwn: false,
+          blocksReadOnly: false,
+          blocks: [activities[0]?.id],
+        },
       ],
     );
     const end = async (change: Change, isFinal: boolean) => {
-      const which = { on: [{ member, change }], wait: { gracePeriod: 0, waited: 0, isFinal } };
+      const which = { on: [{ member, change }], wait: { gracePeriod: 600, waited: 0, isFinal } };
       const { ended, isClear } = await group.members.endSessions(which, group.access, signal);
       return [ended[0]?.activities.length ?? 0, isClear];
     };

@@ -48,6 +48,8 @@ function inWords(action: Action): string {
     case 'leave':
     case 'cancel':
       return `${action.do} ${action.member.name}`;
+    case 'endSessions':
+      return `endSessions on ${action.endsSessions.on.map(({ member }) => member.name).join(', ')}`;
     case 'setPrimary':
       return `setPrimary ${action.target.name} via ${action.via.name}`;
     case 'setReadOnly':

@@ -1,6 +1,6 @@
 /** Finds and closes the sessions of applications. */
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
-import { serverError } from '../../mysql/sql/failure.ts';
+import { killSession } from '../../mysql/group/server-sessions.ts';
 import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';
@@ -24,11 +24,7 @@ export const sessionsPort = ({ server, folders, duration }: Pod): SessionsPort =
   closeSessions: (which, signal) =>
     server.inSession(signal, async (sql) => {
       const found = await sql.rows(SESSIONS[which]);
-      for (const { id } of found)
-        await sql.results(`KILL ${id}`).catch((error: unknown) => {
-          // it may have ended by itself
-          if (serverError(error) === undefined) throw error;
-        });
+      for (const { id } of found) await killSession((query) => sql.rows(query), Number(id));
       return found.length;
     }),
 });

@@ -19,6 +19,8 @@ interface Commands {
   readonly rebuild: { readonly member: Member; readonly donor: Member };
   readonly leave: { readonly member: Member };
   readonly cancel: { readonly member: Member };
+  /** Nothing but its `endsSessions`, for a change that still has to wait. */
+  readonly endSessions: { readonly endsSessions: SessionsToEnd };
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
   readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
   readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
@@ -66,6 +68,7 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
     disruptive: true,
     carryOut: ({ member }, { members, access }, signal) => members.cancel(member, access, signal),
   },
+  endSessions: { disruptive: true, carryOut: async () => undefined },
   setPrimary: {
     disruptive: true,
     byRevision: true,

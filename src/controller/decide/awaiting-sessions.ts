@@ -1,11 +1,14 @@
 /** A planned change that would cut sessions short, or make all writers wait for one, is held back for them (src/mysql/activity/grace-period.ts). */
 import type { State } from '../../api/reasons.ts';
 import { millisOf, timestamp } from '../../api/timestamp.ts';
-import { type Activity, describeActivities } from '../../mysql/activity/activity.ts';
+import { describeActivities } from '../../mysql/activity/activity.ts';
 import {
   type Change,
   DEFAULT_GRACE_PERIOD,
+  type GraceVerdict,
+  isLongDdl,
   LONGEST_BEFORE_STOP,
+  overdueBlockers,
   verdictOn,
   type Wait,
 } from '../../mysql/activity/grace-period.ts';
@@ -30,6 +33,10 @@ interface Changing {
   readonly change: Change;
 }
 
+type Judged = Changing & GraceVerdict;
+
+const mustWait = ({ awaited }: Judged): boolean => awaited.length > 0;
+
 export function afterSessions(facts: Facts, state: State, all: readonly Action[]): AfterSessions {
   const { at, spec, observed } = facts;
   const recorded = observed.mysql.status?.awaitingSessionsSince;
@@ -37,36 +44,29 @@ export function afterSessions(facts: Facts, state: State, all: readonly Action[]
     gracePeriod: spec.transactionGracePeriodSeconds ?? DEFAULT_GRACE_PERIOD,
     waited: recorded ? Math.max(0, at.getTime() - millisOf(recorded)) / 1_000 : 0,
   };
-  const judged = all.map((action) => {
-    const changing = changedBy(action, facts, state);
-    const awaited = changing.flatMap(({ view, change }) => {
-      const activities = verdictOn(view.answer.activities ?? [], change, wait).awaited;
-      return activities.length > 0 ? [{ name: view.name, activities }] : [];
-    });
-    return { action, changing, awaited };
-  });
-  const actions = judged.flatMap(({ action, changing, awaited }) =>
-    awaited.length > 0 ? [] : [endingFirst(action, changing, wait)],
-  );
-  const awaited = judged.flatMap((one) => one.awaited);
+  const judged = all.map((action) => ({
+    action,
+    servers: changedBy(action, facts, state).map(
+      (one): Judged => ({ ...one, ...verdictOn(one.view.answer.activities ?? [], one.change, wait) }),
+    ),
+  }));
+  const actions = judged.flatMap(({ action, servers }) => nextStep(action, servers, wait));
+  const servers = judged.flatMap((one) => one.servers);
+  const waiting = servers.filter(mustWait);
   const notes = [
-    ...new Set(awaited.map(({ name, activities }) => awaiting(name, activities, wait))),
+    ...new Set(waiting.length > 0 ? waiting.map((one) => awaiting(one, wait)) : servers.flatMap(ending)),
     ...handoverNotes(facts, wait.gracePeriod),
   ];
-  if (awaited.length === 0) {
-    // the command may have to be given again
-    const isPending = recorded !== undefined && judged.some(({ changing }) => changing.length > 0);
-    return { actions, notes, ...(isPending && { since: recorded }) };
-  }
-  const ddl = awaited.flatMap(({ activities }) => activities).filter(({ kind }) => kind === 'ddl');
-  // after long DDL, the others get their time anew
-  const startsAnew = ddl.some(({ seconds }) => seconds >= wait.gracePeriod);
-  return {
-    actions,
-    notes,
-    awaits: ddl.length > 0 ? 'ddl' : 'timeout',
-    ...(!startsAnew && { since: recorded ?? timestamp(at) }),
-  };
+  // the command may have to be given again
+  if (waiting.length === 0)
+    return { actions, notes, ...(recorded && servers.length > 0 && { since: recorded }) };
+  // After long DDL, the others get their time anew. Not while it waits for them: a lock's age is unknown
+  const startsAnew =
+    waiting.some(({ awaited }) => awaited.some((one) => isLongDdl(one, wait))) &&
+    waiting.every(({ blocking }) => blocking.every(({ isOwn, kind }) => isOwn || kind === 'ddl'));
+  return startsAnew
+    ? { actions, notes, awaits: 'ddl' }
+    : { actions, notes, awaits: 'timeout', since: recorded ?? timestamp(at) };
 }
 
 /** Only planned changes: what repairs an outage waits for nobody. */
@@ -93,23 +93,33 @@ function changedBy(action: Action, { primary, memberViews }: Facts, state: State
   }
 }
 
-/** The sessions of a deleted pod are for its agent to end. */
-const endingFirst = (action: Action, changing: readonly Changing[], wait: Wait): Action =>
-  isCommand(action) && changing.length > 0
-    ? {
-        ...action,
-        endsSessions: { on: changing.map(({ view, change }) => ({ member: view.member, change })), wait },
-      }
-    : action;
+function nextStep(action: Action, servers: readonly Judged[], wait: Wait): readonly Action[] {
+  const endsSessions = { on: servers.map(({ view, change }) => ({ member: view.member, change })), wait };
+  if (servers.some(mustWait))
+    return servers.flatMap(overdueBlockers).length > 0 ? [{ do: 'endSessions', endsSessions }] : [];
+  // the sessions of a deleted pod are for its agent to end
+  return [isCommand(action) && servers.length > 0 ? { ...action, endsSessions } : action];
+}
 
-function awaiting(name: string, activities: readonly Activity[], { gracePeriod }: Wait): string {
-  const ddl = activities.filter(({ kind }) => kind === 'ddl');
-  const waiting = `Waiting on ${name} for ${describeActivities(ddl.length > 0 ? ddl : activities)}.`;
-  if (ddl.length > 0) return `${waiting} DDL is never ended: to go on without it, KILL its session.`;
-  return activities.every(({ isOwn }) => isOwn)
-    ? waiting
+function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): string {
+  const blockers = blocking.filter(({ kind }) => kind !== 'ddl');
+  const ddl = awaited.filter(({ kind }) => kind === 'ddl');
+  const named = ddl.length > 0 ? ddl : awaited.filter((one) => !blockers.includes(one));
+  const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
+  const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
+  const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
+  if (causes.length === 0) return waiting;
+  return causes.some(({ kind }) => kind === 'ddl')
+    ? `${waiting} This DDL is not ended: to go on without it, KILL session ${causes.map(({ id }) => id).join(', ')}.`
     : `${waiting} Sessions are ended after ${gracePeriod} s (spec.transactionGracePeriodSeconds).`;
 }
+
+const ending = ({ view, overdue }: Judged): readonly string[] =>
+  overdue.length > 0
+    ? [
+        `Ending on ${view.name}, which takes until the rollback or commit is over: ${describeActivities(overdue)}.`,
+      ]
+    : [];
 
 /** The agent of a terminating primary applies the same rule by itself. */
 function handoverNotes(facts: Facts, gracePeriod: number): readonly string[] {

@@ -4,7 +4,7 @@ export interface Activity {
   readonly id: number;
   readonly user: string;
   /**
-   * - lock: LOCK TABLES, or FLUSH TABLES WITH READ LOCK
+   * - lock: LOCK TABLES, FLUSH TABLES WITH READ LOCK, or another lock that outlasts its statement
    * - backlog: the group's applier is behind
    */
   readonly kind: 'ddl' | 'lock' | 'transaction' | 'statement' | 'backlog';
@@ -16,6 +16,8 @@ export interface Activity {
   readonly isOwn: boolean;
   /** SET GLOBAL read_only waits for it, and all other writers behind that. */
   readonly blocksReadOnly: boolean;
+  /** The ids of the DDL sessions and appliers that wait for one of its locks. */
+  readonly blocks?: readonly number[];
 }
 
 const MOST_NAMED = 3;

@@ -76,6 +76,43 @@ describe('a planned change', () => {
     assert.equal(await demotion(ddl, { isFinal: true }), 'goes 1');
   });
 
+  test('waits for DDL that is long or has begun within the grace period, and not for a stream of it', async () => {
+    assert.equal(await demotion([activity(1, 'ddl', 20)], { waited: 45 }), 'waits');
+    assert.equal(await demotion([activity(1, 'ddl', 30)], { waited: 900 }), 'waits');
+    assert.equal(await demotion([activity(1, 'ddl', 3)], { waited: 45 }), 'goes 1');
+    const successor = aServer('promotion', [activity(1, 'ddl', 3, OWN)]);
+    assert.equal(await outcome([successor], { waited: 60 }), 'waits');
+    assert.equal(await outcome([successor], { waited: 65 }), 'goes');
+  });
+
+  test('ends the overdue sessions that awaited DDL or an applier waits for, and no others', async () => {
+    const blocks = [1];
+    for (const [change, waiter] of [
+      ['demotion', activity(1, 'ddl', 99)],
+      ['readOnly', activity(1, 'ddl', 99, WRITES)],
+      ['promotion', activity(1, 'ddl', 99, OWN)],
+      ['promotion', activity(1, 'backlog', 99, OWN)],
+    ] as const) {
+      const server = aServer(change, [
+        waiter,
+        activity(2, 'transaction', 99, { blocks }),
+        activity(3, 'transaction', 99),
+        activity(4, 'transaction', 9, { blocks }),
+        activity(5, 'transaction', 99, { blocks, ...OWN }),
+        activity(6, 'ddl', 99, { blocks }),
+      ]);
+      assert.deepEqual(
+        [await outcome([server]), await outcome([server], { waited: 30 })],
+        ['waits 2', 'waits 4'],
+      );
+    }
+  });
+
+  test("that cannot wait any longer still frees the successor's applier", async () => {
+    const all = [activity(1, 'ddl', 9, OWN), activity(2, 'transaction', 9, { blocks: [1] })];
+    assert.equal(await outcome([aServer('promotion', all)], { isFinal: true }), 'goes 2');
+  });
+
   test('never ends a session of ours, and waits for one that has begun within the grace period', async () => {
     const own = [activity(1, 'transaction', 100, OWN)];
     assert.equal(await demotion(own, { waited: 120 }), 'waits');

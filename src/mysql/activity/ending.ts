@@ -1,11 +1,11 @@
 /** Ends the sessions whose grace period is over. It judges what the servers show now, and not what a decision was made on. */
 import { type Activity, describeActivities } from './activity.ts';
-import { type Change, inTheWayOf, SHORT, verdictOn, type Wait } from './grace-period.ts';
+import { type Change, inTheWayOf, overdueBlockers, SHORT, verdictOn, type Wait } from './grace-period.ts';
 
 export interface ServerSessions {
   activities(): Promise<readonly Activity[]>;
   isPrimary(): Promise<boolean>;
-  /** Resolves without those that have ended, or were killed before and still roll back. */
+  /** Resolves without those that have ended, were killed before and still roll back, or cannot be killed safely. */
   kill(all: readonly Activity[]): Promise<readonly Activity[]>;
 }
 
@@ -32,7 +32,10 @@ type Sleep = (milliseconds: number) => Promise<unknown>;
 /** A killed session keeps its locks until it has rolled back. */
 const [POLLS, POLL_EVERY] = [20, 50];
 
-/** Nobody is ended while anything is awaited on any of the servers. A successor comes first: its applier may have to catch up afterwards. */
+/**
+ * While anything is awaited on any of the servers, only what blocks it is ended. A successor comes first: its
+ * applier may have to catch up afterwards.
+ */
 export async function endOverdue(
   servers: readonly ChangingServer[],
   wait: Wait,
@@ -45,16 +48,18 @@ export async function endOverdue(
     })),
   );
   const ended: EndedSessions[] = [];
-  if (judged.some(({ awaited }) => awaited.length > 0)) return { ended, isClear: false };
-  for (const server of judged.filter(({ overdue }) => overdue.length > 0)) {
-    const { name, change, sessions, overdue } = server;
+  const mustWait = judged.some(({ awaited }) => awaited.length > 0);
+  for (const server of judged) {
+    const { name, change, sessions } = server;
+    const overdue = mustWait ? overdueBlockers(server) : server.overdue;
+    if (overdue.length === 0) continue;
     // somebody else has moved the primary
     if ((await sessions.isPrimary()) === (change === 'promotion')) return { ended, isClear: false };
     const activities = await sessions.kill(overdue);
     if (activities.length > 0) ended.push({ name, activities });
-    if (!(await becomesClear(server, overdue, wait, sleep))) return { ended, isClear: false };
+    if (!mustWait && !(await becomesClear(server, overdue, wait, sleep))) return { ended, isClear: false };
   }
-  return { ended, isClear: true };
+  return { ended, isClear: !mustWait };
 }
 
 /** What has grown old meanwhile does not count, or a stream of transactions would be killed for ever. */

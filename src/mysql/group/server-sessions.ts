@@ -3,8 +3,10 @@ import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/account
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
+import { v84 } from '../dialects/v84.ts';
 import { serverError } from '../sql/failure.ts';
 import { IS_PRIMARY } from './fence.ts';
+import { type LockWait, readLockWaits } from './lock-waits.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 type Rows = (query: string) => Promise<readonly Row[]>;
@@ -48,8 +50,14 @@ const countOf = (type: string): string =>
   });
 
 const DDL = "('alter', 'create', 'drop', 'rename', 'truncate', 'optimize', 'repair', 'import')";
+const ALSO_TEMPORARY =
+  "('create_table', 'alter_table', 'drop_table', 'create_index', 'drop_index', 'truncate')";
+/** Work on a temporary table has the type of DDL, but takes no lock on the server as a whole. */
+const IS_TEMPORARY = `(${threadsIn(STATEMENTS, `SUBSTRING(EVENT_NAME, 15) IN ${ALSO_TEMPORARY}`)}
+  AND NOT ${threadsIn(locks("OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND OWNER_THREAD_ID IS NOT NULL"))}
+  AND EXISTS (SELECT 1 FROM performance_schema.setup_instruments WHERE NAME = 'wait/lock/metadata/sql/mdl' AND ENABLED = 'YES'))`;
 /** Only its locks give away DDL in a prepared statement or a routine. */
-const IS_DDL = `(${threadsIn(STATEMENTS, `SUBSTRING_INDEX(SUBSTRING(EVENT_NAME, 15), '_', 1) IN ${DDL}`)}
+const IS_DDL = `(${threadsIn(STATEMENTS, `SUBSTRING_INDEX(SUBSTRING(EVENT_NAME, 15), '_', 1) IN ${DDL}`)} AND NOT ${IS_TEMPORARY}
   OR ${threadsIn(locks("OBJECT_TYPE = 'TABLE' AND LOCK_TYPE IN ('SHARED_UPGRADABLE', 'EXCLUSIVE')"))})`;
 const holds = (object: string, types: string): string =>
   threadsIn(locks(`LOCK_STATUS = 'GRANTED' AND OBJECT_TYPE = '${object}' AND LOCK_TYPE IN (${types})`));
@@ -73,14 +81,17 @@ const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}
 const IS_WORKER = 'w.THREAD_ID + 0 = t.THREAD_ID';
 
 /** Without a derived table: during an election the server refuses a query that names any table outside performance_schema (error 4094). */
-const SESSIONS = `SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, t.PROCESSLIST_TIME AS unchanged, ${IS_OWN} AS own,
+const sessionsQuery = (
+  isBlocker = 'FALSE',
+): string => `SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user, t.PROCESSLIST_TIME AS unchanged, ${IS_OWN} AS own,
+    ${isBlocker} AS blocker, t.PROCESSLIST_STATE LIKE 'Waiting for %lock' AS waits,
     w.THREAD_ID IS NOT NULL AS applies, ${BEHIND} AS behind, ${IS_DDL} AS ddl, ${HAS_LOCKS} AS locks,
     ${holds('GLOBAL', "'INTENTION_EXCLUSIVE'")} AS writes, ${ofThread(AGE, TRANSACTIONS)} AS transaction_age, ${ofThread(AGE, STATEMENTS)} AS statement_age,
     ${ofThread("MAX(IF(EVENT_NAME LIKE 'statement/sql/%', SUBSTRING(EVENT_NAME, 15), NULL))", STATEMENTS)} AS type
   FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w ON ${IS_WORKER}
   WHERE (t.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR t.NAME = 'thread/sql/event_worker' OR w.THREAD_ID IS NOT NULL)
-    AND (${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
-  ORDER BY ddl DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;
+    AND (${isBlocker} OR ${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
+  ORDER BY ddl DESC, applies DESC, blocker DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;
 
 const isSet = (value: unknown): boolean => Number(value) === 1;
 
@@ -89,14 +100,19 @@ function kindOf(row: Row): Activity['kind'] | undefined {
   if (isSet(row.applies)) return Number(row.behind) >= LAG ? 'backlog' : undefined;
   if (isSet(row.locks)) return 'lock';
   if (Number(row.transaction_age) >= SHORT) return 'transaction';
+  // as after HANDLER OPEN or LOCK INSTANCE
+  if (isSet(row.blocker) && row.transaction_age === null && row.statement_age === null) return 'lock';
   // ours end by themselves, or are the planned change itself
-  return Number(row.statement_age) >= SHORT && !isSet(row.own) ? 'statement' : undefined;
+  return Number(row.statement_age) >= SHORT && (!isSet(row.own) || isSet(row.blocker))
+    ? 'statement'
+    : undefined;
 }
 
-function activityOf(row: Row): Activity | [] {
+function activityOf(row: Row, waits: readonly LockWait[]): Activity | [] {
   const kind = kindOf(row);
   if (!kind) return [];
   const statement = row.type ? String(row.type).replaceAll('_', ' ').toUpperCase() : 'a statement';
+  const blocks = waits.filter(({ holder }) => holder === Number(row.id)).map(({ waiter }) => waiter);
   return {
     id: Number(row.id),
     user: isSet(row.applies) ? 'replication' : String(row.user),
@@ -105,6 +121,7 @@ function activityOf(row: Row): Activity | [] {
     seconds: Number(row.behind ?? row.transaction_age ?? row.statement_age ?? row.unchanged),
     isOwn: isSet(row.own) || isSet(row.applies),
     blocksReadOnly: isSet(row.writes),
+    ...(blocks.length > 0 && { blocks }),
   };
 }
 
@@ -113,9 +130,24 @@ const noneIfRefused = (error: unknown): [] => {
   return [];
 };
 
+/** Only metadata locks: DDL gives up on a row lock by itself, and the group's applier does not wait for one. */
+async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWait[]> {
+  const ids = sessions
+    .filter(({ waits, ddl, applies }) => isSet(waits) && (isSet(ddl) || isSet(applies)))
+    .map(({ id }) => Number(id));
+  return ids.length > 0 ? readLockWaits(rows, `w.PROCESSLIST_ID IN (${ids})`).catch(noneIfRefused) : [];
+}
+
 /** A server that cannot tell, as 5.7, must not keep its primary from moving. */
-export const readActivities = async (rows: Rows): Promise<Activity[]> =>
-  (await rows(SESSIONS).catch(noneIfRefused)).flatMap(activityOf);
+export async function readActivities(rows: Rows): Promise<Activity[]> {
+  const read = (isBlocker?: string) => rows(sessionsQuery(isBlocker)).catch(noneIfRefused);
+  const first = await read();
+  const waits = await waitsAmong(rows, first);
+  // the sessions that queue behind DDL may have crowded its blocker out
+  const all =
+    waits.length > 0 ? await read(`t.PROCESSLIST_ID IN (${waits.map(({ holder }) => holder)})`) : first;
+  return all.flatMap((row) => activityOf(row, waits));
+}
 
 /** ER_NO_SUCH_THREAD */
 const NO_SUCH_THREAD = 1094;
@@ -123,8 +155,27 @@ const NO_SUCH_THREAD = 1094;
 /** The sessions that have not ended since their KILL. Only this table tells, and it needs room on the volume. */
 export const KILLED = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'";
 
-/** False: it had ended already. */
+/** XA PREPARE and FLUSH LOGS write to the binary log while they are `starting`. */
+const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND NOT IFNULL(PROCESSLIST_INFO, '') RLIKE '^(START|STOP) '
+  AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting')`;
+/** Where the error log is no table, a commit of this age is taken to wait for room. */
+const STUCK_COMMIT_SECONDS = 2;
+
+async function mayWaitForRoom(rows: Rows, id: number): Promise<boolean> {
+  const [commit] = await rows(
+    `SELECT PROCESSLIST_TIME AS seconds FROM performance_schema.threads WHERE PROCESSLIST_ID = ${id} AND ${MAY_WRITE_LOG}`,
+  );
+  if (!commit) return false;
+  const [volume] = await rows(`SELECT ${v84.waitsForRoom} AS is_full`).catch(noneIfRefused);
+  return volume ? isSet(volume.is_full) : Number(commit.seconds) >= STUCK_COMMIT_SECONDS;
+}
+
+/**
+ * False: it had ended already, or its commit waits on a full volume. A KILL would fail that write to the binary
+ * log, and mysqld would abort.
+ */
 export async function killSession(rows: Rows, id: number): Promise<boolean> {
+  if (await mayWaitForRoom(rows, id)) return false;
   try {
     await rows(`KILL ${id}`);
     return true;

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import { dialectFor } from '../../../src/mysql/dialect.ts';
+import { killSession } from '../../../src/mysql/group/server-sessions.ts';
 import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
 import { readPublished } from '../../../src/mysql/report/agent.ts';
 import { readBlocker } from '../../../src/mysql/report/blocker.ts';
@@ -92,11 +93,13 @@ describe('writes', { skip, concurrency: 2 }, () => {
     test('wait while it is full, and commit when it has room', async () => {
       const { server: own } = await sessionOn(pod);
       await own.results('CREATE TABLE app.own LIKE app.t');
+      const id = Number(await own.value('SELECT CONNECTION_ID()'));
       await fill();
       await published(session, 'DiskFull');
       // a KILL would make this write to the binary log fail, and mysqld abort
       await assert.rejects(own.results(INSERT.replace('app.t', 'app.own'), 2_000), /no answer within/);
       await killsSettled();
+      assert.equal(await killSession((query) => session.server.rows(query), id), false);
       const write = pod.sql(INSERT);
       await shown(session, 'DiskFull');
       const [report] = await membersOf(pod).report([pod.member], ACCESS, signal);

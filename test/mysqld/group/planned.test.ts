@@ -21,8 +21,10 @@ const isOpen = (session: Connection) =>
     () => true,
     () => false,
   );
-const inWords = ({ user, kind, statement, isOwn, blocksReadOnly }: Activity) =>
-  [isOwn && 'own', user, kind, statement, blocksReadOnly && 'writes'].filter(Boolean).join(' ');
+const inWords = ({ user, kind, statement, isOwn, blocksReadOnly, blocks }: Activity) =>
+  [isOwn && 'own', user, kind, statement, blocksReadOnly && 'writes', blocks && 'blocks']
+    .filter(Boolean)
+    .join(' ');
 
 describe('a planned change', { skip: noMysqld || without('timeout for a switchover', '8.0.29') }, () => {
   let machine: Machine;
@@ -53,6 +55,8 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     );
   const endForSwitchover = (gracePeriod: number) =>
     end(gracePeriod, [secondary, 'promotion'], [primary, 'demotion']);
+  const endedAtOnce = async () =>
+    (await endForSwitchover(0)).ended.flatMap(({ activities }) => activities.map(inWords));
   async function hasMoved(): Promise<void> {
     // a new primary holds statements until the election is over
     await eventually('the successor takes writes', 20, () => secondary.sql('SET wait_timeout = 2', WRITE));
@@ -138,29 +142,59 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     }
   });
 
-  test('never ends DDL, also not as a prepared statement', async () => {
+  test('ends what DDL waits for, and not the DDL, also as a prepared statement', async () => {
     const alter = 'ALTER TABLE app.locked ADD COLUMN added INT';
     const reader = await session(primary, 'BEGIN', 'SELECT 1 FROM app.locked', 'DO 0');
     await session(primary, alter);
-    await shows(primary, 'app transaction', 'app ddl ALTER TABLE writes');
+    await shows(primary, 'app transaction blocks', 'app ddl ALTER TABLE writes');
     await session(primary, "PREPARE later FROM 'ALTER TABLE app.locked DROP COLUMN added'", 'EXECUTE later');
-    await shows(primary, 'app transaction', 'app ddl ALTER TABLE writes', 'app ddl EXECUTE SQL writes');
-    assert.deepEqual(await endForSwitchover(0), { ended: [], isClear: false });
-    await reader.query('COMMIT');
+    await shows(
+      primary,
+      'app transaction blocks',
+      'app ddl ALTER TABLE writes blocks',
+      'app ddl EXECUTE SQL writes',
+    );
+    assert.deepEqual(await endForSwitchover(600), { ended: [], isClear: false });
+    assert.deepEqual(await endedAtOnce(), ['app transaction blocks']);
+    assert.equal(await isOpen(reader), false);
     await shows(primary);
   });
 
-  test('waits for a successor that cannot apply, and ends only the lock in its way', async () => {
+  test('finds a blocker that has neither a transaction nor a statement', async () => {
+    await session(primary, 'HANDLER app.locked OPEN', 'DO 0');
+    await session(primary, 'TRUNCATE app.locked');
+    await shows(primary, 'app lock blocks', 'app ddl TRUNCATE writes');
+    assert.deepEqual(await endedAtOnce(), ['app lock blocks']);
+    await shows(primary);
+  });
+
+  test('takes work on a temporary table for a statement, and ends DDL that has begun too late', async () => {
+    await session(primary, 'CREATE TEMPORARY TABLE app.r AS SELECT SLEEP(60) AS s');
+    await session(primary, 'CREATE TABLE app.late (s INT PRIMARY KEY) AS SELECT SLEEP(60) AS s');
+    await shows(primary, 'app statement CREATE TABLE', 'app ddl CREATE TABLE writes');
+    assert.deepEqual(await endedAtOnce(), []);
+    const on = [{ member: primary.member, change: 'demotion' }] as const;
+    const { ended } = await members.endSessions({ on, wait: { gracePeriod: 5, waited: 60 } }, ACCESS, signal);
+    assert.equal(ended[0]?.activities.length, 2);
+    await shows(primary);
+  });
+
+  test('waits for a successor that cannot apply, and ends only what is in its way', async () => {
     const reader = await session(secondary, 'BEGIN', 'SELECT 1 FROM app.locked', 'DO 0');
     await session(secondary, 'LOCK TABLES app.written READ', 'DO 0');
     await primary.sql(WRITE);
-    await shows(secondary, 'app transaction', 'app lock', 'own replication backlog writes');
-    assert.deepEqual((await endForSwitchover(0)).ended[0]?.activities.map(inWords), ['app lock']);
+    await shows(secondary, 'app transaction', 'app lock blocks', 'own replication backlog writes');
+    assert.deepEqual(await endedAtOnce(), ['app lock blocks']);
     await primary.sql('ALTER TABLE app.locked ADD COLUMN applied INT');
-    await shows(secondary, 'app transaction', 'own replication ddl ALTER TABLE writes');
-    assert.deepEqual(await endForSwitchover(0), { ended: [], isClear: false });
-    await reader.query('COMMIT');
+    await shows(secondary, 'app transaction blocks', 'own replication ddl ALTER TABLE writes');
+    assert.deepEqual(await endForSwitchover(600), { ended: [], isClear: false });
+    assert.deepEqual(await endedAtOnce(), ['app transaction blocks']);
+    assert.equal(await isOpen(reader), false);
     await shows(secondary);
+    await session(secondary, 'BEGIN', 'SELECT * FROM app.written FOR SHARE', 'DO 0');
+    await primary.sql('DELETE FROM app.written');
+    const isEmpty = async () => (await secondary.sql('SELECT 1 FROM app.written')).length === 0;
+    await eventually('row locks do not hold the applier', 20, isEmpty);
   });
 
   test("tells the operator's and the agent's sessions from those of a person in the pod", async () => {
@@ -225,7 +259,11 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     await writeFile(join(primary.folder, 'config', GRACE_PERIOD_KEY), '4');
     await session(primary, 'BEGIN', WRITE, 'DO 0');
     await session(secondary, 'LOCK TABLES app.locked READ', 'DO 0');
+    for (const pod of [primary, secondary]) await session(pod, 'BEGIN', 'SELECT 1 FROM app.t', 'DO 0');
+    const altered = primary.sql('ALTER TABLE app.t ADD COLUMN drained INT');
     await primary.run('stop.sh');
+    await altered;
+    assert.match(primary.log, /Ended on 127: an idle transaction of app/);
     assert.match(
       primary.log,
       /Ended on 127: table locks of app.*Ended on db-\d: an idle transaction of app/s,

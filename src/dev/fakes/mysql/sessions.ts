@@ -7,7 +7,8 @@ export interface Session {
 }
 
 /** What a session keeps doing until it ends. */
-export type Work = Pick<Activity, 'kind'> & Partial<Pick<Activity, 'statement' | 'isOwn' | 'blocksReadOnly'>>;
+export type Work = Pick<Activity, 'kind'> &
+  Partial<Pick<Activity, 'statement' | 'isOwn' | 'blocksReadOnly' | 'blocks'>>;
 
 export class Sessions {
   readonly open = new Set<Session>();

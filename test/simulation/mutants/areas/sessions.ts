@@ -22,9 +22,31 @@ export const sessions: readonly Guard[] = [
   {
     name: 'sessions-ddl',
     against: 'a switchover ends a running ALTER TABLE',
-    find: "if (kind === 'ddl') return true;",
+    find: 'seconds >= LONG_DDL_SECONDS || ',
     replace: '',
     ...RULE,
+  },
+  {
+    name: 'sessions-early-ddl',
+    against: 'a switchover ends DDL that has begun within the grace period',
+    find: ' || waited - seconds < gracePeriod + slackSeconds',
+    replace: '',
+    ...RULE,
+  },
+  {
+    name: 'sessions-only-blockers',
+    against: 'sessions that block nothing are ended while DDL is awaited',
+    find: 'blocking.includes(one)',
+    replace: 'blocking.length > 0',
+    ...RULE,
+  },
+  {
+    name: 'sessions-full-volume',
+    against: 'mysqld aborts because a commit that waits for room is killed',
+    file: 'src/mysql/group/server-sessions.ts',
+    find: 'if (await mayWaitForRoom(rows, id)) return false;',
+    replace: '',
+    killers: ['src/mysql/group/server-sessions.test.ts'],
   },
   {
     name: 'sessions-own',
