@@ -21,6 +21,7 @@ import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
 import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
+import { queryLogsPort } from './adapters/storage/query-logs.ts';
 import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
@@ -52,6 +53,7 @@ import { closingSessions } from './tasks/sessions.ts';
 import { killingIfStalled } from './tasks/stall.ts';
 import { callingArchiver } from './tasks/storage/archive.ts';
 import { ArchiveProgress } from './tasks/storage/progress.ts';
+import { boundingQueryLogs } from './tasks/storage/query-logs.ts';
 import { managingStorage } from './tasks/storage/storage.ts';
 import { TableFindings } from './tasks/tables/findings.ts';
 import { reportingRejected } from './tasks/tables/rejected.ts';
@@ -92,6 +94,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     sessions: sessions.task,
     handover: handover.task,
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
+    queryLogs: boundingQueryLogs(context, queryLogsPort(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),
     writable: checkingWritable(context, writablePort(pod)),
     tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),

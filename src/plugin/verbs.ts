@@ -4,6 +4,7 @@ import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
 import { backupName, parsePodName, podName } from '../api/names.ts';
+import type { QueryLog } from '../mysql/config/query-logs.ts';
 import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
 import { compareMembers, describeComparison } from './checksum.ts';
@@ -15,6 +16,7 @@ import { exitStatusOf, judgeProduction } from './production.ts';
 import { productionFacts } from './production-facts.ts';
 import { describeFindings } from './production-text.ts';
 import { type PromoteOptions, promote } from './promote.ts';
+import { printQueryLog } from './query-log.ts';
 import { archive, collect } from './report.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { databaseSummary } from './status-databases.ts';
@@ -259,6 +261,15 @@ async function checksum({ kubectl, args: [name, ...more], rest, database, json }
   return found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
+async function queryLog(
+  log: QueryLog,
+  { kubectl, args: [name, pod, ...more], rest }: Order,
+): Promise<number> {
+  refuseMore([...more, ...rest]);
+  await printQueryLog(kubectl, await mysqlCalled(kubectl, name), log, pod);
+  return 0;
+}
+
 async function checkMysqlOrOperator({ kubectl, args: [name, ...more], rest, json }: Order): Promise<number> {
   refuseMore([...more, ...rest]);
   const paint = paintFor(process.stdout.isTTY ?? false);
@@ -347,6 +358,18 @@ export const VERBS: Readonly<Record<string, Verb>> = {
     does: 'compares the rows of all members',
     needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: checksum,
+  },
+  'slow-log': {
+    usage: 'slow-log NAME [POD]',
+    does: 'prints the slow query log of the primary, or of this member',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
+    run: (order) => queryLog('slow_query_log', order),
+  },
+  'general-log': {
+    usage: 'general-log NAME [POD]',
+    does: 'prints the general query log of the primary, or of this member',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
+    run: (order) => queryLog('general_log', order),
   },
   check: {
     usage: 'check [NAME]',

@@ -1,11 +1,11 @@
 /** Settings that do not take effect as they are written, or that trade durability. Clusters run with them, so they are no reason for Invalid. */
 import type { Mysql } from '../../api/mysql.ts';
-import { contradictions, turnsOn } from '../../mysql/config/options.ts';
-import { QUERY_LOGS } from '../../mysql/config/settings.ts';
+import { contradictions, optionLines, turnsOn } from '../../mysql/config/options.ts';
+import { LOG_TABLE_PERCENT, QUERY_LOGS } from '../../mysql/config/query-logs.ts';
 import { DURABLE } from '../../mysql/config/unsafe.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
-import { names } from './sentences.ts';
+import { names, READING_LOGS } from './sentences.ts';
 
 export const configWarnings = ({ observed: { mysql }, primary, members }: Facts): readonly string[] => [
   ...droppedByKubectl(mysql).map(
@@ -16,6 +16,7 @@ export const configWarnings = ({ observed: { mysql }, primary, members }: Facts)
   ),
   ...(primary?.config?.detail ? [`MySQL warns about spec.config: ${primary.config.detail}.`] : []),
   ...closedLogs(mysql, members),
+  ...fullLogTables(mysql, members),
   ...tradedDurability(members),
 ];
 
@@ -24,8 +25,17 @@ const closedLogs = ({ spec }: Mysql, members: readonly MemberView[]): readonly s
     const closed = members.filter(({ answer }) => answer?.settings?.running[log] === '0');
     return closed.length === 0
       ? []
-      : `spec.config turns ${log} on, but it is off on ${names(closed)}: mysqld could not open ${log}_file, whose folder must exist, or SQL turned it off.`;
+      : `spec.config turns ${log} on, but it is off on ${names(closed)}: mysqld could not open ${log}_file, whose folder must exist, or SQL turned it off. ${READING_LOGS}`;
   });
+
+function fullLogTables({ spec }: Mysql, members: readonly MemberView[]): readonly string[] {
+  const moved = members.filter(({ answer }) => answer?.settings?.running.log_output === 'FILE');
+  return moved.length > 0 && optionLines(spec.config, ['log_output']).some((line) => /table/i.test(line))
+    ? [
+        `spec.config asks for log tables, but log_output is FILE on ${names(moved)}: a table has reached ${LOG_TABLE_PERCENT}% of the volume, or SQL changed it. See docs/user/configuration.md#slow-and-general-log.`,
+      ]
+    : [];
+}
 
 function tradedDurability(members: readonly MemberView[]): readonly string[] {
   const tradesOf = ({ answer }: MemberView): readonly string[] =>

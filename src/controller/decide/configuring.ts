@@ -10,7 +10,7 @@ import type { Facts } from '../facts/facts.ts';
 import { agentFailing } from '../features/agent/decide-failing.ts';
 import { firstOf, type Rule } from './conclusion.ts';
 import { notWritable, storageDegraded } from './not-writable.ts';
-import { names } from './sentences.ts';
+import { names, READING_LOGS } from './sentences.ts';
 import { switchingOver } from './switching-over.ts';
 
 /** No pod is added or replaced meanwhile. Objects are still written: the correction reaches the members in the ConfigMap. */
@@ -23,10 +23,13 @@ export const configuring: Rule = (facts) => {
   const wanted = configDigest(facts.spec);
   const refusing = behind.find(({ config }) => config?.is === 'refused' && config.wanted === wanted);
   if (refusing) {
+    const hint = /(slow_query|general)_log_file/.test(refusing.config?.detail ?? '')
+      ? ` ${READING_LOGS}`
+      : '';
     return (
       switchingOver(facts) ?? {
         state: 'Invalid',
-        message: `MySQL ${refusing.version} refuses spec.config: ${refusing.config?.detail}. Correct it: running members keep their settings, but a new pod may not start.`,
+        message: `MySQL ${refusing.version} refuses spec.config: ${refusing.config?.detail}. Correct it: running members keep their settings, but a new pod may not start.${hint}`,
         transitional: false,
       }
     );

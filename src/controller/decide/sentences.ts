@@ -31,3 +31,7 @@ export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[])
 
 /** Where a person reads how data come back when no member has them any more. */
 export const AFTER_TOTAL_LOSS = 'docs/user/backup.md#all-volumes-are-lost';
+
+/** For whoever has set the file of a query log to get at it, as to /dev/stderr. */
+export const READING_LOGS =
+  'kubectl mysql slow-log and general-log print these logs from their default files.';

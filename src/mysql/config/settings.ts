@@ -5,13 +5,11 @@ import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { Row } from '../sql/queryable.ts';
 import { quoteBytes } from '../sql/quote.ts';
+import { QUERY_LOGS } from './query-logs.ts';
 import { DURABLE, oldName, UNSAFE_NAMES } from './unsafe.ts';
 
 /** No variable shows these. `log_bin` stays ON when binlog_error_action has closed the log. */
 export const BINLOG_OPTIONS: readonly string[] = ['binlog_do_db', 'binlog_ignore_db', 'log_bin'];
-
-/** A server that cannot open their files at its start turns them off. */
-export const QUERY_LOGS: readonly string[] = ['slow_query_log', 'general_log'];
 
 /** The member agent notifies the operator when one of the dynamic ones changes. */
 export const VARIABLES: readonly string[] = [
@@ -22,6 +20,7 @@ export const VARIABLES: readonly string[] = [
   'init_connect',
   'init_replica',
   'innodb_force_recovery',
+  'log_output',
   'log_replica_updates',
   'replica_exec_mode',
   'replica_skip_errors',

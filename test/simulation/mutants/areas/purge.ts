@@ -50,4 +50,12 @@ export const purge: readonly Guard[] = [
     replace: '!hasArchive',
     killers: ['src/agent/tasks/storage/archive.test.ts'],
   },
+  {
+    name: 'query-log-written',
+    against: 'the agent renames a file that is no log',
+    file: 'src/agent/tasks/storage/query-logs.ts',
+    find: 'isOn && ',
+    replace: '',
+    killers: ['src/agent/tasks/storage/query-logs.test.ts'],
+  },
 ];

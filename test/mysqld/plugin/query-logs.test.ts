@@ -1,0 +1,72 @@
+/** The slow and the general log of a read-only member, through the whole operator. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { stat, truncate, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { eventually } from '../../support/eventually.ts';
+import { temporaryFolder } from '../../support/folder.ts';
+import { exits, runPlugin } from '../../support/plugin.ts';
+import { without } from '../support/installation.ts';
+import { noSite, Site } from '../support/site.ts';
+import { MIB } from '../support/small-volume.ts';
+
+describe('the query logs', { skip: noSite || without('member actions', '8.0.26') }, () => {
+  const stack = new AsyncDisposableStack();
+  let site: Site;
+  let kubeconfig: string;
+  const configure = (more: object) =>
+    site.apply('db', {
+      size: 1,
+      readOnly: true,
+      storage: { size: '1Gi' },
+      config: {
+        slow_query_log: true,
+        general_log: true,
+        long_query_time: 0,
+        log_output: 'FILE,TABLE',
+        ...more,
+      },
+    });
+  before(async () => {
+    site = stack.use(await Site.create());
+    kubeconfig = join(stack.use(temporaryFolder()).path, 'kubeconfig');
+    await writeFile(kubeconfig, await site.kubectl(['config', 'view', '--raw']));
+    await configure({});
+    await site.until('db', 'ReadOnly');
+  });
+  after(() => stack.disposeAsync());
+
+  const plugin = (...args: string[]) => runPlugin([`--kubeconfig=${kubeconfig}`, ...args]);
+  const select = async (value: string) =>
+    String((await site.sql('db', [`SELECT ${value} AS value`]))[0]?.value);
+  const says = (pattern: RegExp) =>
+    eventually('the status says so', 60, async () =>
+      pattern.test(await site.kubectl(['get', 'mysql', 'db', '-o', 'json'])),
+    );
+
+  test('are rotated without a transaction, and the plugin prints both files', async () => {
+    const executed = await select('@@global.gtid_executed');
+    const files = [await select('@@slow_query_log_file'), await select('@@general_log_file')];
+    await select("'earlier'");
+    for (const file of files) await truncate(file, 11 * MIB);
+    for (const file of files) {
+      await eventually('it is rotated', 60, async () => (await stat(file)).size < MIB);
+      await truncate(`${file}.1`, MIB / 2);
+    }
+    await select("'later'");
+    for (const run of [plugin('slow-log', 'db'), plugin('general-log', 'db', 'db-0')])
+      assert.match(String((await exits(0, run)).stdout), /SELECT 'earlier'.*SELECT 'later'/s);
+    assert.equal(await select('@@global.gtid_executed'), executed);
+    await exits(1, plugin('slow-log', 'db', 'other-0'), /other-0 is no member of db/);
+  });
+
+  test('go only to files once a table is too large', async () => {
+    await truncate(join(await select('@@datadir'), 'mysql', 'slow_log.CSV'), 52 * MIB);
+    await says(/log_output is FILE on db-0/);
+  });
+
+  test('cannot go to the log of the container, and the refusal names the command', async () => {
+    await configure({ slow_query_log_file: '/dev/stderr' });
+    await says(/refuses spec.config: slow_query_log_file.*kubectl mysql slow-log/);
+  });
+});
