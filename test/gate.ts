@@ -8,15 +8,11 @@ const ON_8_4 = `members moment mixed data applier follow-source mysql-57 follow-
   dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   shutdown follow-login`;
 const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged events lost-cluster backup sessions objects
-  tenants unsafe defaults config settings own-scripts accounts options-review`;
+  planned query-logs tenants unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));
 
 export function gate(parts: Parts): readonly Step[] {
-  const [image84 = '', image9 = ''] = [
-    imageOf(parts, '8.4') ?? parts.images[0],
-    imageOf(parts, '9') ?? parts.images.at(-1),
-  ];
   return [
     { script: 'mutants', args: ['--sample'] },
     { script: 'test:integration' },
@@ -24,10 +20,10 @@ export function gate(parts: Parts): readonly Step[] {
     onSeries(parts, ['8.4'], 'test:tools', only('tools')),
     onSeries(parts, ['8.4', '8.0'], 'test:mysqld', files(ON_8_4)),
     onSeries(parts, ['9.7', '8.4'], 'test:mysqld', files(ON_9_7)),
-    onImage(parts, image84, 'test:upgrade', '--keep', only('compatibility')),
-    onImage(parts, image9, 'test:mysql', '--keep', only('kill-primary', 'kill-all')),
-    onImage(parts, image84, 'test:mysql', '--keep', only('token', 'tenant', 'burst', 'node-power')),
-    onImage(parts, image84, 'test:cluster', '--keep', only('contract')),
+    onImageOf(parts, '8.4', 'test:upgrade', '--keep', only('compatibility')),
+    onImageOf(parts, '9', 'test:mysql', '--keep', only('kill-primary', 'kill-all')),
+    onImageOf(parts, '8.4', 'test:mysql', '--keep', only('token', 'tenant', 'burst', 'node-power')),
+    onImageOf(parts, '8.4', 'test:cluster', '--keep', only('contract')),
   ];
 }
 
@@ -50,5 +46,13 @@ function onSeries(
   return { ...onServer(tested, before, script, ...args), missing };
 }
 
-const imageOf = ({ images }: Parts, series: string): string | undefined =>
-  images.findLast((image) => image.slice(image.lastIndexOf(':') + 1).startsWith(series));
+/** The tag must name the series: no other image stands in. */
+function onImageOf(parts: Parts, series: string, script: Step['script'], ...args: string[]): Step {
+  const image = parts.images.findLast((one) =>
+    `${one.replace(/@.*/, '').replace(/.*:/, '').replace('-', '.')}.`.startsWith(`${series}.`),
+  );
+  const step = onImage(parts, image ?? `mysql:${series}`, script, ...args);
+  return image
+    ? step
+    : { ...step, missing: [...(step.missing ?? []), `an image with the tag ${series} (--mysql-images)`] };
+}

@@ -86,3 +86,11 @@ test('a step that lacks its older series says so, instead of migrating within on
     ['MySQL 8.0.33 (test/env/mysql.sh 8.0)'],
   );
 });
+
+test('a step whose series no tag names says so, instead of taking another image', () => {
+  const steps = gate({ servers: [], images: ['mysql:8.4-oracle@sha256:9a', 'mysql:latest'], cluster: [] });
+  assert.deepEqual(
+    steps.flatMap(({ needs, missing = [] }) => (needs === 'cluster' ? missing : [])),
+    ['an image with the tag 9 (--mysql-images)'],
+  );
+});
