@@ -424,7 +424,7 @@ maxLagSeconds?: number
 applierGracePeriodSeconds?: number
 }
 /**
- * The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on writing. Then its session is ended. DDL is always waited for. A terminating pod waits 30 s at most. Default: 30.
+ * The age up to which a transaction, statement or table lock delays a planned change of the primary, while all others go on writing. Then its session is ended. DDL that has begun by then is waited for. A terminating pod waits 30 s at most. Default: 30.
  */
 transactionGracePeriodSeconds?: number
 /**
