@@ -982,6 +982,20 @@ spec:
                       agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
                       crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
                       silentSince: { type: string, format: date-time, description: 'When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
+                rebuilds:
+                  type: array
+                  description: The last clone of each member that could not apply a transaction.
+                  items:
+                    type: object
+                    required: [name, cause, time, count, uuid]
+                    properties:
+                      name: { type: string, description: Pod name. }
+                      cause: { type: string, description: The GTID and the error number. }
+                      time: { type: string, format: date-time, description: When the clone was decided. }
+                      count: { type: integer, format: int32, description: 'Clones in a row, each within two days of the one before. The pause before the next one grows with it.' }
+                      requested: { type: boolean, description: The present annotation `mysql.example.com/rebuild` has asked for it. }
+                      uuid: { type: string, description: Its server_uuid. }
+                      clonedAt: { type: integer, format: int64, description: 'Its clone before this one, in milliseconds since the epoch.' }
                 rebuildCandidate:
                   type: string
                   description: In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.

@@ -7,7 +7,7 @@ const ON_8_4 = `members moment mixed data applier follow-source mysql-57 follow-
   follow-workers unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
   dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   shutdown follow-login`;
-const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged events lost-cluster backup sessions objects
+const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
   planned query-logs tenants unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));

@@ -1250,6 +1250,39 @@ crashed?: boolean
 silentSince?: string
 }[]
 /**
+ * The last clone of each member that could not apply a transaction.
+ */
+rebuilds?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * The GTID and the error number.
+ */
+cause: string
+/**
+ * When the clone was decided.
+ */
+time: string
+/**
+ * Clones in a row, each within two days of the one before. The pause before the next one grows with it.
+ */
+count: number
+/**
+ * The present annotation `mysql.example.com/rebuild` has asked for it.
+ */
+requested?: boolean
+/**
+ * Its server_uuid.
+ */
+uuid: string
+/**
+ * Its clone before this one, in milliseconds since the epoch.
+ */
+clonedAt?: number
+}[]
+/**
  * In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.
  */
 rebuildCandidate?: string

@@ -147,6 +147,8 @@ export const EVENTS = {
   Storage: 'a volume is nearly full, or its expansion has failed',
   WritesRejected: 'writes failed with error 3098 or 3100; the message names the tables or the limit',
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
+  Rebuilding:
+    'a member that cannot apply a transaction is cloned anew; the message has the GTID and the error number',
   Restored: 'a restore is complete; the message names the recovery point',
   PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
   Promoted: 'a follower has stopped following, for good',

@@ -60,6 +60,12 @@ export interface Refusals {
   readonly failed?: StartKind;
 }
 
+export interface ApplierError {
+  readonly errno: number;
+  /** '' when the server names none. */
+  readonly gtid: string;
+}
+
 /** The answer of a member about itself. On its own it proves nothing: see src/mysql/group/group.ts. */
 export interface MemberAnswer {
   readonly answered: true;
@@ -98,6 +104,10 @@ export interface MemberAnswer {
   readonly halfCloned: boolean;
   /** When a clone last replaced its data, in milliseconds since the epoch by its own clock. Undefined: never. */
   readonly clonedAt: number | undefined;
+  /** The last clone into it, if that has failed and left its data alone. */
+  readonly failedClone?: { readonly secondsAgo: number; readonly why: string };
+  /** Only of a member that is not ONLINE. */
+  readonly applierError?: ApplierError;
   /** Starts of replication that failed since it was last ONLINE, as its server counts them. Undefined: none. */
   readonly refused: Refusals | undefined;
   /** What the last `setUsers` has done, on this member or on another one of the group. Undefined: there was none, or the server is too old. */
@@ -110,7 +120,7 @@ export interface MemberAnswer {
   readonly clientSettings?: { readonly maxConnections: number; readonly requireSecureTransport: boolean };
   /** Undefined: unknown. */
   readonly settings?: ServerSettings | undefined;
-  /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is not ONLINE, or does not tell. */
+  /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is neither ONLINE nor has an applier error, or does not tell. */
   readonly unlogged?: Signs | 'late' | undefined;
   /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
   readonly activities?: readonly Activity[];

@@ -6,6 +6,7 @@ import type { Action } from '../actions/action.ts';
 import type { AllowedWork } from '../desired/owned.ts';
 import type { Membership } from '../desired/settings.ts';
 import type { Facts } from '../facts/facts.ts';
+import type { Rebuild } from '../facts/rebuilds.ts';
 
 export interface Conclusion {
   readonly state: State;
@@ -21,6 +22,8 @@ export interface Conclusion {
   readonly shutdown?: ShutdownRecord;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
+  /** The member that is cloned now or next, and what the status is to keep of that. */
+  readonly rebuilt?: { readonly name: string; readonly record: Rebuild | undefined };
   /** Default: all non-disruptive steps. */
   readonly allowedWork?: AllowedWork;
 }

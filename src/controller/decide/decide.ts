@@ -14,6 +14,7 @@ import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
+import { rebuildNotes, rebuildsAfter } from './rebuilding.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
@@ -63,8 +64,10 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...resumed,
     ...actions,
   ]);
+  const rebuilds = rebuildsAfter(facts, conclusion);
   // a rule may repeat the message of the status
   const notes = [
+    ...rebuildNotes(facts, conclusion),
     ...sessions.notes,
     ...notesOn(state, facts),
     ...agentSentences(facts),
@@ -86,5 +89,6 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
     ...(rebuildCandidate ? { rebuildCandidate } : {}),
+    ...(rebuilds.length > 0 ? { rebuilds } : {}),
   };
 }

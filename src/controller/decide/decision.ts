@@ -3,6 +3,7 @@
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
 import type { Action } from '../actions/action.ts';
+import type { Rebuild } from '../facts/rebuilds.ts';
 
 export interface Requeue {
   /** `afterStatusWrite`: only if this reconcile changes the status. An action that was carried out causes a requeue in any case. */
@@ -36,4 +37,5 @@ export interface Decision {
   readonly awaitingSessionsSince?: string;
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
+  readonly rebuilds?: Rebuild[];
 }

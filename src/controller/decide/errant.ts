@@ -3,8 +3,8 @@ import { canClone } from '../../mysql/dialect.ts';
 import { formatGtidSet } from '../../mysql/gtid.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
+import { canCloneFrom } from '../facts/rebuilds.ts';
 import type { Rule } from './conclusion.ts';
-import { canCloneFrom } from './rebuilding.ts';
 import { names } from './sentences.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { isLaterView } from '../../mysql/group/group.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
-import { isRefusedAgainAndAgain, mustWait } from '../facts/refusals.ts';
+import { isRefusedAgainAndAgain, isStuckApplying, mustWait } from '../facts/refusals.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 
@@ -76,6 +76,12 @@ export const joining: Rule = ({ group, staying, primary, follow }) => {
       : { state: 'Joining', message: 'Waiting for the group to elect a primary.', transitional: true };
   }
   const message = `Waiting for ${names(absent)} to be ONLINE: ${troubles(absent)}.`;
+  if (primary && absent.every(({ listed, answer }) => !listed && isStuckApplying(answer)))
+    return {
+      state: 'Joining',
+      message: `${message} Retrying every hour, or when you delete the pod.`,
+      transitional: false,
+    };
   if (follow?.holdsJoins)
     return {
       state: 'Joining',

@@ -29,7 +29,8 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import { stuckPodOf } from '../facts/pending-jobs.ts';
-import { mustWait } from '../facts/refusals.ts';
+import { isRequestServed } from '../facts/rebuilds.ts';
+import { isStuckApplying, mustWait } from '../facts/refusals.ts';
 import { runningPods } from '../facts/runs.ts';
 import { backupDueNow, backupNow, isPremature } from '../features/backup/desired-now.ts';
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
@@ -205,6 +206,8 @@ const join: Step = (facts, { isRebuilding }) => {
       !view.halfCloned &&
       view !== memberToRebuild(facts) &&
       !mustWait(answer) &&
+      !isStuckApplying(answer) &&
+      !(answer.applierError && view.blocker) &&
       !markedNames(facts.claims).includes(view.name) &&
       !isErrant(view)
     );
@@ -256,16 +259,10 @@ const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
   });
 
 /** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, accepted differences then too, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
-function completedAnnotations({
-  group,
-  online,
-  acceptance,
-  rebuildRequest,
-  differing,
-  size,
-  observed,
-}: Facts): readonly string[] {
-  const rebuilt = online.some((one) => one.name === rebuildRequest && !differing.includes(one));
+function completedAnnotations(facts: Facts): readonly string[] {
+  const { group, online, acceptance, rebuildRequest, differing, size, observed } = facts;
+  const rebuilt =
+    isRequestServed(facts) || online.some((one) => one.name === rebuildRequest && !differing.includes(one));
   const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
   const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
   return [

@@ -1,46 +1,135 @@
-/** The annotation `rebuild`, for a member that is not errant and still lacks the data of the primary. */
-import { canClone, compareVersions } from '../../mysql/dialect.ts';
+/** Clones the primary into a member that is not errant and still lacks its data. */
+
+import { ANNOTATION, claimName } from '../../api/names.ts';
+import { timestamp } from '../../api/timestamp.ts';
+import { applierTrouble } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
-import { type Answering, isAnswering, type MemberView } from '../facts/member-view.ts';
-import type { Rule } from './conclusion.ts';
+import { type Answering, isAnswering, isErrant, type MemberView } from '../facts/member-view.ts';
+import {
+  canCloneFrom,
+  cloneObstacle,
+  healingObstacle,
+  isRequestServed,
+  lastRebuild,
+  nextCount,
+  type Rebuild,
+} from '../facts/rebuilds.ts';
+import { keepsFailingToApply } from '../facts/refusals.ts';
+import { copyOf, isReplaced } from '../facts/tables.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+import { troubles } from './sentences.ts';
 
-const APPLIER_ERROR = /^(Replica|Slave) SQL for channel/;
+/** Its tables differ, or its applier has failed. The primary is never among them. */
+function isRequested(named: Answering, facts: Facts): boolean {
+  const { rebuildRequest, differing } = facts;
+  if (named.name !== rebuildRequest || isRequestServed(facts)) return false;
+  const cannotJoin = named.answer.applierError !== undefined;
+  return differing.includes(named) || cannotJoin;
+}
+
+export function memberToRebuild(facts: Facts): Answering | undefined {
+  const able = facts.staying
+    .filter(isAnswering)
+    .filter((view) => !view.deleting && !cloneObstacle(view, facts));
+  const healable = able.filter((view) => keepsFailingToApply(view.answer) && !healingObstacle(view, facts));
+  return (
+    able.find((view) => isRequested(view, facts)) ??
+    healable.find((view) => recordFor(view, facts) === lastRebuild(facts, view.name)) ??
+    healable[0]
+  );
+}
+
+/** The one in the status, if that is about this failure of this copy of the data. */
+function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
+  const { name, answer } = view;
+  if (!answer.applierError) return undefined;
+  const last = lastRebuild(facts, name);
+  const about = {
+    name,
+    cause: applierTrouble(answer.applierError),
+    ...copyOf(answer),
+    ...(isRequested(view, facts) && { requested: true }),
+  };
+  return last?.cause === about.cause && last.requested === about.requested && !isReplaced(last, [view])
+    ? last
+    : { ...about, count: nextCount(view, facts), time: timestamp(facts.at) };
+}
+
+/** Its clone has begun, and it has neither joined nor failed since. */
+const isReturning = (view: MemberView, facts: Facts): boolean =>
+  lastRebuild(facts, view.name) !== undefined &&
+  !view.steady &&
+  (!view.answer?.applierError || view.answer.cloning);
 
 /**
- * Its tables differ, or its applier has failed, as after a write to a table that it lacks. A clone ends both, so the annotation acts once.
- * The primary is never among them.
+ * Only the primary is certain to have what clients see. The member leaves a group only while the rest of it is
+ * steady. A clone that nobody has asked for is first recorded in the status, so that no crash loses the backoff.
  */
-export function memberToRebuild({
-  staying,
-  rebuildRequest,
-  differing,
-  primary,
-}: Facts): Answering | undefined {
-  const named = staying.filter(isAnswering).find(({ name }) => name === rebuildRequest);
-  if (!named || !primary?.steady || !canCloneFrom(primary, named)) return undefined;
-  const cannotJoin = !named.inGroup && APPLIER_ERROR.test(named.answer.trouble);
-  return differing.includes(named) || cannotJoin ? named : undefined;
-}
-
-/** Within a series, and before 8.0.37 within a release (MySQL manual, Clone Plugin Limitations). */
-export function canCloneFrom({ version: donor = '' }: MemberView, { version = '' }: MemberView): boolean {
-  const parts = [donor, version].every((one) => compareVersions(one, '8.0.37') >= 0) ? 2 : 3;
-  return canClone(version) && donor.split(/\D/, parts).join() === version.split(/\D/, parts).join();
-}
-
-/** Only the primary is certain to have what clients see. The member leaves a group only while the rest of it is steady. */
 export const rebuilding: Rule = (facts) => {
   const { memberViews, primary, tables, unlogged } = facts;
   const rebuilt = memberToRebuild(facts);
   if (!rebuilt || !primary?.member) return undefined;
   const others = memberViews.filter((view) => view !== rebuilt);
-  const isNeeded = rebuilt.listed && others.some(({ listed, steady }) => listed && !steady);
-  const isBusy = isCloneUnderWay(facts);
+  const isAsked = isRequested(rebuilt, facts);
+  const record = recordFor(rebuilt, facts);
+  const awaited = others.filter((view) =>
+    isAsked ? rebuilt.listed && view.listed && !view.steady : isReturning(view, facts),
+  );
+  const isNeeded = awaited.length > 0;
+  const isTrying = record !== undefined && (rebuilt.listed || rebuilt.answer.starting === true);
+  const isUnrecorded = !isAsked && record !== lastRebuild(facts, rebuilt.name);
+  const isBusy = isCloneUnderWay(facts) || isTrying || isUnrecorded;
+  const cause = record ? `${rebuilt.name} ${record.cause}. ` : '';
   return {
     state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
-    message: `Rebuilding ${rebuilt.name} as a clone of ${primary.name}${isNeeded ? ' once the other members are ONLINE' : ''}.`,
+    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${isNeeded ? ` once the other members are ONLINE: ${troubles(awaited)}` : ''}.`,
     transitional: true,
     actions: isNeeded || isBusy ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: primary.member }],
+    rebuilt: { name: rebuilt.name, record: isNeeded || isTrying ? undefined : record },
   };
 };
+
+/** For the status. */
+export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: Conclusion): Rebuild[] {
+  const kept = (observed.mysql.status?.rebuilds ?? [])
+    .filter(({ name }) => name !== rebuilt?.record?.name)
+    .map(({ requested, ...rest }) =>
+      requested && rest.name === rebuildRequest ? { ...rest, requested } : rest,
+    );
+  return kept.concat(rebuilt?.record ?? []).sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** Why a member is not being rebuilt although it was asked for or cannot apply, and the way out. */
+export function rebuildNotes(facts: Facts, { rebuilt }: Conclusion): readonly string[] {
+  const { staying, rebuildRequest } = facts;
+  const isUnknown = rebuildRequest !== undefined && !staying.some(({ name }) => name === rebuildRequest);
+  return [
+    ...(isUnknown ? [`The annotation ${ANNOTATION.rebuild} names no running member.`] : []),
+    ...staying
+      .filter(isAnswering)
+      .filter(
+        (view) => view.name !== rebuilt?.name && !isErrant(view) && !view.halfCloned && !view.answer.cloning,
+      )
+      .flatMap((view) => noteOn(view, facts) ?? []),
+  ];
+}
+
+function noteOn(view: Answering, facts: Facts): string | undefined {
+  const { name, ordinal, answer, inGroup } = view;
+  const { primary, rebuildRequest } = facts;
+  const save = `Save what only ${name} has; then, to replace all its data,`;
+  const byNewVolume = `${save} delete the volume claim ${claimName(facts.name, ordinal)} and the pod ${name}.`;
+  const isAsked = isRequested(view, facts);
+  if (!isAsked && !keepsFailingToApply(answer))
+    return primary && name === rebuildRequest && !inGroup && answer.refused && !answer.applierError
+      ? `${name} is not rebuilt: it has no applier error and is not known to differ. ${byNewVolume}`
+      : undefined;
+  const obstacle = cloneObstacle(view, facts);
+  if (obstacle)
+    return `${name} is not rebuilt: ${obstacle}.${primary?.steady && !inGroup && !canCloneFrom(primary, view) ? ` ${byNewVolume}` : ''}`;
+  const doubt = isAsked ? undefined : healingObstacle(view, facts);
+  return doubt
+    ? `${name} is not rebuilt automatically: ${doubt}. ${save} annotate with ${ANNOTATION.rebuild}: ${name}.`
+    : `${name} is rebuilt after that.`;
+}

@@ -121,7 +121,7 @@ export const rules: readonly Rule[] = [
   removingStray, // a member believes in another group: make it leave
   cloningAnew, // a member lost its data to a clone that did not end: clone it again
   errant, // a member holds transactions that the group lacks: name it and wait for the user
-  rebuilding, // the user wants a clone for a member that differs or cannot join: take it from the primary
+  rebuilding, // a member cannot apply, or differs and the user asks for it: clone the primary
   tablesDiffer, // members have other tables than the primary: name them, and keep the primary
   keepingUncompared, // writes may have bypassed the binary log: keep the primary until the members' rows agree
   leavingBlockedPrimary, // spec.primary names another member, and the primary cannot hand over as usual: go around it

@@ -126,8 +126,8 @@ describe('the annotation rebuild', () => {
 
   test('also clones a member whose applier fails, but none that stays out for another reason', () => {
     const cluster = without2(aCluster()).annotated({ [ANNOTATION.rebuild]: 'db-2' });
-    const commands = (trouble: string) => reconcile(cluster, [{}, {}, { trouble }]).commands;
-    assert.deepEqual(commands("Replica SQL for channel 'x': Worker 1 failed"), ['rebuild db-2 from db-0']);
-    assert.deepEqual(commands('Timeout on wait for view'), ['join db-2 to db-0, db-1']);
+    const commands = (says: Says) => reconcile(cluster, [{}, {}, says]).commands;
+    assert.deepEqual(commands({ applierError: { errno: 1146, gtid: '' } }), ['rebuild db-2 from db-0']);
+    assert.deepEqual(commands({ trouble: 'Timeout on wait for view' }), ['join db-2 to db-0, db-1']);
   });
 });

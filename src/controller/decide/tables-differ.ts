@@ -1,10 +1,10 @@
 import { ANNOTATION } from '../../api/names.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { canCloneFrom } from '../facts/rebuilds.ts';
 import type { Tables } from '../facts/tables.ts';
 import type { Rule } from './conclusion.ts';
 import { joining } from './joining.ts';
 import { notWritable } from './not-writable.ts';
-import { canCloneFrom } from './rebuilding.ts';
 import { names } from './sentences.ts';
 
 /**

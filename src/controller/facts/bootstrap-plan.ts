@@ -5,6 +5,7 @@ import { contains, type GtidSet, union } from '../../mysql/gtid.ts';
 import type { Claim } from './claims.ts';
 import { type Answering, holdsData, isAnswering, type MemberView } from './member-view.ts';
 import { preferredStarter } from './preferred-starter.ts';
+import { isStuckApplying } from './refusals.ts';
 
 export interface BootstrapPlan {
   /** The members whose transactions must not be lost. */
@@ -66,7 +67,10 @@ function starterOf(
   everything: GtidSet,
   { members, primary, status }: Known,
 ): Answering | undefined {
-  const candidates = counted.filter(isAnswering).filter((view) => contains(view.transactions, everything));
+  const complete = counted.filter(isAnswering).filter((view) => contains(view.transactions, everything));
+  // a member that has failed twice at one transaction starts no group, recorded or not
+  const able = complete.filter(({ answer }) => answer.starting || !isStuckApplying(answer));
+  const candidates = able.length > 0 ? able : complete;
   const recorded = candidates.find((view) => view.name === status?.bootstrap?.member);
   return preferredStarter(candidates, members, primary, status) ?? recorded ?? candidates[0];
 }

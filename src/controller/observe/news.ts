@@ -33,6 +33,7 @@ const gistOf = (reports: readonly MemberReport[]): string =>
       const writes = [
         report.superReadOnly,
         report.fenced,
+        report.applierError && report.starting,
         report.agent?.blocker,
         report.agent?.follow,
         report.blocker,

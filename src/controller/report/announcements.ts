@@ -22,6 +22,7 @@ export function announcements(
     ...ofState(facts, decision),
     ...ofRoles(facts, decision, status),
     ...ofWarnings(facts, status),
+    ...ofRebuilds(facts, status),
     ...ofAgents(facts),
     ...ofEndedBlockers(facts),
     ...ofBackups(facts),
@@ -110,6 +111,20 @@ function ofWarnings(facts: Facts, status: MysqlStatus): Announcement[] {
     all.push({ regarding: mysql, type: 'Warning', reason: 'JobPending', action: 'Reconcile', note: message });
   }
   return all;
+}
+
+function ofRebuilds({ observed: { mysql } }: Facts, { rebuilds = [], primary }: MysqlStatus): Announcement[] {
+  return rebuilds
+    .filter(
+      ({ name, time }) => !mysql.status?.rebuilds?.some((one) => one.name === name && one.time === time),
+    )
+    .map(({ name, cause }) => ({
+      regarding: mysql,
+      type: 'Warning',
+      reason: 'Rebuilding',
+      action: 'Clone',
+      note: `${name} ${cause}. Its data is replaced by a clone of ${primary}.`,
+    }));
 }
 
 function refusedIn(status: MysqlStatus | undefined): string | undefined {

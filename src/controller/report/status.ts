@@ -37,6 +37,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(decision.shutdown ? { shutdown: decision.shutdown } : {}),
     ...(decision.awaitingSessionsSince ? { awaitingSessionsSince: decision.awaitingSessionsSince } : {}),
     ...(decision.rebuildCandidate ? { rebuildCandidate: decision.rebuildCandidate } : {}),
+    ...(decision.rebuilds ? { rebuilds: decision.rebuilds } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...initSqlStatus(facts.initSql),

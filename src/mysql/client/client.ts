@@ -102,13 +102,14 @@ export class MysqlMembers implements Members {
         const report = await readAnswer(member.name, session, duringBootstrap);
         if (!report.answered) return report;
         answer = report;
-        if (withoutSigns || answer.state !== 'ONLINE') return answer;
+        if (withoutSigns || (answer.state !== 'ONLINE' && !answer.applierError)) return answer;
         // the session may still wait for the status of the binary log
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
         const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
+        if (answer.applierError) return answer;
         return { ...answer, activities: await readActivities(ask) };
       });
     } catch (error) {

@@ -40,12 +40,19 @@ export const SPEC_HEADING = '# spec.config';
 export function myCnf(groupName: string, config: Config, stamp = ''): string {
   return [
     ...BASE,
+    heapLimit(config),
     `loose_group_replication_group_name = ${groupName}`,
     '',
     `${SPEC_HEADING} ${stamp}`.trim(),
     ...optionLines(config),
     '',
   ].join('\n');
+}
+
+/** The binary log lacks a session's max_heap_table_size, so a larger MEMORY table would stop every applier. */
+function heapLimit(config: Config): string {
+  const own = optionLines(config, ['max_heap_table_size']).findLast((line) => /^(loose_)*max_/.test(line));
+  return `maximum_max_heap_table_size = ${own?.split(' = ')[1] ?? '16M'}`;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The last clone into a member. performance_schema remembers it over restarts of the server. */
 
 import { contains, count, parseGtidSet, subtract } from '../gtid.ts';
+import type { MemberAnswer } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { isFollowerGroup } from './follower.ts';
 import { withoutMarkers } from './timeline.ts';
@@ -36,6 +37,13 @@ export async function lastClone({ server, dialect }: MemberSession): Promise<Las
   const failedAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;
   return { ...NONE, half, failedAgo, failure: String(clone.message ?? '') };
 }
+
+export const harmlessFailure = ({
+  half,
+  failedAgo,
+  failure,
+}: LastClone): Pick<MemberAnswer, 'failedClone'> =>
+  half || failedAgo === undefined ? {} : { failedClone: { secondsAgo: failedAgo, why: failure } };
 
 /**
  * How many transactions a joiner may lack before it clones. Those of a standalone member are never replayed: they may write to tables that had no key

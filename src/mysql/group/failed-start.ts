@@ -2,11 +2,13 @@
  * Why the last command to bootstrap or join failed. The failure may come after its reconcile has ended, and the function may be gone before the
  * next one, so the member keeps the note: in its seeds, like the standalone marker. A restart resets them, and each start overwrites them.
  */
+
 import { shorten } from '../../util/shorten.ts';
 import type { StartKind } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import { redacted } from '../sql/redact.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 export interface FailedStart {
@@ -77,7 +79,7 @@ export async function notingFailure(
 
 async function loggedSince({ server, dialect }: MemberSession, seconds: number): Promise<string | undefined> {
   const [row] = dialect.startError ? await server.rows(dialect.startError(seconds)) : [];
-  return row && String(row.message);
+  return row && redacted(String(row.message));
 }
 
 async function write(

@@ -49,10 +49,9 @@ export function quorateGroup(
       .filter((answer) => inSomeGroup(answer) && seesMajority(answer)),
     (answer) => answer.viewId ?? '',
   );
-  const quorate = [...views]
-    .map(([viewId, reporters]) => toGroup(viewId, reporters))
-    .filter((group) => group.reporters.length * 2 > group.peers.length);
-  if (quorate.length < 2) return quorate[0];
+  const groups = [...views].map(([viewId, reporters]) => toGroup(viewId, reporters));
+  const quorate = groups.filter((group) => group.reporters.length * 2 > group.peers.length);
+  if (quorate.length < 2) return quorate[0] ?? groups.find((group) => isBeingLeft(group, reports));
   const newest = newestTimeline(quorate.flatMap(({ reporters }) => reporters));
   const current = quorate.filter(({ reporters }) => newestTimeline(reporters) === newest);
   const rank = (group: Group) =>
@@ -61,6 +60,16 @@ export function quorateGroup(
     (best, next) => (!best || rank(next) > rank(best) ? next : best),
     undefined,
   );
+}
+
+/**
+ * A member whose applier fails says ERROR at once, and votes until it has left the view. If all peers but the
+ * reporters are such members, and nobody tells of another view, the group lives.
+ */
+function isBeingLeft({ peers, reporters }: Group, reports: readonly MemberReport[]): boolean {
+  const others = reports.filter((report) => report.answered).filter((answer) => !reporters.includes(answer));
+  const voters = [...reporters, ...others.filter(({ applierError }) => applierError)];
+  return !others.some(inSomeGroup) && peers.every((peer) => voters.some(({ uuid }) => uuid === peer.uuid));
 }
 
 /** Whether it hears from more than half of its view: then it may be part of a group that works, whatever the others said a moment ago. */

@@ -2,7 +2,8 @@
 
 import { settingsDigest } from '../config/replay-settings.ts';
 import { readSettings } from '../config/settings.ts';
-import { type LastClone, lastClone } from '../group/clone.ts';
+import { applierReport } from '../group/applier-error.ts';
+import { harmlessFailure, type LastClone, lastClone } from '../group/clone.ts';
 import { IS_TAKING_OVER, NEVER_WAIT_FOR_GROUP } from '../group/election.ts';
 import { isFenced } from '../group/fence.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
@@ -50,6 +51,7 @@ export async function readAnswer(
   const standalone = !up && Number(self?.marked) === 1 ? asGroupOfOne(uuid, String(self?.host)) : undefined;
   const own = standalone ?? listed;
   const start = own?.state === 'ONLINE' ? undefined : await startTrouble(session);
+  const stopped = own?.state === 'ONLINE' ? {} : await applierReport(session, compact(self?.executed), clone);
   const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
@@ -79,6 +81,7 @@ export async function readAnswer(
     cloning: clone.running,
     halfCloned: clone.half,
     clonedAt: clone.completedAt,
+    ...harmlessFailure(clone),
     refused: clone.half ? failedClone(clone) : start?.refused,
     agent,
     settings,
@@ -93,6 +96,7 @@ export async function readAnswer(
     users: jsonIn<SetUsers>(attribute?.users),
     ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
+    ...stopped,
   };
 }
 

@@ -15,6 +15,7 @@ import { cutover } from './areas/cutover.ts';
 import { events } from './areas/events.ts';
 import { followers } from './areas/followers.ts';
 import type { Guard } from './areas/guard.ts';
+import { healing } from './areas/healing.ts';
 import { initialization } from './areas/initialization.ts';
 import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
@@ -70,6 +71,7 @@ export const guards: readonly Guard[] = [
   ...archive,
   ...unsafe,
   ...unlogged,
+  ...healing,
   ...users,
   ...tenants,
   ...certificates,

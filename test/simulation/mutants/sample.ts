@@ -20,6 +20,7 @@ export const SAMPLE: readonly string[] = [
   'secret-values-stay',
   'scale-beside-group',
   'rebuild-only-differing',
+  'heal-keeps-unlogged',
   'restore-into-empty',
   'restore-before-members',
   'last-good-backup',

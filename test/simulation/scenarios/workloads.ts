@@ -458,6 +458,22 @@ export const WORKLOADS: readonly Workload[] = [
     ],
   },
   {
+    name: 'unappliable',
+    about: 'both secondaries cannot apply a transaction, and are cloned without being asked',
+    before: oneAtRest,
+    steps: [
+      {
+        say: 'a write stops the appliers',
+        act: (world) => {
+          const primary = world.primary(DB);
+          const group = groupName(DB.namespace, DB.name);
+          if (primary?.view) world.cluster.model.writeUnappliable(primary, group, 1114, primary.view.members);
+        },
+      },
+      { say: 'a client writes', act: write },
+    ],
+  },
+  {
     name: 'given-up',
     about:
       'all servers die, one is declared lost, which begins a new timeline with its own backup; it returns and is rebuilt',

@@ -32,7 +32,7 @@ const LIVE_IN_GROUP =
   /^group_replication_(flow_control_|member_|recovery_|(transaction_size_limit|consistency|message_cache_size|autorejoin_tries)$)/;
 /** Read when replication starts or TLS is set up; or the statement does something else than the option. */
 const READ_AT_START =
-  /^((group_replication|replica|slave|ssl|tls|admin|innodb_monitor)_|(default_table_encryption|offline_mode)$)/;
+  /^((group_replication|replica|slave|ssl|tls|admin|innodb_monitor)_|(default_table_encryption|max_heap_table_size|offline_mode)$)/;
 /** Only a start computes their defaults. */
 const COMPUTED_DEFAULTS: readonly string[] = [
   'innodb_io_capacity_max',

@@ -4,12 +4,12 @@ import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts'
 import { configuring } from '../../decide/configuring.ts';
 import { joining } from '../../decide/joining.ts';
 import { notWritable, storageDegraded } from '../../decide/not-writable.ts';
-import { canCloneFrom } from '../../decide/rebuilding.ts';
 import { rollingOut } from '../../decide/rolling-out.ts';
 import { names } from '../../decide/sentences.ts';
 import { haltingRollout } from '../../decide/sidecars.ts';
 import { wayOut } from '../../decide/tables-differ.ts';
 import type { Facts } from '../../facts/facts.ts';
+import { canCloneFrom } from '../../facts/rebuilds.ts';
 import { following } from '../follow/decide.ts';
 import { NO_AGENT } from './facts-comparison.ts';
 import { deferralInWords } from './facts-series.ts';

@@ -32,6 +32,7 @@ export class Joining {
 
   /** Begins the recovery of a server that the group of `donor` has just admitted. It can clone only a member of its own series. */
   recover(server: Server, donor: Server): void {
+    if (server.volume.unappliable) return this.#options.views.failApplier(server, server.volume.unappliable);
     const missing = subtract(donor.transactions, server.transactions);
     const purged = subtract(donor.volume.purged, server.transactions);
     const sources = [donor, ...(donor.view?.members ?? [])].filter(
@@ -65,6 +66,7 @@ export class Joining {
       server.volume.received = donor.transactions;
       server.volume.purged = donor.transactions;
       server.volume.halfCloned = false;
+      delete server.volume.unappliable;
       Object.assign(server.volume, { closedLogs: [], openLog: 1 });
       if (donor.volume.rows || server.volume.rows) server.volume.rows = donor.volume.rows ?? {};
       if (donor.volume.unloggedTables || server.volume.unloggedTables)

@@ -164,6 +164,11 @@ export class ModelMembers implements Members {
         unlogged: server.signs,
         activities: server.sessions.activitiesAt(this.#model.now),
       }),
+      ...(server.applierError &&
+        (server.cloning || !server.volume.halfCloned) && {
+          applierError: server.applierError,
+          unlogged: server.signs,
+        }),
       trouble: server.trouble,
     };
   }

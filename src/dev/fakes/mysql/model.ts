@@ -2,9 +2,11 @@
  * A model of MySQL servers in Group Replication, one server for each pod, in memory. It reaches every state that the operator decides
  * about, after times that were measured on real servers. Time moves only when `advance` is called, so a test does not wait for it.
  */
+
 import { mayBeMadePrimary } from '../../../mysql/dialect.ts';
+import { applierTrouble } from '../../../mysql/group/applier-error.ts';
 import { newTimeline } from '../../../mysql/group/timeline.ts';
-import { contains, parseGtidSet, union } from '../../../mysql/gtid.ts';
+import { contains, formatGtidSet, parseGtidSet, subtract, union } from '../../../mysql/gtid.ts';
 import type { SetUsers } from '../../../mysql/members.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
@@ -300,7 +302,10 @@ export class GroupModel {
   /** START GROUP_REPLICATION with bootstrap_group = ON. A standalone server is modelled as a group that nobody can join. */
   bootstrap(server: Server, standalone = false): void {
     if (server.view) return;
-    const why = this.#unstartable.get(`${server.namespace}/${server.cluster}`);
+    const { unappliable } = server.volume;
+    const why = unappliable
+      ? applierTrouble(unappliable)
+      : this.#unstartable.get(`${server.namespace}/${server.cluster}`);
     if (standalone || why === undefined) return this.#views.found(server, standalone);
     server.startedAt = this.now;
     this.#refuse(server, why);
@@ -364,6 +369,19 @@ export class GroupModel {
   /** A client of the server writes a transaction. True: it was acknowledged, because a majority has it. `row` shows in `Server.rows`. */
   write(server: Server, groupName: string, row?: string): boolean {
     return this.#commit(server, groupName, { row });
+  }
+
+  /** A write that these secondaries receive and cannot apply. They leave the group. */
+  writeUnappliable(primary: Server, groupName: string, errno: number, secondaries: readonly Server[]): void {
+    const before = primary.volume.executed;
+    const failing = secondaries.filter((one) => one !== primary && one.view === primary.view && isDonor(one));
+    for (const server of failing) server.lags = true;
+    const isWritten = this.write(primary, groupName);
+    const gtid = formatGtidSet(subtract(primary.volume.executed, before));
+    for (const server of failing) {
+      server.lags = false;
+      if (isWritten) this.#views.failApplier(server, { errno, gtid });
+    }
   }
 
   /** A session turns the binary log off and writes to these tables. Returns what ends it. */
@@ -482,6 +500,7 @@ export class GroupModel {
     server.isLogOff = false;
     // the operator counts refusals in the error log, which begins anew
     server.refusals = 0;
+    server.applierError = undefined;
     server.hangs = false;
     server.whileItLives(this.#time, this.times.start, () => {
       server.process = 'running';

@@ -1,7 +1,7 @@
 /** One modelled mysqld: its volume, which outlives the process, and the state in its memory, which does not. */
 
 import { EMPTY, formatGtidSet, type GtidSet, parseGtidSet, union } from '../../../mysql/gtid.ts';
-import type { MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
+import type { ApplierError, MemberRole, MemberState, Peer } from '../../../mysql/members.ts';
 import type { Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
 import type { Texts } from '../../../mysql/protocol/values.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
@@ -30,6 +30,8 @@ export interface Volume {
   rows?: Rows;
   /** Tables that were written with the binary log off. Only a clone carries them. */
   unloggedTables?: readonly string[];
+  /** The transaction that does not fit this data. Only a clone gets past it. */
+  unappliable?: ApplierError;
   /** What the agent keeps beside the data. */
   marks?: Marks;
   /** Of the binary log, oldest first. */
@@ -85,6 +87,8 @@ export class Server {
   cloning = false;
   clonedAt: number | undefined;
   trouble = '';
+  /** Stays until the server starts again. */
+  applierError: ApplierError | undefined;
   /** Why it ends each time it is started. */
   failure: string | undefined;
   /** How many starts of replication failed since it was last ONLINE, and when the last one was. */
@@ -239,7 +243,7 @@ export class Server {
 
   /** Executes all transactions that it has received. */
   catchUp(): void {
-    this.volume.executed = this.transactions;
+    if (!this.volume.unappliable) this.volume.executed = this.transactions;
   }
 }
 

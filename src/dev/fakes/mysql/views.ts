@@ -2,7 +2,10 @@
  * Membership in Group Replication. All members that agree hold the same view, and every change makes a new one. A silent member becomes
  * UNREACHABLE, and a majority of the others then expels it. Without a majority, nothing changes until the survivors give up.
  */
+
 import { compareVersions } from '../../../mysql/dialect.ts';
+import { applierTrouble } from '../../../mysql/group/applier-error.ts';
+import type { ApplierError } from '../../../mysql/members.ts';
 import type { VirtualTime } from '../time/virtual-time.ts';
 import type { Server, View } from './server.ts';
 import type { Times } from './times.ts';
@@ -109,6 +112,12 @@ export class Views {
     server.state = 'ERROR';
     server.trouble = why;
     this.#changed(server);
+  }
+
+  failApplier(server: Server, error: ApplierError): void {
+    server.volume.unappliable = error;
+    server.applierError = error;
+    this.fail(server, applierTrouble(error));
   }
 
   /** group_replication_unreachable_majority_timeout. */

@@ -12,7 +12,7 @@ export const membership: readonly Guard[] = [
     name: 'majority',
     against: 'one member that believes in a group makes a primary',
     file: 'src/mysql/group/group.ts',
-    find: '\n    .filter((group) => group.reporters.length * 2 > group.peers.length)',
+    find: '.filter((group) => group.reporters.length * 2 > group.peers.length)',
     replace: '',
     killers: GROUP,
   },

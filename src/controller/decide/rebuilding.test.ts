@@ -1,0 +1,168 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { aCluster, type ClusterBuilder, gtids, settings, steps } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import { factsOf } from '../facts/facts.ts';
+import { statusOf } from '../report/status.ts';
+import { decide } from './decide.ts';
+
+type Says = Partial<MemberAnswer>;
+
+const AGENT = { unlogged: '{"marks":{}}' };
+const SIGN: Says = { unlogged: { marks: { set: '1/1' } } };
+const error = (errno: number): Says => ({ applierError: { errno, gtid: gtids('9') } });
+const stuck = (more: Says = {}): Says => ({
+  ...error(1396),
+  executed: gtids('1-8'),
+  received: gtids('1-9'),
+  refused: { times: 1, secondsAgo: 5 },
+  unlogged: { marks: {} },
+  agent: AGENT,
+  ...more,
+});
+const without2 = () => aCluster().inView('v', [0, 1], { primary: 0 }).offline(2);
+const asked = (name = 'db-2') => without2().annotated({ [ANNOTATION.rebuild]: name });
+const NOW = aCluster().observed().at.getTime();
+const [CLONE, JOIN] = [['rebuild db-2 from db-0'], ['join db-2 to db-0, db-1']];
+
+function reconcile(cluster: ClusterBuilder, says: readonly Says[], minutes = 0) {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((one, at) =>
+    one.answered ? { ...one, executed: gtids('1-9'), received: '', ...says[at] } : one,
+  );
+  const facts = factsOf({ ...observed, reports, at: new Date(NOW + minutes * 60_000) });
+  const decision = decide(facts, settings);
+  cluster.status(statusOf(facts, decision, []));
+  const actions = decision.actions.filter((one) => one.do !== 'relabel' && one.do !== 'apply');
+  return { ...decision, facts, commands: steps({ ...decision, actions }) };
+}
+const twice: typeof reconcile = (...all) => reconcile(...all) && reconcile(...all);
+
+describe('a secondary that cannot apply', () => {
+  test('tries to join once, is recorded, and is then cloned', () => {
+    const cluster = without2();
+    assert.deepEqual(twice(cluster, [{}, {}, stuck({ refused: undefined })]).commands, JOIN);
+    assert.deepEqual(twice(cluster, [{}, {}, stuck({ starting: true })]).commands, []);
+    assert.deepEqual(reconcile(cluster, [SIGN, {}, stuck()]).commands, []);
+    const { commands, message } = reconcile(cluster, [SIGN, {}, stuck()]);
+    assert.deepEqual(commands, CLONE);
+    assert.match(message, /db-2 cannot apply \S+:9 \(error 1396\)\. Rebuilding db-2/);
+  });
+
+  const DOUBTS: Record<string, readonly Says[]> = {
+    'it has had an unlogged write': [{}, {}, stuck(SIGN)],
+    'its agent remembers one': [{}, {}, stuck({ agent: { unlogged: '{"marks":{"set":"1"}}' } })],
+    'another secondary has had one': [{}, SIGN, stuck()],
+    'its signs are late': [{}, {}, stuck({ unlogged: 'late' })],
+    'its agent is away': [{}, {}, stuck({ agent: {} })],
+    'it has a row that the primary lacked': [{}, {}, stuck(error(1062))],
+    'the primary has only received its transactions': [
+      { executed: gtids('1-8'), received: gtids('1-9') },
+      {},
+      stuck(),
+    ],
+    'the volume of the primary fails': [{ agent: { blocker: 'DiskError' } }, {}, stuck()],
+  };
+  for (const [doubt, says] of Object.entries(DOUBTS))
+    test(`stays out until the user asks, if ${doubt}`, () => {
+      const { commands, message, transitional } = twice(without2(), says);
+      assert.deepEqual([commands, transitional], [[], false]);
+      assert.match(message, /not rebuilt automatically: .*rebuild: db-2\./);
+      assert.deepEqual(reconcile(asked(), says).commands, CLONE);
+    });
+
+  test('is kept after a filter on the binary log, and with a difference that the primary does not explain', () => {
+    const uuid = reconcile(without2(), []).facts.members[2]?.answer?.uuid ?? '';
+    const differs = (from: string) => ({
+      unloggedWrites: { differences: [{ name: 'db-2', uuid, from, tables: 'a.t' }] },
+    });
+    for (const status of [
+      { settings: { membersMayDiffer: 'binlog_ignore_db' } },
+      differs('db-0'),
+      differs('db-1'),
+    ])
+      assert.match(twice(without2().status(status), [{}, {}, stuck()]).message, /may have the only copy/);
+  });
+
+  const OBSTACLES: Record<string, readonly Says[]> = {
+    'MySQL 5.7.44 cannot clone.*delete the volume claim': [{}, {}, stuck({ version: '5.7.44' })],
+    'MySQL 9.7.4 cannot clone': [{}, {}, stuck({ version: '9.7.4' })],
+    'its volume is full': [{}, {}, stuck({ agent: { ...AGENT, blocker: 'DiskFull' } })],
+    'its volume is too small': [
+      { agent: { storage: '2000 70 10' } },
+      {},
+      stuck({ agent: { ...AGENT, storage: '1000 50 10' } }),
+    ],
+    'the last clone has failed .busy': [{}, {}, stuck({ failedClone: { secondsAgo: 3, why: 'busy' } })],
+  };
+  for (const [why, says] of Object.entries(OBSTACLES))
+    test(`is not cloned even on request: ${why}`, () => {
+      for (const cluster of [without2(), asked()]) {
+        const { commands, message } = twice(cluster, says);
+        assert.deepEqual(commands, []);
+        assert.match(message, new RegExp(`db-2 is not rebuilt: ${why}`));
+      }
+    });
+
+  test('joins again after a lock timeout, and after an hour if it cannot be cloned', () => {
+    for (const says of [error(1205), { ...SIGN, refused: { times: 1, secondsAgo: 3_600 } }])
+      assert.deepEqual(twice(without2(), [{}, {}, stuck(says)]).commands, JOIN);
+  });
+
+  test('waits longer after each clone', () => {
+    const cluster = without2();
+    twice(cluster, [{}, {}, stuck()]);
+    let minutes = 0;
+    for (const pause of [10, 60, 1_440, 1_440]) {
+      const says = [{}, {}, stuck({ clonedAt: NOW + minutes * 60_000 })];
+      minutes += pause;
+      assert.match(twice(cluster, says, minutes - 1).message, /the next one waits until/);
+      assert.deepEqual(twice(cluster, says, minutes).commands, CLONE);
+    }
+  });
+
+  test('waits until the member that was cloned before it is back', () => {
+    const cluster = aCluster().inView('v', [0], { primary: 0 }).offline(1).offline(2);
+    assert.deepEqual(twice(cluster, [{}, stuck(), stuck()]).commands, ['rebuild db-1 from db-0']);
+    assert.deepEqual(twice(cluster, [{}, stuck({ cloning: true }), stuck()]).commands, []);
+    assert.deepEqual(twice(cluster, [{}, { clonedAt: NOW }, stuck()]).commands, ['join db-1 to db-0']);
+  });
+
+  test('is no loss of the quorum while the primary still lists it', () => {
+    const listing = () =>
+      aCluster()
+        .inView('v', [0], { primary: 0, sees: { 1: 'RECOVERING', 2: 'ONLINE' } })
+        .offline(1)
+        .offline(2);
+    assert.equal(reconcile(listing(), [{}, stuck(), stuck()]).facts.primary?.name, 'db-0');
+    assert.equal(reconcile(listing().silent(2), [{}, stuck()]).state, 'QuorumLost');
+  });
+
+  test('does not start a group that another member can start', () => {
+    const down = () => aCluster().offline(0).offline(1).offline(2).bootstrapped(0, gtids('1'));
+    const starter = (...says: Says[]) => reconcile(down(), says).facts.bootstrapPlan?.starter?.name;
+    assert.equal(starter(stuck(), stuck()), 'db-2');
+    assert.equal(starter(stuck({ starting: true })), 'db-0');
+  });
+});
+
+describe('the annotation rebuild', () => {
+  test('gets one clone, even if the member fails again', () => {
+    const cluster = asked();
+    assert.deepEqual(reconcile(cluster, [{}, {}, stuck()]).commands, CLONE);
+    const again = [{}, {}, stuck({ clonedAt: NOW })];
+    assert.deepEqual(reconcile(cluster, again).commands, [`remove ${ANNOTATION.rebuild} of db`]);
+    const { rebuilds = [] } = reconcile(without2().status(cluster.observed().mysql.status ?? {}), again);
+    assert.deepEqual(reconcile(asked().status({ rebuilds }), again).commands, CLONE);
+  });
+
+  test('is answered when it does nothing', () => {
+    assert.match(reconcile(asked('db-7'), []).message, /names no running member/);
+    const refused = { times: 9, secondsAgo: 1 };
+    assert.match(
+      reconcile(asked(), [{}, {}, { refused }]).message,
+      /db-2 is not rebuilt: it has no applier error/,
+    );
+  });
+});

@@ -1,0 +1,44 @@
+/** Secondaries that cannot apply, with the real tasks of the agents on modelled servers. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
+import { groupName } from './desired/secret.ts';
+
+const GROUP = groupName(REF.namespace, REF.name);
+
+async function twoMinutes(stage: Stage): Promise<string> {
+  for (let left = 40; left > 0; left -= 1) {
+    await stage.reconcile();
+    await stage.pass(3_000);
+  }
+  const { state, message, writes } = await stage.reconcile();
+  assert.equal(writes, 0);
+  return `${state}: ${message}`;
+}
+
+test('both secondaries heal after an unlogged write on the primary, each with one Event', async () => {
+  await using stage = await aConvergedStage();
+  const { model, api } = stage.cluster;
+  model.writeUnlogged(stage.server(0), 'app.t')();
+  model.writeUnappliable(stage.server(0), GROUP, 1032, [stage.server(1), stage.server(2)]);
+  assert.match(await twoMinutes(stage), /^Healthy/);
+  assert.deepEqual(stage.server(2).volume.unloggedTables, ['app.t']);
+  const events = api.list(api.kindOf('v1', 'Event'), REF.namespace);
+  assert.equal(events.filter(({ reason }) => reason === 'Rebuilding').length, 2);
+});
+
+test('a former primary keeps the only copy of its unlogged rows, and stops joining', async () => {
+  await using stage = await aConvergedStage();
+  const { model } = stage.cluster;
+  const former = stage.server(0);
+  model.writeUnlogged(former, 'app.t')();
+  await stage.pass(6_000);
+  model.kill(former);
+  await twoMinutes(stage);
+  model.writeUnappliable(former.view?.primary ?? assert.fail(), GROUP, 1032, [former]);
+  assert.match(
+    await twoMinutes(stage),
+    /error 1032.*db-0 is not rebuilt automatically: it may have the only copy/,
+  );
+  assert.deepEqual([former.volume.unloggedTables, former.refusals], [['app.t'], 1]);
+});
