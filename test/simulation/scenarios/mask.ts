@@ -38,6 +38,7 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'executed',
   'at',
   'volumes',
+  'rebuilds',
   'mysql.example.com/applied',
   'mysql.example.com/archived',
   'mysql.example.com/generation',
