@@ -4,7 +4,7 @@
  */
 
 import { contains, parseGtidSet } from '../gtid.ts';
-import type { ApplierError, MemberAnswer } from '../members.ts';
+import type { ApplierError, MemberAnswer, MemberState } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import type { LastClone } from './clone.ts';
 
@@ -21,10 +21,11 @@ const FOLLOWS_ANOTHER = 3030;
 /** The error is void once a clone has dropped the data. */
 export async function applierReport(
   session: MemberSession,
+  state: MemberState | undefined,
   executed: string,
   { half }: LastClone,
 ): Promise<Partial<Pick<MemberAnswer, 'applierError' | 'trouble'>>> {
-  const applierError = half ? undefined : await readApplierError(session, executed);
+  const applierError = half || state === 'ONLINE' ? undefined : await readApplierError(session, executed);
   return applierError ? { applierError, trouble: applierTrouble(applierError) } : {};
 }
 
