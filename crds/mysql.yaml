@@ -1197,6 +1197,17 @@ spec:
                           persisted: { type: boolean, description: It comes from SET PERSIST. }
                     membersMayDiffer: { type: string, description: 'The setting that may have kept writes from other members, until that is accepted.' }
                     unloggedUntil: { type: string, format: date-time, description: A restore of a backup from before this time may lack writes. }
+                crashes:
+                  type: array
+                  description: Members whose mysqld has ended without a shutdown. An entry outlives its pod.
+                  items:
+                    type: object
+                    required: [name, count, lastTime, lastReason]
+                    properties:
+                      name: { type: string, description: Pod name. }
+                      count: { type: integer, description: Its crashes so far. }
+                      lastTime: { type: string, format: date-time, description: 'When it last crashed, or restarted after that.' }
+                      lastReason: { type: string, description: 'OOMKilled, or Crashed for another or an unknown cause.' }
                 unloggedWrites:
                   type: object
                   description: Signs of writes that have bypassed the binary log, and what the comparison of the members has found.

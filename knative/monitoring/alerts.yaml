@@ -37,6 +37,14 @@ spec:
             summary: The Mysql {{ $labels.namespace }}/{{ $labels.name }} has not been Ready for 15 minutes
             description: The condition Ready has not been True for 15 minutes, and the Mysql is not paused
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlnotready
+        - alert: MysqlMemberCrashed
+          expr: time() - max by (namespace, name) (mysql_cluster_member_last_crash) < 3600
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: A member of the Mysql {{ $labels.namespace }}/{{ $labels.name }} has crashed
+            description: Within the last hour, mysqld of a member has crashed or was killed for lack of memory
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlmembercrashed
         - alert: MysqlSpecNotSeen
           expr: |
             max by (namespace, name) (mysql_cluster_generation) != on (namespace, name) max by (namespace, name) (mysql_cluster_observed_generation)

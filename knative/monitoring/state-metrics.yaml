@@ -57,6 +57,14 @@ spec:
           each:
             type: Gauge
             gauge: { path: [status, members], valueFrom: [lagSeconds], nilIsZero: true, labelsFromPath: { member: [name], lagging: [lagging] } }
+        - name: member_last_crash
+          help: When mysqld of a member last crashed; absent if it never did
+          each:
+            type: Gauge
+            gauge:
+              path: [status, crashes]
+              labelsFromPath: { member: [name], reason: [lastReason] }
+              valueFrom: [lastTime]
         - name: member_info
           help: 1 for each member, as the operator last saw it
           each:

@@ -5,6 +5,7 @@ import { rotationPort } from './adapters/accounts/rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/user-passwords.ts';
 import { applierPort } from './adapters/applier.ts';
 import { configPort, settingsPort } from './adapters/config/port.ts';
+import { crashesPort } from './adapters/crashes.ts';
 import { eventsPort } from './adapters/events/events.ts';
 import { followPort } from './adapters/follow/port.ts';
 import { handoverPort } from './adapters/handover.ts';
@@ -37,6 +38,7 @@ import { watchingUserPasswords } from './tasks/accounts/user-passwords.ts';
 import { watchingApplier } from './tasks/applier/task.ts';
 import { applyingConfig } from './tasks/config/apply.ts';
 import { watchingSettings } from './tasks/config/settings.ts';
+import { reportingCrashes } from './tasks/crashes.ts';
 import { managingEvents } from './tasks/events/events.ts';
 import { following } from './tasks/follow/task.ts';
 import { handingOver } from './tasks/handover.ts';
@@ -86,6 +88,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     hang: restartingIfHung(context, hangPort(pod), signs.finish),
     offlineMode: leavingOfflineMode(offlineModePort(pod)),
     stall: killingIfStalled(context, stallPort(pod)),
+    crashes: reportingCrashes(context, crashesPort(pod)),
     config: applyingConfig(context, configPort(pod)),
     settings: watchingSettings(context, settingsPort(pod, statements)),
     ...(pod.env.INIT_SQL_KIND && { initSql: afterTakeover(runningInitSql(context, initSqlPort(pod))) }),

@@ -139,6 +139,7 @@ export type ReasonOf<Type extends ConditionType> = Type extends 'Protected'
 
 /** Reasons that only Events have. */
 export const EVENTS = {
+  MemberCrashed: 'mysqld of a member has crashed, or was killed for lack of memory',
   PrimaryChanged: 'another member is the primary now',
   SessionsEnded:
     'sessions were ended, as they held up a planned change or replication; the message names them',

@@ -33,6 +33,7 @@ export const summaryOf = (mysql: Mysql, next: string) => ({
   message: messageOf(mysql),
   primary: mysql.status?.primary,
   members: mysql.status?.members ?? [],
+  crashes: mysql.status?.crashes,
   storage: mysql.status?.storage,
   routing: mysql.status?.routing,
   pooler: conditionOf(mysql.status, 'PoolerReady'),
@@ -119,6 +120,7 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
     ...(protection ? [holds(mysql, 'Protected') ? protection : paint('red', protection)] : []),
     ...(status?.tls?.warning ? [paint('red', `Certificate: ${status.tls.warning}`)] : []),
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
+    ...crashLines(mysql, now),
     ...(status?.routing ? [routingLine(status.routing)] : []),
     ...poolerLines(mysql, paint),
     ...sleepLines(mysql, now),
@@ -139,6 +141,12 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
   ];
   return lines.join('\n');
 }
+
+const crashLines = ({ status }: Mysql, now: Date): string[] =>
+  (status?.crashes ?? []).map(
+    ({ name, count, lastTime, lastReason }) =>
+      `Crashes of ${name}: ${count}, the last ${age(now.getTime() - Date.parse(lastTime))} ago (${lastReason}).`,
+  );
 
 function poolerLines({ status }: Mysql, paint: Paint): string[] {
   const pooler = conditionOf(status, 'PoolerReady');

@@ -84,7 +84,7 @@ export function sidecarTrouble({ spec, status }: Pod): PodTrouble | undefined {
   };
 }
 
-const isServer = ({ name }: ContainerStatus): boolean => name === SERVER_CONTAINER;
+export const isServer = ({ name }: ContainerStatus): boolean => name === SERVER_CONTAINER;
 
 function failureOf(container: ContainerStatus): string | undefined {
   const end = endOf(container);
@@ -123,7 +123,7 @@ const terminationMessage = (container: ContainerStatus): string | undefined => e
 const ranOutOfMemory = (container: ContainerStatus): boolean =>
   [endOf(container)?.reason, terminationMessage(container)].includes('OOMKilled');
 
-function outOfMemory({ spec }: Pod): string {
+export function outOfMemory({ spec }: Pod): string {
   const limit = memoryLimitOf(spec?.containers[0]);
   if (limit === undefined) return 'OOMKilled: its node has no memory left';
   const more = isEnough(limit) ? 'more' : `at least ${LEAST_MEMORY}`;

@@ -11,6 +11,7 @@ import { hasBlockedPrimary } from '../facts/outage.ts';
 import { ofBackups, ofRestore } from '../features/backup/report.ts';
 import { isBeingAccepted, whyHeld } from '../features/follow/decide-promotion-proof.ts';
 import { ofEndedBlockers } from '../features/lag/report.ts';
+import { ofCrashes } from './crashes.ts';
 import { ofAgents } from './ended-sessions.ts';
 
 export function announcements(
@@ -19,6 +20,7 @@ export function announcements(
   status: MysqlStatus,
 ): readonly Announcement[] {
   return [
+    ...ofCrashes(facts, status),
     ...ofState(facts, decision),
     ...ofRoles(facts, decision, status),
     ...ofWarnings(facts, status),

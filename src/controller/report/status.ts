@@ -15,6 +15,7 @@ import { followStatus } from '../features/follow/facts.ts';
 import { lagStatus } from '../features/lag/report.ts';
 import { sleepStatus } from '../features/sleep/facts.ts';
 import { conditions } from './conditions.ts';
+import { crashesStatus } from './crashes.ts';
 import { routingOf } from './routing.ts';
 
 export function statusOf(facts: Facts, decision: Decision, failures: readonly Failure[]): MysqlStatus {
@@ -40,6 +41,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(decision.rebuilds ? { rebuilds: decision.rebuilds } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
+    ...crashesStatus(facts),
     ...initSqlStatus(facts.initSql),
     ...followStatus(facts.follow, facts.observed),
     ...(facts.agentRelease.record ? { agent: facts.agentRelease.record } : {}),

@@ -8,6 +8,7 @@ import { BLOCKERS } from './blocker.ts';
 import { type Codec, oneOf, plainText } from './codec.ts';
 import { comparison } from './comparison.ts';
 import { configReport } from './config.ts';
+import { crashes } from './crashes.ts';
 import { follow } from './follow.ts';
 import { uses } from './idle.ts';
 import { initSqlProgress } from './init-sql.ts';
@@ -45,6 +46,7 @@ const CODECS = {
   /** The sum of the DDL counters for which `incompatible_tables` of a standalone member holds. */
   ddl_count: ddlCount,
   rejected,
+  crashes,
   root: rootLogin,
   /** An agent that publishes this can also compare the members. */
   unlogged: agentSigns,

@@ -132,6 +132,7 @@ while :; do
   for at in ${crashes[@]+"${crashes[@]}"}; do [ $((now - at)) -gt "$CRASH_WINDOW" ] || recent+=("$at"); done
   crashes=(${recent[@]+"${recent[@]}"} "$now")
   [ "$code" != 137 ] || [ "$(memory_kills)" = "$kills" ] || why=OOMKilled # the kubelet's word for it
+  [ -z "$why" ] || echo >"$RUN/oom-killed" # for the agent
   say "mysqld ended with $code (${#crashes[@]} times within $CRASH_WINDOW s)${why:+: $why, it needed more than the memory limit}"
   [ "${#crashes[@]}" -le "$MOST_CRASHES" ] || break
   ! refuses_setting || break

@@ -1,0 +1,48 @@
+/** status.crashes and its Events, from what the agents and the kubelets have seen. */
+import type { MysqlStatus } from '../../api/mysql.ts';
+import { millisOf, timestamp } from '../../api/timestamp.ts';
+import type { Announcement } from '../../kubernetes/cluster.ts';
+import type { Crash } from '../../mysql/protocol/crashes.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { MemberView } from '../facts/member-view.ts';
+import { isServer, outOfMemory } from '../facts/pod-trouble.ts';
+
+const KILLED_EXIT_CODE = 137;
+
+/** With cgroups v2 the kernel kills the whole container, and only the kubelet knows why. */
+function containerKills({ pod }: MemberView): Crash[] {
+  const { lastState, state } = pod?.status?.containerStatuses?.find(isServer) ?? {};
+  return [lastState?.terminated, state?.terminated].flatMap((end) => {
+    if (end?.reason !== 'OOMKilled' || end.exitCode !== KILLED_EXIT_CODE) return [];
+    const at = Math.floor(millisOf(end.finishedAt) / 1_000);
+    return { runningAt: at, endedBy: at, reason: 'OOMKilled' };
+  });
+}
+
+/** An entry outlives its pod. Agent and kubelet may tell of the same crash, so each must follow the last. */
+export function crashesStatus({ observed, memberViews }: Facts): Pick<MysqlStatus, 'crashes'> {
+  const entries = new Map(observed.mysql.status?.crashes?.map((entry) => [entry.name, entry]));
+  for (const view of memberViews) {
+    const { name } = view;
+    const seen = [...containerKills(view), ...(readValue(view.answer?.agent, 'crashes') ?? [])];
+    for (const { runningAt, endedBy, reason } of seen.sort((a, b) => a.endedBy - b.endedBy)) {
+      const before = entries.get(name);
+      const countedUntil = millisOf(before?.lastTime) / 1_000;
+      if (runningAt < countedUntil || endedBy <= countedUntil) continue;
+      const lastTime = timestamp(new Date(endedBy * 1_000));
+      entries.set(name, { name, count: (before?.count ?? 0) + 1, lastTime, lastReason: reason });
+    }
+  }
+  return entries.size > 0 ? { crashes: [...entries.values()] } : {};
+}
+
+export function ofCrashes({ observed: { mysql }, memberViews }: Facts, status: MysqlStatus): Announcement[] {
+  return (status.crashes ?? []).flatMap(({ name, count, lastTime, lastReason }) => {
+    if (mysql.status?.crashes?.some((before) => before.name === name && before.count === count)) return [];
+    const pod = memberViews.find((view) => view.name === name)?.pod;
+    const cause = lastReason === 'OOMKilled' && pod ? outOfMemory(pod) : 'Its log may tell why';
+    const note = `mysqld of ${name} crashed at ${lastTime} (${count} in all). ${cause}.`;
+    return { regarding: mysql, type: 'Warning', reason: 'MemberCrashed', action: 'Reconcile', note };
+  });
+}
