@@ -13,11 +13,12 @@ import { ACCESS, answers, Machine, membersOf, stateOf } from '../mysqld/support/
 import { INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
 import { eventually } from '../support/eventually.ts';
+import { largeTransactions } from './memory-transactions.ts';
 
 const HELP = `npm run bench:memory -- [options]
 
 Three members in a group, each with a cgroup as its container. The buffer pool and the cache of Group Replication are filled, all connections
-write, and one member is cloned anew while the others go on.
+write, transactions near the size limit commit, and one member is cloned anew while the others go on.
 Prints the memory that the kernel cannot take back, of the member that needs most.
 
   --limits MIB,…   memory limits, one group each; mysqld gets all but the agent's ${AGENT_MIB} (1024)
@@ -102,14 +103,15 @@ async function measure(
         });
     },
   };
-  await using machine = await Machine.create();
+  await using machine = await Machine.onDisk();
   const resident: Record<string, number> = {};
   let phase = 'start';
   const sampler = setInterval(() => {
     resident[phase] = Math.max(resident[phase] ?? 0, ...groups.map((group) => group.resident));
-  }, 200);
+  }, 20);
   using __ = { [Symbol.dispose]: () => clearInterval(sampler) };
   const enter = (next: string) => {
+    console.error(`  at most ${resident[phase]} MiB`);
     console.error(`… ${next}, from ${groups.map((group) => group.resident).join(', ')} MiB`);
     phase = next;
   };
@@ -164,6 +166,11 @@ async function measure(
     );
     await pause(seconds * 1_000);
     tell(writers);
+  }
+  for (const [name, run] of Object.entries(standalone ? {} : await largeTransactions(primary, donor))) {
+    enter(name);
+    await run();
+    for (const pod of pods) await pod.sql("SET group_replication_consistency = 'BEFORE'", 'TABLE app.n');
   }
   enter('clone');
   {

@@ -7,6 +7,7 @@ import { Permanent, Retryable } from '../../errors.ts';
 import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
+import { alignPreemptiveGc, hasPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
 import { notingFailure } from '../group/failed-start.ts';
@@ -166,6 +167,7 @@ export class MysqlMembers implements Members {
       await prepare(session, access, this.#addresses(seeds, stack));
       await this.#speak(stack, member, session);
       if (group) {
+        await alignPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
         await server.query(`SET GLOBAL group_replication_clone_threshold = ${threshold}`);
       }
@@ -281,10 +283,11 @@ export class MysqlMembers implements Members {
   }
 
   /** What the group of these members speaks and holds. One answer is enough. */
-  #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string }> {
+  #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string; hasPreemptiveGc: boolean }> {
     const answers = seeds.map((seed) =>
       this.#ask(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
+        hasPreemptiveGc: await hasPreemptiveGc(session),
         executed: await executedOn(session),
       })),
     );

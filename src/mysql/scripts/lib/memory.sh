@@ -34,19 +34,25 @@ server_mib() { # server_mib LIMIT_MIB CONNECTIONS: for the server itself. From 2
   between 0 "$ample" "$tight"
 }
 memory_options() { # lines for my.cnf; none without a limit. Needs versions.sh
-  local limit mib cache connections others pool name
+  local limit mib cache connections others pool name transaction
   limit=$(memory_limit); [ -n "$limit" ] || return 0
   mib=$((limit / 1048576))
   # Group Replication keeps all messages until they fill this cache. Its default is 1 GiB
   cache=$(between 128 1024 $((mib / 16)))
   connections=$(between 40 10000 $((mib / 12 - 24)))
-  # MiB that are not for InnoDB's pool: when the cache is full, and every connection writes
-  others=$((connections * 3 / 2 + cache - 128 + $(server_mib "$mib" "$connections")))
+  # A commit takes up to nine times the size of its transaction. The most is MySQL's default
+  transaction=$(between 16 144 $((mib / 64)))
+  # MiB that are not for InnoDB's pool: when the cache is full, and every connection writes. server_mib covers the least cache and transaction
+  others=$((connections * 3 / 2 + cache - 128 + (transaction - 16) * 7 + $(server_mib "$mib" "$connections")))
   pool=$(between 64 $((mib * 2 / 3)) $(((mib * 92 / 100 - others) * 93 / 100)))
   # The pool consists of 64 chunks, however many instances it has. With the default size of a chunk, InnoDB rounds it up by as much as 1 GiB
   echo "innodb_buffer_pool_chunk_size = $((pool / 64))M"
   echo "innodb_buffer_pool_size = $((pool / 64 * 64))M"
-  echo "loose_group_replication_message_cache_size = ${cache}M"
+  # Small fragments are freed one by one, and reuse the memory of other messages.
+  # Without preemptive collection, certification keeps 100 bytes for each row written in the last minutes (src/mysql/group/certification.ts)
+  printf 'loose_group_replication_%s = %s\n' message_cache_size "${cache}M" transaction_size_limit "${transaction}M" \
+    communication_max_message_size 512K preemptive_garbage_collection ON
+  echo "loose_replica_pending_jobs_size_max = $(between 16 128 $((mib / 64)))M"
   echo "loose_binlog_transaction_dependency_history_size = $(between 25000 1000000 $((mib * 128)))"
   echo "loose_temptable_max_ram = $((mib / 32))M" # for the temporary tables of all connections together
   echo "max_connections = $connections"
@@ -74,6 +80,10 @@ memory_options() { # lines for my.cnf; none without a limit. Needs versions.sh
   echo 'performance_schema_digests_size = 1000'
   echo 'loose_performance_schema_error_size = 0'
   for name in accounts users; do echo "performance_schema_${name}_size = 20"; done
+}
+tune_allocator() { # By default glibc keeps freed blocks of up to 32 MiB, in eight arenas for each core of the node. Some builds have tcmalloc
+  local limit; limit=$(memory_limit)
+  [ -z "$limit" ] || export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$((limit >> 29))} MALLOC_{MMAP,TRIM}_THRESHOLD_=2097152 TCMALLOC_AGGRESSIVE_DECOMMIT=1
 }
 private_memory_options() { # for a server without clients (job.sh)
   local limit; limit=$(memory_limit)

@@ -114,6 +114,7 @@ write_config >"$RUN/my.cnf"
 keep_config || exit 1
 rm -rf "$RUN/requests" "$RUN/stopping" # of the container before this one
 keep_running tools.sh & tools_pid=$!
+tune_allocator
 crashes=()
 while :; do
   kills=$(memory_kills) why=''

@@ -1,0 +1,58 @@
+/** For `bench:memory`: transactions of several shapes, near the size limit of their group. */
+import assert from 'node:assert/strict';
+import type { Pod } from '../mysqld/support/pod.ts';
+
+/** What a row counts against the limit: an updated one of `wide`, and an inserted one of `tiny`. */
+const [WIDE_BYTES, TINY_BYTES] = [2_060, 28];
+const BATCHES = 4;
+/** Keeps `randomBytes` from being compressed. */
+const CHAINED = "SET block_encryption_mode = 'aes-128-cbc'";
+
+const randomBytes = (count: number) => `AES_ENCRYPT(REPEAT('x', ${count}), 'key', RANDOM_BYTES(16))`;
+const numbers = (count: number) => `FROM app.n a, app.n b, app.n c WHERE c.i < 10 LIMIT ${Math.floor(count)}`;
+
+/** By name, in the order in which they must run. */
+export async function largeTransactions(
+  primary: Pod,
+  secondary: Pod,
+): Promise<Record<string, () => Promise<unknown>>> {
+  const [limit] = await primary.sql('SELECT @@group_replication_transaction_size_limit AS bytes');
+  const bytes = Math.floor(0.95 * Number(limit?.bytes));
+  const rows = Math.floor(bytes / WIDE_BYTES);
+  const update = (batch: number) => `UPDATE app.wide${batch} SET v = RANDOM_BYTES(1000)`;
+  const batches = Array.from({ length: BATCHES }, (_, batch) => batch);
+
+  async function atOnce(count: number): Promise<void> {
+    const sessions = await Promise.all(batches.slice(0, count).map(() => primary.connect()));
+    for (const [batch, session] of sessions.entries())
+      for (const statement of ['BEGIN', update(batch)]) await session.query(statement);
+    await Promise.all(sessions.map((session) => session.query('COMMIT').finally(() => session.destroy())));
+  }
+
+  return {
+    'bulk load': () =>
+      primary.sql(
+        'CREATE TABLE app.n (i INT PRIMARY KEY)',
+        `INSERT INTO app.n VALUES ${Array.from({ length: 1_000 }, (_, i) => `(${i})`)}`,
+        'CREATE TABLE app.tiny (id INT PRIMARY KEY AUTO_INCREMENT)',
+        'CREATE TABLE app.large (id INT PRIMARY KEY, v LONGBLOB)',
+        ...batches.flatMap((batch) => [
+          `CREATE TABLE app.wide${batch} (id INT PRIMARY KEY AUTO_INCREMENT, v VARBINARY(1000))`,
+          `INSERT INTO app.wide${batch} SELECT NULL, RANDOM_BYTES(1000) ${numbers(rows)}`,
+        ]),
+      ),
+    'updates in a row': () => primary.sql(...batches.map(update)),
+    'past the limit': () =>
+      assert.rejects(primary.sql('BEGIN', update(0), update(1), 'COMMIT'), { errno: 3100 }),
+    'one large row': () =>
+      primary.sql(CHAINED, `INSERT INTO app.large VALUES (1, ${randomBytes(Math.min(bytes, 60e6))})`),
+    'tiny rows': () => primary.sql(`INSERT INTO app.tiny SELECT NULL ${numbers(bytes / TINY_BYTES)}`),
+    async 'blocked applier'() {
+      const holder = await secondary.connect();
+      await holder.query('LOCK TABLES app.wide0 READ');
+      await primary.sql(...batches.map(update)).finally(() => holder.destroy());
+    },
+    'two at once': () => atOnce(2),
+    'four at once': () => atOnce(4),
+  };
+}
