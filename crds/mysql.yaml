@@ -980,6 +980,10 @@ spec:
                       lagging: { type: boolean, description: 'It has passed `spec.replication.maxLagSeconds`, and is out of the read Service.' }
                       blockersEndedAt: { type: string, format: date-time, description: 'When its agent last ended sessions that blocked replication. An Event names them.' }
                       agentFailure: { type: string, description: 'Why its agent does not come up. Its server may serve all the same.' }
+                      awaitsRestart:
+                        type: array
+                        description: 'What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).'
+                        items: { type: string }
                       crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
                       silentSince: { type: string, format: date-time, description: 'When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
                 rebuilds:

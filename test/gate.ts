@@ -9,6 +9,9 @@ const ON_8_4 = `members moment mixed data applier follow-source mysql-57 follow-
   shutdown follow-login`;
 const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
   planned query-logs tenants unsafe defaults config settings own-scripts accounts options-review`;
+  shutdown follow-login member-memory`;
+const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged events lost-cluster backup sessions objects
+  tenants unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));
 

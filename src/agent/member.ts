@@ -4,6 +4,7 @@ import { rootPort } from './adapters/accounts/root.ts';
 import { rotationPort } from './adapters/accounts/rotation.ts';
 import { userPasswordsPort } from './adapters/accounts/user-passwords.ts';
 import { applierPort } from './adapters/applier.ts';
+import { awaitingRestartPort, transactionLimitPort } from './adapters/config/earlier-pod.ts';
 import { configPort, settingsPort } from './adapters/config/port.ts';
 import { crashesPort } from './adapters/crashes.ts';
 import { eventsPort } from './adapters/events/events.ts';
@@ -37,7 +38,9 @@ import { Rotation } from './tasks/accounts/rotation.ts';
 import { watchingUserPasswords } from './tasks/accounts/user-passwords.ts';
 import { watchingApplier } from './tasks/applier/task.ts';
 import { applyingConfig } from './tasks/config/apply.ts';
+import { reportingAwaitedRestart } from './tasks/config/awaiting-restart.ts';
 import { watchingSettings } from './tasks/config/settings.ts';
+import { limitingTransactions } from './tasks/config/transaction-limit.ts';
 import { reportingCrashes } from './tasks/crashes.ts';
 import { managingEvents } from './tasks/events/events.ts';
 import { following } from './tasks/follow/task.ts';
@@ -102,6 +105,10 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     writable: checkingWritable(context, writablePort(pod)),
     tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),
     rejected: afterTakeover(reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod))),
+    tables: watchingTables(context, tablesPort(pod), findings),
+    rejected: reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod)),
+    transactionLimit: limitingTransactions(context, transactionLimitPort(pod)),
+    awaitsRestart: reportingAwaitedRestart(context, awaitingRestartPort(pod)),
     signs: signs.task,
     comparison: afterTakeover(comparing(context, comparingPort(pod))),
     idle: watchingIdle(context, idlePort(pod)),

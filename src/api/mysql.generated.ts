@@ -1241,6 +1241,10 @@ blockersEndedAt?: string
  */
 agentFailure?: string
 /**
+ * What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).
+ */
+awaitsRestart?: string[]
+/**
  * Its server has started and exited, so its log has the cause.
  */
 crashed?: boolean
@@ -1661,6 +1665,27 @@ membersMayDiffer?: string
  */
 unloggedUntil?: string
 }
+/**
+ * Members whose mysqld has ended without a shutdown. An entry outlives its pod.
+ */
+crashes?: {
+/**
+ * Pod name.
+ */
+name: string
+/**
+ * Its crashes so far.
+ */
+count: number
+/**
+ * When it last crashed, or restarted after that.
+ */
+lastTime: string
+/**
+ * OOMKilled, or Crashed for another or an unknown cause.
+ */
+lastReason: string
+}[]
 /**
  * Signs of writes that have bypassed the binary log, and what the comparison of the members has found.
  */

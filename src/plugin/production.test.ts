@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import type { Mysql } from '../api/mysql.ts';
+import { AGENT_CONTAINER, AGENT_TOKEN_VOLUME } from '../api/names.ts';
 import { exitStatusOf, judgeProduction } from './production.ts';
 import type { ProductionFacts } from './production-facts.ts';
 
@@ -41,9 +42,10 @@ const withoutStore = (newest: string): Change =>
       },
     },
   );
+const agent = { name: AGENT_CONTAINER, volumeMounts: [{ name: AGENT_TOKEN_VOLUME, mountPath: '/' }] };
 const onNodes = (...nodes: number[]) => ({
   members: nodes.map((node) => ({
-    spec: { nodeName: `n${node}`, containers: [{ name: 'mysqld', resources }] },
+    spec: { nodeName: `n${node}`, containers: [{ name: 'mysqld', resources }, agent] },
   })),
 });
 const inZones = (...zones: string[]) => ({
@@ -89,6 +91,12 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     shop({ resources: { limits: { cpu: 1, memory: '2Gi' }, requests: { cpu: '0m' } } }),
     'no requests',
   ],
+  [
+    'an earlier pod',
+    shop({}, { members: [{ state: 'ONLINE', awaitsRestart: ['AdminInterface'] }] }),
+    'no restart',
+  ],
+  ['a silent member', shop({}, { members: [{ state: 'Unanswering' }] }), 'unknown restart'],
   ['two members', shop({ size: 2 }), 'no nodes, no zones'],
   ['two of three on a node', onNodes(0, 1, 1), 'no nodes, no zones'],
   ['two of four on a node', { ...shop({ size: 4 }), ...onNodes(0, 1, 2, 2) }, 'no nodes, no zones'],
@@ -123,7 +131,7 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   [
     'a member from before the resources',
     { members: [...onNodes(0, 1).members, { spec: { nodeName: 'n2', containers: [{ name: 'mysqld' }] } }] },
-    'no memory-limit, no requests',
+    'no memory-limit, no requests, no restart',
   ],
   ['a restore that differs', shop({}, { backup: { lastVerified, difference: {} } }), 'no restore'],
   ["the members' retaining class", shop({ storage }), 'no scratch-class'],
@@ -143,7 +151,7 @@ const CASES: readonly (readonly [string, Change, string])[] = [
   [
     'forbidden pods',
     { members: forbidden },
-    'unknown memory-limit, unknown requests, unknown nodes, unknown zones',
+    'unknown memory-limit, unknown requests, unknown nodes, unknown zones, unknown restart',
   ],
   ['forbidden bindings', { bindings: forbidden }, 'unknown admission-policy'],
   [

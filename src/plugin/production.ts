@@ -1,5 +1,7 @@
 /** Judges what stands between a Mysql and production. docs/user/production.md lists the same checks. */
 import type { StorageClass } from 'kubernetes-types/storage/v1.d.ts';
+import { agentContainerOf } from '../api/agent-container.ts';
+import type { RestartItem } from '../api/awaits-restart.ts';
 import { conditionOf, type MysqlSpec, scratchClassOf } from '../api/mysql.ts';
 import { verifyName } from '../api/names.ts';
 import { traitsOf } from '../api/state-traits.ts';
@@ -63,6 +65,7 @@ const CHECKS: Readonly<Record<string, Judge>> = {
   backup: onceApplied(backup),
   restore: onceApplied(restore),
   'scratch-class': onceApplied(scratchClass),
+  restart,
   alerts,
   'admission-policy': admissionPolicy,
 };
@@ -225,6 +228,34 @@ function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
   return classes
     .filter(({ metadata }) => keys.some((key) => metadata?.annotations?.[key] === 'true'))
     .sort((one, other) => created(other).localeCompare(created(one)))[0];
+}
+
+const AWAITED: Readonly<Record<string, string>> = {
+  MemorySettings: 'the settings against OOM kills, with a lower transaction size limit',
+  AdminInterface: 'the administrative interface',
+  PreemptiveGarbageCollection: "a bound on certification's memory",
+} satisfies Record<RestartItem, string>;
+
+function restart({ mysql: { metadata, status }, members }: ProductionFacts, typed: Typed): Verdict {
+  const rollout = `Run: ${typed(`kubectl rollout restart statefulset ${metadata.name}`)}`;
+  const waiting = status?.members?.filter(({ awaitsRestart }) => awaitsRestart) ?? [];
+  const items = [...new Set(waiting.flatMap(({ awaitsRestart = [] }) => awaitsRestart))];
+  if (items.length > 0)
+    return no(
+      `missing on ${waiting.map(({ name }) => name).join(', ')}: ${items.map((item) => AWAITED[item] ?? item).join('; ')}`,
+      items.join() === 'PreemptiveGarbageCollection'
+        ? 'Restart the whole group when it may be down: set spec.size to 0, and back once it is Hibernated'
+        : rollout,
+    );
+  if ('unreadable' in members) return unread(members, 'pods');
+  const oldest = members.find(({ spec }) => !agentContainerOf(spec));
+  if (oldest) return no(`${oldest.metadata?.name} is of a release without the agent's container`, rollout);
+  const silent = status?.members?.find(
+    ({ state, agentFailure }) => agentFailure || (state !== 'ONLINE' && state !== 'Missing'),
+  );
+  return silent
+    ? unknown(`${silent.name} does not tell what it lacks`, 'Check again while all members run')
+    : ok('nothing waits for one');
 }
 
 function alerts({ rules }: ProductionFacts): Verdict {

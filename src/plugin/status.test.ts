@@ -25,6 +25,11 @@ test('the details leave out what the status does not tell', () => {
   assert.doesNotMatch(shown({}), /VOLUME|Storage|Routing/);
 });
 
+test('the details show crashes', () => {
+  const crashes = [{ name: 'db-0', count: 2, lastTime: '2020-01-01T00:00:00Z', lastReason: 'OOMKilled' }];
+  assert.match(shown({ crashes }), /^Crashes of db-0: 2, the last .* ago \(OOMKilled\)\.$/m);
+});
+
 test('the details show why writes were rejected', () => {
   const condition = { type: 'WritesRejected', reason: 'IncompatibleTable', lastTransitionTime: '' };
   assert.match(shown({ conditions: [{ ...condition, status: 'True', message: 'No key.' }] }), /^No key\.$/m);

@@ -170,7 +170,7 @@ async function measure(
   for (const [name, run] of Object.entries(standalone ? {} : await largeTransactions(primary, donor))) {
     enter(name);
     await run();
-    for (const pod of pods) await pod.sql("SET group_replication_consistency = 'BEFORE'", 'TABLE app.n');
+    await Promise.all(pods.map(caughtUp));
   }
   enter('clone');
   {
@@ -195,6 +195,8 @@ async function measure(
     await online(pod);
   }
 }
+
+const caughtUp = (pod: Pod) => pod.sql("SET group_replication_consistency = 'BEFORE'", 'SELECT 1 FROM app.n');
 
 const tell = ({ done, error }: Clients) =>
   console.error(`  ${done} transactions, ${Math.round(done / 10)} MB ${error}`);

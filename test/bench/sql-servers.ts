@@ -2,8 +2,10 @@
 import assert from 'node:assert/strict';
 import { cp, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { scriptKeys } from '../../src/controller/desired/script-keys.ts';
 import { Container } from '../../src/dev/fakes/processes/index.ts';
 import { storageSettings } from '../../src/mysql/config/config.ts';
+import { scriptsIn } from '../../src/mysql/scripts.ts';
 import { AGENT_MIB, AGENT_SHARE, Cgroup } from '../mysqld/support/cgroup.ts';
 import { ACCESS, answers, type Machine, membersOf } from '../mysqld/support/group.ts';
 import { INSTALLED } from '../mysqld/support/installation.ts';
@@ -120,11 +122,19 @@ export interface MemberOptions {
   readonly limit?: number;
   readonly config?: Readonly<Record<string, string>>;
   readonly env?: NodeJS.ProcessEnv;
+  /** The folder of another commit, whose scripts and agent they run. */
+  readonly checkout?: string | undefined;
+}
+
+async function runFrom(checkout: string, pod: Pod): Promise<void> {
+  pod.agentProgram = join(checkout, 'functions/agent/main.ts');
+  for (const [key, text] of Object.entries(scriptKeys(scriptsIn(join(checkout, 'src/mysql/scripts')))))
+    await writeFile(join(pod.folder, 'config', key), text);
 }
 
 export async function members(
   { machine, data, cleanup }: Bench,
-  { size, limit, config = {}, env }: MemberOptions,
+  { size, limit, config = {}, env, checkout }: MemberOptions,
 ): Promise<Ports> {
   const pods: Pod[] = [];
   for (let ordinal = 0; ordinal < size; ordinal += 1) {
@@ -136,6 +146,7 @@ export async function members(
       await eventually('its processes are gone', 30, async () => pod.cgroup?.[Symbol.dispose]() ?? true);
     });
     await pod.prepare(data);
+    if (checkout) await runFrom(checkout, pod);
     await pod.configure(config);
     await writeFile(join(pod.folder, 'config', 'storage'), storageSettings(VOLUME_BYTES, undefined, config));
     // without the small sizes that tests give a pod

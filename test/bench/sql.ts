@@ -3,6 +3,7 @@ import { command, Misused, type Values, wholeNumber } from '../../src/tools/comm
 import { noCgroup } from '../mysqld/support/cgroup.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { atLeast, INSTALLED, noMysqld } from '../mysqld/support/installation.ts';
+import { checkOut } from '../support/release.ts';
 import { noSysbench } from '../support/sysbench.ts';
 import { type Bench, defaultGroup, loadedData, members, plainServer } from './sql-servers.ts';
 import { compare } from './sql-turns.ts';
@@ -15,6 +16,7 @@ log at each commit. Needs 12 GB of memory at the default sizes.
   --rows N,…           one run each; 4,000,000 rows are 1 GB (400000,4000000)
   --size 1|3           only this comparison
   --only sizing        instead: members of 2Gi against the same as earlier releases sized them, with a buffer pool of 640 MiB
+  --against COMMIT     instead: members against those with the scripts and the agent of that commit
   --limit MIB          memory limit of the members (4096)
   --config NAME=VALUE,…  spec.config of the members
   --timer-slack NS     of the members, in place of their default
@@ -26,6 +28,7 @@ const OPTIONS = {
   rows: { type: 'string', default: '400000,4000000' },
   size: { type: 'string' },
   only: { type: 'string' },
+  against: { type: 'string' },
   limit: { type: 'string', default: '4096' },
   config: { type: 'string' },
   'timer-slack': { type: 'string' },
@@ -54,6 +57,12 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     [`size ${size}, earlier sizing`]: await members(bench, { size, limit: 2048, config: EARLIER_SIZING }),
     [`size ${size}`]: await members(bench, { size, limit: 2048, ...tuning }),
   });
+  const checkout = values.against && checkOut(values.against);
+  const commits = (size: number) => async (bench: Bench) => ({
+    [`size ${size}, ${values.against}`]: await members(bench, { size, limit, checkout }),
+    [`size ${size}`]: await members(bench, { size, limit, ...tuning }),
+  });
+  const pair = checkout ? commits : values.only && sizings;
   const againstDefaults = {
     1: async (bench: Bench) => ({
       plain: await plainServer(bench),
@@ -65,7 +74,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       'size 3': await members(bench, { size: 3, limit, ...tuning }),
     }),
   };
-  const comparisons = Object.entries(values.only ? { 1: sizings(1), 3: sizings(3) } : againstDefaults).filter(
+  const comparisons = Object.entries(pair ? { 1: pair(1), 3: pair(3) } : againstDefaults).filter(
     ([size]) => size === (values.size ?? size),
   );
   if (comparisons.length === 0) throw new Misused(`--size is 1 or 3, not ${values.size}`);

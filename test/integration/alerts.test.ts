@@ -36,6 +36,7 @@ const SHOP = 'namespace="web", name="shop"';
 const condition = (type: string, status: string) =>
   `mysql_cluster_condition_since{${SHOP}, type="${type}", status="${status}"}`;
 const DIFFERING = `mysql_cluster_restore_differing_tables{${SHOP}}`;
+const LAST_CRASH = `mysql_cluster_member_last_crash{${SHOP}, member="shop-0", reason="OOMKilled"}`;
 const RESYNC = 'namespace="mysql-operator", cronjob="mysql-operator-resync"';
 
 const answers = (code: number) =>
@@ -100,6 +101,8 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
     but({ [`mysql_cluster_member_lag_seconds{${SHOP}, lagging="true"}`]: always(60) }),
     ['MysqlReplicaLagging'],
   ],
+  ['a recent crash', but({ [LAST_CRASH]: since(10) }), ['MysqlMemberCrashed']],
+  ['an old crash', but({ [LAST_CRASH]: since(70) }), []],
   ['a follower that keeps up', but(following('Running', always(30))), []],
   ['a follower that lags', but(following('Running', always(60))), ['MysqlFollowerLagging']],
   ['a follower that has lagged for a moment', but(following('Running', lately(3, 300))), []],

@@ -78,7 +78,7 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     // the embedded cluster has no nodes
     const items = ['db-0', 'db-1', 'db-2', 'db-doorbell-x'].map((name) => ({
       metadata: { name },
-      spec: { nodeName: 'only' },
+      spec: { nodeName: 'only', containers: [] },
     }));
     const body = { apiVersion: 'v1', kind: 'PodList', items };
     answer = (path) => (path.endsWith('/pods') ? { status: 200, body } : undefined);

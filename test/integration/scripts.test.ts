@@ -255,22 +255,34 @@ describe('memory.sh', () => {
   test('sizes the server by the limit of its container, and leaves it alone without one', async () => {
     assert.deepEqual(await sizes(512), ['64M', '128M', '40', '102M']);
     assert.deepEqual(await sizes(1_024), ['128M', '128M', '61', '204M']);
-    assert.deepEqual(await sizes(2_048), ['896M', '128M', '146', '256M']);
-    assert.deepEqual(await sizes(4_096), ['2048M', '256M', '317', '512M']);
+    assert.deepEqual(await sizes(2_048), ['768M', '128M', '146', '256M']);
+    assert.deepEqual(await sizes(4_096), ['1728M', '256M', '317', '512M']);
     assert.deepEqual(await sizes(65_536), ['43648M', '1024M', '5437', '8192M']);
     assert.equal(await printed('memory_options', 'memory.max', 'max\n'), '');
   });
 
   test('takes what spec.config or an older server may need from the buffer pool', async () => {
     for (const [config, pool] of [
-      [{ wait_timeout: 60, max_connections: 20 }, '896M'],
-      [{ 'max-connections': 200 }, '768M'],
-      [{ max_connections: 5_000 }, '640M'],
-      [{ sort_buffer_size: '4M' }, '640M'],
-      [{ group_replication_message_cache_size: '256M' }, '640M'],
+      [{ wait_timeout: 60, max_connections: 20 }, '768M'],
+      [{ 'max-connections': 200 }, '704M'],
+      [{ max_connections: 5_000 }, '512M'],
+      [{ sort_buffer_size: '4M' }, '512M'],
+      [{ group_replication_message_cache_size: '256M' }, '512M'],
     ] as const)
       assert.equal((await sizes(2_048, config))[0], pool, JSON.stringify(config));
-    assert.equal((await sizes(2_048, {}, 'MYSQLD_VERSION=8.0.27'))[0], '640M');
+    assert.equal((await sizes(2_048, {}, 'MYSQLD_VERSION=8.0.27'))[0], '512M');
+  });
+
+  test('limits a transaction to 1/64 of the memory, and to the default of MySQL', async () => {
+    for (const [gib, limit] of [
+      [1, '16M'],
+      [4, '64M'],
+      [64, '144M'],
+    ] as const)
+      assert.match(
+        await printed('memory_options', 'memory.max', `${gib * 2 ** 30}`),
+        new RegExp(`size_limit = ${limit}\n`),
+      );
   });
 
   test("sets no limit for a session beside a user's own pool or packet size", async () => {
@@ -279,7 +291,7 @@ describe('memory.sh', () => {
   });
 
   test('sizes a restarted container by the spec.config that its pod has kept', async () =>
-    assert.equal((await sizes(2_048, { max_connections: 500 }, ': >"$RUN/shared.cnf"'))[0], '896M'));
+    assert.equal((await sizes(2_048, { max_connections: 500 }, ': >"$RUN/shared.cnf"'))[0], '768M'));
 
   test('counts the processes that the kernel killed for their memory', async () => {
     assert.equal(await printed('memory_kills', 'other', ''), '0\n');

@@ -86,5 +86,5 @@ test('all variables that the scripts take from their environment are reserved', 
   const read = Object.values(readScripts())
     .join('')
     .match(/(?<=\$\{)[A-Z][A-Z0-9_]*(?=:?[-+=])/g);
-  assert.deepEqual(new Set(read).difference(new Set(['TMPDIR'])), SCRIPT_VARIABLES);
+  assert.deepEqual(new Set(read).difference(new Set(['TMPDIR', 'MALLOC_ARENA_MAX'])), SCRIPT_VARIABLES);
 });

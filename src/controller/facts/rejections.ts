@@ -43,6 +43,7 @@ const ofSize = ({ size }: RejectedWrites): readonly string[] =>
   size
     ? [
         `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
-        'Split it, or raise spec.config.group_replication_transaction_size_limit.',
+        'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
+        'spec.config.group_replication_transaction_size_limit overrides that, but a commit takes up to nine times its size in memory.',
       ]
     : [];

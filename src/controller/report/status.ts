@@ -5,6 +5,7 @@ import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
 import { presentUsers } from '../../api/users.ts';
 import type { Failure } from '../../errors.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -92,6 +93,7 @@ const servingBefore = ({ nodes = [], primary }: MysqlStatus = {}): Serving => ({
 });
 
 function memberStatus(view: MemberView): MemberStatus {
+  const awaited = readValue(view.answer?.agent, 'awaits_restart');
   const serving = view.inGroup && view.state === 'ONLINE';
   return {
     name: view.name,
@@ -100,6 +102,7 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(view.agent?.failure ? { agentFailure: view.agent.failure } : {}),
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
+    ...(awaited ? { awaitsRestart: [...awaited] } : {}),
     ...(view.silentSince ? { silentSince: view.silentSince } : {}),
     ...(!serving && view.crashed ? { crashed: true } : {}),
   };

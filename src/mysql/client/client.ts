@@ -283,7 +283,10 @@ export class MysqlMembers implements Members {
   }
 
   /** What the group of these members speaks and holds. One answer is enough. */
-  #askGroup(seeds: readonly Member[], access: Access): Promise<{ stack: Stack; executed: string; hasPreemptiveGc: boolean }> {
+  #askGroup(
+    seeds: readonly Member[],
+    access: Access,
+  ): Promise<{ stack: Stack; executed: string; hasPreemptiveGc: boolean }> {
     const answers = seeds.map((seed) =>
       this.#ask(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),

@@ -5,7 +5,7 @@
 
 import { endedBlockers, lag } from './applier.ts';
 import { BLOCKERS } from './blocker.ts';
-import { type Codec, oneOf, plainText } from './codec.ts';
+import { type Codec, oneOf, plainText, wordList } from './codec.ts';
 import { comparison } from './comparison.ts';
 import { configReport } from './config.ts';
 import { crashes } from './crashes.ts';
@@ -47,6 +47,7 @@ const CODECS = {
   ddl_count: ddlCount,
   rejected,
   crashes,
+  awaits_restart: wordList,
   root: rootLogin,
   /** An agent that publishes this can also compare the members. */
   unlogged: agentSigns,

@@ -18,7 +18,7 @@ import { resultOfError, setGlobal } from './set-global.ts';
 /** Milliseconds. */
 const STATEMENT_TIMEOUT = 20_000;
 /** In the run folder. scripts/member/options.sh makes it. */
-const KEPT = 'shared.cnf';
+export const KEPT = 'shared.cnf';
 
 /** `base`: the operator's own lines. */
 function split(text: string): SpecConfig & { readonly base: readonly string[] } {

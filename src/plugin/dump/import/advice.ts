@@ -41,7 +41,7 @@ export const ADVICE: Readonly<Record<string, string>> = {
   2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   2013: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   3098: KEY_ADVICE,
-  3100: 'The transaction may be too large for the group: split it, or raise group_replication_transaction_size_limit in spec.config.',
+  3100: 'The transaction may be too large for the group: split it, or raise spec.resources.limits.memory or group_replication_transaction_size_limit in spec.config.',
   3102: EXPRESSION_ADVICE,
   3105: 'MariaDB dumps the values of generated columns. Dump the definitions with the rows, so that import can leave them out.',
   3763: EXPRESSION_ADVICE,

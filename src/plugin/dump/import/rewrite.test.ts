@@ -181,7 +181,7 @@ describe('refuses', () => {
 });
 
 test("a dump tool's transaction is committed in parts, and a script's is not", async () => {
-  const script = `SET autocommit=0;\n${`INSERT INTO t VALUES ('${'x'.repeat(1e6)}');\n`.repeat(9)}COMMIT;\n`;
+  const script = `SET autocommit=0;\n${`INSERT INTO t VALUES ('${'x'.repeat(125_000)}');\n`.repeat(9)}COMMIT;\n`;
   const commits = async (dump: string) => (await sent(dump)).filter(([, sql]) => sql === 'COMMIT').length;
   assert.deepEqual([await commits(`-- phpMyAdmin SQL Dump\n${script}`), await commits(script)], [2, 1]);
 });

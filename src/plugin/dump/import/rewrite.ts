@@ -45,8 +45,8 @@ const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXIS
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
 const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
-/** Bytes of SQL. Rows can take several times as much in the binary log, and a group refuses transactions above 150 MB. */
-const COMMIT_AFTER = 8e6;
+/** Bytes of SQL. Rows can take several times as much in the binary log, and a group of 1Gi refuses transactions above 16 MiB. */
+const COMMIT_AFTER = 1e6;
 
 /** What is added to the dump's SQL mode. Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
 const STRICT = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES';

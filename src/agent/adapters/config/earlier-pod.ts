@@ -1,0 +1,55 @@
+/** What a pod's option files lack of this release's, and how its agent makes up for that. */
+import { PREEMPTIVE_GC, PREEMPTIVE_GC_QUERY } from '../../../mysql/group/certification.ts';
+import type { AwaitingRestartPort } from '../../tasks/config/awaiting-restart.ts';
+import type { TransactionLimitPort } from '../../tasks/config/transaction-limit.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+import { KEPT } from './port.ts';
+
+const LIMIT = 'group_replication_transaction_size_limit';
+const CACHE = 'group_replication_message_cache_size';
+
+const sets = (folder: string, file: string, name: string): boolean =>
+  new RegExp(`^(loose_)?${name}\\b`, 'm').test(readLine(folder, file));
+
+export function transactionLimitPort(pod: Pod): TransactionLimitPort {
+  const { server, folders, tools } = pod;
+  return {
+    isConfigured: () =>
+      sets(folders.run, 'my.cnf', LIMIT) ||
+      sets(folders.run, KEPT, LIMIT) ||
+      sets(folders.config, 'my.cnf', LIMIT),
+    async memoryLimit() {
+      const { output } = await tools.run('transaction-memory-limit', { tool: 'memory-limit' });
+      return Number(output.toString()) || undefined;
+    },
+    async memoryUse() {
+      // before 8.0.16 the cache has no variable
+      const [row] = await server.rows(
+        `SELECT @@global.${LIMIT} AS bytes, 0 /*!80016 + @@global.${CACHE} */ AS cache,` +
+          ' SUM(POOL_SIZE - FREE_BUFFERS) * @@innodb_page_size AS pool FROM information_schema.INNODB_BUFFER_POOL_STATS',
+      );
+      return {
+        transactionLimit: Number(row?.bytes),
+        usedPool: Number(row?.pool),
+        messageCache: Number(row?.cache),
+      };
+    },
+    async setLimit(from, to) {
+      await server.results(
+        `SET GLOBAL ${LIMIT} = CAST(IF(@@global.${LIMIT} = ${from}, ${to}, @@global.${LIMIT}) AS UNSIGNED)`,
+      );
+    },
+  };
+}
+
+export const awaitingRestartPort = ({ server, folders: { run } }: Pod): AwaitingRestartPort => ({
+  // every release sizes the cache under a memory limit
+  MemorySettings: async () => sets(run, 'my.cnf', CACHE) && !sets(run, 'my.cnf', LIMIT),
+  AdminInterface: async () =>
+    !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',
+  PreemptiveGarbageCollection: async () =>
+    sets(run, 'my.cnf', PREEMPTIVE_GC) &&
+    !sets(run, KEPT, PREEMPTIVE_GC) &&
+    (await server.value(PREEMPTIVE_GC_QUERY)) === 'OFF',
+});

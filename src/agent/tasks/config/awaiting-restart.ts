@@ -1,0 +1,20 @@
+/** Publishes what this member gets only with a restart, which an upgrade of the operator never causes. */
+import { RESTART_ITEMS, type RestartItem } from '../../../api/awaits-restart.ts';
+import type { Context, Task } from '../task.ts';
+
+/** Whether the member lacks it. */
+export type AwaitingRestartPort = Readonly<Record<RestartItem, () => Promise<boolean>>>;
+
+export function reportingAwaitedRestart({ publish }: Context, port: AwaitingRestartPort): Task {
+  let checkedConnection: number | undefined;
+
+  return async ({ state, connection }) => {
+    // a join may change a setting
+    if (state !== 'ONLINE') checkedConnection = undefined;
+    if (state !== 'ONLINE' || connection === checkedConnection) return;
+    const lacking: RestartItem[] = [];
+    for (const name of RESTART_ITEMS) if (await port[name]()) lacking.push(name);
+    publish('awaits_restart', lacking, true);
+    checkedConnection = connection;
+  };
+}

@@ -1,0 +1,62 @@
+/**
+ * A pod of an earlier release has MySQL's transaction size limit, whatever its memory. Its agent lowers that
+ * to what the member could survive, so the limit falls as the buffer pool fills (docs/reference/memory.md).
+ */
+import { Background } from '../background.ts';
+import type { Context, Task } from '../task.ts';
+
+/** Bytes. */
+export interface MemoryUse {
+  readonly transactionLimit: number;
+  readonly usedPool: number;
+  readonly messageCache: number;
+}
+
+export interface TransactionLimitPort {
+  /** By the pod's scripts or by spec.config. */
+  isConfigured(): boolean;
+  /** Bytes, with the agent's share. */
+  memoryLimit(): Promise<number | undefined>;
+  memoryUse(): Promise<MemoryUse>;
+  /** Unless it is no longer `from`. */
+  setLimit(from: number, to: number): Promise<void>;
+}
+
+const MIB = 2 ** 20;
+const DEFAULT_LIMIT_BYTES = 150_000_000;
+const [LEAST_LIMIT_BYTES, STEP_BYTES] = [32 * MIB, 8 * MIB];
+/** Of a transaction, in the memory of such a pod. */
+const COPIES = 5;
+const POOL_OVERHEAD = 1.1;
+
+function survivableBytes(memory: number, { usedPool, messageCache }: MemoryUse): number {
+  const serverAndAgent = (memory < 2_048 * MIB ? 384 : 512) * MIB;
+  const room = memory - serverAndAgent - messageCache - usedPool * POOL_OVERHEAD;
+  return Math.max(LEAST_LIMIT_BYTES, Math.floor(room / COPIES / STEP_BYTES) * STEP_BYTES);
+}
+
+export function limitingTransactions({ log, remembered }: Context, port: TransactionLimitPort): Task {
+  const ownLimits = remembered<readonly number[]>('transaction-limits');
+  const work = new Background();
+  let memory: number | undefined;
+
+  async function lower(bytes: number): Promise<void> {
+    const use = await port.memoryUse();
+    const [from, to] = [use.transactionLimit, survivableBytes(bytes, use)];
+    const isSetByHand = from !== DEFAULT_LIMIT_BYTES && !ownLimits.get()?.includes(from);
+    if (isSetByHand || to >= from) return;
+    // both, as the statement may fail
+    ownLimits.set([from, to]);
+    await port.setLimit(from, to);
+    log(`transactions are limited to ${to / MIB} MiB: a larger one would exhaust the memory`);
+  }
+
+  return async ({ state, standalone, isFull }) => {
+    if (!isFull || state !== 'ONLINE' || standalone || memory === Infinity || port.isConfigured()) return;
+    if (memory !== undefined) await lower(memory);
+    else if (!work.isRunning)
+      work.start(async () => {
+        memory = (await port.memoryLimit()) ?? Infinity;
+      });
+  };
+}

@@ -1,0 +1,45 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, type ClusterBuilder, settings } from '../../../test/support/cluster.ts';
+import { decide } from '../decide/decide.ts';
+import { factsOf } from '../facts/facts.ts';
+import { announcements } from './announcements.ts';
+import { statusOf } from './status.ts';
+
+/** `crashes`: what the agent of db-0 publishes. `killedAt`: the second in which its container was OOM-killed. */
+function reconcile(cluster: ClusterBuilder, crashes: string, killedAt?: number) {
+  const observed = cluster.observed();
+  const pods = structuredClone(observed.pods);
+  if (killedAt) {
+    const terminated = {
+      reason: 'OOMKilled',
+      exitCode: 137,
+      finishedAt: new Date(killedAt * 1_000).toISOString(),
+    };
+    const server = { name: 'mysqld', ready: true, state: { running: {} }, lastState: { terminated } };
+    Object.assign(pods[0]?.status ?? {}, { containerStatuses: [server] });
+  }
+  const reports = observed.reports.map((one) => (one.name === 'db-0' ? { ...one, agent: { crashes } } : one));
+  const facts = factsOf({ ...observed, pods, reports });
+  const decision = decide(facts, settings);
+  const status = statusOf(facts, decision, []);
+  cluster.status(status);
+  const events = announcements(facts, decision, status).filter(({ reason }) => reason === 'MemberCrashed');
+  return [status.crashes?.map((one) => Object.values(one).join(' ')).join(), events.length];
+}
+
+test('each crash counts once, and the count outlives the pod', () => {
+  const cluster = aCluster().online();
+  assert.deepEqual(reconcile(cluster, ''), [undefined, 0]);
+  const [published, twice] = ['1:10:Crashed 10:20:OOMKilled', 'db-0 2 1970-01-01T00:00:20Z OOMKilled'];
+  assert.deepEqual(reconcile(cluster, published), [twice, 1]);
+  for (const text of [published, '', 'nonsense']) assert.deepEqual(reconcile(cluster, text), [twice, 0]);
+  assert.deepEqual(reconcile(cluster, '30:40:Crashed'), ['db-0 3 1970-01-01T00:00:40Z Crashed', 1]);
+});
+
+test('a killed container counts once, although its agent tells of it too', () => {
+  const [cluster, once] = [aCluster().online(), 'db-0 1 1970-01-01T00:00:05Z OOMKilled'];
+  assert.deepEqual(reconcile(cluster, '', 5), [once, 1]);
+  assert.deepEqual(reconcile(cluster, '1:10:Crashed', 5), [once, 0]);
+  assert.deepEqual(reconcile(aCluster().online(), '1:10:Crashed', 5), [once, 1]);
+});
