@@ -27,6 +27,7 @@ export const json = <Value>(
     }
   },
 });
+
 export const wordList: Codec<readonly string[]> = {
   write: (words) => words.join(' '),
   read: (text) => (/^\w{1,40}( \w{1,40}){0,20}$/.test(text) ? text.split(' ') : undefined),
