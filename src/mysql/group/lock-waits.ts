@@ -1,4 +1,4 @@
-/** Who waits for whose lock. Only performance_schema is read, which a server allows during an election too. */
+/** Who waits for whose lock. Locks are read from performance_schema alone, which a server allows during an election too. */
 
 type Rows = (query: string) => Promise<readonly Readonly<Record<string, unknown>>[]>;
 
@@ -63,9 +63,10 @@ const QUERIES = {
     WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE
       AND held.OBJECT_SCHEMA <> 'performance_schema'
       AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 OR ${HAS_LOCKED_TABLES})`,
-  /** On a donor, DDL waits for some stages of the clone. */
+  /** On a donor, DDL waits for some stages of the clone. Only information_schema shows that state. */
   clone: `${select("'the data files, for a clone'")} FROM performance_schema.threads w
-    JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone' WHERE w.PROCESSLIST_STATE LIKE 'Waiting for clone%'`,
+    JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone'
+    WHERE w.PROCESSLIST_ID IN (SELECT ID FROM information_schema.PROCESSLIST WHERE STATE LIKE 'Waiting for clone%')`,
   /** Since 8.0. */
   row: `${select("'rows'")} FROM performance_schema.data_lock_waits waits
     JOIN performance_schema.threads w ON w.THREAD_ID = waits.REQUESTING_THREAD_ID
@@ -91,12 +92,13 @@ export async function readLockWaits(
   }));
 }
 
-/** Lock tables are dear to read on a busy server, so the appliers' states tell which ones are needed. */
+/** Lock tables are dear to read on a busy server, so the threads' states tell which ones are needed. */
 export async function readApplierBlockers(rows: Rows, showsRowLocks: boolean): Promise<LockWait[]> {
-  const appliers = await rows(
-    `SELECT PROCESSLIST_STATE AS state FROM performance_schema.threads w WHERE ${IS_APPLIER}`,
+  const threads = await rows(
+    `SELECT IF(PROCESSLIST_COMMAND = 'clone', 'clone', PROCESSLIST_STATE) AS state FROM performance_schema.threads w
+      WHERE ${IS_APPLIER} OR PROCESSLIST_COMMAND = 'clone'`,
   );
-  const kinds = new Set(appliers.flatMap(({ state }) => kindAwaitedIn(String(state)) ?? []));
+  const kinds = new Set(threads.flatMap(({ state }) => kindAwaitedIn(String(state)) ?? []));
   if (!showsRowLocks) kinds.delete('row');
   const found: LockWait[] = [];
   for (const kind of kinds) found.push(...(await readLockWaits(rows, IS_APPLIER, kind)));
@@ -106,7 +108,7 @@ export async function readApplierBlockers(rows: Rows, showsRowLocks: boolean): P
 function kindAwaitedIn(state: string): LockKind | undefined {
   if (/^Waiting for .* lock$/i.test(state)) return 'metadata';
   if (state === 'Waiting for table flush') return 'flush';
-  if (state.startsWith('Waiting for clone')) return 'clone';
+  if (state === 'clone') return 'clone';
   // a wait for a row has no state of its own
   return /waiting/i.test(state) ? undefined : 'row';
 }

@@ -125,19 +125,14 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 10');
     await stage('PAGE COPY');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
-    await isApplied('DROP TABLE app.big');
+    await isApplied('ALTER TABLE app.other FORCE');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
-    console.log(await copy, first.log.slice(-1500));
+    assert.match(String(await copy), /^Error/);
     assert.match(first.log, /for a clone/);
   });
 
   test('is named in the status, and passed over by an election; an elected one answers, and is freed at once', async () => {
     await configure(3_600);
-    await eventually(
-      'it has its full weight',
-      30,
-      async () => (await value(second, '@@group_replication_member_weight')) === 50,
-    );
     const reader = await session(first, ...IDLE_READER);
     await primary.sql(ALTER, 'INSERT INTO app.other VALUES (1, 1)');
     await eventually('the status names it', 60, async () => {
@@ -148,11 +143,15 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
         ),
         message,
       );
-      assert.ok(Number(await value(first, '@@group_replication_member_weight')) < 50);
+      const weights = await Promise.all(
+        [first, second].map((pod) => value(pod, '@@group_replication_member_weight')),
+      );
+      assert.ok(Number(weights[0]) < 50 && weights[1] === 50);
+      assert.equal(await value(second, '(SELECT COUNT(*) FROM app.other)'), 1);
     });
     await primary.kill();
     await eventually('the fresh one takes writes', 60, () =>
-      second.sql('INSERT INTO app.other VALUES (2, 2)'),
+      second.sql('REPLACE INTO app.other VALUES (2, 2)'),
     );
     assert.equal(await isOpen(reader), true);
 
