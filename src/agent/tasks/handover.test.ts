@@ -13,6 +13,8 @@ interface Ending {
   readonly view?: { isPrimary: boolean; secondaries: readonly string[] };
   /** What a session does from the SIGTERM on, by member. This one is `a`. */
   readonly work?: Readonly<Record<string, Work>>;
+  /** Milliseconds for which that has been going on before. */
+  readonly earlier?: Readonly<Record<string, number>>;
   readonly gracePeriod?: number;
   readonly fails?: boolean;
 }
@@ -32,7 +34,7 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
     const began = context.clock.now() + 1_000;
     const memberOf = (name: string) => {
       const modelled = new Sessions();
-      if (work[name]) modelled.begin('app', work[name], began);
+      if (work[name]) modelled.begin('app', work[name], began - (ending.earlier?.[name] ?? 0));
       const sessions: ServerSessions = {
         activities: async () => modelled.activitiesAt(context.clock.now()),
         isPrimary: async () => name === 'a',
@@ -90,6 +92,13 @@ test('the successor is one that can take writes at once, or else its locks are e
   const view = { isPrimary: true, secondaries: ['b', 'c'] };
   assert.equal(await afterSigterm(PRIMARY, { ...ending, view }), 'events,to c,drain,confirm,end');
   assert.equal(await afterSigterm(PRIMARY, ending), 'events,kill on b after 5 s,to b,drain,confirm,end');
+});
+
+test('of successors that are all behind, the one that is least so is chosen', async () => {
+  const work = { b: { kind: 'backlog', isOwn: true }, c: { kind: 'backlog', isOwn: true } } as const;
+  const ending = { hookAfter: 0, work, view: { isPrimary: true, secondaries: ['b', 'c'] } };
+  assert.match(await afterSigterm(PRIMARY, ending), /to b/);
+  assert.match(await afterSigterm(PRIMARY, { ...ending, earlier: { b: 60_000 } }), /to c/);
 });
 
 test('an agent that is replaced leaves its server alone', async () => {

@@ -45,6 +45,8 @@ const JUST_DEMOTED = 10_000;
 const ROLLBACK = 4;
 /** Milliseconds. */
 const SESSIONS_POLL = 500;
+/** Members are asked one after the other, and the choice must not change with each poll. */
+const SAME_LAG_SECONDS = 2;
 const LEAVE_TIMEOUT = 15_000;
 const [DRAINS, DRAIN_EVERY] = [6, 500];
 /**
@@ -76,15 +78,19 @@ export function handingOver(
     await Promise.race([closed, clock.sleep(DRAIN_EVERY)]);
   }
 
-  /** Never rejects. The first one that could take writes at once, if there is one. One that cannot be asked is not waited for. */
+  /** Never rejects. The first one that could take writes at once, or else the least behind. One that cannot be asked is not waited for. */
   async function choose(
     secondaries: readonly Secondary[],
   ): Promise<{ uuid: string; busy?: Secondary } | undefined> {
-    for (const { uuid, sessions: theirs } of secondaries) {
-      const activities = await theirs.activities().catch(() => []);
-      if (inTheWayOf('promotion', activities).length === 0) return { uuid };
+    const behind: { secondary: Secondary; seconds: number }[] = [];
+    for (const secondary of secondaries) {
+      const activities = await secondary.sessions.activities().catch(() => []);
+      if (inTheWayOf('promotion', activities).length === 0) return { uuid: secondary.uuid };
+      const applying = activities.filter(({ kind }) => kind === 'backlog' || kind === 'ddl');
+      behind.push({ secondary, seconds: Math.max(0, ...applying.map(({ seconds }) => seconds)) });
     }
-    const [busy] = secondaries;
+    const least = Math.min(...behind.map(({ seconds }) => seconds));
+    const busy = behind.find(({ seconds }) => seconds <= least + SAME_LAG_SECONDS)?.secondary;
     return busy && { uuid: busy.uuid, busy };
   }
 
