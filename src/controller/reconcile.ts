@@ -10,11 +10,14 @@ import { apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
+import { hasBriefReports, withFullReports } from './observe/brief.ts';
 import { newsSince } from './observe/news.ts';
 import { observe } from './observe/observe.ts';
+import type { Observed } from './observe/observed.ts';
 import { type Pause, untilPrimary } from './observe/until-primary.ts';
 import { announceEnded } from './report/ended-sessions.ts';
 import { type ReportResult, report } from './report/report.ts';
+import { sameStatus, statusOf } from './report/status.ts';
 import type { ReconcileResult } from './result.ts';
 import { reconcileSharing, type SharingPorts } from './sharing/reconcile.ts';
 
@@ -135,9 +138,18 @@ function remember(seen: Seen, { mysql }: ReportResult, moreToCome: boolean, { re
 async function decideOnce(ref: MysqlRef, ports: Ports, signal: AbortSignal): Promise<Seen | undefined> {
   const observed = await observe(ref, ports, signal);
   if (!observed) return undefined;
-  const facts = factsOf(observed);
-  return { facts, decision: decide(facts, ports.settings) };
+  const seen = judged(observed, ports);
+  if (!hasBriefReports(observed) || changesNothing(seen)) return seen;
+  return judged(await withFullReports(observed, ports.members, signal), ports);
 }
+
+function judged(observed: Observed, { settings }: Ports): Seen {
+  const facts = factsOf(observed);
+  return { facts, decision: decide(facts, settings) };
+}
+
+const changesNothing = ({ facts, decision }: Seen): boolean =>
+  decision.actions.length === 0 && sameStatus(facts.observed.mysql.status, statusOf(facts, decision, []));
 
 /** Retryable before Permanent: as long as anything may still succeed, the sender is asked to try again. */
 const worst = (failures: readonly Failure[]): Failure | undefined =>

@@ -122,6 +122,8 @@ export interface MemberAnswer {
   readonly settings?: ServerSettings | undefined;
   /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is neither ONLINE nor has an applier error, or does not tell. */
   readonly unlogged?: Signs | 'late' | undefined;
+  /** `unlogged` and `activities` were left out for `mayBeBrief`. */
+  readonly isBrief?: true;
   /** What a planned change would wait for. Undefined: it is not ONLINE, or that was not read in time. */
   readonly activities?: readonly Activity[];
   /** What SQL alone shows. Asked only of a primary whose agent does not publish `blocker`. */
@@ -212,6 +214,8 @@ export type ReadOnly = boolean | 'untilRestart';
 export interface ReportOptions {
   /** Leaves out `activities`, and `unlogged`, which takes tenths of a second on a server with many digests or connections. No planned change may rest on such reports. */
   readonly withoutSigns?: boolean;
+  /** The same, but only for members whose agent publishes the signs. */
+  readonly mayBeBrief?: boolean;
   /** Does not wait for the end of a bootstrap whose member is ONLINE already. No join may rest on such reports. */
   readonly duringBootstrap?: boolean;
 }

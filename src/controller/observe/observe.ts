@@ -28,6 +28,7 @@ import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
 import { type AskPooler, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
 import { type AskDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
+import { wasSteady } from './brief.ts';
 import { readChildren } from './children.ts';
 import { type JobSources, readDueBackup, readJobs } from './jobs.ts';
 import type { Observed, Operator } from './observed.ts';
@@ -228,5 +229,7 @@ async function ask(
       lockedOut: true,
     }));
   }
-  return reachable.length === 0 ? [] : members.report(reachable, access, signal);
+  return reachable.length === 0
+    ? []
+    : members.report(reachable, access, signal, { mayBeBrief: wasSteady(mysql) });
 }

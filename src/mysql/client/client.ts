@@ -93,7 +93,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    { withoutSigns, duringBootstrap }: ReportOptions,
+    { withoutSigns, mayBeBrief, duringBootstrap }: ReportOptions,
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     let login: { slow: true } | undefined;
@@ -108,6 +108,7 @@ export class MysqlMembers implements Members {
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
+        if (mayBeBrief && answer.agent?.unlogged) return { ...answer, isBrief: true };
         const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
         if (answer.applierError) return answer;

@@ -1,0 +1,34 @@
+/**
+ * Reading each session's settings and all statement digests costs a busy server many times the rest of its
+ * report. The agents watch both, so a reconcile that finds nothing to do goes without.
+ */
+import { conditionOf, type Mysql } from '../../api/mysql.ts';
+import { traitsOf } from '../../api/state-traits.ts';
+import type { MemberReport, Members } from '../../mysql/members.ts';
+import { memberOf } from '../../mysql/pods.ts';
+import type { Observed } from './observed.ts';
+
+export const wasSteady = ({ metadata, status }: Mysql): boolean =>
+  status?.observedGeneration === metadata.generation &&
+  traitsOf(conditionOf(status, 'Ready')?.reason ?? '')?.isSteady === true;
+
+const isBrief = (report: MemberReport): boolean => report.answered && report.isBrief === true;
+
+export const hasBriefReports = ({ reports }: Observed): boolean => reports.some(isBrief);
+
+/** Silent members are not asked again: their timeout would delay a failover. */
+export async function withFullReports(
+  observed: Observed,
+  members: Members,
+  signal: AbortSignal,
+): Promise<Observed> {
+  const { mysql, pods, access, reports } = observed;
+  const answering = pods
+    .flatMap((pod) => memberOf(mysql, pod) ?? [])
+    .filter(({ name }) => reports.some((report) => report.name === name && report.answered));
+  const full = access ? await members.report(answering, access, signal) : [];
+  return {
+    ...observed,
+    reports: reports.map((report) => full.find(({ name }) => name === report.name) ?? report),
+  };
+}
