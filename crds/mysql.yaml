@@ -984,6 +984,7 @@ spec:
                         type: array
                         description: 'What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).'
                         items: { type: string }
+                      lacksAdminInterface: { type: boolean, description: 'Clients that take all connections can keep the operator or other members out. Its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.' }
                       crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
                       silentSince: { type: string, format: date-time, description: 'When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
                 rebuilds:

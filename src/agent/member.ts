@@ -21,6 +21,7 @@ import { notifyPort } from './adapters/post.ts';
 import { writingProbeState } from './adapters/probe-state.ts';
 import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
+import { sparePort } from './adapters/spare.ts';
 import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
 import { queryLogsPort } from './adapters/storage/query-logs.ts';
@@ -55,6 +56,7 @@ import { aligningPeers } from './tasks/peers.ts';
 import type { Publisher } from './tasks/publisher.ts';
 import { routing } from './tasks/routing.ts';
 import { closingSessions } from './tasks/sessions.ts';
+import { keepingSpare } from './tasks/spare.ts';
 import { killingIfStalled } from './tasks/stall.ts';
 import { callingArchiver } from './tasks/storage/archive.ts';
 import { ArchiveProgress } from './tasks/storage/progress.ts';
@@ -93,6 +95,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     stall: killingIfStalled(context, stallPort(pod)),
     crashes: reportingCrashes(context, crashesPort(pod)),
     config: applyingConfig(context, configPort(pod)),
+    spare: keepingSpare(context, sparePort(pod)),
     settings: watchingSettings(context, settingsPort(pod, statements)),
     ...(pod.env.INIT_SQL_KIND && { initSql: afterTakeover(runningInitSql(context, initSqlPort(pod))) }),
     probeState: writingProbeState(pod),

@@ -1245,6 +1245,10 @@ agentFailure?: string
  */
 awaitsRestart?: string[]
 /**
+ * Clients that take all connections can keep the operator or other members out. Its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.
+ */
+lacksAdminInterface?: boolean
+/**
  * Its server has started and exited, so its log has the cause.
  */
 crashed?: boolean

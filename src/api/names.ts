@@ -19,6 +19,10 @@ export const FIELD_MANAGER = 'mysql-operator';
 /** TCP ports of a member. Group Replication shares the SQL port (communication stack MYSQL); before 8.0.27, as in 5.7, it has its own. */
 export const SQL_PORT = 3306;
 export const GROUP_PORT_57 = 33061;
+/** MySQL's administrative interface, which takes connections beyond max_connections. */
+export const ADMIN_PORT = 33062;
+/** Servers that share a host have other ports, in pairs. scripts/lib/env.sh has the same rule. */
+export const adminPortOf = (sqlPort: number): number => (sqlPort === SQL_PORT ? ADMIN_PORT : sqlPort + 1);
 /** Of one group, by Group Replication's own limit. */
 export const MOST_MEMBERS = 9;
 /** Where the download of a restore tells how far it is. */

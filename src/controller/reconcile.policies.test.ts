@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
-import { aConvergedStage, isWrite, REF } from '../../test/support/stage.ts';
+import { aConvergedStage, aStage, isWrite, REF, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import type { PodKind } from '../api/names.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
@@ -87,4 +87,22 @@ test("the operator's own policy admits each gateway through which members may ca
   );
   const gateways = rulesOf('members', {}).egress?.find(({ to }) => to?.[0]?.namespaceSelector);
   assert.deepEqual(spec.ingress[0].from, gateways?.to);
+});
+
+test("members start and join on the SQL port where a user's policy closes the administrative one", async (t) => {
+  for (const port of [undefined, 3306]) {
+    await using stage = await aStage();
+    const { cluster, members } = stage.ports;
+    const policy = {
+      apiVersion: 'networking.k8s.io/v1',
+      kind: 'NetworkPolicy',
+      metadata: { namespace: REF.namespace, name: 'own' },
+    } as const;
+    const spec = { podSelector: {}, policyTypes: ['Ingress'], ingress: [port ? { ports: [{ port }] } : {}] };
+    await cluster.create('NetworkPolicy', { ...policy, spec }, signal());
+    const starts = [t.mock.method(members, 'bootstrap'), t.mock.method(members, 'join')];
+    stage.apply();
+    await stage.converged();
+    for (const { mock } of starts) assert.equal(mock.calls[0]?.arguments[0].isAdminPortClosed, port && true);
+  }
 });

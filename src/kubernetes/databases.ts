@@ -1,8 +1,10 @@
 /** Reads the MysqlDatabases, and which of them a Mysql admits. */
+
 import type { MysqlDatabase } from '../api/database.ts';
-import type { Mysql, MysqlSpec } from '../api/mysql.ts';
+import type { Mysql } from '../api/mysql.ts';
 import { Permanent } from '../errors.ts';
 import type { Cluster } from './cluster.ts';
+import { selects } from './selector.ts';
 
 const PAGE = 1_000;
 
@@ -35,15 +37,6 @@ export async function readDatabases(
   return [...found.values()];
 }
 
-type Selector = NonNullable<NonNullable<MysqlSpec['sharing']>['namespaceSelector']>;
-
-const meets = (labels: Readonly<Record<string, string>>, { matchExpressions = [] }: Selector): boolean =>
-  matchExpressions.every(({ key, operator, values = [] }) => {
-    const exists = Object.hasOwn(labels, key);
-    const isIn = exists && values.includes(labels[key] ?? '');
-    return { In: isIn, NotIn: !isIn, Exists: exists, DoesNotExist: !exists }[operator];
-  });
-
 export type Consent = Readonly<Record<'admitted' | 'refused', readonly MysqlDatabase[]>>;
 
 /** Splits those that name this Mysql by spec.sharing. */
@@ -57,12 +50,10 @@ export async function byConsent(
   const allowed = new Set([metadata.namespace, ...namespaces]);
   const isAdmitted = (one: MysqlDatabase): boolean => allowed.has(one.metadata.namespace);
   if (selector && !databases.every(isAdmitted)) {
-    const wanted = Object.entries(selector.matchLabels ?? {});
     // matched here: in a query, the text of a label could be an expression
     for await (const page of cluster.pages('Namespace', { limit: PAGE }, signal))
       for (const { name, labels = {} } of page.map((one) => one.metadata))
-        if (wanted.every(([key, value]) => labels[key] === value) && meets(labels, selector))
-          allowed.add(name);
+        if (selects(selector, labels)) allowed.add(name);
   }
   return { admitted: databases.filter(isAdmitted), refused: databases.filter((one) => !isAdmitted(one)) };
 }

@@ -24,6 +24,8 @@ export interface Member {
   readonly host: string;
   /** It cannot show the certificate of the Secret (pods.ts), so it need not prove who it is. */
   readonly skipCertificateCheck?: true;
+  /** For a start: a NetworkPolicy may keep other members from its administrative interface. */
+  readonly isAdminPortClosed?: true;
 }
 
 /** The accounts of one cluster, from its Secrets. Never logged. */
@@ -116,6 +118,10 @@ export interface MemberAnswer {
   readonly hasTenants?: true;
   /** What its agent publishes, by name (agent.ts). Nothing while the agent reconnects, and in pods of earlier releases. */
   readonly agent?: Readonly<Record<string, string>>;
+  /** It is ONLINE, and clients could crowd out its replication or the operator (admin-port.ts). */
+  readonly lacksAdminInterface?: true;
+  /** Of a primary without a free connection: the user that has most. */
+  readonly busiestUser?: string;
   /** What a pooler has to keep to. */
   readonly clientSettings?: { readonly maxConnections: number; readonly requireSecureTransport: boolean };
   /** Undefined: unknown. */

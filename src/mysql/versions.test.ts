@@ -51,7 +51,7 @@ const SAID = bash(
   for MYSQLD_VERSION; do for name in $functions; do
     case $name in
       steps_from) steps_from 5.7.22 ;;
-      can_*|uses_*) if "$name" 8.0.36; then echo yes; else echo no; fi ;;
+      can_*|has_*|uses_*) if "$name" 8.0.36; then echo yes; else echo no; fi ;;
       *) "$name" X ;;
     esac | while read -r line; do printf '%s\t' "$name" "$MYSQLD_VERSION" "$line"; echo; done
   done; done`,
@@ -100,6 +100,7 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   can_skip_log_writers: { no: '5.7.22 to 8.1.0', yes: '8.4.3 to 9.7.4' },
   can_limit_sessions: { no: '5.7.22 to 8.0.27', yes: '8.0.28 to 9.7.4' },
   can_clone: { no: '5.7.22 to 8.0.16', yes: '8.0.17 to 9.7.4' },
+  has_admin_interface: { no: '5.7.22 to 8.0.26', yes: '8.0.27 to 9.7.4' },
   uses_xcom: { yes: '5.7.22 to 8.0.26', no: '8.0.27 to 9.7.4' },
   group_port: { 33061: '5.7.22 to 8.0.26', 3306: '8.0.27 to 9.7.4' },
   version_options: {
@@ -139,8 +140,13 @@ const EXPECTED: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     BACKUP_ADMIN: '8.0.11 to 9.7.4',
     CLONE_ADMIN: '8.0.17 to 9.7.4',
     GROUP_REPLICATION_STREAM: '8.0.27 to 9.7.4',
+    SERVICE_CONNECTION_ADMIN: '8.0.27 to 9.7.4',
   },
   replica_word: { SLAVE: '5.7.22 to 8.0.21', REPLICA: '8.0.22 to 9.7.4' },
+  change_source: {
+    'CHANGE MASTER TO X': '5.7.22 to 8.0.22',
+    'CHANGE REPLICATION SOURCE TO X': '8.0.23 to 9.7.4',
+  },
   recovery_account: {
     [`CHANGE MASTER TO MASTER_USER = 'mysql_replication', MASTER_PASSWORD = X ${CHANNEL}`]:
       '5.7.22 to 8.0.22',

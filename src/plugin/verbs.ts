@@ -9,6 +9,7 @@ import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
 import { compareMembers, describeComparison } from './checksum.ts';
 import { CommandError, type Kubectl, Missing } from './client/kubectl.ts';
+import { EVEN_IF_CROWDED } from './client/sql-session.ts';
 import { databasesOf } from './databases.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
@@ -97,7 +98,7 @@ async function connect({ kubectl, args, rest, read }: Order): Promise<number> {
   // the image sets no LANG, so the client would take what is typed for latin1
   client.push('--default-character-set=utf8mb4');
   const readOnly = read ? ['--init-command=SET SESSION TRANSACTION READ ONLY'] : [];
-  return kubectl.attached(pod, [...client, ...readOnly, ...rest]);
+  return kubectl.attached(pod, [...EVEN_IF_CROWDED, ...client, ...readOnly, ...rest]);
 }
 
 async function primary({ kubectl, args: [name = '', pod = ''] }: Order): Promise<number> {

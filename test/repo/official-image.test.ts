@@ -13,7 +13,7 @@ import { commandsIn } from './shell-commands.ts';
 const PROGRAMS: readonly string[] = [
   'bash grep',
   'mysqld mysql mysqldump mysql_tzinfo_to_sql',
-  'cat cp dd du head ln ls mkdir mkfifo mktemp mv nproc rm rmdir sort stat sync tail tee timeout',
+  'cat cp dd du head ln ls mkdir mkfifo mktemp mv nproc od rm rmdir sort stat sync tail tee timeout',
 ].flatMap((names) => names.split(' '));
 
 /** These stand for programs of MySQL. */

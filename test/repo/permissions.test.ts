@@ -1,10 +1,11 @@
 /** The roles in knative/base allow exactly the requests that are really sent: nothing is missing or superfluous. */
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { parseAllDocuments } from 'yaml';
-import { PROGRESS_PORT } from '../../src/api/names.ts';
+import { ADMIN_PORT, PROGRESS_PORT } from '../../src/api/names.ts';
 import { leadsIntoForeignFolder } from '../../src/backup/archiver/foreign-folder.ts';
 import { podTemplate } from '../../src/controller/desired/pod-template.ts';
 import { newPassword } from '../../src/controller/function.ts';
@@ -290,6 +291,6 @@ test('docs/security.md tells every port that a pod listens on, and those of DNS,
   const members =
     podTemplate(aMysql({ metrics: {} }), 'operator:1').spec?.containers.flatMap(({ ports = [] }) => ports) ??
     [];
-  const listening = [...members.map(({ containerPort }) => containerPort), PROGRESS_PORT];
+  const listening = [...members.map(({ containerPort }) => containerPort), ADMIN_PORT, PROGRESS_PORT];
   assert.deepEqual(new Set(reported), new Set([...listening, 53, 80, 443, 6443]));
 });

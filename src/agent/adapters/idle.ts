@@ -3,6 +3,7 @@
 import { ROOT_CHECK_ADDRESS } from '../../api/accounts.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { fromHex } from '../../mysql/protocol/hex.ts';
+import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
 import type { IdlePort } from '../tasks/idle.ts';
 import { readLine } from './files.ts';
 import type { Pod } from './pod.ts';
@@ -21,9 +22,9 @@ const logins = ({ countsRefusedLogins }: Dialect): string =>
 const LOST =
   "SELECT 'lost', '', VARIABLE_VALUE + 0 FROM performance_schema.global_status" +
   " WHERE VARIABLE_NAME = 'Performance_schema_users_lost' AND @@performance_schema";
-const IS_LOCAL = "CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost'";
+const IS_LOCAL = `CONNECTION_TYPE IS NULL OR PROCESSLIST_HOST = 'localhost' OR ${IS_LOCAL_ACCOUNT}`;
 const SESSIONS =
-  `SELECT IF(${IS_LOCAL}, 'local', 'connected'), HEX(PROCESSLIST_USER), IF(${IS_LOCAL}, THREAD_ID, 0) FROM performance_schema.threads` +
+  `SELECT IF(${IS_LOCAL}, 'local', 'connected'), HEX(PROCESSLIST_USER), IF(${IS_LOCAL}, THREAD_ID, 0) FROM performance_schema.threads t` +
   " WHERE PROCESSLIST_ID <> CONNECTION_ID() AND PROCESSLIST_USER <> '' AND (CONNECTION_TYPE IS NOT NULL OR NAME = 'thread/sql/event_worker')";
 
 export const idlePort = ({ server, folders }: Pod): IdlePort => ({

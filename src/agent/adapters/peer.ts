@@ -1,5 +1,7 @@
 /** How the agent reaches the server of another member. */
+
 import { OPERATOR_USER } from '../../api/accounts.ts';
+import { adminPortOf } from '../../api/names.ts';
 import { PAIR_KEY, SECRET_KEY } from '../../api/secrets.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import type { SessionOptions } from '../../mysql/sql/session.ts';
@@ -18,7 +20,8 @@ export function peerLogin(
   // Node would trust the public CAs instead
   if (!ca) throw new Error(`${tls} has no ${PAIR_KEY.authority}, so ${host} cannot be verified`);
   const password = readLine(credentials, SECRET_KEY.operator);
-  return { host, port, user: OPERATOR_USER, password, ssl: { ca, rejectUnauthorized: true } };
+  const admin = () => ({ host, port: adminPortOf(port) });
+  return { host, port, admin, user: OPERATOR_USER, password, ssl: { ca, rejectUnauthorized: true } };
 }
 
 /** The other members in this one's view, without those of 5.7, which have no certificate from that CA. Needs 8.0. */

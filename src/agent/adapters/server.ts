@@ -1,4 +1,5 @@
-/** The member's own server, over its socket. It knows the local account by the uid that connects (auth_socket), so no password can leak. */
+/** The member's own server. */
+
 import { existsSync } from 'node:fs';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
@@ -13,6 +14,7 @@ import { messageOf } from '../../util/message-of.ts';
 import type { StatusPort } from '../tasks/loop.ts';
 import type { PublishPort } from '../tasks/publisher.ts';
 import { Disconnected, type Status } from '../tasks/task.ts';
+import { localLogin } from './local-login.ts';
 
 /** Milliseconds for a statement of a tick, and by default for one in the background. */
 const [TICK_TIMEOUT, BACKGROUND_TIMEOUT] = [2_000, 10_000];
@@ -83,7 +85,7 @@ export class Server implements Sql, StatusPort, PublishPort {
     work: (sql: Sql & Queryable) => Promise<Value>,
     timeout: number = BACKGROUND_TIMEOUT,
   ): Promise<Value> {
-    return inSession({ socketPath: this.#socket, user: 'mysql', timeout, signal }, (sql) => {
+    return inSession({ ...localLogin(this.#socket), timeout, signal }, (sql) => {
       this.ownSets += 1;
       return work(sql);
     });
@@ -112,7 +114,7 @@ export class Server implements Sql, StatusPort, PublishPort {
 
   async #connect(): Promise<void> {
     if (!existsSync(this.#socket)) throw new Disconnected('the server has no socket');
-    this.#session = await Session.open({ socketPath: this.#socket, user: 'mysql', timeout: TICK_TIMEOUT });
+    this.#session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT });
     this.#connection += 1;
     this.version = (await this.value(`SET SESSION wait_timeout = ${IDLE_TIMEOUT}; SELECT @@version`)) ?? '';
     this.dialect = dialectFor(this.version);

@@ -1,6 +1,8 @@
 /** Finds and closes the sessions of applications. */
+
 import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import { killSession } from '../../mysql/group/server-sessions.ts';
+import { IS_LOCAL_ACCOUNT } from '../../mysql/sql/local-account.ts';
 import type { SessionsPort } from '../tasks/sessions.ts';
 import { readText } from './files.ts';
 import type { Pod } from './pod.ts';
@@ -9,7 +11,7 @@ import type { Pod } from './pod.ts';
 const REFUSED = 'ERROR_NUMBER = 1290 AND SUM_ERROR_RAISED > 0';
 /** information_schema.PROCESSLIST would need room on the volume. */
 const APPLICATIONS =
-  'SELECT PROCESSLIST_ID AS id FROM performance_schema.threads WHERE @@global.super_read_only AND' +
+  `SELECT PROCESSLIST_ID AS id FROM performance_schema.threads t WHERE @@global.super_read_only AND NOT ${IS_LOCAL_ACCOUNT} AND` +
   ` CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS') AND PROCESSLIST_USER NOT IN ('${OPERATOR_USER}', '${REPLICATION_USER}')`;
 const SESSIONS = {
   all: APPLICATIONS,

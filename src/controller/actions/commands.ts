@@ -37,6 +37,8 @@ export interface Connections {
   readonly access: Access;
   /** Every member that has an address. */
   readonly all: readonly Member[];
+  /** By the NetworkPolicies, which it may read. */
+  isAdminPortOpen(): Promise<boolean>;
 }
 
 interface Definition<O> extends Safeguards {
@@ -48,12 +50,14 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
   bootstrap: {
     disruptive: true,
     async carryOut({ member, data }, connections, signal) {
+      const starter = data.standalone ? member : await withPolicies(member, connections);
       await refuseWhenGrouped(connections, signal);
-      await connections.members.bootstrap(member, connections.access, data, signal);
+      await connections.members.bootstrap(starter, connections.access, data, signal);
     },
   },
   join: {
-    carryOut: ({ member, seeds }, { members, access }, signal) => members.join(member, access, seeds, signal),
+    carryOut: async ({ member, seeds }, connections, signal) =>
+      connections.members.join(await withPolicies(member, connections), connections.access, seeds, signal),
   },
   rebuild: {
     disruptive: true,
@@ -92,6 +96,9 @@ export const isCommand = (action: { readonly do: string }): action is Command =>
 export const definitionOfCommand = <D extends keyof Commands>(
   command: CommandOf<D>,
 ): Definition<CommandOf<D>> => COMMANDS[command.do];
+
+const withPolicies = async (member: Member, connections: Connections): Promise<Member> =>
+  (await connections.isAdminPortOpen()) ? member : { ...member, isAdminPortClosed: true };
 
 /** The last check before a group is started: somebody else may have started it since. */
 async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {

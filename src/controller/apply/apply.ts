@@ -13,6 +13,7 @@ import { type Connections, definitionOfCommand, isCommand } from '../actions/com
 import type { Safeguards } from '../actions/safeguards.ts';
 import { definitionOfWrite, objectOf, type Write } from '../actions/writes.ts';
 import type { Decision } from '../decide/decision.ts';
+import { isAdminPortOpen } from '../observe/admin-port.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -64,7 +65,7 @@ export async function apply(
     const definition = definitionOfCommand(command);
     if (definition.byRevision && changed.has(set)) return false;
     return attempt(definition, async () => {
-      const connections = connectionsOf(observed, sources);
+      const connections = connectionsOf(observed, sources, signal);
       if (command.endsSessions) {
         const ending = await sources.members.endSessions(command.endsSessions, connections.access, signal);
         ended.push(...ending.ended);
@@ -93,7 +94,13 @@ function refuseWhenStale(observed: Observed, { clock }: Sources): void {
     throw new Retryable(`what was observed is ${age} ms old: requeueing before any disruptive action`);
 }
 
-function connectionsOf({ mysql, pods, access }: Observed, { members }: Sources): Connections {
+function connectionsOf(observed: Observed, { members, cluster }: Sources, signal: AbortSignal): Connections {
+  const { mysql, pods, access } = observed;
   if (!access) throw new Retryable('the Secret with the accounts is not complete yet');
-  return { members, access, all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []) };
+  return {
+    members,
+    access,
+    all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []),
+    isAdminPortOpen: () => isAdminPortOpen(observed, cluster, signal),
+  };
 }

@@ -1,7 +1,7 @@
 /** Parts of the messages that users read. */
 
 import { ANNOTATION } from '../../api/names.ts';
-import { BLOCKED } from '../facts/blocked.ts';
+import { blockedText } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
 
@@ -23,7 +23,9 @@ export const troubles = (memberViews: readonly MemberView[]): string =>
 
 /** A sentence for each member that cannot commit, with the way out. */
 export const blockers = (memberViews: readonly MemberView[]): string =>
-  memberViews.flatMap(({ name, blocker }) => (blocker ? `${name} ${BLOCKED[blocker]}.` : [])).join(' ');
+  memberViews
+    .flatMap(({ name, blocker, answer }) => (blocker ? `${name} ${blockedText(blocker, answer)}.` : []))
+    .join(' ');
 
 /** How to go on without members that will not come back. Prints the whole value, so that pasting it keeps the losses accepted earlier. */
 export const acceptLossOf = ({ acceptance = [] }: Facts, more: readonly Named[]): string =>

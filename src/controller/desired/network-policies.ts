@@ -9,6 +9,7 @@ import type {
 import type { Named } from '../../api/live.ts';
 import { hasSeveralMembers, type Mysql, type MysqlSpec } from '../../api/mysql.ts';
 import {
+  ADMIN_PORT,
   DOORBELL_PORT,
   GROUP_PORT_57,
   jobSelector,
@@ -112,14 +113,15 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
     members: {
       ...members,
       ingress: [
-        ...from([members], SQL_PORT, GROUP_PORT_57),
-        ...from([operator], SQL_PORT, DOORBELL_PORT),
-        ...from([jobs, pooler, ...clients], SQL_PORT),
+        ...from([members], SQL_PORT, GROUP_PORT_57, ADMIN_PORT),
+        ...from([operator], SQL_PORT, DOORBELL_PORT, ADMIN_PORT),
+        ...from([jobs], SQL_PORT, ADMIN_PORT),
+        ...from([pooler, ...clients], SQL_PORT),
         ...from(metrics, METRICS_PORT),
       ],
       egress: [
         DNS,
-        toMembers(SQL_PORT, GROUP_PORT_57),
+        toMembers(SQL_PORT, GROUP_PORT_57, ADMIN_PORT),
         GATEWAY,
         ...toAnyHost([
           ...(settings.memberRouting && hasSeveralMembers(mysql) ? API_SERVER_PORTS : []),
@@ -132,7 +134,7 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
       ingress: from([operator], PROGRESS_PORT),
       egress: [
         DNS,
-        toMembers(SQL_PORT),
+        toMembers(SQL_PORT, ADMIN_PORT),
         ...toStores(spec, settings),
         ...toAnyHost(sqlPorts(spec.follow, spec.restore?.server)),
       ],

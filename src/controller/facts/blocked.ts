@@ -20,6 +20,13 @@ export const BLOCKED: Readonly<Record<Blocker, string>> = {
   CommitsStalled: 'has commits that hang: check its log, its storage and the network between the members',
 };
 
+export function blockedText(blocker: Blocker, report: MemberReport | undefined): string {
+  const user = blocker === 'TooManyConnections' && report?.answered && report.busiestUser;
+  return user
+    ? `has no free connection, and the user ${user} has most: close some, limit that user's maxConnections, or raise spec.config.max_connections`
+    : BLOCKED[blocker];
+}
+
 export const isReadOnlyPrimary = (answer: MemberAnswer | undefined): boolean =>
   answer?.state === 'ONLINE' && answer.role === 'PRIMARY' && answer.superReadOnly;
 

@@ -21,7 +21,7 @@ import type { Blocker } from '../../mysql/protocol/blocker.ts';
 import { agentOf, hasPublished, type MemberAgent } from '../features/agent/facts.ts';
 import { lagOf } from '../features/lag/facts.ts';
 import type { Observed } from '../observe/observed.ts';
-import { BLOCKED, blockerOf } from './blocked.ts';
+import { blockedText, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
 import { type Silence, silenceInOutage } from './silence.ts';
@@ -168,7 +168,7 @@ function revisionOf(
 function reportedTrouble(report: MemberReport | undefined, blocker: MemberView['blocker']): string {
   if (!report) return '';
   // the blocker of a member that is just silent is only remembered
-  if (blocker && (report.answered || report.crowded)) return BLOCKED[blocker];
+  if (blocker && (report.answered || report.crowded)) return blockedText(blocker, report);
   return report.answered ? (report.trouble ?? '') : report.why;
 }
 

@@ -103,6 +103,7 @@ function memberStatus(view: MemberView): MemberStatus {
     ...(view.version ? { version: view.version } : {}),
     ...(!serving && view.trouble ? { message: view.trouble.slice(0, 1_000) } : {}),
     ...(awaited ? { awaitsRestart: [...awaited] } : {}),
+    ...(view.answer?.lacksAdminInterface ? { lacksAdminInterface: true } : {}),
     ...(view.silentSince ? { silentSince: view.silentSince } : {}),
     ...(!serving && view.crashed ? { crashed: true } : {}),
   };

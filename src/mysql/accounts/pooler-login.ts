@@ -19,7 +19,15 @@ export async function logInThrough(
   { operator, certificates }: Access,
   signal: AbortSignal,
 ): Promise<PoolerLogin> {
-  const target = { name: 'pooler', host, port, ...operator, certificates, connectTimeout: TIMEOUT };
+  const target = {
+    name: 'pooler',
+    isPooler: true,
+    host,
+    port,
+    ...operator,
+    certificates,
+    connectTimeout: TIMEOUT,
+  };
   try {
     // A demoted primary spares the operator's sessions, so this one must not stay in the pool
     await onMember(target, TIMEOUT, signal, ({ server }) =>

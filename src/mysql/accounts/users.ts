@@ -66,11 +66,11 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
 }
 
 /**
- * Errors that say nothing about the spec: the server shuts down, is read-only by now, waits for a lock, or its group refuses (MySQL manual, server
- * error reference).
+ * Errors that say nothing about the spec: the server has no free connection, shuts down, is read-only by now,
+ * waits for a lock, or its group refuses (MySQL manual, server error reference).
  */
 export const TRANSIENT_ERRORS: ReadonlySet<number> = new Set([
-  1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,
+  1040, 1053, 1205, 1213, 1290, 1792, 1836, 3100, 3101,
 ]);
 
 export async function setDatabase(

@@ -1,8 +1,14 @@
 /** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
+
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { describe, test } from 'node:test';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
+import { adminPortOf } from '../../api/names.ts';
+import { freePorts } from '../../dev/fakes/processes/index.ts';
 import type { Access, Member } from '../members.ts';
 import { MysqlMembers } from './client.ts';
 
@@ -98,12 +104,38 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   const members = membersAt(() => server.port);
   await members.bootstrap(memberAt(0), ACCESS, { expected: '' }, signal);
   assert.deepEqual(
-    server.reported.filter((one) => /communication_stack =|local_address/.test(one)),
+    server.reported.filter((one) => /communication_stack =|local_address =/.test(one)),
     [
       "SET GLOBAL group_replication_communication_stack = 'MYSQL'",
       `SET GLOBAL group_replication_local_address = '127.0.0.1:${server.port}'`,
     ],
   );
+});
+
+test('a member replicates on its administrative port only if no policy closes it and the operator gets in there', async () => {
+  const [port = 0] = await freePorts(1);
+  const adminPort = adminPortOf(port);
+  for (const [isClosed, listens, from, to] of [
+    [false, true, port, adminPort],
+    [true, true, adminPort, port],
+    [false, false, adminPort, port],
+  ] as const) {
+    await using server = await scriptedServer('8.4.3', (statement) => {
+      if (statement.startsWith('SELECT @@admin_address'))
+        return { host: '127.0.0.1', port: `${adminPort}`, address: `127.0.0.1:${from}` };
+      return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
+    });
+    await using relays = new AsyncDisposableStack();
+    for (const one of listens ? [port, adminPort] : [port]) {
+      const relay = createServer((near) =>
+        pipeline(near, connect(server.port, '127.0.0.1'), near, () => undefined),
+      );
+      await once(relays.use(relay).listen(one, '127.0.0.1'), 'listening');
+    }
+    const member = { ...memberAt(0), ...(isClosed && { isAdminPortClosed: isClosed }) };
+    await membersAt(() => port).bootstrap(member, ACCESS, { expected: '' }, signal);
+    assert.ok(server.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${to}'`));
+  }
 });
 
 test('a member in ERROR is stopped, then begins a timeline and starts the group; clients can write nothing in between', async () => {

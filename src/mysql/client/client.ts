@@ -1,12 +1,12 @@
 /** The adapter of the `Members` port. A reconcile opens one short-lived TLS connection to each member. */
 
-import { isIPv6 } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
+import { adminPortOf, GROUP_PORT_57, SQL_PORT } from '../../api/names.ts';
 import { Permanent, Retryable } from '../../errors.ts';
 import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
+import { adminEndpointOf, chooseGroupPort, endpoint } from '../group/admin-port.ts';
 import { alignPreemptiveGc, hasPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
@@ -148,7 +148,7 @@ export class MysqlMembers implements Members {
       if (standalone) return startStandalone(session, readOnly && session.dialect.hasMemberActions);
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
-      await this.#speak(stack, member, session);
+      await this.#speak(stack, member, access, session);
       await server.query('SET GLOBAL group_replication_bootstrap_group = ON');
       try {
         await start(session);
@@ -165,8 +165,9 @@ export class MysqlMembers implements Members {
       const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
-      await prepare(session, access, this.#addresses(seeds, stack));
-      await this.#speak(stack, member, session);
+      const addresses = [group?.adminEndpoint ?? [], this.#addresses(seeds, stack)].flat();
+      await prepare(session, access, addresses.join(','));
+      await this.#speak(stack, member, access, session);
       if (group) {
         await alignPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
@@ -185,7 +186,8 @@ export class MysqlMembers implements Members {
         );
       }
       const { user, password } = access.replication;
-      const port = this.#portOf(donor);
+      const hasAdminPort = await this.#ask(donor, access, undefined, adminEndpointOf).catch(() => undefined);
+      const port = hasAdminPort ? adminPortOf(this.#portOf(donor)) : this.#portOf(donor);
       await server.query(STOP);
       await server.query(`SET GLOBAL clone_valid_donor_list = ${quoteText(`${donor.host}:${port}`)}`);
       await server.query('SET GLOBAL super_read_only = OFF');
@@ -276,10 +278,7 @@ export class MysqlMembers implements Members {
   /** The value of group_replication_group_seeds. By their IPs, as DNS may know a new pod some seconds later than the function does. */
   #addresses(seeds: readonly Member[], stack: Stack): string {
     return seeds
-      .map((seed) => {
-        const host = isIPv6(seed.address) ? `[${seed.address}]` : seed.address;
-        return `${host}:${stack === 'MYSQL' ? this.#portOf(seed) : this.#xcomPortOf(seed)}`;
-      })
+      .map((seed) => endpoint(seed.address, stack === 'MYSQL' ? this.#portOf(seed) : this.#xcomPortOf(seed)))
       .join(',');
   }
 
@@ -287,12 +286,18 @@ export class MysqlMembers implements Members {
   #askGroup(
     seeds: readonly Member[],
     access: Access,
-  ): Promise<{ stack: Stack; executed: string; hasPreemptiveGc: boolean }> {
+  ): Promise<{
+    stack: Stack;
+    executed: string;
+    hasPreemptiveGc: boolean;
+    adminEndpoint: string | undefined;
+  }> {
     const answers = seeds.map((seed) =>
       this.#ask(seed, access, undefined, async (session) => ({
         stack: await currentStack(session),
         hasPreemptiveGc: await hasPreemptiveGc(session),
         executed: await executedOn(session),
+        adminEndpoint: await adminEndpointOf(session),
       })),
     );
     return Promise.any(answers).catch((cause: unknown) => {
@@ -300,12 +305,21 @@ export class MysqlMembers implements Members {
     });
   }
 
-  async #speak(stack: Stack, member: Member, session: MemberSession): Promise<void> {
-    if ((await currentStack(session)) === stack) return;
-    const { server } = session;
-    await server.query(`SET GLOBAL group_replication_communication_stack = ${quoteText(stack)}`);
-    const address = quoteText(this.#addresses([member], stack));
-    await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
+  async #speak(stack: Stack, member: Member, access: Access, session: MemberSession): Promise<void> {
+    if ((await currentStack(session)) !== stack) {
+      const { server } = session;
+      await server.query(`SET GLOBAL group_replication_communication_stack = ${quoteText(stack)}`);
+      const address = quoteText(this.#addresses([member], stack));
+      await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
+    }
+    const target = this.#target(member, access);
+    await chooseGroupPort(session, target, async () => {
+      if (member.isAdminPortClosed) return false;
+      // other firewalls, and service meshes, show only in an attempt
+      return this.#ask(member, access, undefined, async () => true, adminPortOf(target.port)).catch(
+        () => false,
+      );
+    });
   }
 
   /** A short session, in which the member has `deadline` to answer. */
@@ -314,12 +328,13 @@ export class MysqlMembers implements Members {
     access: Access,
     signal: AbortSignal | undefined,
     work: (session: MemberSession) => Promise<T>,
+    port = this.#portOf(member),
   ): Promise<T> {
     // loading the driver is not part of the time limit
     await loadDriver();
     using limit = waitLimit(this.#deadline);
     const longest = MOST_STRETCH * this.#deadline;
-    const target = { ...this.#target(member, access), connectTimeout: longest };
+    const target = { ...this.#target(member, access), port, connectTimeout: longest };
     return await onMember(
       target,
       longest,

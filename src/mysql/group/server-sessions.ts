@@ -1,10 +1,12 @@
 /** The sessions of a real server, from performance_schema as 8.0 and later set it up by default. */
+
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import { v84 } from '../dialects/v84.ts';
 import { serverError } from '../sql/failure.ts';
+import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
 import { type LockWait, readLockWaits } from './lock-waits.ts';
 
@@ -71,7 +73,7 @@ const BEHIND = `IF(w.APPLYING_TRANSACTION LIKE CONCAT(@@global.group_replication
   UNIX_TIMESTAMP(NOW(6)) - NULLIF(UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0), NULL)`;
 /** The agent shares the local account with `kubectl mysql connect`, but not its driver. */
 const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}')
-  OR t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND t.PROCESSLIST_ID IN
+  OR ${IS_LOCAL_ACCOUNT} AND t.PROCESSLIST_ID IN
     (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '_client_name' AND ATTR_VALUE LIKE 'Node-MySQL%'))`;
 
 /**

@@ -32,3 +32,8 @@ export const wordList: Codec<readonly string[]> = {
   write: (words) => words.join(' '),
   read: (text) => (/^\w{1,40}( \w{1,40}){0,20}$/.test(text) ? text.split(' ') : undefined),
 };
+
+export const wholeNumber: Codec<number> = {
+  write: String,
+  read: (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
+};

@@ -5,7 +5,7 @@
 
 import { endedBlockers, lag } from './applier.ts';
 import { BLOCKERS } from './blocker.ts';
-import { type Codec, oneOf, plainText, wordList } from './codec.ts';
+import { type Codec, oneOf, plainText, wholeNumber, wordList } from './codec.ts';
 import { comparison } from './comparison.ts';
 import { configReport } from './config.ts';
 import { crashes } from './crashes.ts';
@@ -39,6 +39,8 @@ const CODECS = {
   storage: volumeUsage,
   binlog_held: held,
   blocker: oneOf('none', ...BLOCKERS),
+  /** The user's limit, while the agent may raise the variable beyond it. */
+  max_connections: wholeNumber,
   /** Somebody has lifted spec.readOnly by hand. */
   unfenced: oneOf('yes'),
   table_digest: datedDefinitions,

@@ -1,6 +1,7 @@
 /** What the member agent knows and SQL does not tell. It keeps it in user variables of its own session (src/agent/tasks/publisher.ts). */
 
 import { readValue } from '../protocol/values.ts';
+import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
 
@@ -8,7 +9,7 @@ import { ddlCountIn, showDdlCounters } from './ddl-counters.ts';
 const PUBLISHED =
   'SELECT SUBSTRING(v.VARIABLE_NAME, 7) AS name, LEFT(CONVERT(v.VARIABLE_VALUE USING utf8mb4), 16000) AS value' +
   ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
-  " WHERE t.PROCESSLIST_USER = 'mysql' AND t.CONNECTION_TYPE = 'Socket' AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID";
+  ` WHERE ${IS_LOCAL_ACCOUNT} AND LEFT(v.VARIABLE_NAME, 6) = 'agent_' ORDER BY t.THREAD_ID`;
 
 export async function readPublished({ server }: MemberSession): Promise<Readonly<Record<string, string>>> {
   // performance_schema shows an empty text as NULL

@@ -14,6 +14,7 @@ import type { MemberSession } from '../sql/member.ts';
 import { jsonIn, type Row } from '../sql/queryable.ts';
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
+import { CONNECTION_COLUMNS, readConnections } from './connections.ts';
 
 export async function readAnswer(
   name: string,
@@ -25,7 +26,7 @@ export async function readAnswer(
     dialect.users && server.query(NEVER_WAIT_FOR_GROUP).catch(() => undefined),
     server.rows(
       `SELECT @@global.gtid_executed AS executed, @@global.gtid_purged AS purged, @@global.super_read_only AS readonly, NOT @@global.read_only AS writable, @@report_host AS host, ${IS_STANDALONE} AS marked,` +
-        ' @@global.max_connections AS connections, @@global.require_secure_transport AS secure',
+        CONNECTION_COLUMNS,
     ),
     server.rows(JOIN_OR_LEAVE),
     peersOf(session),
@@ -55,6 +56,7 @@ export async function readAnswer(
   const starting = own?.state !== 'ONLINE' && (await isStarting(session));
   const isUnwatched = own?.state === 'ONLINE' && own.role === 'PRIMARY' && agent.blocker === undefined;
   const blocker = isUnwatched ? await readBlocker(session) : undefined;
+  const connections = await readConnections(server, { self, state: own?.state, agent, blocker });
   // the rest of the answer matters more
   const replaySettings =
     own?.role === 'PRIMARY' ? await settingsDigest(session).catch(() => undefined) : undefined;
@@ -85,12 +87,7 @@ export async function readAnswer(
     refused: clone.half ? failedClone(clone) : start?.refused,
     agent,
     settings,
-    ...(Number(self?.connections) > 0 && {
-      clientSettings: {
-        maxConnections: Number(self?.connections),
-        requireSecureTransport: Number(self?.secure) === 1,
-      },
-    }),
+    ...connections,
     ...(blocker ? { blocker } : {}),
     ...(replaySettings && { replaySettings }),
     users: jsonIn<SetUsers>(attribute?.users),

@@ -27,12 +27,13 @@ export function mustFinish(statements: string): boolean {
 /**
  * Kills the session with this tag from another session of the same account, which needs no privilege. A
  * remembered id could be a stranger's after a restart, or when the address leads to another server by now.
+ * `isLocal`: the pod's own account sees all sessions, and has another host at the administrative interface.
  */
-export async function killTagged(sql: Sql, tag: string): Promise<void> {
+export async function killTagged(sql: Sql, tag: string, isLocal = false): Promise<void> {
   // A new primary would hold the KILL until it has applied its backlog. Old servers lack the variable
   await sql.results("SET SESSION group_replication_consistency = 'EVENTUAL'").catch(() => undefined);
   const id = await sql.value(
-    'SELECT PROCESSLIST_ID FROM performance_schema.session_account_connect_attrs' +
+    `SELECT PROCESSLIST_ID FROM performance_schema.session_${isLocal ? '' : 'account_'}connect_attrs` +
       ` WHERE ATTR_NAME = '${TAG_ATTRIBUTE}' AND ATTR_VALUE = ${quoteText(tag)}`,
   );
   if (id !== undefined) await sql.results(`KILL ${Number(id)}`);

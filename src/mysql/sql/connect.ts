@@ -1,3 +1,5 @@
+import { OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { adminPortOf } from '../../api/names.ts';
 import type { Access, Member } from '../members.ts';
 import { NO_TIMEOUT, Session, type SessionOptions } from './session.ts';
 
@@ -14,6 +16,8 @@ export interface Target {
   readonly connectTimeout: number;
   /** Bytes of all replies together, where the default is too few. */
   readonly replyLimit?: number;
+  /** It has no administrative interface. */
+  readonly isPooler?: boolean;
 }
 
 /** How a member is reached, and what it has to show. */
@@ -39,11 +43,18 @@ const SSL = { rejectUnauthorized: false, minVersion: 'TLSv1.2' };
 const REPLY_LIMIT_BYTES = 512 * 1024;
 
 /** Statements have no timeout but their own: `signal` limits the session. */
-export const sessionOptionsOf = ({ name: _, ...target }: Target, signal?: AbortSignal): SessionOptions => ({
+export const sessionOptionsOf = (
+  { name: _, isPooler, ...target }: Target,
+  signal?: AbortSignal,
+): SessionOptions => ({
   ...target,
   replyLimit: target.replyLimit ?? REPLY_LIMIT_BYTES,
   multipleStatements: false,
   ssl: SSL,
+  ...(!isPooler &&
+    [OPERATOR_USER, REPLICATION_USER].includes(target.user) && {
+      admin: () => ({ host: target.host, port: adminPortOf(target.port) }),
+    }),
   timeout: NO_TIMEOUT,
   signal,
 });

@@ -36,7 +36,7 @@ export function toFailure(member: string, error: unknown): Failure {
 }
 
 /** ER_CON_COUNT_ERROR. */
-const TOO_MANY_CONNECTIONS = 1040;
+export const isCrowded = (error: unknown): boolean => serverError(error) === 1040;
 
 /** The name that Node or the driver has for an error, such as ECONNREFUSED. */
 export function codeOf(error: unknown): string | undefined {
@@ -48,7 +48,7 @@ export function codeOf(error: unknown): string | undefined {
 export function silenceOf(name: string, error: unknown): MemberSilence {
   // A server that answers with an error (wrong password, too many connections) is running. So may be one that does not prove who it is
   const lockedOut = serverError(error) !== undefined || error instanceof Unproven;
-  const crowded = serverError(error) === TOO_MANY_CONNECTIONS;
+  const crowded = isCrowded(error);
   if (codeOf(error) === 'ECONNREFUSED')
     return { answered: false, name, why: 'does not listen yet', lockedOut, busy: 'restarting' };
   return { answered: false, name, why: whySilent(error), lockedOut, ...(crowded ? { crowded } : {}) };

@@ -1,7 +1,9 @@
 /** A session on a MySQL server: it begins with the preamble, and every statement has a deadline. */
+
 import { randomUUID } from 'node:crypto';
 import { Disconnected } from '../../errors.ts';
 import { killTagged, mustFinish, TAG_ATTRIBUTE } from './abandon.ts';
+import { type AdminLogin, logInCrowded } from './crowded.ts';
 import {
   type Done,
   Driver,
@@ -11,7 +13,7 @@ import {
   type Reply,
   type Statement,
 } from './driver.ts';
-import { serverError, Unproven } from './failure.ts';
+import { isCrowded, serverError, Unproven } from './failure.ts';
 import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
 
@@ -20,6 +22,8 @@ export interface SessionOptions extends DriverOptions {
   readonly timeout: number;
   /** Milliseconds for the login. Default: `timeout`. */
   readonly connectTimeout?: number;
+  /** For our own accounts on a member: where else to log in when it has no free connection. */
+  readonly admin?: () => AdminLogin | undefined;
   /** Closes the session. */
   readonly signal?: AbortSignal | undefined;
 }
@@ -50,7 +54,7 @@ export class Session implements Sql, Queryable, Disposable {
   #ended: Disconnected | undefined;
 
   private constructor(mysql2: Mysql2, options: SessionOptions) {
-    const { timeout: _, connectTimeout: __, signal, ...rest } = options;
+    const { timeout: _, connectTimeout: __, admin: ___, signal, ...rest } = options;
     signal?.throwIfAborted();
     this.#options = options;
     const tagged = { ...rest, connectAttributes: { [TAG_ATTRIBUTE]: this.#tag } };
@@ -75,7 +79,10 @@ export class Session implements Sql, Queryable, Disposable {
   }
 
   static async open(options: SessionOptions): Promise<Session> {
-    const session = await Session.login(options);
+    const session = await Session.login(options).catch((error: unknown) => {
+      if (!options.admin || !isCrowded(error)) throw error;
+      return logInCrowded(options.admin(), (changes) => Session.login({ ...options, ...changes }));
+    });
     try {
       await session.results(preambleFor(options.user)).catch((error: unknown) => {
         if (serverError(error) !== ER_SPECIFIC_ACCESS_DENIED) throw error;
@@ -166,7 +173,7 @@ export class Session implements Sql, Queryable, Disposable {
       signal: AbortSignal.timeout(KILL_TIMEOUT_MS),
     });
     killer.#killsAbandoned = false;
-    await killTagged(killer, this.#tag);
+    await killTagged(killer, this.#tag, this.#options.socketPath !== undefined);
   }
 
   #end(why: string, cause?: Error): void {

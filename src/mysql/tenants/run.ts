@@ -5,9 +5,6 @@ import { serverError } from '../sql/failure.ts';
 import type { Plan, RequestPlan, Step } from './plan.ts';
 import type { TenantOutcome, TenantProblem, TenantsResult } from './port.ts';
 
-/** ER_CON_COUNT_ERROR, of a login. */
-const CROWDED = 1040;
-
 /** `mayGoOn` is asked before each piece of work. */
 export async function runPlan(
   { first, requests }: Plan,
@@ -50,6 +47,6 @@ async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>)
 function verdictOn(field: string, error: unknown): TenantProblem {
   const code = serverError(error);
   if (code === undefined) throw error;
-  const reason = TRANSIENT_ERRORS.has(code) || code === CROWDED ? 'Pending' : 'Refused';
+  const reason = TRANSIENT_ERRORS.has(code) ? 'Pending' : 'Refused';
   return { reason, message: `${field}: ${shorten((error as Error).message, 500)}` };
 }

@@ -18,6 +18,14 @@ export const LOGIN: readonly string[] = [
   '--max-allowed-packet=1G',
 ];
 
+/** Goes before the client's command. The script gets in without a free connection; pods of earlier releases lack it. */
+export const EVEN_IF_CROWDED: readonly string[] = [
+  'bash',
+  '-c',
+  '[ -e "$0" ] || exec "$@"; exec bash "$0" "$@"',
+  '/var/run/mysqld/scripts/client.sh',
+];
+
 const IDLE_TIMEOUT_SECONDS = 604_800;
 const FOR_OUR_SQL = `--init-command=${CLIENT_PREAMBLE}, wait_timeout = ${IDLE_TIMEOUT_SECONDS}`;
 /** The option for a session that runs a user's statements: it keeps the server's settings, and has no preamble. */

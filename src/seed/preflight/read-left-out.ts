@@ -7,7 +7,7 @@ import { textRows } from './read-server.ts';
 /** A member has its own root at these two hosts, and its own socket account. */
 const ACCOUNTS =
   "SELECT CONCAT(QUOTE(user), '@', QUOTE(host)) FROM mysql.user WHERE user = '' OR user = 'root' AND host NOT IN ('%', 'localhost')" +
-  " OR user = 'mysql' AND (host, plugin) <> ('localhost', 'auth_socket')";
+  " OR user = 'mysql' AND (host, plugin) <> ('localhost', 'auth_socket') AND host NOT IN ('127.0.0.251', '::1')";
 
 /** MySQL has no routines in `mysql`, and defines all of `sys` as one account. */
 const OBJECTS =

@@ -1,4 +1,5 @@
 /** What keeps writes from committing, as the agent and as SQL alone tell it. Each test goes on from the one before it. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
@@ -13,12 +14,13 @@ import { killSession } from '../../../src/mysql/group/server-sessions.ts';
 import type { Blocker } from '../../../src/mysql/protocol/blocker.ts';
 import { readPublished } from '../../../src/mysql/report/agent.ts';
 import { readBlocker } from '../../../src/mysql/report/blocker.ts';
+import { isCrowded } from '../../../src/mysql/sql/failure.ts';
 import type { MemberSession } from '../../../src/mysql/sql/member.ts';
 import { killsSettled, Session } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { requires } from '../../support/requires.ts';
 import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
-import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
@@ -190,17 +192,14 @@ describe('writes', { skip, concurrency: 2 }, () => {
 
     test('are blocked without a free connection, until the spec allows more', async () => {
       const crowd: Connection[] = [];
-      await eventually('the operator is locked out', 60, async () => {
-        await primary.connect().then(
-          (one) => crowd.push(one),
-          () => undefined,
-        );
+      await eventually('root is locked out', 60, async () => {
+        const isRefused = await primary.connect().then((one) => void crowd.push(one), isCrowded);
         const [report] = await membersOf(primary).report([primary.member], ACCESS, signal);
-        return (
-          report?.answered === false &&
-          report.crowded === true &&
-          (await readBlocker(session)) === 'TooManyConnections'
-        );
+        // the operator gets in only through the administrative interface
+        const isAsExpected = atLeast('8.0.27')
+          ? report?.answered
+          : report?.answered === false && report.crowded;
+        return isRefused && isAsExpected && (await readBlocker(session)) === 'TooManyConnections';
       });
       await published(session, 'TooManyConnections');
       await primary.configure({ max_connections: '20' });

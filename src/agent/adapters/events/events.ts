@@ -1,6 +1,8 @@
 /** The scheduled events of this member, and the way to those of its primary. */
+
 import { EVENT_FINGERPRINT, EVENT_SESSION } from '../../../mysql/events.ts';
 import type { EventsPort } from '../../tasks/events/port.ts';
+import { localLogin } from '../local-login.ts';
 import { peerLogin, readPeers } from '../peer.ts';
 import type { Pod } from '../pod.ts';
 import { fingerprintsIn, IS_ENABLED, primaryEvents } from './primary.ts';
@@ -25,7 +27,7 @@ export const eventsPort = ({ server, socket, folders }: Pod): EventsPort => ({
         ),
       ),
     ),
-  own: (signal) => primaryEvents({ socketPath: socket, user: 'mysql' }, server.dialect, signal),
+  own: (signal) => primaryEvents(localLogin(socket), server.dialect, signal),
   async primary(signal) {
     const primary = (await server.inSession(signal, readPeers)).find(({ isPrimary }) => isPrimary);
     return primary && primaryEvents(peerLogin(folders, primary), server.dialect, signal);

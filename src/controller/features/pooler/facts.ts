@@ -36,7 +36,9 @@ export function poolerOf(observed: Observed, primary: MemberView | undefined): P
   const recorded = mysql.status?.pooler;
   if (!mysql.spec.pooler)
     return { status: children.pooler && isOurs(mysql, children.pooler) ? recorded : undefined };
-  const status = primary?.answer?.clientSettings ?? recorded;
+  // only the agent knows whether it has raised max_connections, and a change replaces the pooler's pods
+  const kept = primary?.agent?.isAway ? recorded : undefined;
+  const status = kept ?? primary?.answer?.clientSettings ?? recorded;
   const verdict = verdictOf(observed, status, primary !== undefined);
   const before = conditionOf(mysql.status, 'PoolerReady');
   const changedAt = Math.max(

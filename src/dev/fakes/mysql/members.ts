@@ -45,12 +45,15 @@ export class ModelMembers implements Members {
     }
     if (timeline) this.#model.mark(server, timeline);
     if (dialectFor(server.version).hasMemberActions) this.#model.fence(server, readOnly ?? false);
+    server.isAdminPortClosed = member.isAdminPortClosed ?? false;
     this.#model.bootstrap(server, standalone);
   }
 
   async join(member: Member, _access: Access, seeds: readonly Member[]): Promise<void> {
+    const server = this.#connect(member);
+    if (!server.view) server.isAdminPortClosed = member.isAdminPortClosed ?? false;
     this.#model.join(
-      this.#connect(member),
+      server,
       seeds.map((seed) => seed.host),
     );
   }
@@ -162,6 +165,7 @@ export class ModelMembers implements Members {
       agent: publishedBy(server),
       ...(server.state === 'ONLINE' && {
         unlogged: server.signs,
+        ...(server.isAdminPortClosed && { lacksAdminInterface: true }),
         activities: server.sessions.activitiesAt(this.#model.now),
       }),
       ...(server.applierError &&

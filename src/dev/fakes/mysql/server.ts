@@ -82,6 +82,8 @@ export class Server {
   process: 'starting' | 'running' | 'paused' | 'stopped' = 'starting';
   state: MemberState = 'OFFLINE';
   view: View | undefined;
+  /** As of its last bootstrap or join. */
+  isAdminPortClosed = false;
   /** The view in which it waited for a majority until it gave up. In ERROR, it still lists the members of that view as UNREACHABLE. */
   declaredLost: View | undefined;
   cloning = false;

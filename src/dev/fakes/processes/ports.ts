@@ -2,8 +2,10 @@
  * All pods share the address of this machine, so each one has ports of its own. Group Replication accepts no other loopback address than 127.0.0.1, and
  * some systems have no other.
  */
+
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { adminPortOf } from '../../../api/names.ts';
 
 export const HERE = '127.0.0.1';
 
@@ -29,12 +31,15 @@ function listenOn(port: number): Promise<Server | undefined> {
 async function* ownPorts(): AsyncGenerator<number, undefined> {
   for (let first = FIRST_PORT; first < LAST_PORT; first += BLOCK_PORTS) {
     if (!(await listenOn(first))?.unref()) continue;
-    for (let port = first + 1; port < first + BLOCK_PORTS; port += 1) yield port;
+    for (let port = first + 2; port < first + BLOCK_PORTS; port += 2) yield port;
   }
 }
 const unused = ownPorts();
 
-/** Free ports that no other caller gets, also in another process. When those are used up, the system chooses. */
+/**
+ * Free ports that no other caller gets, also in another process. When those are used up, the system chooses.
+ * The port after each is free too, for a server's administrative interface.
+ */
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
@@ -42,8 +47,10 @@ export async function freePorts(count: number): Promise<number[]> {
     const server = await listenOn(port);
     if (!server && port === 0) throw new Error(`there is no free port on ${HERE}`);
     if (!server) continue;
-    ports.push((server.address() as AddressInfo).port);
-    await once(server.close(), 'close');
+    const found = (server.address() as AddressInfo).port;
+    const admin = await listenOn(adminPortOf(found));
+    if (admin) ports.push(found);
+    for (const one of [server, admin]) if (one) await once(one.close(), 'close');
   }
   return ports;
 }

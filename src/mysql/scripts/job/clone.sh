@@ -134,6 +134,10 @@ while :; do
     [[ $port =~ ^[0-9]+$ ]] || give_up "$donor is not HOST:PORT${CLONE_USER:+: correct spec.restore.server.host}"
     say "copying the data of $donor"
     if fits && copy; then break 2; else status=$?; fi
+    if [[ -z ${CLONE_USER:-} && $trouble = *' 1040'[\ :]* ]]; then # too many connections
+      port=$(admin_port_of "$port") crowded=$trouble
+      if ! fits; then trouble=$crowded; elif copy; then break 2; fi
+    fi
     say "no copy from $donor: $trouble"
     final "$status" || hopeless=''
     ! is_unverified || patience=$((patience > ROTATION ? patience : ROTATION))

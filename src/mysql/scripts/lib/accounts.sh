@@ -59,6 +59,11 @@ elif [ -e "$CREDENTIALS/metrics-password" ]; then
 fi
 
 if [ "$1" = start ]; then
+  if [[ -e $RUN/admin.cnf && $(<"$RUN/admin.cnf") =~ address=(.+).password=(.+) ]]; then # admin.sh
+    from=${BASH_REMATCH[1]}
+    account mysql "'${BASH_REMATCH[2]}'" "$from"
+    echo "GRANT ALL ON *.* TO 'mysql'@'$from' WITH GRANT OPTION;"
+  fi
   echo "SET GLOBAL offline_mode = OFF;"
   echo "SET GLOBAL super_read_only = ON;"
   [ ! -e "$TLS/tls.crt" ] || show_pair # at last, as the server stops here when it does not take the pair

@@ -15,6 +15,7 @@ MYSQL=${MYSQL:-mysql}
 ORDINAL=${POD_NAME##*-}
 HOST=${HOST_NAME:-$POD_NAME.$NODES_SERVICE.$POD_NAMESPACE.svc}
 PORT=${SQL_PORT:-3306}
+admin_port_of() { echo $(($1 == 3306 ? 33062 : $1 + 1)); } # as in src/api/names.ts
 XCOM_PORT=${XCOM_PORT:-33061}
 TERMINATION_LOG=${TERMINATION_LOG:-/dev/termination-log} # the kubelet makes this file and tells its content as the reason of the container's end
 IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: it serves without a group (src/mysql/group/standalone.ts)

@@ -23,6 +23,7 @@ can_apply_in_parallel() { at_least 8.0.27; } # by default, and in commit order
 can_skip_log_writers() { at_least 8.4.0; } # the switch is older, but only tested from here on
 can_limit_sessions() { at_least 8.0.28; } # in their memory
 can_clone() { at_least 8.0.17; }
+has_admin_interface() { at_least 8.0.27; } # it is older, but only tested from here on
 uses_xcom() { ! at_least 8.0.27; }  # on a port of its own. Later servers use the communication stack MYSQL, on the port of SQL
 
 # --- my.cnf
@@ -91,19 +92,19 @@ replication_privileges() {
   if at_least 8.0.0; then printf '%s\n' CONNECTION_ADMIN BACKUP_ADMIN; fi
   if can_clone; then echo CLONE_ADMIN; fi
   if ! uses_xcom; then echo GROUP_REPLICATION_STREAM; fi
+  ! has_admin_interface || echo SERVICE_CONNECTION_ADMIN
 }
 replica_word() { if at_least 8.0.22; then echo REPLICA; else echo SLAVE; fi; }
+change_source() { # change_source OPTIONS: in the words of this version. The options must hold no secret, as SOURCE_ is replaced in them
+  if at_least 8.0.23; then echo "CHANGE REPLICATION SOURCE TO $1"; else echo "CHANGE MASTER TO ${1//SOURCE_/MASTER_}"; fi
+}
 recovery_account() { # recovery_account PASSWORD (a literal): the account with which this member recovers from another one
-  local word=SOURCE change='REPLICATION SOURCE'
-  at_least 8.0.23 || word=MASTER change=MASTER
-  echo "CHANGE $change TO ${word}_USER = 'mysql_replication', ${word}_PASSWORD = $1 FOR CHANNEL 'group_replication_recovery'"
+  echo "$(change_source "SOURCE_USER = 'mysql_replication', SOURCE_PASSWORD") = $1 FOR CHANNEL 'group_replication_recovery'"
 }
 forget_sources() { echo "RESET $(replica_word) ALL"; }
 # A log is replayed through a channel of the name `restore`, which is also in the names of its files (src/backup/restore/relay.ts)
 replay_channel() { # replay_channel FIRST_FILE
-  local word=SOURCE change='REPLICATION SOURCE'
-  at_least 8.0.23 || word=MASTER change=MASTER
-  echo "CHANGE $change TO RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, ${word}_HOST = 'none' FOR CHANNEL 'restore';"
+  echo "$(change_source "RELAY_LOG_FILE = '$1', RELAY_LOG_POS = 4, SOURCE_HOST = 'none'") FOR CHANNEL 'restore';"
 }
 replay_status() { echo "SHOW $(replica_word) STATUS FOR CHANNEL 'restore'"; }
 resume_replay() { # resume_replay TABLES: without the changes to these. UNTIL and FOR CHANNEL may follow

@@ -7,6 +7,7 @@ set -uo pipefail
 . "$SCRIPTS/memory.sh"
 . "$SCRIPTS/throughput.sh"
 . "$SCRIPTS/options.sh"
+. "$SCRIPTS/admin.sh"
 . "$SCRIPTS/server.sh"
 MOST_CRASHES=5        # within CRASH_WINDOW seconds
 CRASH_WINDOW=300
@@ -34,6 +35,7 @@ write_config() { # the settings of this member and this version. The shared file
   echo "port = $PORT"
   echo "plugin_load_add = group_replication.so"
   version_options
+  admin_options
   echo "loose_group_replication_local_address = $(group_host):$(group_port)"
   memory_options
   throughput_options

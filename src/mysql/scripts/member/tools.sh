@@ -12,7 +12,7 @@ shopt -s nullglob
 run_tool() { # run_tool TOOL SECONDS [ARGUMENT…]
   case $1 in
     mysqld) timeout "$2" "$MYSQLD" "${@:3}" ;;
-    mysql) timeout "$2" "${CLIENT_COMMAND[@]}" "${@:3}" ;;
+    mysql) timeout "$2" bash "$SCRIPTS/client.sh" "${CLIENT_COMMAND[@]}" "${@:3}" ;;
     accounts) bash "$SCRIPTS/accounts.sh" running ;;
     zones) zone_statements ;;
     respell) respell "$3" ;;

@@ -1,0 +1,83 @@
+/** Whether the members reach each other's administrative port. A group on a closed port could not form, so doubt means no. */
+
+import type {
+  NetworkPolicy,
+  NetworkPolicyPeer,
+  NetworkPolicyPort,
+} from 'kubernetes-types/networking/v1.d.ts';
+import { ADMIN_PORT, LABEL } from '../../api/names.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import { type Labels, selects } from '../../kubernetes/selector.ts';
+import { compareVersions } from '../../mysql/dialect.ts';
+import type { MemberReport } from '../../mysql/members.ts';
+import type { Observed } from './observed.ts';
+
+/** The end of an outage may be waiting. */
+const LIST_TIMEOUT_MS = 2_000;
+/** The only label of the namespace that is known here. */
+const NAMESPACE = 'kubernetes.io/metadata.name';
+
+const replicatesOnAdminPort = (report: MemberReport): boolean =>
+  report.answered &&
+  report.state === 'ONLINE' &&
+  !report.standalone &&
+  !report.lacksAdminInterface &&
+  compareVersions(report.version, '8.0.27') >= 0;
+
+/** Reads the NetworkPolicies, unless the group uses the port already. */
+export async function isAdminPortOpen(
+  { mysql, pods, reports }: Observed,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<boolean> {
+  if (reports.some(replicatesOnAdminPort)) return true;
+  const { namespace } = mysql.metadata;
+  const members = pods.map(({ metadata }) => metadata.labels ?? {});
+  return cluster
+    .list('NetworkPolicy', namespace, {}, AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]))
+    .then(
+      (policies) => admitAdminPort(policies, namespace, members),
+      () => false,
+    );
+}
+
+/** Between any two members, in any role. */
+export function admitAdminPort(
+  policies: readonly NetworkPolicy[],
+  namespace: string,
+  members: readonly Labels[],
+): boolean {
+  const specs = policies.flatMap(({ spec }) => spec ?? []);
+  const pods = members.flatMap(({ [LABEL.role]: _, ...labels }) => [
+    labels,
+    ...['primary', 'secondary'].map((role) => ({ ...labels, [LABEL.role]: role })),
+  ]);
+  function admits(type: 'Ingress' | 'Egress', pod: Labels): boolean {
+    const isolating = specs.filter(
+      ({ podSelector = {}, policyTypes = [type] }) => policyTypes.includes(type) && selects(podSelector, pod),
+    );
+    const rules = isolating.flatMap(({ ingress = [], egress = [] }) =>
+      type === 'Ingress' ? ingress : egress.map(({ to = [], ...rule }) => ({ ...rule, from: to })),
+    );
+    const open = rules.filter(({ ports = [] }) => ports.length === 0 || ports.some(hasAdminPort));
+    const reaches = (other: Labels) =>
+      open.some(({ from = [] }) => from.length === 0 || from.some((peer) => names(peer, namespace, other)));
+    return isolating.length === 0 || pods.every(reaches);
+  }
+  return pods.every((pod) => admits('Ingress', pod) && admits('Egress', pod));
+}
+
+const hasAdminPort = ({ protocol = 'TCP', port, endPort }: NetworkPolicyPort): boolean =>
+  protocol === 'TCP' &&
+  (port === undefined || (Number(port) <= ADMIN_PORT && ADMIN_PORT <= Number(endPort ?? port)));
+
+/** Network plugins differ in whether an ipBlock covers pods. */
+const names = (
+  { ipBlock, podSelector = {}, namespaceSelector = {} }: NetworkPolicyPeer,
+  namespace: string,
+  pod: Labels,
+): boolean =>
+  !ipBlock &&
+  selects(podSelector, pod) &&
+  selects(namespaceSelector, { [NAMESPACE]: namespace }) &&
+  (namespaceSelector.matchExpressions ?? []).every(({ key }) => key === NAMESPACE);

@@ -1,0 +1,176 @@
+/** Applications take all connections of all members, and retry. */
+import assert from 'node:assert/strict';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { setTimeout as pause } from 'node:timers/promises';
+import { Server } from '../../../src/agent/adapters/server.ts';
+import { eventually } from '../../support/eventually.ts';
+import { Crowd } from '../support/crowd.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
+import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { type Operator, operatorOf } from '../support/operator.ts';
+import type { Pod } from '../support/pod.ts';
+
+const { signal } = new AbortController();
+const APP = [
+  'CREATE DATABASE app',
+  'CREATE TABLE app.t (id SERIAL PRIMARY KEY)',
+  "CREATE USER app IDENTIFIED BY 'app'",
+  'GRANT ALL ON app.* TO app',
+];
+const socketOf = (pod: Pod) => join(pod.folder, 'run', 'mysqld.sock');
+
+describe('a group without a free connection', {
+  skip: noMysqld || without('administrative interface', '8.0.27'),
+}, () => {
+  const cleanup = new AsyncDisposableStack();
+  let machine: Machine;
+  let pods: [Pod, Pod, Pod];
+  let operator: Operator;
+  let crowds: Crowd[];
+  const answerOf = async ({ member }: Pod, access = ACCESS) => {
+    const [report] = await membersOf(...pods).report([member], access, signal);
+    return report?.answered ? report : assert.fail(report?.why);
+  };
+  const reconciled = (what: string, isSo: () => boolean | undefined) =>
+    eventually(what, 60, async () => {
+      const { state, message } = await operator.reconcile(operator.ports());
+      await pause(300);
+      return isSo() || assert.fail(`${state}: ${message}`);
+    });
+
+  before(async () => {
+    machine = cleanup.use(await Machine.create());
+    pods = await Promise.all([machine.started(0), machine.started(1), machine.started(2)]);
+    operator = operatorOf(pods);
+    operator.apply();
+    await operator.until('Healthy');
+    await pods[0].sql(...APP);
+    crowds = pods.map(({ port }) => cleanup.use(new Crowd(port, { retryMs: 100, holdsSpare: true })));
+    await Promise.all(crowds.map((crowd) => crowd.full()));
+  });
+  after(() => cleanup.disposeAsync());
+
+  test('fails over, takes the crashed member back, and ends no session', async (t) => {
+    const began = performance.now();
+    const note = (what: string) => t.diagnostic(`${what} after ${Math.round(performance.now() - began)} ms`);
+    await pods[0].signal('SIGKILL');
+    const survivors = crowds.slice(1);
+    await eventually('a survivor takes writes', 60, () =>
+      Promise.any(
+        survivors.map((crowd) =>
+          crowd
+            .query('SELECT 1 FROM DUAL WHERE NOT @@read_only')
+            .then((rows) =>
+              rows.length > 0 ? crowd.query('INSERT INTO app.t VALUES ()') : assert.fail('read-only'),
+            ),
+        ),
+      ),
+    );
+    note('a write');
+    await reconciled(
+      'all are back',
+      () => operator.primary() !== 'db-0' && operator.status()?.nodes?.length === 3,
+    );
+    note('three members');
+    assert.deepEqual(
+      survivors.map(({ ended }) => ended),
+      [0, 0],
+    );
+    assert.ok(operator.status()?.members?.every((member) => !member.lacksAdminInterface));
+  });
+
+  test('lets in a new agent, its kills, and the client of kubectl mysql connect', async () => {
+    const [pod] = pods;
+    await pod.stopAgent();
+    await eventually('its values are gone', 30, async () => !(await answerOf(pod)).agent?.blocker);
+    await crowds[0]?.full();
+    pod.startAgent();
+    await eventually('the new agent publishes', 30, async () => (await answerOf(pod)).agent?.blocker);
+
+    const server = new Server(socketOf(pod), assert.fail);
+    await assert.rejects(
+      server.inSession(signal, (sql) => sql.value('DO SLEEP(99)', 200)),
+      /no answer/,
+    );
+    const sleepers =
+      "SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_INFO = 'DO SLEEP(99)'";
+    const client = [INSTALLED?.mysql ?? '', '--no-defaults', '--user=mysql', `--socket=${socketOf(pod)}`];
+    await eventually(
+      'the statement is killed',
+      30,
+      async () => (await pod.run('client.sh', ...client, '-NBe', sleepers)).stdout === '0\n',
+    );
+  });
+
+  test('is cloned by a member and by a backup', async () => {
+    const [pod, donor] = pods;
+    await membersOf(...pods).rebuild(pod.member, ACCESS, donor.member, signal);
+    await eventually('it is cloned', 60, async () => (await answerOf(pod)).clonedAt);
+    await reconciled('it is back', () => operator.status()?.nodes?.length === 3);
+    const job = await machine.pod(9);
+    await job.prepare();
+    const donors = join(job.folder, 'donors');
+    await writeFile(donors, `127.0.0.1:${donor.port}\n`);
+    await job.finish('clone.sh', { DONORS_FILE: donors, LOOK: '1' });
+  });
+
+  test('names the user that has most', async () => {
+    await reconciled('the status tells', () =>
+      operator.status()?.conditions?.some(({ message }) => message?.includes('the user app has most')),
+    );
+  });
+
+  test('takes a new password', async () => {
+    const access = { ...ACCESS, operator: { ...ACCESS.operator, password: 'another' } };
+    await pods[1].setSecret('another', ACCESS.replication.password, 'root');
+    await eventually('it is set', 60, () => answerOf(pods[1], access));
+  });
+});
+
+test('a full member without the interface lets in a new agent, and a joiner that has it', {
+  skip: noMysqld,
+}, async () => {
+  await using machine = await Machine.create();
+  const [old, joiner] = await Promise.all([machine.prepared(0), machine.started(1)]);
+  await writeFile(join(old.folder, 'config', 'script.admin.sh'), 'admin_options() { :; }');
+  old.start();
+  await answers(old);
+  const members = membersOf(old, joiner);
+  const online = ({ member }: Pod) =>
+    eventually(`${member.name} is ONLINE`, 90, async () => {
+      const [report] = await members.report([member], ACCESS, signal);
+      return (
+        report?.answered === true &&
+        report.state === 'ONLINE' &&
+        report.agent?.blocker !== undefined &&
+        report
+      );
+    });
+  await members.bootstrap(old.member, ACCESS, { expected: '' }, signal);
+  await online(old);
+  await old.sql(...APP);
+  await old.stopAgent();
+  {
+    using crowd = new Crowd(old.port, { retryMs: 1_000 });
+    await crowd.full();
+    old.startAgent();
+    await online(old);
+    await eventually('the joiner has started', 120, async () => {
+      await members.join(joiner.member, ACCESS, [old.member], signal);
+      return (await stateOf(joiner)) !== 'OFFLINE';
+    });
+    assert.equal((await online(joiner)).lacksAdminInterface, undefined);
+    const { lacksAdminInterface = false, clientSettings } = await online(old);
+    assert.deepEqual(
+      [lacksAdminInterface, clientSettings?.maxConnections, crowd.ended],
+      [atLeast('8.0.27'), 40, 0],
+    );
+  }
+  await eventually(
+    'the limit is as before',
+    30,
+    async () => (await old.sql('SELECT @@max_connections AS n'))[0]?.n === 40,
+  );
+});
