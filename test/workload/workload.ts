@@ -74,7 +74,7 @@ export class Workload implements AsyncDisposable {
 
   /** Returns when mysqld got its SIGKILL. */
   async kill(pod: string): Promise<number> {
-    const at = Number(await inMember(this.at, pod, `kill -KILL "$(<${RUN}/mysqld.pid)" && date +%s%3N`));
+    const at = Number(await inMember(this.at, pod, `date +%s%3N && kill -KILL "$(<${RUN}/mysqld.pid)"`));
     this.observer.note(`KILLED ${pod}`, at);
     this.#kills.push({ pod, at });
     return at;
