@@ -103,7 +103,8 @@ export const crashWithBlockedAppliers: Scenario = async (workload) => {
 
 export const crashWithAllConnectionsTaken: Scenario = async (workload) => {
   const { primary, application, observer } = workload;
-  observer.note(`a storm has taken ${await application.call('takeAllConnections')} connections`);
+  const taken = await application.call('takeAllConnections', MEMBERS.length);
+  observer.note(`a storm has taken ${taken} connections`);
   return recovery(workload, await workload.kill(primary));
 };
 

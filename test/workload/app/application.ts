@@ -84,8 +84,8 @@ export class Application {
     return [...this.#idleReaders.keys()];
   }
 
-  takeAllConnections(): Promise<number> {
-    return this.#storm.begin();
+  takeAllConnections(members: number): Promise<number> {
+    return this.#storm.begin(members);
   }
 
   /** Closes what `blockAppliers` and `takeAllConnections` hold. */

@@ -22,11 +22,11 @@ export class Storm {
     return this.#running !== undefined;
   }
 
-  /** Returns once all connections are taken, with their number. */
-  async begin(): Promise<number> {
+  /** Returns their number once all connections are taken, on at least so many members. */
+  async begin(members = 1): Promise<number> {
     this.#running ??= new AbortController();
     const { signal } = this.#running;
-    await Promise.all(this.#uris.map((uri) => this.#exhaust(uri, signal)));
+    await Promise.all(this.#uris.map((uri) => this.#exhaust(uri, members, signal)));
     return this.#held.length;
   }
 
@@ -41,7 +41,7 @@ export class Storm {
     return [...new Map(open.map((client) => [client.serverId, client])).values()];
   }
 
-  async #exhaust(uri: string, signal: AbortSignal): Promise<void> {
+  async #exhaust(uri: string, members: number, signal: AbortSignal): Promise<void> {
     let refusals = 0;
     const take = async () => {
       while (!signal.aborted && this.#held.length < MAX_CONNECTIONS) {
@@ -57,6 +57,10 @@ export class Storm {
     };
     for (let index = 0; index < CONNECTING_AT_ONCE; index += 1)
       void repeat(RETRY_MS, () => take().catch(count), signal);
-    await eventually('all connections are taken', 90, async () => refusals >= REFUSALS);
+    await eventually(
+      'all connections are taken',
+      90,
+      async () => refusals >= REFUSALS && this.oneOnEachMember().length >= members,
+    );
   }
 }
