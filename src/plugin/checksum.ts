@@ -1,6 +1,8 @@
 /** `kubectl mysql checksum`: compares the rows of all members, and writes nothing. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Mysql } from '../api/mysql.ts';
+import { type AccountOutcome, compareAccounts } from '../mysql/checksum/accounts.ts';
 import { compareServers } from '../mysql/checksum/compare.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
 import { prepareSession } from '../mysql/checksum/query.ts';
@@ -26,6 +28,8 @@ export interface Comparison {
     readonly columnsDiffer?: boolean;
     readonly members: readonly Sum[];
   }[];
+  /** Absent when none differs. */
+  readonly differentAccounts?: readonly { readonly account: string; readonly member: string }[];
   readonly notCompared: readonly { readonly name: string; readonly reason: string }[];
 }
 
@@ -73,7 +77,7 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
   const serverOf = (name: string) => ({ name, db: new ReopeningSession(kubectl, name) });
   const [original, copies] = [serverOf(primary), secondaries.map(serverOf)];
   let progress = 'Waiting for the secondaries';
-  const { equal, others } = await withProgress(
+  const { equal, others, accounts } = await withProgress(
     () => progress,
     () =>
       compareServers({
@@ -86,7 +90,10 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
         onProgress: ({ done, tables, rows }) => {
           progress = `Comparing table ${Math.min(done + 1, tables)} of ${tables}, ${counted(rows, 'row')} so far`;
         },
-      }),
+      }).then(async (tables) => ({
+        ...tables,
+        accounts: database ? [] : await compareAccounts({ original, copies }, sleep),
+      })),
   )
     .catch((error: unknown) => {
       throw error instanceof Undecided ? new CommandError(error.message) : error;
@@ -96,6 +103,11 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
     throw new CommandError(`--database: no member has a table in ${database}`);
 
   const named = others.map((one) => ({ ...one, name: `${one.table.schema}.${one.table.name}` }));
+  const accountsThat = (are: AccountOutcome['result']) => accounts.filter(({ result }) => result === are);
+  const differentAccounts = accountsThat('different').map(({ account, server }) => ({
+    account,
+    member: server,
+  }));
   return {
     members,
     equal,
@@ -106,14 +118,25 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
         ...(one.in === 'columns' && { columnsDiffer: true }),
         members: members.map((member, at) => ({ member, ...one.sums[at] })),
       })),
+    ...(differentAccounts.length > 0 && { differentAccounts }),
     notCompared: [
       ...absent,
+      ...accountsThat('unknown').map(({ account, server }) => ({
+        name: `${account} on ${server}`,
+        reason: 'the account keeps changing',
+      })),
       ...named.filter((one) => one.result === 'unknown').map(({ name, reason }) => ({ name, reason })),
     ],
   };
 }
 
-export function describeComparison({ members, equal, different, notCompared }: Comparison): string {
+export function describeComparison({
+  members,
+  equal,
+  different,
+  differentAccounts = [],
+  notCompared,
+}: Comparison): string {
   const rows = different.flatMap(({ table, members: sums }) =>
     sums.map(({ member, rows: count, checksum }) => [
       table,
@@ -125,6 +148,7 @@ export function describeComparison({ members, equal, different, notCompared }: C
   return [
     ...(rows.length > 0 ? [layout([['TABLE', 'MEMBER', 'ROWS', 'CHECKSUM'], ...rows])] : []),
     ...different.filter((one) => one.columnsDiffer).map(({ table }) => `${table} has different columns`),
+    ...differentAccounts.map(({ account, member }) => `The account ${account} differs on ${member}`),
     ...notCompared.map(({ name, reason }) => `${name} was not compared: ${reason}`),
     members.length > 1
       ? `${counted(equal, 'table')} equal and ${different.length} different on ${members.join(', ')}.`

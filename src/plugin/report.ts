@@ -1,13 +1,15 @@
 /** `kubectl mysql report`: all that somebody needs who helps from afar, in one archive, and no secret value in it. */
+
 import { createWriteStream } from 'node:fs';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
 import { pack } from 'tar-stream';
 import type { Mysql } from '../api/mysql.ts';
-import { LABEL } from '../api/names.ts';
+import { AGENT_CONTAINER, LABEL, SERVER_CONTAINER } from '../api/names.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { DATABASE_RESOURCE, databasesOf } from './databases.ts';
+import { shareableLog, withRedactedMessages } from './report-logs.ts';
 
 const OPERATOR = 'mysql-operator';
 /** Shorter ones would strike out words that are no secrets. */
@@ -24,13 +26,8 @@ type Files = Record<string, string>;
 
 export async function collect(kubectl: Kubectl, name: string | undefined): Promise<Files> {
   const files: Files = {};
-  const add = async (file: string, args: readonly string[]): Promise<string> => {
-    const text = await kubectl.text(args).catch((error: unknown) => {
-      if (error instanceof CommandError) return `${NOT_READ}${error.message}\n`;
-      throw error;
-    });
-    files[file] = text;
-    return text;
+  const add = async (file: string, args: readonly string[]): Promise<void> => {
+    files[file] = withRedactedMessages(file, await kubectl.text(args).catch(notRead));
   };
   const label = name ? `${LABEL.cluster}=${name}` : `${LABEL.app}=mysql`;
   const jobs = name ? `${LABEL.jobOf}=${name}` : LABEL.jobOf;
@@ -70,11 +67,26 @@ export async function collect(kubectl: Kubectl, name: string | undefined): Promi
     files['mysqldatabases-of-mysqls.json'] = JSON.stringify(await databasesOf(kubectl, mysqls), undefined, 2);
   const pods = await kubectl.list<Pod>('pod', '-l', label).catch(() => []);
   await Promise.all(
-    pods.map(({ metadata }) =>
-      add(`logs/${metadata?.name}.txt`, ['logs', `${metadata?.name}`, '--all-containers', `--tail=${TAIL}`]),
-    ),
+    pods.map(async (pod) => {
+      files[`logs/${pod.metadata?.name}.txt`] = await logsOf(kubectl, pod);
+    }),
   );
   return without(await secretsOf(kubectl), files);
+}
+
+function notRead(error: unknown): string {
+  if (error instanceof CommandError) return `${NOT_READ}${error.message}\n`;
+  throw error;
+}
+
+/** Not of a user's sidecars, which may print the slow log. */
+async function logsOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<string> {
+  const logs = (spec?.containers ?? [])
+    .filter(({ name }) => name === SERVER_CONTAINER || name === AGENT_CONTAINER)
+    .map(({ name }) =>
+      kubectl.text(['logs', `${metadata?.name}`, '-c', name, `--tail=${TAIL}`]).then(shareableLog, notRead),
+    );
+  return (await Promise.all(logs)).join('');
 }
 
 /** The values of all Secrets here that the user may read. Those that he may not read, he has nowhere else either. */

@@ -259,7 +259,7 @@ async function checksum({ kubectl, args: [name, ...more], rest, database, json }
   refuseMore([...more, ...rest]);
   const found = await compareMembers(kubectl, await mysqlCalled(kubectl, name), database);
   say(json ? JSON.stringify(found, undefined, 2) : describeComparison(found));
-  return found.different.length + found.notCompared.length > 0 ? 1 : 0;
+  return found.differentAccounts || found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
 async function queryLog(

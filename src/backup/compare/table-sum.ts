@@ -1,13 +1,13 @@
 /** The checksum of one table, taken in the same way on a member and on the restored copy. */
+
 import { hash } from 'node:crypto';
 import { Retryable } from '../../errors.ts';
+import { TABLESPACE_DISCARDED } from '../../mysql/checksum/discarded.ts';
 import { sumOfTable, Unreadable } from '../../mysql/checksum/sum.ts';
 import { describeTable, layoutOf, shownTable, type TableName } from '../../mysql/sql/catalog.ts';
 import { serverError } from '../../mysql/sql/failure.ts';
 import type { Queryable } from '../../mysql/sql/queryable.ts';
 import type { TableSum } from '../job/checksums.ts';
-
-const TABLESPACE_DISCARDED = 1814;
 
 export async function tableSum(
   db: Queryable,

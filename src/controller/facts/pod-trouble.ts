@@ -3,6 +3,7 @@
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
+import { redactedLog } from '../../mysql/sql/redact.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 
@@ -45,7 +46,7 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (server) {
     if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true, crashed: true };
     const said = terminationMessage(server);
-    if (said) return { why: `does not start: ${said}`, stuck: true, crashed: true };
+    if (said) return { why: `does not start: ${redactedLog(said)}`, stuck: true, crashed: true };
     const why = waitingFor(server);
     if (why) return { why, stuck: true, ...(isBackingOff(server) && { crashed: true }) };
   }

@@ -1,10 +1,12 @@
 /** The runs of backup Jobs that have ended, as their pods tell. */
+
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { containersOf, endOf } from '../../api/ended.ts';
 import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
+import { redacted } from '../../mysql/sql/redact.ts';
 import { JOB_SERVER_CONTAINER } from '../desired/job-step.ts';
 
 export interface Run {
@@ -63,14 +65,18 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     failures.find(({ message }) => message) ??
     failures[0];
   const reported = parseTerminationMessage(failed?.message ?? '');
-  if (reported && 'failed' in reported) return { ...run, outcome: reported };
+  if (reported && 'failed' in reported)
+    return {
+      ...run,
+      outcome: { failed: { ...reported.failed, message: redacted(reported.failed.message) } },
+    };
   const message =
     failed?.message?.trim() ||
     (failed && `${failed.name} ended with ${failed.exitCode}${failed.reason ? ` (${failed.reason})` : ''}`) ||
     // evicted, or past its deadline
     [status.reason, status.message].filter(Boolean).join(': ') ||
     'its pod was ended from outside';
-  return failure(message);
+  return failure(redacted(message));
 }
 
 /** A deleted pod on a lost node may never end, and must not hold up the next backup. */

@@ -21,6 +21,7 @@ import {
   Undecided,
   WAIT,
 } from './compare-range.ts';
+import { isDiscarded, TABLESPACE_DISCARDED } from './discarded.ts';
 import { prepareSession } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
 import { type Sum, sumOfTable, Unreadable } from './sum.ts';
@@ -164,7 +165,9 @@ async function compareOnce(request: CompareRequest, name: TableName, advance: Ad
   const alike = { original, copies: copies.filter((copy) => !unlike.includes(copy)) };
   const differing = new Set(unlike);
   const { total, doubt }: RowsRead = table
-    ? await compareRows(request, alike, table, differing, advance)
+    ? await compareRows(request, alike, table, differing, advance).catch((error: unknown) =>
+        unlessAllDiscarded(error, alike, name),
+      )
     : { total: [] };
   if (differing.size === 0) return [];
   if (differing.size > unlike.length) {
@@ -194,6 +197,16 @@ interface RowsRead {
   readonly total: readonly Sum[];
   /** Why the copies that are not known to differ get no result. */
   readonly doubt?: string | undefined;
+}
+
+async function unlessAllDiscarded(
+  error: unknown,
+  { original, copies }: Servers,
+  name: TableName,
+): Promise<RowsRead> {
+  if (serverError(error) !== TABLESPACE_DISCARDED) throw error;
+  if ((await all([original, ...copies].map(({ db }) => isDiscarded(db, name)))).includes(false)) throw error;
+  return { total: [] };
 }
 
 /** Reads a table range by range on the servers that define it `alike`, and adds those with other rows to `differing`. */

@@ -2,7 +2,7 @@
 
 import type { MemberAnswer, Refusals } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
-import { redacted } from '../sql/redact.ts';
+import { redactedLog } from '../sql/redact.ts';
 import { lastFailedStart } from './failed-start.ts';
 
 /** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
@@ -33,7 +33,7 @@ export async function startTrouble(
         failed: noted.kind,
       }
     : byLog;
-  const words = redacted(unwrapped(noted?.message ?? String(logged?.message ?? '')));
+  const words = redactedLog(unwrapped(noted?.message ?? String(logged?.message ?? '')));
   return { refused, trouble: refused ? await withPersisted(words, session) : words };
 }
 

@@ -38,7 +38,7 @@ export interface ComparisonRequest {
 export interface DifferingMember {
   readonly uuid: string;
   readonly count: number;
-  /** The first few, as `shop.orders`. */
+  /** The first few, as `shop.orders` or `the account app@%`. */
   readonly tables: readonly string[];
 }
 
@@ -49,10 +49,17 @@ export interface ComparisonVerdict {
   readonly unknown?: string;
 }
 
+export interface TablesProgress {
+  readonly done: number;
+  readonly tables: number;
+}
+
 export interface ComparisonReport {
   readonly id: string;
   /** Undefined: the first comparison for this request still runs. */
   readonly verdict?: ComparisonVerdict;
+  /** Of that first comparison. */
+  readonly progress?: TablesProgress;
 }
 
 type Fields = Readonly<Record<string, unknown>>;
@@ -69,8 +76,10 @@ const isDiffering = (one: unknown): boolean =>
   isObject(one) && isText(one.uuid) && typeof one.count === 'number' && isListOf(one.tables, isText);
 
 export const comparisonReport = json<ComparisonReport>(
-  ({ id, verdict }) =>
+  ({ id, verdict, progress }) =>
     isText(id) &&
+    (progress === undefined ||
+      (isObject(progress) && [progress.done, progress.tables].every(Number.isInteger))) &&
     (verdict === undefined ||
       (isObject(verdict) && isListOf(verdict.different, isDiffering) && isText(verdict.unknown ?? ''))),
 );

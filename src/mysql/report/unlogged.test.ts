@@ -17,6 +17,8 @@ test('a digest is a sign if its statement may have turned the log off, or has im
     'SET `SQL_LOG_BIN` = ?',
     'SET @@SESSION . `SQL_LOG_BIN` = @?',
     'SET SESSION `sql_log_bin` = OFF',
+    'SET @? = (?) , @@LOCAL . `sql_log_bin` := ?',
+    'SET `sql_log_bin` = TRUE - ?',
     'SET LOCAL `sql_log_bin` := FALSE',
     'SET @? = @@`sql_log_bin` , `sql_LOG_bin` = ?',
   ])
@@ -31,6 +33,10 @@ test('it is none if it reads the variable, turns the log on, has failed or is th
   for (const text of [
     'SET @? = @@SESSION . `SQL_LOG_BIN`',
     'SET `sql_log_bin` = ON',
+    'SET @? = IF ( @@`sql_log_bin` = ?, ... )',
+    'SET @? = IF ( ? , @@`sql_log_bin` = ?, ... )',
+    'SET @? = @@SESSION . `sql_log_bin` = ?',
+    'ALTER TABLE `t` ADD `a IMPORT TABLESPACE` INTEGER',
     'SET SESSION `Sql_Log_Bin` = ?',
     'SET SESSION `sql_log_bin` = ? , `sql_mode` = ? , `sql_safe_updates` = OFF , `completion_type` = `NO_CHAIN`',
     // where OFF is no keyword, as in 5.7

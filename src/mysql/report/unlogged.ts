@@ -15,7 +15,8 @@ const OWN_DIGESTS = [
 ];
 /** Earlier releases send this without a default database, at each join and password rotation. */
 const EARLIER_DIGEST = 'SET SESSION `sql_log_bin` = ?';
-const SETS_LOG = /^SET .*\bsql_log_bin`? :?= (?!(ON|TRUE)\b)/is;
+/** The variable comes before the first `=` of an assignment. After it, it is only read. */
+const SETS_LOG = /^SET (.*,)?[^,=]*\bsql_log_bin`? :?= (?!(ON|TRUE) ?(,|;|$))/is;
 const IMPORTS = /^ALTER TABLE .* IMPORT (PARTITION .* )?TABLESPACE\b/s;
 
 const MOST_DIGESTS = 500;
@@ -78,11 +79,21 @@ const digestOf = ({ db, text, done, since }: Row): Digest => ({
   since: String(since),
 });
 
+/** Without what is in parentheses, and without names that could pass for syntax. */
+function outline(text: string): string {
+  let depth = 0;
+  return text.replace(/`[^`]*`|./gs, (token) => {
+    depth += Number(token === '(') - Number(token === ')');
+    if (depth > 0) return '';
+    return token.length === 1 || /^`\w+`$/.test(token) ? token : '``';
+  });
+}
+
 function signOf({ database, text, done }: Digest): ServerSign | undefined {
   if (done <= 0 || OWN_DIGESTS.some((own) => text.startsWith(own))) return undefined;
   if (text === EARLIER_DIGEST && database === undefined) return 'setSession';
-  if (SETS_LOG.test(text)) return 'set';
-  return IMPORTS.test(text) ? 'import' : undefined;
+  if (SETS_LOG.test(outline(text))) return 'set';
+  return IMPORTS.test(outline(text)) ? 'import' : undefined;
 }
 
 /** With the time, as a count starts again with the server. */

@@ -16,6 +16,7 @@ import {
 import { isCrowded, serverError, Unproven } from './failure.ts';
 import { preambleFor, UNPRIVILEGED_PREAMBLE } from './preamble.ts';
 import type { Queryable, Row, Rows, Sql } from './queryable.ts';
+import { redacted } from './redact.ts';
 
 export interface SessionOptions extends DriverOptions {
   /** Milliseconds for each statement without a timeout of its own. */
@@ -146,7 +147,7 @@ export class Session implements Sql, Queryable, Disposable {
           return this.#end(error.message, error);
         clearTimeout(timer);
         this.#waiting.delete(done);
-        if (error) reject(error);
+        if (error) reject(withoutStatement(error));
         else resolve(value as Value);
       };
       this.#waiting.set(done, sql);
@@ -184,6 +185,14 @@ export class Session implements Sql, Queryable, Disposable {
     for (const done of this.#waiting.keys()) done(ended);
     this.driver.disconnect();
   }
+}
+
+/** Errors end up in logs and statuses, and the driver attaches the statement, with any password in it. */
+function withoutStatement(error: Error): Error {
+  if (serverError(error) === undefined) return error;
+  const message = redacted(error.message);
+  const stack = error.stack?.replace(error.message, () => message);
+  return Object.assign(error, { message, stack, sqlMessage: message, sql: undefined });
 }
 
 /** Opens a session, works, and always closes it. */

@@ -261,6 +261,42 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
     });
   });
 
+  test('takes a table for equal only if all of it is discarded on all servers', async () => {
+    await run(
+      original,
+      'CREATE DATABASE discarded',
+      ...['everywhere', 'once'].map((name) => `CREATE TABLE discarded.${name} (id INT PRIMARY KEY)`),
+      'CREATE TABLE discarded.partly (id INT PRIMARY KEY) PARTITION BY HASH (id) PARTITIONS 2',
+      'ALTER TABLE discarded.everywhere DISCARD TABLESPACE',
+      'ALTER TABLE discarded.partly DISCARD PARTITION p0 TABLESPACE',
+    );
+    await run(await open(source), 'SET sql_log_bin = 0', 'ALTER TABLE discarded.once DISCARD TABLESPACE');
+    const { equal, others } = await compare('discarded');
+    assert.deepEqual(
+      [equal, others.map(({ table, result }) => `${table.name} ${result}`)],
+      [1, ['once unknown', 'partly unknown']],
+    );
+    await run(original, 'DROP DATABASE discarded');
+  });
+
+  test('gives no verdict if its session is killed, at whichever statement', async () => {
+    await run(original, 'CREATE DATABASE killed', 'CREATE TABLE killed.t (id INT PRIMARY KEY)');
+    await run(await open(source), 'SET sql_log_bin = 0', 'INSERT INTO killed.t VALUES (1)');
+    for (let turn = 0; turn < 50; turn++) {
+      const session = await open(replica);
+      let left = turn;
+      const query: Queryable['query'] = (sql, timeout) =>
+        session.query(left-- === 0 ? 'KILL CONNECTION_ID()' : sql, timeout);
+      const found = await compare('killed', {
+        copies: [{ name: 'replica', db: { query } }],
+        clock: { now: Date.now, sleep: async () => undefined },
+      }).catch(() => undefined);
+      if (left >= 0) return assert.equal(found?.others[0]?.result, 'different');
+      assert.equal(found, undefined);
+    }
+    assert.fail('it never ends');
+  });
+
   test('raises no alarm under writes, and finds one row among them', async () => {
     await run(
       original,

@@ -1,6 +1,8 @@
 /** Secondaries that cannot apply a transaction. Each test goes on from the one before it. */
+
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { shareableLog } from '../../../src/plugin/report-logs.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Machine, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
@@ -30,8 +32,44 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
     await assert.rejects(primary.sql(RAISE_LIMIT, TO_MEMORY), { errno: 1114 });
   });
 
+  test('is not suspected for logged accounts, or for a table that all have discarded', async () => {
+    await primary.sql(
+      "CREATE USER app IDENTIFIED BY 'a' FAILED_LOGIN_ATTEMPTS 3 COMMENT 'c'",
+      'CREATE USER boss IDENTIFIED BY RANDOM PASSWORD',
+      "ALTER USER app IDENTIFIED BY 'b' RETAIN CURRENT PASSWORD",
+      "SET PASSWORD FOR boss = 'c'",
+      'GRANT ALL ON *.* TO boss',
+      'CREATE ROLE reader',
+      'GRANT SELECT (id), INSERT ON shop.orders TO reader',
+      'GRANT reader TO app',
+      'SET DEFAULT ROLE ALL TO app',
+      'CREATE DEFINER = app PROCEDURE shop.p() DO 1',
+      'GRANT EXECUTE ON PROCEDURE shop.p TO app',
+      'CREATE TABLE shop.moved (id SERIAL)',
+      'ALTER TABLE shop.moved DISCARD TABLESPACE',
+      "SET @logged = IF(@@sql_log_bin = 1, 'yes', 'no')",
+    );
+    assert.equal((await operator.reconcile(operator.ports())).state, 'Healthy');
+    await primary.sql(UNLOGGED);
+    await operator.until('Healthy');
+    assert.ok(operator.status()?.unloggedWrites?.round);
+  });
+
+  test('is named beforehand, with the accounts in which it differs', async () => {
+    await primary.sql(
+      UNLOGGED,
+      "CREATE USER pmm IDENTIFIED BY 'x1'",
+      'GRANT SELECT ON shop.* TO app',
+      "ALTER USER boss IDENTIFIED BY 'd'",
+    );
+    const { message } = await operator.until('TablesDiffer');
+    assert.match(
+      message,
+      /db-1 and db-2 differ from db-0 in the account app@%, the account boss@%.* the account pmm@%\./,
+    );
+  });
+
   test('is cloned without being asked, and the status has the error but not the statement', async () => {
-    await primary.sql(UNLOGGED, "CREATE USER pmm IDENTIFIED BY 'x1'", 'GRANT PROCESS ON *.* TO pmm');
     await primary.sql("ALTER USER pmm IDENTIFIED BY 'x2'");
     for (const pod of secondaries)
       await eventually('it fails', 60, async () => (await stateOf(pod)) === 'ERROR');
@@ -49,6 +87,8 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
     );
     for (const pod of secondaries) {
       assert.equal((await pod.sql("SELECT 1 FROM mysql.user WHERE User = 'pmm'")).length, 1);
+      assert.match(shareableLog(pod.log), /Error_code: MY-001396/);
+      assert.doesNotMatch(shareableLog(pod.log), /ALTER USER|\$A\$/);
       assert.equal(pod.log.match(/asked for a restart/g)?.length, 1);
     }
   });

@@ -1,5 +1,7 @@
-/** Compares the members' rows. Also on its own server it logs in as the operator, whose sessions keep no Mysql awake. */
+/** Compares the members' rows and accounts. Also on its own server it logs in as the operator, whose sessions keep no Mysql awake. */
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { type AccountOutcome, compareAccounts } from '../../../mysql/checksum/accounts.ts';
 import { type Comparison, compareServers, type Server } from '../../../mysql/checksum/compare.ts';
 import { keepOutOfDigests } from '../../../mysql/checksum/query.ts';
 import type { ComparisonVerdict } from '../../../mysql/protocol/unlogged.ts';
@@ -35,14 +37,27 @@ async function findMembers(sql: Sql, uuids: readonly string[]): Promise<Row[]> {
 }
 
 /** `copies`: the server_uuid of each, by the name that it has in the comparison. */
-export function verdictOf({ others }: Comparison, copies: ReadonlyMap<string, string>): ComparisonVerdict {
+export function verdictOf(
+  { others }: Comparison,
+  copies: ReadonlyMap<string, string>,
+  accounts: readonly AccountOutcome[] = [],
+): ComparisonVerdict {
   const different = [...copies].flatMap(([name, uuid]) => {
     const tables = others.filter((one) => one.result === 'different' && one.servers.includes(name));
-    const named = tables.slice(0, MOST_NAMED).map(({ table }) => shownTable(table));
-    return tables.length > 0 ? [{ uuid, count: tables.length, tables: named }] : [];
+    const own = accounts.filter(({ result, server }) => result === 'different' && server === name);
+    const named = [
+      ...own.map(({ account }) => `the account ${account}`),
+      ...tables.map(({ table }) => shownTable(table)),
+    ];
+    return named.length > 0 ? [{ uuid, count: named.length, tables: named.slice(0, MOST_NAMED) }] : [];
   });
   const unknown = others.find((one) => one.result === 'unknown');
-  return { different, ...(unknown && { unknown: `${shownTable(unknown.table)}: ${unknown.reason}` }) };
+  const changing = accounts.find(({ result }) => result === 'unknown');
+  return {
+    different,
+    ...(changing && { unknown: `the account ${changing.account} keeps changing` }),
+    ...(unknown && { unknown: `${shownTable(unknown.table)}: ${unknown.reason}` }),
+  };
 }
 
 const podOf = ({ host }: Row): string => host?.split('.')[0] ?? '';
@@ -51,7 +66,7 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
   self: () => pod,
   request: () => readLine(folders.config, 'member-comparison'),
   executed: async () => (await server.value('SELECT @@global.gtid_executed')) ?? '',
-  async compare(uuids, signal) {
+  async compare(uuids, signal, onProgress) {
     if (!server.dialect.showPair) throw new Error(`MySQL ${server.version} has no certificate to log in by`);
     const members = await server.inSession(signal, (sql) => findMembers(sql, uuids));
     const ended = new AbortController();
@@ -67,8 +82,9 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
       const [original, ...copies] = servers.keys();
       if (!original) throw new Error('the request names no member');
       const clock = { now: () => performance.now(), sleep: (pause: number) => sleep(pause, 0, { signal }) };
-      const comparison = await compareServers({ original, copies, load: LOAD, clock });
-      return verdictOf(comparison, new Map([...servers].map(([{ name }, uuid]) => [name, uuid])));
+      const comparison = await compareServers({ original, copies, load: LOAD, clock, onProgress });
+      const accounts = await compareAccounts({ original, copies }, clock.sleep);
+      return verdictOf(comparison, new Map([...servers].map(([{ name }, uuid]) => [name, uuid])), accounts);
     } finally {
       ended.abort();
     }

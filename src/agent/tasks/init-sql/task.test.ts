@@ -6,7 +6,7 @@ import type { Status } from '../task.ts';
 import { type ClientError, type InitSqlPort, type Origin, type RecordEntry, WHOLE } from './port.ts';
 import { runningInitSql } from './task.ts';
 
-const SYNTAX = { where: ' 1064 (42000) at line 3', message: "near 'hunter2é'" };
+const SYNTAX = { where: ' 1064 (42000) at line 3', message: "é near 'hunter2' at line 1" };
 
 function aMember(facts: Partial<InitSqlPort> = {}) {
   const member = {
@@ -93,7 +93,10 @@ test('a new agent says that a file still runs, and takes up its error', async ()
   run.restart();
   assert.equal(await member.after(PRIMARY), 'running 1.sql');
   outcome.resolve(SYNTAX);
-  assert.equal(await member.after(PRIMARY), "failed 1.sql error 1064 (42000) at line 3: near 'hunter2?'");
+  assert.equal(
+    await member.after(PRIMARY),
+    "failed 1.sql error 1064 (42000) at line 3: ? near '...' at line 1",
+  );
   assert.deepEqual(member.ran, ['1.sql']);
 });
 

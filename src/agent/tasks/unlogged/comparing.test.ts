@@ -14,7 +14,8 @@ function aGroup(compare: () => Promise<ComparisonVerdict>) {
       self: () => 'db-0',
       request: () => group.request,
       executed: async () => group.executed,
-      compare(_, signal) {
+      compare(_, signal, onProgress) {
+        onProgress({ done: 2, tables: 7 });
         group.signals.push(signal);
         return group.compare();
       },
@@ -57,4 +58,14 @@ test('a failure is published as unknown once it has happened three times', async
   const { after } = aGroup(() => Promise.reject(new Error('no login')));
   assert.deepEqual(await after(20), { id: '1' });
   assert.deepEqual((await after(40))?.verdict, { different: [], unknown: 'no login' });
+});
+
+test('a long comparison tells its progress, and one whose session is killed begins again', async () => {
+  const first = Promise.withResolvers<ComparisonVerdict>();
+  const { group, after } = aGroup(() => first.promise);
+  assert.deepEqual(await after(20), { id: '1', progress: { done: 2, tables: 7 } });
+  group.compare = async () => EQUAL;
+  first.reject(new Error('Connection lost'));
+  assert.equal((await after(2))?.verdict, undefined);
+  assert.deepEqual(await after(60), { id: '1', verdict: EQUAL });
 });

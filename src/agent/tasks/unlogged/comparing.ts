@@ -6,6 +6,7 @@ import {
   type ComparisonRequest,
   type ComparisonVerdict,
   comparisonRequest,
+  type TablesProgress,
 } from '../../../mysql/protocol/unlogged.ts';
 import { messageOf } from '../../../util/message-of.ts';
 import { Background, type Result } from '../background.ts';
@@ -18,13 +19,19 @@ export interface ComparingPort {
   request(): string;
   executed(): Promise<string>;
   /** Rejects unless these members are ONLINE, with the first one as their primary. */
-  compare(members: readonly string[], signal: AbortSignal): Promise<ComparisonVerdict>;
+  compare(
+    members: readonly string[],
+    signal: AbortSignal,
+    onProgress: (progress: TablesProgress) => void,
+  ): Promise<ComparisonVerdict>;
 }
 
 /** Failures in a row before they are published: a member may just be restarting. */
 const ATTEMPTS = 3;
 /** The least pause before a repetition, as a multiple of the time that the comparison has taken. */
 const PAUSE_FACTOR = 10;
+/** Each report of progress wakes the function, so the pause grows to this share of the time so far. */
+const [PROGRESS_PAUSE_MS, PROGRESS_SHARE] = [10_000, 0.2];
 /** Characters. */
 const LONGEST_REASON = 300;
 
@@ -38,6 +45,8 @@ class Comparisons {
   #failures = 0;
   #beganAt = 0;
   #dueAt = 0;
+  #progress: TablesProgress | undefined;
+  #reportedAt = 0;
   /** The transactions before the last comparison. Only more of them can change a complete verdict. */
   #executed: string | undefined;
 
@@ -51,16 +60,31 @@ class Comparisons {
   async tick(now: number, isFull: boolean): Promise<void> {
     const result = this.#work.take();
     if (result) this.#conclude(result, now);
+    if (this.#work.isRunning) this.#reportProgress(now);
     if (!isFull || this.#work.isRunning || now < this.#dueAt) return;
     const executed = await this.#port.executed();
     if (executed === this.#executed) return;
-    [this.#executed, this.#beganAt] = [executed, now];
+    [this.#executed, this.#beganAt, this.#reportedAt] = [executed, now, now];
     this.#context.log(`comparing the rows of ${this.#request.members.length} members`);
-    this.#work.start((signal) => this.#port.compare(this.#request.members, signal));
+    this.#work.start((signal) =>
+      this.#port.compare(this.#request.members, signal, ({ done, tables }) => {
+        this.#progress = { done, tables };
+      }),
+    );
   }
 
   cancel(): void {
     this.#work.cancel();
+  }
+
+  #reportProgress(now: number): void {
+    const { log, publish, published } = this.#context;
+    const [progress, last] = [this.#progress, published('member_comparison')];
+    if (!progress || last?.verdict || progress.done === last?.progress?.done) return;
+    if (now - this.#reportedAt < Math.max(PROGRESS_PAUSE_MS, PROGRESS_SHARE * (now - this.#beganAt))) return;
+    this.#reportedAt = now;
+    log(`compared ${progress.done} of ${progress.tables} tables`);
+    publish('member_comparison', { id: this.#request.id, progress }, true);
   }
 
   #conclude(result: Result<ComparisonVerdict>, now: number): void {

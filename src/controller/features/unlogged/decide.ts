@@ -63,7 +63,7 @@ const despiteHold = (other: Conclusion): Conclusion => ({
 });
 
 function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion {
-  const { openOn, obstacle, comparer, deferredUntil } = unlogged;
+  const { openOn, obstacle, comparer, progress, deferredUntil } = unlogged;
   if (deferredUntil)
     return {
       state: 'Unsafe',
@@ -94,7 +94,8 @@ function nextStep({ name, unlogged, members, agentRelease }: Facts): Conclusion 
       `No other member is ONLINE to compare with, and one may have rows that the primary lacks; to go on without that, ${OVERRIDE}.`,
       true,
     );
-  if (comparer) return comparing(`The agent of ${comparer.name} compares the members.`, true);
+  const soFar = progress ? `: ${progress.done} of ${progress.tables} tables are done` : '';
+  if (comparer) return comparing(`The agent of ${comparer.name} compares the members${soFar}.`, true);
   // an agent of an earlier release is replaced only while nothing is under way
   const isStarting = members.some(({ agent }) => agent && agent.image === agentRelease.image);
   return comparing(

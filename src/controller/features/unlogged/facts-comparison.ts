@@ -3,6 +3,7 @@ import {
   type ComparisonRequest,
   type ComparisonVerdict,
   comparisonRequest,
+  type TablesProgress,
 } from '../../../mysql/protocol/unlogged.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
 import { andMore } from '../../../util/and-more.ts';
@@ -33,6 +34,7 @@ export interface MemberComparison {
   readonly recorded: Difference[];
   readonly request?: ComparisonRequest;
   readonly compared?: readonly Answering[];
+  readonly progress?: TablesProgress | undefined;
   readonly obstacle?: string | undefined;
 }
 
@@ -54,7 +56,14 @@ export function comparisonOf(
   const request = requestFor(observed, round.number, comparer, compared);
   const report = readValue(comparer.answer?.agent, 'member_comparison');
   const verdict = report?.id === request.id ? report.verdict : undefined;
-  if (!verdict) return { state: 'running', recorded: known, request, compared };
+  if (!verdict)
+    return {
+      state: 'running',
+      recorded: known,
+      request,
+      compared,
+      progress: report?.id === request.id ? report.progress : undefined,
+    };
 
   const found = differencesIn(verdict, compared);
   const state = stateAfter(verdict, found, input);

@@ -33,6 +33,7 @@ export interface Unlogged {
   readonly differing: readonly MemberView[];
   /** The member whose agent compares, or would. */
   readonly comparer: MemberView | undefined;
+  readonly progress: MemberComparison['progress'];
   /** Why the comparison gives no answer. */
   readonly obstacle: string | undefined;
   /** Members whose signs were not read in time. */
@@ -69,6 +70,7 @@ export function unloggedOf(input: Input): Unlogged {
       differences.some(({ name, from }) => name === member.name && from === primary?.name),
     ),
     comparer,
+    progress: comparison.progress,
     obstacle,
     unread: unreadMembers(input),
   };

@@ -1,0 +1,109 @@
+/**
+ * Compares the accounts and grants of a group's members, by a digest for each account. A logged statement carries
+ * the hash of its password, so equal accounts have equal salts. It is not for a follower and its source.
+ */
+import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
+import { quoteName, quoteText } from '../sql/quote.ts';
+import { all, catchUp, type Servers, WAIT } from './compare-range.ts';
+
+export interface AccountOutcome {
+  /** As `user@host`. */
+  readonly account: string;
+  /** The copy on which it is not as on the original. */
+  readonly server: string;
+  /** `unknown`: it kept changing. */
+  readonly result: 'different' | 'unknown';
+}
+
+/** Each member sets these by itself: in scripts/lib/accounts.sh, or when its server is upgraded. */
+const OWN_ACCOUNTS = [
+  ...[OPERATOR_USER, REPLICATION_USER, 'root'].map((user) => `${user}@%`),
+  ...['root', 'mysql', 'mysql.sys', 'mysql.session', 'mysql.infoschema'].map((user) => `${user}@localhost`),
+  `${METRICS_USER}@127.0.0.1`,
+];
+
+const accountIn = (table: string): string =>
+  `CAST(CONCAT(${table === 'role_edges' ? "TO_USER, '@', TO_HOST" : "User, '@', Host"}) AS BINARY)`;
+
+/** By grant table: the rows that count. */
+const TABLES: Readonly<Record<string, string>> = {
+  user: 'TRUE',
+  db: 'TRUE',
+  tables_priv: 'TRUE',
+  columns_priv: 'TRUE',
+  proxies_priv: 'TRUE',
+  role_edges: 'TRUE',
+  default_roles: 'TRUE',
+  // automatic_sp_privileges go to the creator on the primary, and to the definer on the others
+  procs_priv: `Proc_priv <> 'Execute,Alter Routine' AND ${accountIn('procs_priv')} NOT IN (SELECT CAST(DEFINER AS BINARY) FROM information_schema.ROUTINES)`,
+  // GRANT ALL means the dynamic privileges that each server knows at the time
+  global_grants: "(User, Host) NOT IN (SELECT User, Host FROM mysql.user WHERE Super_priv = 'Y')",
+};
+
+/** Without those that tell when and by whom. */
+const COLUMNS = `SELECT CONCAT(TABLE_NAME, '.', COLUMN_NAME) FROM information_schema.COLUMNS
+  WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME IN (${Object.keys(TABLES).map(quoteText)})
+  AND DATA_TYPE <> 'timestamp' AND COLUMN_NAME <> 'Grantor'`;
+
+/** Partial revokes are stored in no fixed order. */
+const ATTRIBUTES = "CONCAT(JSON_REMOVE(User_attributes, '$.Restrictions'), LENGTH(User_attributes))";
+
+async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
+  const ask = (sql: string) =>
+    all(sessions.map(async (db) => (await db.query(sql, QUERY_TIMEOUT)).map(String)));
+  const [own = [], ...theirs] = await ask(COLUMNS);
+  const common = own.filter((column) => theirs.every((their) => their.includes(column)));
+  // an upgrade grants new dynamic privileges, without the binary log
+  const isMixed = new Set((await ask('SELECT @@version')).flat()).size > 1;
+  const selects = Object.entries(TABLES).flatMap(([table, condition]) => {
+    const values = common
+      .filter((column) => column.startsWith(`${table}.`))
+      .map((column) => column.slice(table.length + 1))
+      .map((name) => `IFNULL(HEX(${name === 'User_attributes' ? ATTRIBUTES : quoteName(name)}), 'N')`);
+    if (values.length === 0 || (isMixed && table === 'global_grants')) return [];
+    return `SELECT ${accountIn(table)} AS who, SHA2(CONCAT_WS(',', '${table}', ${values}), 256) AS digest FROM mysql.${table} WHERE ${condition}`;
+  });
+  return `SELECT CONVERT(who USING utf8mb4), SUM(CAST(CONV(LEFT(digest, 15), 16, 10) AS UNSIGNED))
+    FROM (${selects.join(' UNION ALL ')}) AS grants WHERE who NOT IN (${OWN_ACCOUNTS.map(quoteText)}) GROUP BY who`;
+}
+
+const ROUNDS = 3;
+const ROUND_PAUSE_MS = 500;
+
+/** For prepared sessions. An account differs if it does so alike in each round, with the copies caught up. */
+export async function compareAccounts(
+  servers: Servers,
+  sleep: (milliseconds: number) => Promise<unknown>,
+): Promise<AccountOutcome[]> {
+  const query = await digestQuery([servers.original, ...servers.copies].map(({ db }) => db));
+  let suspects = [...(await mismatches(servers, query))];
+  const changing = new Set<string>();
+  for (let round = 1; round < ROUNDS && suspects.length > 0; round++) {
+    await sleep(ROUND_PAUSE_MS);
+    const found = await mismatches(servers, query);
+    suspects = suspects.filter(([key]) => found.has(key));
+    for (const [key, { digests }] of suspects) if (found.get(key)?.digests !== digests) changing.add(key);
+  }
+  return suspects.map(([key, { account, server }]) => ({
+    account: account.replace(/\p{C}/gu, '?'),
+    server,
+    result: changing.has(key) ? 'unknown' : 'different',
+  }));
+}
+
+async function mismatches(servers: Servers, query: string) {
+  const read = async (db: Queryable) =>
+    new Map((await db.query(query, QUERY_TIMEOUT)).map(([account, digest]) => [account ?? '', digest]));
+  const own = await read(servers.original.db);
+  await catchUp(servers, WAIT.unlocked);
+  const found = new Map<string, { account: string; server: string; digests: string }>();
+  for (const { name: server, db } of servers.copies) {
+    const theirs = await read(db);
+    for (const account of [...own.keys(), ...theirs.keys()].sort()) {
+      const [a, b] = [own.get(account), theirs.get(account)];
+      if (a !== b) found.set(`${server} ${account}`, { account, server, digests: `${a} ${b}` });
+    }
+  }
+  return found;
+}
