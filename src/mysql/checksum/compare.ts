@@ -24,6 +24,7 @@ import {
 import { isDiscarded, TABLESPACE_DISCARDED } from './discarded.ts';
 import { prepareSession } from './query.ts';
 import { type Range, ranges } from './ranges.ts';
+import { readingAhead } from './read-ahead.ts';
 import { type Sum, sumOfTable, Unreadable } from './sum.ts';
 
 export type { Server, Servers } from './compare-range.ts';
@@ -89,9 +90,10 @@ export async function compareServers(request: CompareRequest): Promise<Compariso
     request.onProgress?.({ done, tables: tables.length, rows });
     await pace();
   };
+  const definitionsAt = readingAhead(sessions, tables, () => request.clock.now());
   for (const table of tables) {
     await advance(0);
-    const outcomes = await compareTable(request, table, advance);
+    const outcomes = await compareTable(request, table, advance, await definitionsAt(done));
     others.push(...outcomes.map((outcome) => ({ ...outcome, table })));
     if (outcomes.length === 0) equal += 1;
     done += 1;
@@ -116,13 +118,18 @@ function pacer({ clock, load = 0.5 }: CompareRequest): () => Promise<void> {
 type Advance = (rows: number) => Promise<void>;
 
 /** None: it is equal on all. */
-async function compareTable(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome[]> {
+async function compareTable(
+  request: CompareRequest,
+  name: TableName,
+  advance: Advance,
+  known: Definitions | undefined,
+): Promise<Outcome[]> {
   try {
     // DDL fails a statement, and then the table is begun again
     return await retried(
       request,
       (error) => !isPassing(error),
-      () => compareOnce(request, name, advance),
+      (attempt) => compareOnce(request, name, advance, attempt === 1 ? known : undefined),
     );
   } catch (error) {
     if (!isOfTable(error)) throw error;
@@ -145,11 +152,11 @@ function reasonOf(error: Error): string {
 async function retried<Value>(
   { clock }: CompareRequest,
   isWorthIt: (error: unknown) => boolean,
-  work: () => Promise<Value>,
+  work: (attempt: number) => Promise<Value>,
 ): Promise<Value> {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await work();
+      return await work(attempt);
     } catch (error) {
       if (attempt === ATTEMPTS || !isOfTable(error) || !isWorthIt(error)) throw error;
       await clock.sleep(RETRY_PAUSE);
@@ -157,9 +164,14 @@ async function retried<Value>(
   }
 }
 
-async function compareOnce(request: CompareRequest, name: TableName, advance: Advance): Promise<Outcome[]> {
+async function compareOnce(
+  request: CompareRequest,
+  name: TableName,
+  advance: Advance,
+  known: Definitions | undefined,
+): Promise<Outcome[]> {
   const { original, copies, completesSums } = request;
-  const tables = await retried(request, isPassing, () => definitionsOf(request, name));
+  const tables = known ?? (await retried(request, isPassing, () => definitionsOf(request, name)));
   const [table] = tables;
   const unlike = copies.filter((_, at) => !areAlike([table, tables[at + 1]]));
   const alike = { original, copies: copies.filter((copy) => !unlike.includes(copy)) };

@@ -147,3 +147,8 @@ describe('my.cnf', () => {
     assert.equal(written('ONLY_FULL_GROUP_BY,NO_ZERO_DATE'), 'v = ONLY_FULL_GROUP_BY,NO_ZERO_DATE');
   });
 });
+
+test('sessions cannot raise max_heap_table_size beyond the value of the appliers', () => {
+  assert.match(myCnf('group', {}), /^maximum_max_heap_table_size = 16M$/m);
+  assert.match(myCnf('group', { 'max-heap-table-size': '64M' }), /^maximum_max_heap_table_size = 64M$/m);
+});

@@ -94,32 +94,37 @@ export async function listColumns(
 }
 
 /** Undefined: there is no such table. */
-export async function describeTable(db: Queryable, { schema, name }: TableName): Promise<Table | undefined> {
-  const ask = (fields: string, view: string, rest: string) =>
-    db.query(
-      `SELECT ${withoutNulls(fields)} FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME = ${quoteText(name)} ${rest}`,
+export const describeTable = async (db: Queryable, { schema, name }: TableName): Promise<Table | undefined> =>
+  (await describeTables(db, schema, [name]))[0];
+
+/** Those of `names` that exist. Only a single name may be in another letter case than the server has it. */
+export async function describeTables(
+  db: Queryable,
+  schema: string,
+  names: readonly string[],
+): Promise<Table[]> {
+  const ask = async (fields: string, view: string, rest: string) => {
+    const rows = await db.query(
+      `SELECT ${withoutNulls(fields)}, TABLE_NAME FROM information_schema.${view} WHERE TABLE_SCHEMA = ${quoteText(schema)} AND TABLE_NAME IN (${names.map(quoteText)}) ${rest}`,
       QUERY_TIMEOUT,
     );
-  const [found] = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
-  if (!found) return undefined;
-  const columns = (await ask(COLUMN_FIELDS, 'COLUMNS', 'ORDER BY ORDINAL_POSITION')).map(columnOf);
-  if (columns.length === 0) return undefined;
-
+    return groupBy(rows, (row) => (names.length === 1 ? names[0] : row.at(-1)) ?? '');
+  };
+  const found = await ask('ENGINE, TABLE_ROWS, DATA_LENGTH', 'TABLES', "AND TABLE_TYPE = 'BASE TABLE'");
+  if (found.size === 0) return [];
+  const fields = await ask(COLUMN_FIELDS, 'COLUMNS', 'ORDER BY ORDINAL_POSITION');
   const parts = await ask(
     'INDEX_NAME, COLUMN_NAME, SUB_PART, COLLATION, NULLABLE',
     'STATISTICS',
     "AND NON_UNIQUE = 0 AND INDEX_TYPE = 'BTREE' /*!80000 AND IS_VISIBLE = 'YES' */ ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX",
   );
-  const [engine, rows, bytes] = found;
-  return {
-    schema,
-    name,
-    engine: engine ?? '',
-    columns,
-    key: keyOf(parts, columns),
-    rows: Number(rows),
-    bytes: Number(bytes),
-  };
+  return [...found].flatMap(([name, [row]]) => {
+    const [engine, rows, bytes] = row ?? [];
+    const columns = (fields.get(name) ?? []).map(columnOf);
+    if (columns.length === 0) return [];
+    const key = keyOf(parts.get(name) ?? [], columns);
+    return { schema, name, engine: engine ?? '', columns, key, rows: Number(rows), bytes: Number(bytes) };
+  });
 }
 
 type Fields = readonly (string | null)[];
