@@ -2,7 +2,9 @@
  * Compares the accounts and grants of a group's members, by a digest for each account. A logged statement carries
  * the hash of its password, so equal accounts have equal salts. It is not for a follower and its source.
  */
+
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { LOCAL_HOSTS } from '../sql/local-account.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import { all, catchUp, type Servers, WAIT } from './compare-range.ts';
@@ -19,8 +21,9 @@ export interface AccountOutcome {
 /** Each member sets these by itself: in scripts/lib/accounts.sh, or when its server is upgraded. */
 const OWN_ACCOUNTS = [
   ...[OPERATOR_USER, REPLICATION_USER, 'root'].map((user) => `${user}@%`),
-  ...['root', 'mysql', 'mysql.sys', 'mysql.session', 'mysql.infoschema'].map((user) => `${user}@localhost`),
+  ...['root', 'mysql.sys', 'mysql.session', 'mysql.infoschema'].map((user) => `${user}@localhost`),
   `${METRICS_USER}@127.0.0.1`,
+  ...LOCAL_HOSTS.map((host) => `mysql@${host}`),
 ];
 
 const accountIn = (table: string): string =>
