@@ -9,7 +9,7 @@ import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
-import { answerOf, quickGroup } from '../support/tables.ts';
+import { answerOf, quickGroup, signPublished } from '../support/tables.ts';
 
 const skip = noMysqld || without('clone', '8.0.17');
 const DIGESTS = 'performance_schema.events_statements_summary_by_digest';
@@ -45,6 +45,7 @@ describe('unlogged writes in a group', { skip }, () => {
 
   test('a SET without writes leads to a comparison, and back to Healthy', async () => {
     await pods[2]?.sql('SET @@SESSION.SQL_LOG_BIN= 0');
+    await signPublished(pods[2] ?? assert.fail());
     const { state, message } = await operator.reconcile(operator.ports());
     assert.equal(state, 'Comparing');
     assert.match(message, /sql_log_bin was set on db-2/);
@@ -147,6 +148,7 @@ describe('the signs on a single member', { skip }, () => {
   });
 
   test('it stays Healthy, and earlier backups no longer count', async () => {
+    await signPublished(pod);
     await operator.until('Healthy');
     assert.ok(operator.status()?.unloggedWrites?.backupAfter);
   });

@@ -1,7 +1,9 @@
 /** A group whose agents tick fast, with the function around it. */
+
 import assert from 'node:assert/strict';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { MemberAnswer } from '../../../src/mysql/members.ts';
+import { readValue } from '../../../src/mysql/protocol/values.ts';
 import { tableDigest } from '../../../src/mysql/report/table-digest.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, answers, type Machine, membersOf } from './group.ts';
@@ -55,3 +57,11 @@ export async function repeating(pod: Pod, ...statements: string[]): Promise<Asyn
     },
   };
 }
+
+/** A reconcile that changes nothing learns of a `SET sql_log_bin` only from the agent. */
+export const signPublished = (pod: Pod): Promise<unknown> =>
+  eventually(
+    'the agent has the sign',
+    60,
+    async () => readValue((await answerOf(pod)).agent, 'unlogged')?.marks.set !== undefined,
+  );
