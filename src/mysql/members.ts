@@ -102,6 +102,8 @@ export interface MemberAnswer {
   readonly joining?: true;
   /** True while a clone into this member runs. */
   readonly cloning: boolean;
+  /** How much of the files that clone has copied. */
+  readonly clonedPercent?: number;
   /** The last clone into it dropped its data and did not complete. Its data is worthless, whatever its GTID sets say. */
   readonly halfCloned: boolean;
   /** When a clone last replaced its data, in milliseconds since the epoch by its own clock. Undefined: never. */

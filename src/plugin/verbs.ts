@@ -127,6 +127,8 @@ async function backup({ kubectl, args }: Order): Promise<number> {
   const job = `${cronJob}-${Date.now().toString(36)}`;
   await kubectl.text(['create', 'job', job, `--from=cronjob/${cronJob}`]);
   console.error(`${job} is under way. It goes on when you press Ctrl-C`);
+  const logs = kubectl.typed(`kubectl logs job/${job} --all-containers`);
+  console.error(`For the progress: ${logs}`);
   const end = await waitFor({
     read: () =>
       Promise.all([kubectl.json<Job>('get', 'job', job), kubectl.json<Mysql>('get', 'mysql', name)]),
@@ -136,9 +138,7 @@ async function backup({ kubectl, args }: Order): Promise<number> {
       live?.conditions?.find(({ type, status: is }) => is === 'True' && /^(Complete|Failed)$/.test(type)),
   });
   if (end.type === 'Complete') return say('the backup is complete');
-  throw new CommandError(
-    `it failed. To see why: ${kubectl.typed(`kubectl logs job/${job} --all-containers`)}`,
-  );
+  throw new CommandError(`it failed. To see why: ${logs}`);
 }
 
 async function backups({ kubectl, args, json }: Order): Promise<number> {

@@ -1,4 +1,5 @@
 /** A Mysql is not Ready before spec.initSql has run. The member agent wakes the function at each step. */
+import { describeActivities } from '../../mysql/activity/activity.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Rule } from './conclusion.ts';
 
@@ -11,11 +12,20 @@ export const initializing: Rule = (facts) => {
     state: 'Initializing',
     message:
       initSql.step === 'running'
-        ? `${primary?.name} is running ${initSql.file} of spec.initSql.`
+        ? `${primary?.name} is running ${initSql.file} of spec.initSql.${longWork(facts)}`
         : `Waiting for ${primary?.name} to run spec.initSql.`,
     transitional: true,
   };
 };
+
+/** Shorter statements would change the status all the time. */
+const LONG_SECONDS = 10;
+
+/** The file's own statement, or what it may be waiting for. */
+function longWork({ primary }: Facts): string {
+  const long = primary?.answer?.activities?.filter(({ isOwn, seconds }) => !isOwn && seconds >= LONG_SECONDS);
+  return long?.length ? ` Under way there: ${describeActivities(long)}.` : '';
+}
 
 export const initSqlFailed: Rule = (facts) => {
   const why = obstacle(facts);

@@ -2,7 +2,9 @@
 
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { isOfDisk } from '../../mysql/protocol/blocker.ts';
+import { andMore } from '../../util/and-more.ts';
 import { isReadOnlyPrimary } from '../facts/blocked.ts';
+import type { MemberView } from '../facts/member-view.ts';
 import type { Rule } from './conclusion.ts';
 import { blockers } from './sentences.ts';
 import { canSwitchTo, switchingOver } from './switching-over.ts';
@@ -31,7 +33,12 @@ export const leavingBlockedPrimary: Rule = (facts) => {
 
 /** Nothing is undone here: whoever locked the primary or set it read-only may have a reason. */
 export const notWritable: Rule = ({ primary, readOnly }) => {
-  if (primary?.blocker) return { state: 'NotWritable', message: blockers([primary]), transitional: false };
+  if (primary?.blocker)
+    return {
+      state: 'NotWritable',
+      message: `${blockers([primary])}${lockHolders(primary)}`,
+      transitional: false,
+    };
   return primary && !readOnly && isReadOnlyPrimary(primary.answer)
     ? {
         state: 'Joining',
@@ -40,6 +47,19 @@ export const notWritable: Rule = ({ primary, readOnly }) => {
       }
     : undefined;
 };
+
+const MOST_NAMED = 3;
+
+/** Without ages, as this state can last. */
+function lockHolders({ blocker, answer }: MemberView): string {
+  const holders = (answer?.activities ?? [])
+    .filter(({ kind, statement }) => kind === 'lock' || statement === 'FLUSH')
+    .map(({ id, user }) => `${id} of ${user}`)
+    .sort();
+  return blocker === 'GlobalReadLock' && holders.length > 0
+    ? ` Sessions that hold or ask for locks: ${andMore(holders.slice(0, MOST_NAMED), holders.length)}.`
+    : '';
+}
 
 /** Such a secondary stays ONLINE and falls behind. */
 export const storageDegraded: Rule = ({ online }) => {

@@ -18,7 +18,10 @@ export function names(memberViews: readonly Named[]): string {
 /** `name why; name why`, to be followed by a full stop: what a server or the kubelet says may end in one already. */
 export const troubles = (memberViews: readonly MemberView[]): string =>
   memberViews
-    .map(({ name, state, trouble }) => `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}`)
+    .map(
+      ({ name, state, trouble, progress }) =>
+        `${name} ${trouble.replace(/[.\s]+$/, '') || `is ${state}`}${progress ? ` (${progress})` : ''}`,
+    )
     .join('; ');
 
 /** A sentence for each member that cannot commit, with the way out. */

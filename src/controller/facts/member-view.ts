@@ -24,6 +24,7 @@ import type { Observed } from '../observe/observed.ts';
 import { blockedText, blockerOf } from './blocked.ts';
 import { type MemberConfig, memberConfig } from './config.ts';
 import { podTrouble } from './pod-trouble.ts';
+import { progressOf } from './progress.ts';
 import { type Silence, silenceInOutage } from './silence.ts';
 
 /** `Missing`: no pod. `NotReady`: a pod whose server cannot run yet. `Unanswering`: a running pod whose server said nothing. */
@@ -72,6 +73,8 @@ export interface MemberView extends Silence {
   readonly config: MemberConfig | undefined;
   /** For a person, after the name: why it does not run, answer or join; '' when there is nothing to say. */
   readonly trouble: string;
+  /** For a person: how far its start, clone or distributed recovery is. */
+  readonly progress: string | undefined;
   /** True when only a change from outside can get its pod to run. */
   readonly stuck: boolean;
   /** Its server has run and exited. */
@@ -140,6 +143,7 @@ export function memberViewOf(ordinal: number, around: Surroundings): MemberView 
     halfCloned,
     ...revisionOf({ pod, answer, agent }, isStuck, observed),
     trouble: trouble?.why ?? reportedTrouble(report, blocker),
+    progress: report && pod && !trouble ? progressOf(report, pod, groupHas, observed.at) : undefined,
     stuck: isStuck,
     crashed: trouble?.crashed ?? false,
   };

@@ -8,6 +8,8 @@ import { withoutMarkers } from './timeline.ts';
 
 export interface LastClone {
   readonly running: boolean;
+  /** While it runs and knows the size of the files. */
+  readonly progress?: { readonly clonedPercent: number };
   /** It began to drop the member's own data and did not complete: neither the old data nor the new is whole. */
   readonly half: boolean;
   /** When it completed, in milliseconds since the epoch by the member's own clock. */
@@ -26,12 +28,19 @@ const NONE: LastClone = {
   failure: '',
 };
 
+const COPIED =
+  'SELECT LEAST(100, 100 * DATA DIV ESTIMATE) AS percent FROM performance_schema.clone_progress' +
+  " WHERE STAGE = 'FILE COPY' AND ESTIMATE > 0";
+
 export async function lastClone({ server, dialect }: MemberSession): Promise<LastClone> {
   const [clone] = dialect.clone ? await server.rows(dialect.clone) : [];
   if (!clone) return NONE;
   if (clone.state === 'Completed') return { ...NONE, completedAt: Number(clone.ended) * 1_000 };
   // after its server was killed, a clone stays 'In Progress' for ever: only one with a connection that works on it is running
-  if (clone.state === 'In Progress' && Number(clone.pid) !== 0) return { ...NONE, running: true };
+  if (clone.state === 'In Progress' && Number(clone.pid) !== 0) {
+    const [copy] = await server.rows(COPIED);
+    return { ...NONE, running: true, ...(copy && { progress: { clonedPercent: Number(copy.percent) } }) };
+  }
   // mysqld resets the GTIDs only after it has dropped the last table. Until then they stand for tables that are gone
   const half = clone.dropping === 'Failed' || Number(clone.bare) === 1;
   const failedAgo = clone.state === 'Failed' ? Number(clone.now) - Number(clone.ended) : undefined;

@@ -9,6 +9,7 @@ import { serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
 import { type LockWait, readLockWaits } from './lock-waits.ts';
+import { START, STOP } from './start-stop.ts';
 
 type Row = Readonly<Record<string, unknown>>;
 type Rows = (query: string) => Promise<readonly Row[]>;
@@ -158,7 +159,7 @@ const NO_SUCH_THREAD = 1094;
 export const KILLED = "SELECT ID AS id FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'";
 
 /** XA PREPARE and FLUSH LOGS write to the binary log while they are `starting`. */
-const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND NOT IFNULL(PROCESSLIST_INFO, '') RLIKE '^(START|STOP) '
+const MAY_WRITE_LOG = `PROCESSLIST_COMMAND <> 'Sleep' AND IFNULL(PROCESSLIST_INFO, '') NOT IN ('${START}', '${STOP}')
   AND PROCESSLIST_STATE IN ('waiting for handler commit', 'query end', 'starting')`;
 /** Where the error log is no table, a commit of this age is taken to wait for room. */
 const STUCK_COMMIT_SECONDS = 2;

@@ -81,6 +81,7 @@ export async function readAnswer(
     ...(starting && { starting }),
     ...(!up && running?.doing === 'join' && { joining: true }),
     cloning: clone.running,
+    ...clone.progress,
     halfCloned: clone.half,
     clonedAt: clone.completedAt,
     ...harmlessFailure(clone),

@@ -1,5 +1,6 @@
 /** The page with every word by which a Mysql tells how it is. */
 import { CONDITIONS, DATABASE_REASONS, EVENTS, STATES } from '../../api/reasons.ts';
+import { WAITS } from '../../api/state-waits.ts';
 import { capital, table } from './table.ts';
 
 const code = (word: string): string => `\`${word}\``;
@@ -8,7 +9,7 @@ const sentences = (words: Readonly<Record<string, string>>): string[][] =>
 
 export const states = (): string =>
   [
-    '<!-- Generated from src/api/reasons.ts by `npm run generate`: do not edit. -->',
+    '<!-- Generated from src/api/reasons.ts and state-waits.ts by `npm run generate`: do not edit. -->',
     '# States, conditions and Events',
     '',
     'Condition types and reasons are stable; message wording is not. For remedies, see [Troubleshooting](../user/troubleshooting.md).',
@@ -23,6 +24,19 @@ export const states = (): string =>
         `[${state}](../user/troubleshooting.md#${state.toLowerCase()})`,
         capital(meaning),
       ]),
+    ),
+    '',
+    '## Waits',
+    '',
+    'Each state that waits has a bound, or its message names what to act on. Progress moves in coarse steps, and after some 20 minutes without one it may be five minutes old.',
+    '',
+    ...table(
+      ['State', 'Bound', 'The message names', 'Progress'],
+      Object.entries(WAITS).flatMap(([state, wait]) =>
+        wait
+          ? [[code(state), ...[wait.bound, wait.names, wait.progress].map((text = '') => capital(text))]]
+          : [],
+      ),
     ),
     '',
     '## Conditions',

@@ -1,11 +1,10 @@
 /** The slow and the general log of a read-only member, through the whole operator. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
-import { stat, truncate, writeFile } from 'node:fs/promises';
+import { stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
-import { temporaryFolder } from '../../support/folder.ts';
-import { exits, runPlugin } from '../../support/plugin.ts';
+import { exits } from '../../support/plugin.ts';
 import { without } from '../support/installation.ts';
 import { noSite, Site } from '../support/site.ts';
 import { MIB } from '../support/small-volume.ts';
@@ -13,7 +12,6 @@ import { MIB } from '../support/small-volume.ts';
 describe('the query logs', { skip: noSite || without('member actions', '8.0.26') }, () => {
   const stack = new AsyncDisposableStack();
   let site: Site;
-  let kubeconfig: string;
   const configure = (more: object) =>
     site.apply('db', {
       size: 1,
@@ -29,14 +27,11 @@ describe('the query logs', { skip: noSite || without('member actions', '8.0.26')
     });
   before(async () => {
     site = stack.use(await Site.create());
-    kubeconfig = join(stack.use(temporaryFolder()).path, 'kubeconfig');
-    await writeFile(kubeconfig, await site.kubectl(['config', 'view', '--raw']));
     await configure({});
     await site.until('db', 'ReadOnly');
   });
   after(() => stack.disposeAsync());
 
-  const plugin = (...args: string[]) => runPlugin([`--kubeconfig=${kubeconfig}`, ...args]);
   const select = async (value: string) =>
     String((await site.sql('db', [`SELECT ${value} AS value`]))[0]?.value);
   const says = (pattern: RegExp) =>
@@ -54,10 +49,10 @@ describe('the query logs', { skip: noSite || without('member actions', '8.0.26')
       await truncate(`${file}.1`, MIB / 2);
     }
     await select("'later'");
-    for (const run of [plugin('slow-log', 'db'), plugin('general-log', 'db', 'db-0')])
+    for (const run of [site.plugin('slow-log', 'db'), site.plugin('general-log', 'db', 'db-0')])
       assert.match(String((await exits(0, run)).stdout), /SELECT 'earlier'.*SELECT 'later'/s);
     assert.equal(await select('@@global.gtid_executed'), executed);
-    await exits(1, plugin('slow-log', 'db', 'other-0'), /other-0 is no member of db/);
+    await exits(1, site.plugin('slow-log', 'db', 'other-0'), /other-0 is no member of db/);
   });
 
   test('go only to files once a table is too large', async () => {

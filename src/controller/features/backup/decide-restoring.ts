@@ -6,6 +6,7 @@
 import { ANNOTATION, claimName, restoreName } from '../../../api/names.ts';
 import type { Action } from '../../actions/action.ts';
 import type { Conclusion, Rule } from '../../decide/conclusion.ts';
+import { inSteps } from '../../facts/progress.ts';
 import { sentence } from '../../facts/sentence.ts';
 import { restoredClaim, restoredFrom, restoreJob } from './desired-restore.ts';
 
@@ -46,13 +47,15 @@ export const restoring: Rule = (facts) => {
       ]);
     case 'running': {
       const from = (follow ?? request.server)?.host ?? 'the backup';
-      const done = restore.percent === undefined ? '' : `: ${restore.percent} % downloaded`;
+      const done = restore.percent === undefined ? '' : `: ${inSteps(restore.percent)} % downloaded`;
+      const log = `kubectl logs job/${restoreName(facts.name)} --all-containers`;
+      const more = done ? '' : ` For the progress, see ${log}.`;
       if (restore.trouble)
         return says(`Copying the data from ${from} has not succeeded yet: ${sentence(restore.trouble)}`);
       return says(
         restore.isCopied
-          ? 'The data are copied. Replaying the binary log and verifying the result.'
-          : `Copying the data from ${from}${done}.`,
+          ? `The data are copied. Replaying the binary log and verifying the result.${more}`
+          : `Copying the data from ${from}${done}.${more}`,
       );
     }
     case 'pending':

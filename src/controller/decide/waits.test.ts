@@ -1,0 +1,70 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, gtids, settings } from '../../../test/support/cluster.ts';
+import { traitsOf } from '../../api/state-traits.ts';
+import { WAITS } from '../../api/state-waits.ts';
+import { EMPTY } from '../../mysql/gtid.ts';
+import type { MemberAnswer } from '../../mysql/members.ts';
+import { factsOf } from '../facts/facts.ts';
+import { progressOf } from '../facts/progress.ts';
+import { decide } from './decide.ts';
+
+function messageWhen(
+  cluster: ReturnType<typeof aCluster>,
+  name: string,
+  says: Partial<MemberAnswer>,
+): string {
+  const observed = cluster.observed();
+  const reports = observed.reports.map((one) =>
+    one.answered && one.name === name ? { ...one, ...says } : one,
+  );
+  return decide(factsOf({ ...observed, reports }), settings).message;
+}
+const joining = (says: Partial<MemberAnswer>): string =>
+  messageWhen(
+    aCluster().inView('v', [0, 1, 2], { primary: 0, executed: gtids('1-50000'), sees: { 2: 'RECOVERING' } }),
+    'db-2',
+    says,
+  );
+const SESSION = { id: 7, user: 'app', seconds: 70, isOwn: false, blocksReadOnly: false };
+
+test('each state that may not last has a bound, or names what to act on', () => {
+  for (const [state, wait] of Object.entries(WAITS))
+    assert.equal(Boolean(wait?.bound || wait?.names), !traitsOf(state)?.mayLast, state);
+});
+
+test('a clone and a distributed recovery show their progress in steps', () => {
+  for (const clonedPercent of [35, 39])
+    assert.match(joining({ cloning: true, clonedPercent }), /db-2 is RECOVERING \(35 % cloned\)\./);
+  for (const done of ['1-11000', '1-20000'])
+    assert.match(joining({ executed: gtids(done) }), /\(at least 30000 transactions to apply\)/);
+  assert.match(joining({ executed: gtids('1-49500') }), /db-2 is RECOVERING\./);
+});
+
+test('a server that takes long to start points to its log', () => {
+  const state = { running: { startedAt: new Date(0).toISOString() } };
+  const server = { name: 'mysqld', image: '', imageID: '', ready: false, restartCount: 0, state };
+  const report = { answered: false, name: 'db-0', why: '', busy: 'restarting' } as const;
+  const after = (seconds: number) =>
+    progressOf(report, { status: { containerStatuses: [server] } }, EMPTY, new Date(seconds * 1_000));
+  assert.equal(after(20), undefined);
+  assert.match(after(70) ?? '', /kubectl logs db-0 -c mysqld/);
+});
+
+test('the session behind a global read lock is named', () =>
+  assert.match(
+    messageWhen(aCluster().online(), 'db-0', {
+      agent: { blocker: 'GlobalReadLock' },
+      activities: [{ ...SESSION, kind: 'lock' }],
+    }),
+    /locks: 7 of app\./,
+  ));
+
+test('a long statement beside spec.initSql is named', () =>
+  assert.match(
+    messageWhen(aCluster({ initSql: { configMap: 'schema' } }).online(), 'db-0', {
+      agent: { init_sql: 'running a.sql' },
+      activities: [{ ...SESSION, kind: 'statement', statement: 'INSERT' }],
+    }),
+    /a\.sql .*INSERT of app \(session 7, 1 min\)/,
+  ));
