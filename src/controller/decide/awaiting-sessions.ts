@@ -103,14 +103,15 @@ function nextStep(action: Action, servers: readonly Judged[], wait: Wait): reado
 
 function awaiting({ view, awaited, blocking }: Judged, { gracePeriod }: Wait): string {
   const blockers = blocking.filter(({ kind }) => kind !== 'ddl');
-  const ddl = awaited.filter(({ kind }) => kind === 'ddl');
+  // the advice to KILL must never stand beside an applier
+  const ddl = awaited.filter(({ kind, isOwn }) => kind === 'ddl' && !isOwn);
   const named = ddl.length > 0 ? ddl : awaited.filter((one) => !blockers.includes(one));
   const behind = blockers.length > 0 ? `, which waits for ${describeActivities(blockers)}` : '';
   const waiting = `Waiting on ${view.name} for ${describeActivities(named)}${behind}.`;
   const causes = (blockers.length > 0 ? blockers : named).filter(({ isOwn }) => !isOwn);
   if (causes.length === 0) return waiting;
   return causes.some(({ kind }) => kind === 'ddl')
-    ? `${waiting} This DDL is not ended: to go on without it, KILL session ${causes.map(({ id }) => id).join(', ')}.`
+    ? `${waiting} This DDL is not ended: to go on without it, KILL its session.`
     : `${waiting} Sessions are ended after ${gracePeriod} s (spec.transactionGracePeriodSeconds).`;
 }
 

@@ -25,6 +25,10 @@ const MOST_NAMED = 3;
 /** For a person: the oldest ones. */
 export function describeActivities(all: readonly Activity[]): string {
   const named = all.toSorted((one, other) => other.seconds - one.seconds).slice(0, MOST_NAMED);
+  // sessions that overtake each other must not change the text
+  named.sort((one, other) =>
+    roughly(one.seconds) === roughly(other.seconds) ? one.id - other.id : other.seconds - one.seconds,
+  );
   const more = all.length > named.length ? [`${all.length - named.length} more`] : [];
   return [...new Set(named.map(describe)), ...more].join('; ');
 }
