@@ -44,7 +44,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
   ApplyingBacklog: { names: 'the new primary', progress: 'its backlog' },
   Errant: { names: 'the member and its transactions' },
   TablesDiffer: { names: 'the members that differ' },
-  Comparing: { names: 'the member with the sign' },
+  Comparing: { names: 'the member with the sign', progress: 'tables done' },
   Joining: {
     names: 'the members and their last errors',
     progress: 'percent of a clone; transactions left to apply',

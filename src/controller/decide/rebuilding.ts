@@ -80,10 +80,11 @@ export const rebuilding: Rule = (facts) => {
   const isTrying = record !== undefined && (rebuilt.listed || rebuilt.answer.starting === true);
   const isUnrecorded = !isAsked && record !== lastRebuild(facts, rebuilt.name);
   const isBusy = isCloneUnderWay(facts) || isTrying || isUnrecorded;
+  const soFar = rebuilt.progress ? ` (${rebuilt.progress})` : '';
   const cause = record ? `${rebuilt.name} ${record.cause}. ` : '';
   return {
     state: tables.record || unlogged.differences.length > 0 ? 'TablesDiffer' : 'Joining',
-    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${isNeeded ? ` once the other members are ONLINE: ${troubles(awaited)}` : ''}.`,
+    message: `${cause}Rebuilding ${rebuilt.name} as a clone of ${primary.name}${soFar}${isNeeded ? ` once the other members are ONLINE: ${troubles(awaited)}` : ''}.`,
     transitional: true,
     actions: isNeeded || isBusy ? [] : [{ do: 'rebuild', member: rebuilt.member, donor: primary.member }],
     rebuilt: { name: rebuilt.name, record: isNeeded || isTrying ? undefined : record },
