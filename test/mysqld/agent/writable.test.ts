@@ -193,13 +193,16 @@ describe('writes', { skip, concurrency: 2 }, () => {
     test('are blocked without a free connection, until the spec allows more', async () => {
       const crowd: Connection[] = [];
       await eventually('root is locked out', 60, async () => {
-        const isRefused = await primary.connect().then((one) => void crowd.push(one), isCrowded);
+        const isRefused = await primary.connect().then((one) => {
+          crowd.push(one);
+          return false;
+        }, isCrowded);
         const [report] = await membersOf(primary).report([primary.member], ACCESS, signal);
         // the operator gets in only through the administrative interface
         const isAsExpected = atLeast('8.0.27')
           ? report?.answered
           : report?.answered === false && report.crowded;
-        return isRefused && isAsExpected && (await readBlocker(session)) === 'TooManyConnections';
+        return isRefused && isAsExpected === true && (await readBlocker(session)) === 'TooManyConnections';
       });
       await published(session, 'TooManyConnections');
       await primary.configure({ max_connections: '20' });

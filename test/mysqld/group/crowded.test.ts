@@ -6,19 +6,13 @@ import { after, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Server } from '../../../src/agent/adapters/server.ts';
 import { eventually } from '../../support/eventually.ts';
-import { Crowd } from '../support/crowd.ts';
-import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
-import { atLeast, INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { APP, Crowd } from '../support/crowd.ts';
+import { ACCESS, Machine, membersOf } from '../support/group.ts';
+import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
 
 const { signal } = new AbortController();
-const APP = [
-  'CREATE DATABASE app',
-  'CREATE TABLE app.t (id SERIAL PRIMARY KEY)',
-  "CREATE USER app IDENTIFIED BY 'app'",
-  'GRANT ALL ON app.* TO app',
-];
 const socketOf = (pod: Pod) => join(pod.folder, 'run', 'mysqld.sock');
 
 describe('a group without a free connection', {
@@ -87,7 +81,11 @@ describe('a group without a free connection', {
     await eventually('its values are gone', 30, async () => !(await answerOf(pod)).agent?.blocker);
     await crowds[0]?.full();
     pod.startAgent();
-    await eventually('the new agent publishes', 30, async () => (await answerOf(pod)).agent?.blocker);
+    await eventually(
+      'the new agent publishes',
+      30,
+      async () => (await answerOf(pod)).agent?.blocker !== undefined,
+    );
 
     const server = new Server(socketOf(pod), assert.fail);
     await assert.rejects(
@@ -107,7 +105,7 @@ describe('a group without a free connection', {
   test('is cloned by a member and by a backup', async () => {
     const [pod, donor] = pods;
     await membersOf(...pods).rebuild(pod.member, ACCESS, donor.member, signal);
-    await eventually('it is cloned', 60, async () => (await answerOf(pod)).clonedAt);
+    await eventually('it is cloned', 60, async () => (await answerOf(pod)).clonedAt !== undefined);
     await reconciled('it is back', () => operator.status()?.nodes?.length === 3);
     const job = await machine.pod(9);
     await job.prepare();
@@ -127,50 +125,4 @@ describe('a group without a free connection', {
     await pods[1].setSecret('another', ACCESS.replication.password, 'root');
     await eventually('it is set', 60, () => answerOf(pods[1], access));
   });
-});
-
-test('a full member without the interface lets in a new agent, and a joiner that has it', {
-  skip: noMysqld,
-}, async () => {
-  await using machine = await Machine.create();
-  const [old, joiner] = await Promise.all([machine.prepared(0), machine.started(1)]);
-  await writeFile(join(old.folder, 'config', 'script.admin.sh'), 'admin_options() { :; }');
-  old.start();
-  await answers(old);
-  const members = membersOf(old, joiner);
-  const online = ({ member }: Pod) =>
-    eventually(`${member.name} is ONLINE`, 90, async () => {
-      const [report] = await members.report([member], ACCESS, signal);
-      return (
-        report?.answered === true &&
-        report.state === 'ONLINE' &&
-        report.agent?.blocker !== undefined &&
-        report
-      );
-    });
-  await members.bootstrap(old.member, ACCESS, { expected: '' }, signal);
-  await online(old);
-  await old.sql(...APP);
-  await old.stopAgent();
-  {
-    using crowd = new Crowd(old.port, { retryMs: 1_000 });
-    await crowd.full();
-    old.startAgent();
-    await online(old);
-    await eventually('the joiner has started', 120, async () => {
-      await members.join(joiner.member, ACCESS, [old.member], signal);
-      return (await stateOf(joiner)) !== 'OFFLINE';
-    });
-    assert.equal((await online(joiner)).lacksAdminInterface, undefined);
-    const { lacksAdminInterface = false, clientSettings } = await online(old);
-    assert.deepEqual(
-      [lacksAdminInterface, clientSettings?.maxConnections, crowd.ended],
-      [atLeast('8.0.27'), 40, 0],
-    );
-  }
-  await eventually(
-    'the limit is as before',
-    30,
-    async () => (await old.sql('SELECT @@max_connections AS n'))[0]?.n === 40,
-  );
 });

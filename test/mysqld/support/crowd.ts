@@ -9,6 +9,14 @@ import { connectAs } from './pod.ts';
 const CLIENTS = 60;
 const LONGEST_MS = 600_000;
 
+/** Makes the user and its table. */
+export const APP = [
+  'CREATE DATABASE app',
+  'CREATE TABLE app.t (id SERIAL PRIMARY KEY)',
+  "CREATE USER app IDENTIFIED BY 'app'",
+  'GRANT ALL ON app.* TO app',
+];
+
 interface Manner {
   readonly retryMs: number;
   /** One more client is always in the middle of a login, on the connection that is kept for administrators. */
