@@ -15,12 +15,13 @@ const numbers = (count: number) => `FROM app.n a, app.n b, app.n c WHERE c.i < 1
 export async function largeTransactions(
   primary: Pod,
   secondary: Pod,
+  concurrent: number,
 ): Promise<Record<string, () => Promise<unknown>>> {
   const [limit] = await primary.sql('SELECT @@group_replication_transaction_size_limit AS bytes');
   const bytes = Math.floor(0.95 * Number(limit?.bytes));
   const rows = Math.floor(bytes / WIDE_BYTES);
   const update = (batch: number) => `UPDATE app.wide${batch} SET v = RANDOM_BYTES(1000)`;
-  const batches = Array.from({ length: BATCHES }, (_, batch) => batch);
+  const batches = Array.from({ length: Math.max(BATCHES, concurrent) }, (_, batch) => batch);
 
   async function atOnce(count: number): Promise<void> {
     const sessions = await Promise.all(batches.slice(0, count).map(() => primary.connect()));
@@ -52,7 +53,6 @@ export async function largeTransactions(
       await holder.query('LOCK TABLES app.wide0 READ');
       await primary.sql(...batches.map(update)).finally(() => holder.destroy());
     },
-    'two at once': () => atOnce(2),
-    'four at once': () => atOnce(4),
+    [`${concurrent} at once`]: () => atOnce(concurrent),
   };
 }

@@ -26,6 +26,7 @@ Prints the memory that the kernel cannot take back, of the member that needs mos
   --seconds N      of writing with all connections (60)
   --mb N           that are written each second during the clone (1)
   --cache PERCENT  how full the cache of Group Replication gets first (99)
+  --at-once N      large transactions that commit together; 4 can kill the primary, which ends the run (2)
   --only archive   the archive function instead: the most resident memory that its process has while it reads transactions of 100 MB
   --help           this text`;
 
@@ -47,6 +48,7 @@ const OPTIONS = {
   seconds: { type: 'string', default: '60' },
   mb: { type: 'string', default: '1' },
   cache: { type: 'string', default: '99' },
+  'at-once': { type: 'string', default: '2' },
   standalone: { type: 'boolean', default: false },
   only: { type: 'string' },
 } as const;
@@ -54,6 +56,7 @@ const OPTIONS = {
 async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const limits = values.limits.split(',').map((limit) => wholeNumber('limits', limit));
   const seconds = wholeNumber('seconds', values.seconds);
+  const atOnce = wholeNumber('at-once', values['at-once']);
   const mb = wholeNumber('mb', values.mb);
   const cache = Math.min(wholeNumber('cache', values.cache, 0), 99) / 100;
   if (values.only !== undefined && values.only !== 'archive')
@@ -62,7 +65,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   console.log(`MySQL ${INSTALLED?.version}`);
   if (values.only) return measureArchive();
   for (const limit of limits)
-    console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone)));
+    console.log(JSON.stringify(await measure(limit, seconds, mb, cache, values.standalone, atOnce)));
 }
 
 async function measureArchive(): Promise<void> {
@@ -92,6 +95,7 @@ async function measure(
   mb: number,
   cache: number,
   standalone: boolean,
+  atOnce: number,
 ): Promise<Row> {
   const groups = Array.from({ length: 3 }, () => new Cgroup(limit - AGENT_MIB));
   await using _ = {
@@ -167,7 +171,9 @@ async function measure(
     await pause(seconds * 1_000);
     tell(writers);
   }
-  for (const [name, run] of Object.entries(standalone ? {} : await largeTransactions(primary, donor))) {
+  for (const [name, run] of Object.entries(
+    standalone ? {} : await largeTransactions(primary, donor, atOnce),
+  )) {
     enter(name);
     await run();
     await Promise.all(pods.map(caughtUp));
