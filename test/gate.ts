@@ -3,7 +3,7 @@ import VERSIONS from './env/versions.json' with { type: 'json' };
 import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
 
 /** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
-const ON_8_4 = `members moment mixed data applier follow-source mysql-57 follow-members restore-comparison accepted-loss
+const ON_8_4 = `workload members moment mixed data applier follow-source mysql-57 follow-members restore-comparison accepted-loss
   follow-workers unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
   crowded dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   shutdown follow-login member-memory`;

@@ -59,7 +59,7 @@ export interface Figures {
   readonly staleness: number;
 }
 
-const isAnswer = (event: AppEvent): boolean =>
+export const isAnswer = (event: AppEvent): boolean =>
   event.kind === 'crowded-out' || (event.kind === 'read' && event.isNewConnection);
 
 export const figuresOf = (history: History): Figures => ({

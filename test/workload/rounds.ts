@@ -4,7 +4,7 @@ import { conditionOf } from '../../src/api/mysql.ts';
 import { messageOf } from '../../src/util/message-of.ts';
 import { eventually } from '../support/eventually.ts';
 import { JOBS } from './app/events.ts';
-import { agedReads, eventsIn, type Figures, figuresOf, isHeartbeat, secondsOf } from './history.ts';
+import { agedReads, type Figures, figuresOf, secondsOf } from './history.ts';
 import {
   type Bounds,
   noFalseCause,
@@ -83,9 +83,7 @@ async function recovery(workload: Workload, killedAt: number): Promise<number> {
     const lastWithout = changes.findLastIndex(({ status }) => status?.nodes?.length !== MEMBERS.length);
     return (lastWithout >= 0 && changes[lastWithout + 1]) || false;
   });
-  await eventually('writes pass', RECOVERY_SECONDS, async () =>
-    eventsIn(workload.since(back.at)).some(isHeartbeat),
-  );
+  await workload.untilServed();
   return secondsOf({ from: killedAt, until: back.at });
 }
 

@@ -7,7 +7,7 @@ const MIN_GAP_SECONDS = 2;
 const MAX_LINE_CHARS = 260;
 /** Of mysqld's own lines, those that mark a step of a restart or of the group. */
 const MILESTONE =
-  /\[ERROR\](?!.*Failed to establish)|ready for connections|unreachable|reachable again|majority|elected|server was declared online|membership changed|super_read_only=OFF|is starting/;
+  /\[ERROR\](?!.*Failed to establish)|mysqld: ready for connections|unreachable|reachable again|majority|elected|server was declared online|membership changed|super_read_only=OFF|is starting/;
 
 async function logOf(at: E2eTest, pod: string): Promise<Note[]> {
   const log = await at

@@ -5,7 +5,7 @@ import type { E2eTest } from '../e2e/support/e2e.ts';
 import { eventually } from '../e2e/support/kubectl.ts';
 import { inMember, podsOf } from '../e2e/support/members.ts';
 import { type AppEvent, CHECKED_TABLES, JOBS } from './app/events.ts';
-import { type History, type Span, secondsOf } from './history.ts';
+import { eventsIn, type History, isAnswer, isHeartbeat, type Span, secondsOf } from './history.ts';
 import { Observer } from './observer.ts';
 import { noLostRow, noOomKill, type OomKills } from './oracles.ts';
 import { type Launch, type Remote, startApplication } from './remote.ts';
@@ -57,6 +57,7 @@ export class Workload implements AsyncDisposable {
     for (const pod of MEMBERS)
       await eventually(`${pod} has the data`, 600, async () => (await this.#sql(pod, last)) !== '');
     await this.application.call('serve', sizes);
+    await this.untilServed();
     const [data, pool, limit] = [sizes.dataBytes, sizes.bufferPoolBytes, sizes.transactionLimitBytes].map(
       (bytes) => `${Math.round(bytes / 1e6)} MB`,
     );
@@ -66,6 +67,14 @@ export class Workload implements AsyncDisposable {
 
   since(from: number): History {
     return { from, until: Date.now(), events: this.#events, statuses: this.observer.statuses };
+  }
+
+  async untilServed(): Promise<void> {
+    const from = Date.now();
+    await eventually('both Services answer', CATCH_UP_SECONDS, async () => {
+      const events = eventsIn(this.since(from));
+      return events.some(isHeartbeat) && events.some(isAnswer);
+    });
   }
 
   get primary(): string {

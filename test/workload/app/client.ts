@@ -1,8 +1,7 @@
 /** A connection of the application, through a Service. */
 import { type Connection, createConnection, type RowDataPacket } from 'mysql2/promise';
 
-const CONNECT_TIMEOUT_MS = 3_000;
-export const REQUEST_TIMEOUT_MS = 10_000;
+const REQUEST_TIMEOUT_MS = 10_000;
 export const JOB_TIMEOUT_MS = 120_000;
 
 export const errnoOf = (error: unknown): number => Number((error as { errno?: number }).errno);
@@ -22,7 +21,7 @@ export class Client implements Disposable {
   }
 
   static async open(uri: string, timeoutMs = REQUEST_TIMEOUT_MS): Promise<Client> {
-    const client = new Client(await createConnection({ uri, connectTimeout: CONNECT_TIMEOUT_MS }), timeoutMs);
+    const client = new Client(await createConnection({ uri, connectTimeout: timeoutMs / 4 }), timeoutMs);
     try {
       client.serverId = await client.number('SELECT @@server_id');
       return client;
