@@ -151,6 +151,7 @@ export const agentName = (cluster: string): string => `${cluster}.mysql-agent`;
 export type PodKind = 'members' | 'jobs' | 'pooler';
 /** With a dot, which a policy that users have written for a Mysql hardly has. */
 export const networkPolicyName = (cluster: string, pods: PodKind): string => `${cluster}.${pods}`;
+export const replicationPolicyName = (cluster: string): string => `${cluster}.replication`;
 export const configMapName = (cluster: string): string => `${cluster}-config`;
 export const disruptionBudgetName = (cluster: string): string => cluster;
 export const podName = (cluster: string, ordinal: number): string => `${cluster}-${ordinal}`;

@@ -5,9 +5,11 @@ import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
 import { aConvergedStage, aStage, isWrite, REF, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import type { PodKind } from '../api/names.ts';
+import { type PodKind, selectorLabels } from '../api/names.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
+import { identityOf } from '../kubernetes/cluster.ts';
 import { networkPolicy } from './desired/network-policies.ts';
+import { admitAdminPort } from './observe/admin-port.ts';
 
 const rulesOf = (kind: PodKind, spec: Partial<MysqlSpec>, settings = {}) =>
   networkPolicy(kind, aMysql({ networkPolicy: {}, ...spec }), { ...someSettings(), ...settings }).spec ??
@@ -27,7 +29,7 @@ test('the policies come and go with the spec, and restart no member', async () =
   assert.deepEqual(names(), []);
   stage.apply({ networkPolicy: { clients: [{ podSelector: {} }, { ipBlock: { cidr: '10.0.0.0/8' } }] } });
   await stage.converged();
-  assert.deepEqual(names().sort(), ['db.jobs', 'db.members', 'db.pooler']);
+  assert.deepEqual(names().sort(), ['db.jobs', 'db.members', 'db.pooler', 'db.replication']);
   stage.requests.length = 0;
   await stage.reconcile();
   assert.deepEqual(stage.requests.filter(isWrite), []);
@@ -37,6 +39,19 @@ test('the policies come and go with the spec, and restart no member', async () =
     [names(), stage.live('Mysql').status.networkPolicy, stage.live('Pod', 'db-0').metadata.uid],
     [[], undefined, uid],
   );
+});
+
+test("a policy that earlier operators do not know admits the group's port, and goes with that of the members", async () => {
+  await using stage = await aConvergedStage({ networkPolicy: {} });
+  const { cluster } = stage.ports;
+  const named = async (name: string) =>
+    (await cluster.list('NetworkPolicy', REF.namespace, {}, signal())).filter(({ metadata }) => metadata.name === name);
+  const denyAll = { spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'] } };
+  assert.ok(admitAdminPort([denyAll, ...(await named('db.replication'))], REF.namespace, [selectorLabels('db')]));
+  const [members = assert.fail()] = await named('db.members');
+  await cluster.delete(identityOf('NetworkPolicy', members), signal());
+  stage.cluster.settle();
+  assert.deepEqual(await named('db.replication'), []);
 });
 
 test('without clients, no rule admits everybody or all ports', () => {

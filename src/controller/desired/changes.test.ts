@@ -28,6 +28,7 @@ const NONE: Children = {
   membersPolicy: undefined,
   jobsPolicy: undefined,
   poolerPolicy: undefined,
+  replicationPolicy: undefined,
   pooler: undefined,
   poolerService: undefined,
   poolerBudget: undefined,

@@ -53,6 +53,7 @@ export function changes(
     pair,
     canVerify,
     liveDoorbell,
+    membersPolicy: children.membersPolicy,
     forPooler: hasOwnPooler(mysql, children) ? children : undefined,
     podRefusal: warnings?.[children.statefulSet?.metadata.uid ?? ''],
     releasedReaders: releasedReaders(children.statefulSet, pods, jobs.pods ?? []),

@@ -6,6 +6,7 @@
 
 import type { Deployment, StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Secret, Service } from 'kubernetes-types/core/v1.d.ts';
+import type { NetworkPolicy } from 'kubernetes-types/networking/v1.d.ts';
 import { hasSeveralMembers, type Mysql } from '../../api/mysql.ts';
 import {
   agentName,
@@ -21,6 +22,7 @@ import {
   poolerName,
   primaryServiceName,
   readServiceName,
+  replicationPolicyName,
   secretName,
   statefulSetName,
   verifyName,
@@ -36,7 +38,7 @@ import { awakeService, doorbell, hasDoorbell } from '../features/sleep/desired-d
 import { type Change, changeTo } from './change.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
-import { networkPolicy } from './network-policies.ts';
+import { networkPolicy, replicationPolicy } from './network-policies.ts';
 import { isOurs } from './owner.ts';
 import type { Pair } from './pair.ts';
 import type { ReleasedReaders } from './script-keys.ts';
@@ -71,6 +73,7 @@ export interface BuildInput {
   /** Why the StatefulSet cannot create a pod. */
   readonly podRefusal?: string | undefined;
   readonly liveDoorbell?: Live<Deployment> | undefined;
+  readonly membersPolicy?: Live<NetworkPolicy> | undefined;
   /** The live objects that those of spec.pooler are built from. Undefined: they are not to be written. */
   readonly forPooler?: ForPooler | undefined;
 }
@@ -202,6 +205,15 @@ const OWNED = {
     name: certificateName,
     change: ({ mysql, pair }: BuildInput, live: Live<Secret> | undefined) => tlsChange(mysql, live, pair),
     whenForeign: 'all',
+  },
+  // before its owner, so that it is deleted first
+  replicationPolicy: {
+    ...policyFor('members'),
+    name: replicationPolicyName,
+    change: ({ mysql, membersPolicy }: BuildInput, live: Live<NetworkPolicy> | undefined) =>
+      hasPolicies(mysql) && membersPolicy && isOurs(mysql, membersPolicy)
+        ? changeTo(mysql, 'NetworkPolicy', replicationPolicy(mysql, membersPolicy), live)
+        : undefined,
   },
   membersPolicy: policyFor('members'),
   jobsPolicy: policyFor('jobs'),
