@@ -45,9 +45,13 @@ test("a policy that earlier operators do not know admits the group's port, and g
   await using stage = await aConvergedStage({ networkPolicy: {} });
   const { cluster } = stage.ports;
   const named = async (name: string) =>
-    (await cluster.list('NetworkPolicy', REF.namespace, {}, signal())).filter(({ metadata }) => metadata.name === name);
+    (await cluster.list('NetworkPolicy', REF.namespace, {}, signal())).filter(
+      ({ metadata }) => metadata.name === name,
+    );
   const denyAll = { spec: { podSelector: {}, policyTypes: ['Ingress', 'Egress'] } };
-  assert.ok(admitAdminPort([denyAll, ...(await named('db.replication'))], REF.namespace, [selectorLabels('db')]));
+  assert.ok(
+    admitAdminPort([denyAll, ...(await named('db.replication'))], REF.namespace, [selectorLabels('db')]),
+  );
   const [members = assert.fail()] = await named('db.members');
   await cluster.delete(identityOf('NetworkPolicy', members), signal());
   stage.cluster.settle();

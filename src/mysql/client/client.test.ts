@@ -112,6 +112,15 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   );
 });
 
+async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {
+  const relays = new AsyncDisposableStack();
+  for (const port of ports) {
+    const relay = createServer((near) => pipeline(near, connect(target, '127.0.0.1'), near, () => undefined));
+    await once(relays.use(relay).listen(port, '127.0.0.1'), 'listening');
+  }
+  return relays;
+}
+
 test('a member replicates on its administrative port only if no policy closes it and the operator gets in there', async () => {
   const [port = 0] = await freePorts(1);
   const adminPort = adminPortOf(port);
@@ -125,17 +134,68 @@ test('a member replicates on its administrative port only if no policy closes it
         return { host: '127.0.0.1', port: `${adminPort}`, address: `127.0.0.1:${from}` };
       return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
     });
-    await using relays = new AsyncDisposableStack();
-    for (const one of listens ? [port, adminPort] : [port]) {
-      const relay = createServer((near) =>
-        pipeline(near, connect(server.port, '127.0.0.1'), near, () => undefined),
-      );
-      await once(relays.use(relay).listen(one, '127.0.0.1'), 'listening');
-    }
+    await using _ = await relaysTo(server.port, listens ? [port, adminPort] : [port]);
     const member = { ...memberAt(0), ...(isClosed && { isAdminPortClosed: isClosed }) };
     await membersAt(() => port).bootstrap(member, ACCESS, { expected: '' }, signal);
     assert.ok(server.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${to}'`));
   }
+});
+
+const asksForEndpoint = (statement: string) =>
+  statement.startsWith('SELECT IF(@@global.group_replication_local_address');
+const aSeed = (address?: string) =>
+  scriptedServer('8.4.3', (statement) => {
+    if (statement.includes('communication_stack')) return { stack: 'MYSQL' };
+    return address && asksForEndpoint(statement) ? { address } : undefined;
+  });
+
+test('a group that uses administrative ports is joined only through those', async () => {
+  await using joiner = await aSeed();
+  await using old = await aSeed();
+  await using current = await aSeed('127.0.0.1:33062');
+  const members = membersAt(({ ordinal }) => [joiner, old, current][ordinal]?.port ?? assert.fail());
+  await members.join(memberAt(0), ACCESS, [memberAt(1), memberAt(2)], signal);
+  assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
+});
+
+test('a joiner that was refused on its administrative port falls back, unless its group uses that port', async () => {
+  const [port = 0] = await freePorts(1);
+  const address = `127.0.0.1:${adminPortOf(port)}`;
+  for (const [message, ofGroup, fallsBack] of [
+    ['[GCS] Error connecting to all peers.', undefined, true],
+    ['[GCS] Error connecting to all peers.', '127.0.0.1:33062', false],
+    ['This member has more executed transactions', undefined, false],
+  ] as const) {
+    await using seed = await aSeed(ofGroup);
+    await using joiner = await scriptedServer('8.4.3', (statement) => {
+      if (statement.includes('communication_stack')) return { stack: 'MYSQL' };
+      if (statement.includes('starts.times')) return { message, times: '1', ago: '60' };
+      if (statement.startsWith('SELECT @@admin_address'))
+        return { host: '127.0.0.1', port: `${adminPortOf(port)}`, address };
+      return asksForEndpoint(statement) ? { address } : undefined;
+    });
+    await using _ = await relaysTo(joiner.port, [port, adminPortOf(port)]);
+    await membersAt(({ ordinal }) => (ordinal ? seed.port : port)).join(
+      memberAt(0),
+      ACCESS,
+      [memberAt(1)],
+      signal,
+    );
+    assert.equal(
+      joiner.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${port}'`),
+      fallsBack,
+    );
+  }
+});
+
+test('a joiner that reaches no seed names the ports', async () => {
+  const message =
+    'Failed to establish MySQL client connection in Group Replication. Error establishing connection.';
+  await using server = await scriptedServer('8.4.3', (statement) =>
+    statement.includes('starts.times') ? { message, times: '1', ago: '9' } : undefined,
+  );
+  const [report] = await membersAt(() => server.port).report([memberAt(0)], ACCESS, signal);
+  assert.match(String(report?.answered && report.trouble), /closes 33062, open it/);
 });
 
 test('a member in ERROR is stopped, then begins a timeline and starts the group; clients can write nothing in between', async () => {

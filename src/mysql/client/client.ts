@@ -6,7 +6,7 @@ import { Permanent, Retryable } from '../../errors.ts';
 import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
-import { adminEndpointOf, chooseGroupPort, endpoint } from '../group/admin-port.ts';
+import { adminEndpointOf, chooseGroupPort, endpoint, hasFailedOnAdminPort } from '../group/admin-port.ts';
 import { alignPreemptiveGc, hasPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
@@ -165,9 +165,11 @@ export class MysqlMembers implements Members {
       const group = dialect.clone ? await this.#askGroup(seeds, access) : undefined;
       const stack = group && newestStack(dialect) !== 'XCOM' ? group.stack : 'XCOM';
       await clearError(session);
-      const addresses = [group?.adminEndpoint ?? [], this.#addresses(seeds, stack)].flat();
-      await prepare(session, access, addresses.join(','));
-      await this.#speak(stack, member, access, session);
+      // Through an SQL port, the group would admit a joiner that cannot reach these, and could lose its majority
+      const adminSeeds = group?.adminEndpoints.join(',');
+      const fallsBack = !adminSeeds && (await hasFailedOnAdminPort(session));
+      await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
+      await this.#speak(stack, fallsBack ? { ...member, isAdminPortClosed: true } : member, access, session);
       if (group) {
         await alignPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
@@ -283,14 +285,14 @@ export class MysqlMembers implements Members {
   }
 
   /** What the group of these members speaks and holds. One answer is enough. */
-  #askGroup(
+  async #askGroup(
     seeds: readonly Member[],
     access: Access,
   ): Promise<{
     stack: Stack;
     executed: string;
     hasPreemptiveGc: boolean;
-    adminEndpoint: string | undefined;
+    adminEndpoints: readonly string[];
   }> {
     const answers = seeds.map((seed) =>
       this.#ask(seed, access, undefined, async (session) => ({
@@ -300,9 +302,11 @@ export class MysqlMembers implements Members {
         adminEndpoint: await adminEndpointOf(session),
       })),
     );
-    return Promise.any(answers).catch((cause: unknown) => {
+    const first = await Promise.any(answers).catch((cause: unknown) => {
       throw new Retryable('no member of the group tells how to reach it', { cause });
     });
+    const all = await Promise.all(answers.map((answer) => answer.catch(() => undefined)));
+    return { ...first, adminEndpoints: all.flatMap((answer) => answer?.adminEndpoint ?? []) };
   }
 
   async #speak(stack: Stack, member: Member, access: Access, session: MemberSession): Promise<void> {

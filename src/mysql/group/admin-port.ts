@@ -5,6 +5,7 @@ import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { newestStack } from './stack.ts';
 import { IS_STANDALONE } from './standalone.ts';
+import { startTrouble } from './start-trouble.ts';
 
 const LOCAL_ADDRESS = '@@global.group_replication_local_address';
 const IS_ON_ADMIN_PORT = `${LOCAL_ADDRESS} LIKE CONCAT('%:', @@admin_port)`;
@@ -24,6 +25,16 @@ export const adminEndpointOf = async ({ server, dialect }: MemberSession): Promi
   newestStack(dialect) === 'MYSQL'
     ? server.value(`SELECT IF(${IS_ON_ADMIN_PORT}, ${LOCAL_ADDRESS}, NULL)`)
     : undefined;
+
+/**
+ * Its last join, with that address, failed in group communication. A group refuses a joiner to which it cannot
+ * connect back, as under a firewall that the operator does not see.
+ */
+export async function hasFailedOnAdminPort(session: MemberSession): Promise<boolean> {
+  if (!(await adminEndpointOf(session))) return false;
+  const { refused, trouble = '' } = (await startTrouble(session)) ?? {};
+  return refused !== undefined && trouble.startsWith('[GCS]');
+}
 
 /** Before a start. A group may have members on either port. */
 export async function chooseGroupPort(

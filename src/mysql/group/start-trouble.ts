@@ -1,5 +1,6 @@
 /** Why a member that is not ONLINE could not start, by its error log and by the note of the last command. */
 
+import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
 import type { MemberAnswer, Refusals } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { redactedLog } from '../sql/redact.ts';
@@ -11,6 +12,13 @@ export const NO_DONOR = 'No valid or ONLINE members exist to get the missing dat
 const LOGS_PURGED = /error 1236 .*purged/s;
 export const needsClone = (trouble: string): boolean =>
   trouble.startsWith(NO_DONOR) || LOGS_PURGED.test(trouble);
+
+/** MY-013780, which names no port. */
+const NO_CONNECTION =
+  /^(Failed to establish MySQL client connection in Group Replication)\. Error establishing.*/s;
+const PORTS_ADVICE =
+  `members must reach each other on ports ${SQL_PORT} and ${ADMIN_PORT}. If a firewall or mesh closes ${ADMIN_PORT},` +
+  ' open it, or set spec.config.admin_address to 127.0.0.1 and delete the pods of all members';
 
 const MOST_NAMED = 5;
 
@@ -34,7 +42,12 @@ export async function startTrouble(
       }
     : byLog;
   const words = redactedLog(unwrapped(noted?.message ?? String(logged?.message ?? '')));
-  return { refused, trouble: refused ? await withPersisted(words, session) : words };
+  return {
+    refused,
+    trouble: refused
+      ? await withPersisted(words.replace(NO_CONNECTION, `$1: ${PORTS_ADVICE}`), session)
+      : words,
+  };
 }
 
 /** A plugin's message without the words that the server puts around it. */

@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { Server } from '../../../src/agent/adapters/server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { APP, Crowd } from '../support/crowd.ts';
-import { ACCESS, Machine, membersOf } from '../support/group.ts';
+import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
@@ -125,4 +125,21 @@ describe('a group without a free connection', {
     await pods[1].setSecret('another', ACCESS.replication.password, 'root');
     await eventually('it is set', 60, () => answerOf(pods[1], access));
   });
+});
+
+test('admin_address in spec.config keeps replication on the SQL port', {
+  skip: noMysqld || without('administrative interface', '8.0.27'),
+}, async () => {
+  await using machine = await Machine.create();
+  const pod = await machine.prepared(0);
+  // here, 127.0.0.1 is the pod's address
+  await pod.configure({ admin_address: '127.0.0.2' });
+  pod.start();
+  await answers(pod);
+  await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, signal);
+  await eventually('it is ONLINE', 60, async () => (await stateOf(pod)) === 'ONLINE');
+  const [own] = await pod.sql(
+    'SELECT @@group_replication_local_address AS address, @@group_replication_advertise_recovery_endpoints AS donor',
+  );
+  assert.deepEqual([own?.address, own?.donor], [`127.0.0.1:${pod.port}`, 'DEFAULT']);
 });
