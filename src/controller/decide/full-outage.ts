@@ -43,11 +43,12 @@ export const busyMembers: Rule = (facts) => {
     ({ name, deleting, answer }) =>
       answer?.cloning || (deleting && (answer || !facts.acceptedLosses.has(name))),
   );
+  const cloning = busy.filter(({ answer, trouble }) => answer?.cloning && trouble);
   return busy.length === 0
     ? undefined
     : {
         state: withoutGroup(facts),
-        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.`,
+        message: `Waiting for ${names(busy)}: a clone or a deletion is under way.${cloning.length > 0 ? ` ${troubles(cloning)}.` : ''}`,
         transitional: true,
       };
 };
