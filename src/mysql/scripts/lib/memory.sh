@@ -22,7 +22,7 @@ between() { # between LEAST MOST VALUE
 configured() { # configured PATTERN: whether spec.config has such a line. In a restarted container, the one that the pod has kept (options.sh)
   local file=$RUN/shared.cnf
   [ -e "$file" ] || file=$CONFIG/my.cnf
-  [[ $(<"$file") =~ $'\n'(loose_)?$1 ]]
+  [[ $(<"$file") =~ '# spec'.*$'\n'(loose_)?$1 ]]
 }
 server_mib() { # server_mib LIMIT_MIB CONNECTIONS: for the server itself. From 2 to 4 GiB that is tight, and only for the settings that were measured
   local tight=$(($1 < 2048 ? 690 : $1 / 8 + 438)) ample=$(($1 < 2048 ? 690 : 950))
