@@ -5,6 +5,7 @@ import type { MemberReport } from '../../../mysql/members.ts';
 import { decide } from '../../decide/decide.ts';
 import { factsOf } from '../../facts/facts.ts';
 import { statusOf } from '../../report/status.ts';
+import { readersOf } from './decide.ts';
 
 function reconcile(cluster: ClusterBuilder, says: Record<number, object> = {}, seconds = 0) {
   const observed = cluster.observed();
@@ -47,4 +48,17 @@ test('the loss of a member that is only busy is never offered', () => {
     assert.match(afterAnHour(says), /db-1 is running and has its data/);
     assert.doesNotMatch(afterAnHour(says), /accept-data-loss/);
   }
+});
+
+test('the primary serves reads until the pod of a secondary is ready', () => {
+  const observed = aCluster().online().observed();
+  const readersWith = (...ready: string[]) => {
+    const pods = observed.pods.map((pod) => {
+      const conditions = [{ type: 'Ready', status: ready.includes(pod.metadata.name) ? 'True' : 'False' }];
+      return { ...pod, status: { ...pod.status, conditions } };
+    });
+    return readersOf(factsOf({ ...observed, pods })).map(({ ordinal }) => ordinal);
+  };
+  assert.deepEqual(readersWith('db-0'), [1, 2, 0]);
+  assert.deepEqual(readersWith('db-0', 'db-2'), [1, 2]);
 });

@@ -1,16 +1,24 @@
 /** Members that are behind: they get no reads, are the last choice for a primary, and the status names them. */
+
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
 import type { Rule } from '../../decide/conclusion.ts';
 import { names } from '../../decide/sentences.ts';
+import { publishesUnready } from '../../decide/unready-readers.ts';
 import { isTakingOver } from '../../facts/blocked.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import { backlogOf } from './facts.ts';
 
+const isUnready = ({ pod }: MemberView): boolean =>
+  pod?.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'False') ?? false;
+
 /** The members behind the read Service. A label decides, and not readiness, so lag never holds up a drain. */
-export function readersOf({ online, primary }: Facts): readonly MemberView[] {
+export function readersOf(facts: Facts): readonly MemberView[] {
+  const { online, primary } = facts;
   const fresh = online.filter((view) => view !== primary && !view.lag.isLagging);
-  return fresh.length > 0 || !primary ? fresh : [primary];
+  // the probe finds a member ready only some time after it has rejoined
+  const isServed = fresh.some((view) => !isUnready(view) || publishesUnready(facts));
+  return isServed || !primary ? fresh : [...fresh, primary];
 }
 
 /** Of equally fresh ones, the first. */
