@@ -42,6 +42,16 @@ const HAS_LOCKED_TABLES = `${countOf('lock_tables')} > ${countOf('unlock_tables'
 /** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
 const IS_READ_LOCAL = `held.LOCK_TYPE = 'SHARED_READ' AND wanted.LOCK_TYPE IN (${WRITES}) AND ${HAS_LOCKED_TABLES}`;
 
+const statementStartOf = (thread: string): string =>
+  `(SELECT MIN(TIMER_START) FROM performance_schema.events_statements_current
+    WHERE THREAD_ID = ${thread}.THREAD_ID AND END_EVENT_ID IS NULL)`;
+const BEGAN_LATER = `IFNULL(${statementStartOf('h')} > ${statementStartOf('w')}, FALSE)`;
+const unquoted = (text: string): string => `LOWER(REPLACE(CONVERT(${text} USING utf8mb4), '\`', ''))`;
+const FLUSH = unquoted('w.PROCESSLIST_INFO');
+/** The server cuts off a long statement. */
+const NAMES_OTHER_TABLES = `IFNULL(${FLUSH} RLIKE '^flush +tables? +[a-z0-9_]' AND LENGTH(w.PROCESSLIST_INFO) < 1000
+  AND LOCATE(${unquoted('held.OBJECT_NAME')}, SUBSTRING(${FLUSH}, LENGTH('flush tables '))) = 0, FALSE)`;
+
 const select = (object: string): string =>
   `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user, ${object} AS object`;
 const OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
@@ -61,8 +71,8 @@ const QUERIES = {
     JOIN performance_schema.metadata_locks held ON held.OBJECT_TYPE = 'TABLE' AND held.LOCK_STATUS = 'GRANTED'
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
     WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE
-      AND held.OBJECT_SCHEMA <> 'performance_schema'
-      AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 OR ${HAS_LOCKED_TABLES})`,
+      AND held.OBJECT_SCHEMA <> 'performance_schema' AND NOT ${NAMES_OTHER_TABLES}
+      AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 AND NOT ${BEGAN_LATER} OR ${HAS_LOCKED_TABLES})`,
   /** On a donor, DDL waits for some stages of the clone. Only information_schema shows that state. */
   clone: `${select("'the data files, for a clone'")} FROM performance_schema.threads w
     JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone'

@@ -94,12 +94,32 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
       assert.deepEqual(await Promise.all([harmless, ...holders].map(isOpen)), [true, false, false]);
     });
 
-  test('gets past a report that FLUSH TABLES waits for', async () => {
+  test('gets past a report that FLUSH TABLES waits for, and spares a later one', async () => {
+    await isApplied('CREATE TABLE app.later LIKE app.t');
+    await isApplied('INSERT INTO app.later VALUES (1, 1)');
+    await configure(3_600);
     const report = await session(first);
     report.query('SELECT SLEEP(600) FROM app.t').catch(() => undefined);
     await finds(first, "threads WHERE PROCESSLIST_STATE = 'User sleep'");
-    await isApplied('FLUSH TABLES');
-    assert.equal(await isOpen(report), false);
+    const later = await session(first);
+    await primary.sql('FLUSH TABLES');
+    await finds(first, "threads WHERE PROCESSLIST_STATE = 'Waiting for table flush'");
+    later.query('SELECT SLEEP(600) FROM app.later').catch(() => undefined);
+    await finds(first, `threads WHERE PROCESSLIST_ID = ${later.threadId} AND PROCESSLIST_TIME > 4`);
+    await configure(0);
+    await isApplied('DO 0');
+    await first.sql(`KILL QUERY ${later.threadId}`);
+    assert.deepEqual([await isOpen(report), await isOpen(later)], [false, true]);
+  });
+
+  test('spares a report on a table that FLUSH TABLES does not name', async () => {
+    const [report, other] = [await session(first), await session(first)];
+    other.query('SELECT SLEEP(600) FROM app.later').catch(() => undefined);
+    report.query('SELECT SLEEP(600) FROM app.t').catch(() => undefined);
+    await finds(first, "threads WHERE PROCESSLIST_STATE = 'User sleep' HAVING COUNT(*) = 2");
+    await isApplied('FLUSH TABLES `app`.`t`');
+    await first.sql(`KILL QUERY ${other.threadId}`);
+    assert.deepEqual([await isOpen(report), await isOpen(other)], [false, true]);
   });
 
   test('gets past the clone of a backup', async () => {

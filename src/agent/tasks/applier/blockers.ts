@@ -61,8 +61,8 @@ export class Blockers {
     try {
       for (const one of this.#known.values()) {
         if (one.isKilled || !(isElected || isOverdue(one))) continue;
-        if (await this.#port.kill(one.holder)) ended.push(one);
-        one.isKilled = true;
+        one.isKilled = await this.#port.kill(one.holder);
+        if (one.isKilled) ended.push(one);
       }
     } finally {
       if (ended.length > 0) this.#report(describe(ended));

@@ -16,7 +16,7 @@ export interface ApplierPort {
   backlog(isFull: boolean): Promise<Backlog>;
   /** The sessions for which any applier of this server waits. */
   blockers(): Promise<readonly LockWait[]>;
-  /** On the connection that has found it: after a restart, the id is a stranger's. False: it had ended. */
+  /** On the connection that has found it: after a restart, the id is a stranger's. False: gone, or spared. */
   kill(session: number): Promise<boolean>;
   /** group_replication_member_weight. */
   weight(): Promise<number>;

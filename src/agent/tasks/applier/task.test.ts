@@ -2,12 +2,14 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { DOWN, OFFLINE, PRIMARY, SECONDARY, TaskRun } from '../../../../test/support/agent.ts';
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
+import { follow } from '../../../mysql/protocol/follow.ts';
 import { type Arrival, stillWaiting } from './backlog.ts';
 import { watchingApplier } from './task.ts';
 
 function aMember(settings = {}) {
   const server = { applied: 0, received: 0, weight: 50, isFollower: false, holders: [] as number[] };
   const killed: number[] = [];
+  const spared = new Set<number>();
   const run = new TaskRun((context) =>
     watchingApplier(context, {
       settings: () => ({ ...DEFAULT_REPLICATION, ...settings }),
@@ -15,7 +17,7 @@ function aMember(settings = {}) {
       backlog: async () => ({ applied: server.applied, pending: server.received - server.applied }),
       blockers: async () =>
         server.holders.map((holder) => ({ waiter: 1, holder, user: 'app', object: 'table a.t' })),
-      kill: async (id) => killed.push(id) > 0,
+      kill: async (id) => !spared.has(id) && killed.push(id) > 0,
       weight: async () => server.weight,
       async setWeight(weight) {
         server.weight = weight;
@@ -30,7 +32,7 @@ function aMember(settings = {}) {
       await run.ticks(1, status);
     }
   }
-  return { server, killed, run, writes, lag: () => run.publisher.published('lag') };
+  return { server, killed, spared, run, writes, lag: () => run.publisher.published('lag') };
 }
 const STUCK = 1e6;
 
@@ -103,6 +105,29 @@ describe('a session that blocks the applier', () => {
     await writes(1, STUCK);
     assert.deepEqual(killed, [7, 9]);
   });
+
+  test('is ended later if it had to be spared, as on a full volume', async () => {
+    const { writes, server, killed, spared } = aMember();
+    server.holders = [7];
+    spared.add(7);
+    await writes(40, STUCK);
+    spared.clear();
+    await writes(2, STUCK);
+    assert.deepEqual(killed, [7]);
+  });
+
+  for (const [when, channel, ended] of [
+    ['is ended once the channel is behind by the grace period', 'running 30 - - -', [7]],
+    ['is ended at the cutover', 'running 0 - applying -', [7]],
+    ['stays while a promotion waits for its source', 'running 10 - writable -', []],
+  ] as const)
+    test(`of a follower ${when}`, async () => {
+      const { writes, server, killed, run } = aMember();
+      [server.holders, server.isFollower] = [[7], true];
+      run.publisher.publish('follow', follow.read(channel));
+      await writes(7, 0, PRIMARY);
+      assert.deepEqual(killed, ended);
+    });
 
   test('is named while a long grace period lets it stay', async () => {
     const { writes, server, lag } = aMember({ applierGracePeriodSeconds: 600 });

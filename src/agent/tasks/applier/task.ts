@@ -39,6 +39,14 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
       waiting = stillWaiting(waiting, await port.backlog(false), tick.now).filter(({ at }) => at < tick.now);
   }
 
+  /** Of a follower's primary. At the cutover nobody can write on either side, so no grace period is left. */
+  function channelLagMs(): number {
+    const channel = published('follow');
+    if (!channel || !port.isFollower()) return 0;
+    if (channel.awaited === 'applying') return Number.POSITIVE_INFINITY;
+    return channel.lagSeconds * 1_000;
+  }
+
   async function unblock(tick: Tick): Promise<void> {
     const lagMs = lagMsAt(tick.now);
     // 5.7 shows no election, and takes writes while it has a backlog
@@ -47,7 +55,7 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     const hasOtherChannel = (): boolean => (isPrimary(tick) ? port.isFollower() : tick.state !== 'ONLINE');
     const isDue = tick.isFull || blockers.description !== '';
     if (isElected || lagMs > 0 || (isDue && hasOtherChannel()))
-      await blockers.endOverdue(tick.now, lagMs, isElected);
+      await blockers.endOverdue(tick.now, Math.max(lagMs, channelLagMs()), isElected);
     else blockers.forget();
   }
 

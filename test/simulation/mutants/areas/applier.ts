@@ -22,8 +22,15 @@ export const applier: readonly Guard[] = [
   {
     name: 'applier-own-channel',
     against: "sessions on a primary are ended for a user's own channel",
-    find: 'port.isFollower()',
-    replace: 'true',
+    find: '? port.isFollower()',
+    replace: '? true',
+    ...TASK,
+  },
+  {
+    name: 'applier-cutover',
+    against: "a follower's readers lose their grace period while the source still takes writes",
+    find: "channel.awaited === 'applying'",
+    replace: 'channel.awaited',
     ...TASK,
   },
   {
