@@ -50,6 +50,13 @@ describe('a secondary that cannot apply', () => {
     assert.match(message, /db-2 cannot apply \S+:9 \(error 1396\)\. Rebuilding db-2/);
   });
 
+  test('waits for a member that was just cloned, but not for one that was cloned long ago', () => {
+    const cluster = aCluster().inView('v', [0], { primary: 0 }).offline(1).offline(2);
+    twice(cluster, [{}, stuck(), stuck()]);
+    const clonesAfter = (minutes: number) => twice(cluster.silent(1), [{}, {}, stuck()], minutes).commands;
+    assert.deepEqual([clonesAfter(5), clonesAfter(61)], [[], CLONE]);
+  });
+
   const DOUBTS: Record<string, readonly Says[]> = {
     'it has had an unlogged write': [{}, {}, stuck(SIGN)],
     'its agent remembers one': [{}, {}, stuck({ agent: { unlogged: '{"marks":{"set":"1"}}' } })],

@@ -1,7 +1,7 @@
 /** Clones the primary into a member that is not errant and still lacks its data. */
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
-import { timestamp } from '../../api/timestamp.ts';
+import { millisOf, timestamp } from '../../api/timestamp.ts';
 import { applierTrouble } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -56,11 +56,17 @@ function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
     : { ...about, count: nextCount(view, facts), time: timestamp(facts.at) };
 }
 
+/** A member that stays away for longer without cloning or recovering has other trouble. */
+const RETURN_MS = 3_600_000;
+
 /** Its clone has begun, and it has neither joined nor failed since. */
-const isReturning = (view: MemberView, facts: Facts): boolean =>
-  lastRebuild(facts, view.name) !== undefined &&
-  !view.steady &&
-  (!view.answer?.applierError || view.answer.cloning);
+function isReturning({ name, steady, state, answer }: MemberView, facts: Facts): boolean {
+  const last = lastRebuild(facts, name);
+  if (!last || steady) return false;
+  if (answer?.cloning) return true;
+  const isRecent = facts.at.getTime() - Math.max(millisOf(last.time), answer?.clonedAt ?? 0) < RETURN_MS;
+  return !answer?.applierError && (isRecent || state === 'RECOVERING');
+}
 
 /**
  * Only the primary is certain to have what clients see. The member leaves a group only while the rest of it is
