@@ -49,6 +49,11 @@ test('npm run bench:tenants archives beside four stalled stores', { skip: noMysq
   assert.equal(archived, 1);
 });
 
+test('npm run bench:crowded compares an empty server with a crowded one', { skip: noMysqld }, async () => {
+  const line = await lastLineOf('bench:crowded', '--members 1 --tables 5 --sessions 5 --seconds 10');
+  assert.match(line, /in the server( +\d+\.\d\d){3}/);
+});
+
 test('npm run bench:fleet counts the requests of its failovers', async () => {
   const { mysqls, requests, peakMiB } = JSON.parse(await lastLineOf('bench:fleet', '--mysqls 2 --speed 20'));
   assert.ok(mysqls === 2 && requests > 0 && peakMiB > 0);

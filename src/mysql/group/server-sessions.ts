@@ -8,7 +8,7 @@ import { v84 } from '../dialects/v84.ts';
 import { serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
-import { type LockWait, readLockWaits } from './lock-waits.ts';
+import { type LockWait, readApplierBlockers, readLockWaits } from './lock-waits.ts';
 import { START, STOP } from './start-stop.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -133,12 +133,16 @@ const noneIfRefused = (error: unknown): [] => {
   return [];
 };
 
-/** Only metadata locks: DDL gives up on a row lock by itself, and the group's applier does not wait for one. */
+/** For a client's DDL only metadata locks count: it gives up on a row lock by itself. */
 async function waitsAmong(rows: Rows, sessions: readonly Row[]): Promise<LockWait[]> {
   const ids = sessions
-    .filter(({ waits, ddl, applies }) => isSet(waits) && (isSet(ddl) || isSet(applies)))
+    .filter(({ waits, ddl, applies }) => isSet(waits) && isSet(ddl) && !isSet(applies))
     .map(({ id }) => Number(id));
-  return ids.length > 0 ? readLockWaits(rows, `w.PROCESSLIST_ID IN (${ids})`).catch(noneIfRefused) : [];
+  const isBehind = sessions.some((row) => isSet(row.applies) && kindOf(row));
+  return [
+    ...(ids.length > 0 ? await readLockWaits(rows, `w.PROCESSLIST_ID IN (${ids})`).catch(noneIfRefused) : []),
+    ...(isBehind ? await readApplierBlockers(rows, true).catch(noneIfRefused) : []),
+  ];
 }
 
 /** A server that cannot tell, as 5.7, must not keep its primary from moving. */
