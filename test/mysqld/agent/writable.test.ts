@@ -220,6 +220,10 @@ describe('writes', { skip, concurrency: 2 }, () => {
       await primary.sql('LOCK INSTANCE FOR BACKUP', 'INSERT INTO app.t (text) VALUES (SLEEP(5))');
       // the successor cannot apply its backlog, and stays read-only
       const { server: holder } = await sessionOn(secondary);
+      // its agent would end a holder that it can see
+      await holder.query(
+        "UPDATE performance_schema.setup_instruments SET ENABLED = 'NO' WHERE NAME = 'wait/lock/metadata/sql/mdl'",
+      );
       await holder.query('LOCK TABLES app.t READ');
       await primary.sql(INSERT);
       const switched = (await sessionOn(secondary)).server.query(

@@ -195,6 +195,16 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     await primary.sql('DELETE FROM app.written');
     const isEmpty = async () => (await secondary.sql('SELECT 1 FROM app.written')).length === 0;
     await eventually('row locks do not hold the applier', 20, isEmpty);
+    // except those of a read-only transaction
+    const report = await session(
+      secondary,
+      'START TRANSACTION READ ONLY',
+      'SELECT id FROM app.t FOR SHARE',
+      'DO 0',
+    );
+    await primary.sql("INSERT INTO app.t (text) VALUES ('late')");
+    await eventually('the report is ended', 20, async () => (await endedAtOnce()).length > 0);
+    assert.equal(await isOpen(report), false);
   });
 
   test("tells the operator's and the agent's sessions from those of a person in the pod", async () => {
