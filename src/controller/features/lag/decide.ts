@@ -3,7 +3,7 @@
 import { DEFAULT_REPLICATION } from '../../../mysql/protocol/applier.ts';
 import type { Rule } from '../../decide/conclusion.ts';
 import { names } from '../../decide/sentences.ts';
-import { publishesUnready } from '../../decide/unready-readers.ts';
+import { needsUnreadyReaders, publishesUnready } from '../../decide/unready-readers.ts';
 import { isTakingOver } from '../../facts/blocked.ts';
 import type { Facts } from '../../facts/facts.ts';
 import type { MemberView } from '../../facts/member-view.ts';
@@ -17,7 +17,9 @@ export function readersOf(facts: Facts): readonly MemberView[] {
   const { online, primary } = facts;
   const fresh = online.filter((view) => view !== primary && !view.lag.isLagging);
   // the probe finds a member ready only some time after it has rejoined
-  const isServed = fresh.some((view) => !isUnready(view) || publishesUnready(facts));
+  const isServed = fresh.some(
+    (view) => !isUnready(view) || publishesUnready(facts) || needsUnreadyReaders(facts),
+  );
   return isServed || !primary ? fresh : [...fresh, primary];
 }
 
