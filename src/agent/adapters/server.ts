@@ -3,10 +3,11 @@
 import { existsSync } from 'node:fs';
 import { dialectFor } from '../../mysql/dialect.ts';
 import type { Dialect } from '../../mysql/dialects/dialect.ts';
-import { IS_TAKING_OVER, NEVER_WAIT_FOR_GROUP } from '../../mysql/group/election.ts';
+import { IS_TAKING_OVER } from '../../mysql/group/election.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
+import { NEVER_WAIT_FOR_GROUP } from '../../mysql/sql/preamble.ts';
 import type { Queryable, Row, Sql } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { inSession, Session } from '../../mysql/sql/session.ts';

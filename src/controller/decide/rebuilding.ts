@@ -1,7 +1,7 @@
 /** Clones the primary into a member that is not errant and still lacks its data. */
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
-import { millisOf, timestamp } from '../../api/timestamp.ts';
+import { timestamp } from '../../api/timestamp.ts';
 import { applierTrouble } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -9,6 +9,7 @@ import { type Answering, isAnswering, isErrant, type MemberView } from '../facts
 import {
   canCloneFrom,
   cloneObstacle,
+  endOf,
   healingObstacle,
   isRequestServed,
   lastRebuild,
@@ -60,11 +61,12 @@ function recordFor(view: Answering, facts: Facts): Rebuild | undefined {
 const RETURN_MS = 3_600_000;
 
 /** Its clone has begun, and it has neither joined nor failed since. */
-function isReturning({ name, steady, state, answer }: MemberView, facts: Facts): boolean {
+function isReturning(view: MemberView, facts: Facts): boolean {
+  const { name, steady, state, answer } = view;
   const last = lastRebuild(facts, name);
   if (!last || steady) return false;
   if (answer?.cloning) return true;
-  const isRecent = facts.at.getTime() - Math.max(millisOf(last.time), answer?.clonedAt ?? 0) < RETURN_MS;
+  const isRecent = facts.at.getTime() - endOf(last, view) < RETURN_MS;
   return !answer?.applierError && (isRecent || state === 'RECOVERING');
 }
 

@@ -3,6 +3,7 @@ import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
 import { count, type GtidSet, parseGtidSet, subtract } from '../../mysql/gtid.ts';
 import type { MemberReport } from '../../mysql/members.ts';
+import { isServer } from './pod-trouble.ts';
 
 const STEP_PERCENT = 5;
 /** A shorter backlog is gone within seconds. */
@@ -17,7 +18,7 @@ const roughly = (value: number): number => value - (value % 10 ** (String(value)
 /** Of a member on its way into the group. Undefined: there is nothing to tell. */
 export function progressOf(report: MemberReport, pod: Pod, groupHas: GtidSet, now: Date): string | undefined {
   if (!report.answered) {
-    const server = pod.status?.containerStatuses?.find(({ name }) => name === SERVER_CONTAINER);
+    const server = pod.status?.containerStatuses?.find(isServer);
     const isLate = now.getTime() - Date.parse(server?.state?.running?.startedAt ?? '') > USUAL_START_MS;
     // a server takes no connection before its recovery is over
     return report.busy === 'restarting' && isLate

@@ -23,8 +23,8 @@ export const lastRebuild = ({ observed }: Facts, member: string | undefined): Re
   observed.mysql.status?.rebuilds?.find(({ name }) => name === member);
 
 /** Counted from the end of the clone, which may take longer than a pause. */
-const endOf = ({ time }: Rebuild, { answer }: Answering): number =>
-  Math.max(millisOf(time), answer.clonedAt ?? 0);
+export const endOf = ({ time }: Rebuild, { answer }: MemberView): number =>
+  Math.max(millisOf(time), answer?.clonedAt ?? 0);
 
 /** The place of the member's next clone in its series. */
 export function nextCount(view: Answering, facts: Facts): number {

@@ -16,11 +16,11 @@ export interface LockWait {
 const MOST = 500;
 
 /** A condition on the waiting thread `w`: it applies transactions for any channel. */
-export const IS_APPLIER =
+const IS_APPLIER =
   "w.NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql', 'thread/sql/slave_worker', 'thread/sql/slave_sql')";
-/** The server's own threads are never named as holders: nobody may end them. */
-const IS_CLIENT =
-  "(h.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR h.NAME = 'thread/sql/event_worker')";
+/** A condition on the thread with this alias: it is none of the server's own, which nobody may end. */
+export const isClient = (thread: string): string =>
+  `(${thread}.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR ${thread}.NAME = 'thread/sql/event_worker')`;
 
 const WRITES = "'SHARED_WRITE', 'SHARED_WRITE_LOW_PRIO'";
 const NO_WRITES = "'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'";
@@ -35,12 +35,14 @@ const excludes = (one: string, other: string): string =>
 const IS_AHEAD = `held.LOCK_STATUS = 'PENDING' AND held.LOCK_TYPE IN ('SHARED', 'EXCLUSIVE', ${NO_WRITES})
   AND wanted.LOCK_TYPE IN ('INTENTION_EXCLUSIVE', 'SHARED_READ', ${WRITES})`;
 
-const countOf = (type: string): string =>
+const countOf = (thread: string, type: string): string =>
   `(SELECT COUNT_STAR FROM performance_schema.events_statements_summary_by_thread_by_event_name
-    WHERE THREAD_ID = h.THREAD_ID AND EVENT_NAME = 'statement/sql/${type}')`;
-const HAS_LOCKED_TABLES = `${countOf('lock_tables')} > ${countOf('unlock_tables')}`;
+    WHERE THREAD_ID = ${thread}.THREAD_ID AND EVENT_NAME = 'statement/sql/${type}')`;
+/** A condition on a row of performance_schema.threads, by its alias. */
+export const hasLockedTables = (thread: string): string =>
+  `${countOf(thread, 'lock_tables')} > ${countOf(thread, 'unlock_tables')}`;
 /** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
-const IS_READ_LOCAL = `held.LOCK_TYPE = 'SHARED_READ' AND wanted.LOCK_TYPE IN (${WRITES}) AND ${HAS_LOCKED_TABLES}`;
+const IS_READ_LOCAL = `held.LOCK_TYPE = 'SHARED_READ' AND wanted.LOCK_TYPE IN (${WRITES}) AND ${hasLockedTables('h')}`;
 
 const statementStartOf = (thread: string): string =>
   `(SELECT MIN(TIMER_START) FROM performance_schema.events_statements_current
@@ -72,7 +74,7 @@ const QUERIES = {
     JOIN performance_schema.threads h ON h.THREAD_ID = held.OWNER_THREAD_ID
     WHERE w.PROCESSLIST_STATE = 'Waiting for table flush' AND NOT h.PROCESSLIST_STATE <=> w.PROCESSLIST_STATE
       AND held.OBJECT_SCHEMA <> 'performance_schema' AND NOT ${NAMES_OTHER_TABLES}
-      AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 AND NOT ${BEGAN_LATER} OR ${HAS_LOCKED_TABLES})`,
+      AND (h.PROCESSLIST_COMMAND <> 'Sleep' AND h.PROCESSLIST_TIME > 1 AND NOT ${BEGAN_LATER} OR ${hasLockedTables('h')})`,
   /** On a donor, DDL waits for some stages of the clone. Only information_schema shows that state. */
   clone: `${select("'the data files, for a clone'")} FROM performance_schema.threads w
     JOIN performance_schema.threads h ON h.PROCESSLIST_COMMAND = 'clone'
@@ -92,7 +94,7 @@ export async function readLockWaits(
   kind: LockKind = 'metadata',
 ): Promise<LockWait[]> {
   const found = await rows(
-    `${QUERIES[kind]} AND (${waiters}) AND ${IS_CLIENT} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MOST}`,
+    `${QUERIES[kind]} AND (${waiters}) AND ${isClient('h')} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MOST}`,
   );
   return found.map(({ waiter, holder, user, object }) => ({
     waiter: Number(waiter),

@@ -8,7 +8,13 @@ import { v84 } from '../dialects/v84.ts';
 import { serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
-import { type LockWait, readApplierBlockers, readLockWaits } from './lock-waits.ts';
+import {
+  hasLockedTables,
+  isClient,
+  type LockWait,
+  readApplierBlockers,
+  readLockWaits,
+} from './lock-waits.ts';
 import { START, STOP } from './start-stop.ts';
 
 type Row = Readonly<Record<string, unknown>>;
@@ -45,12 +51,6 @@ const TRANSACTIONS: Source = {
   where: `STATE = 'ACTIVE' AND AUTOCOMMIT = 'NO'
     AND (NOT XA_STATE <=> 'PREPARED' OR THREAD_ID IN (SELECT OWNER_THREAD_ID FROM performance_schema.metadata_locks))`,
 };
-const countOf = (type: string): string =>
-  ofThread('COUNT_STAR', {
-    table: 'events_statements_summary_by_thread_by_event_name',
-    thread: 'THREAD_ID',
-    where: `EVENT_NAME = 'statement/sql/${type}'`,
-  });
 
 const DDL = "('alter', 'create', 'drop', 'rename', 'truncate', 'optimize', 'repair', 'import')";
 const ALSO_TEMPORARY =
@@ -66,7 +66,7 @@ const holds = (object: string, types: string): string =>
   threadsIn(locks(`LOCK_STATUS = 'GRANTED' AND OBJECT_TYPE = '${object}' AND LOCK_TYPE IN (${types})`));
 /** READ LOCAL, as mysqldump takes it, holds up writers but shows as the lock of any SELECT. */
 const HAS_LOCKS = `(${holds('TABLE', "'SHARED_READ_ONLY', 'SHARED_NO_WRITE', 'SHARED_NO_READ_WRITE'")} OR ${holds('GLOBAL', "'SHARED'")}
-  OR ${holds('TABLE', "'SHARED_READ'")} AND ${countOf('lock_tables')} > ${countOf('unlock_tables')})`;
+  OR ${holds('TABLE', "'SHARED_READ'")} AND ${hasLockedTables('t')})`;
 const IS_OLD = `TIMER_WAIT >= ${SHORT}e12`;
 const AGE = 'MAX(TIMER_WAIT) / 1e12';
 /** A follower's transactions have the times of its source, and it has no writers that could wait. */
@@ -92,7 +92,7 @@ const sessionsQuery = (
     ${holds('GLOBAL', "'INTENTION_EXCLUSIVE'")} AS writes, ${ofThread(AGE, TRANSACTIONS)} AS transaction_age, ${ofThread(AGE, STATEMENTS)} AS statement_age,
     ${ofThread("MAX(IF(EVENT_NAME LIKE 'statement/sql/%', SUBSTRING(EVENT_NAME, 15), NULL))", STATEMENTS)} AS type
   FROM performance_schema.threads t LEFT JOIN performance_schema.replication_applier_status_by_worker w ON ${IS_WORKER}
-  WHERE (t.CONNECTION_TYPE IN ('TCP/IP', 'SSL/TLS', 'Socket') OR t.NAME = 'thread/sql/event_worker' OR w.THREAD_ID IS NOT NULL)
+  WHERE (${isClient('t')} OR w.THREAD_ID IS NOT NULL)
     AND (${isBlocker} OR ${IS_DDL} OR ${HAS_LOCKS} OR ${threadsIn(TRANSACTIONS, IS_OLD)} OR ${threadsIn(STATEMENTS, IS_OLD)} OR ${BEHIND} >= ${LAG})
   ORDER BY ddl DESC, applies DESC, blocker DESC, locks DESC, unchanged DESC LIMIT ${MOST}`;
 

@@ -1,5 +1,5 @@
 /** What the agent publishes about the tables of its server. */
-import type { Codec } from './codec.ts';
+import { type Codec, wholeNumber } from './codec.ts';
 import { fromHex, toHex } from './hex.ts';
 
 export interface Tables {
@@ -111,7 +111,4 @@ export const rejected: Codec<Rejected> = {
   },
 };
 
-export const ddlCount: Codec<number> = {
-  write: String,
-  read: (text) => (/^\d+$/.test(text) ? Number(text) : undefined),
-};
+export const ddlCount: Codec<number> = wholeNumber;

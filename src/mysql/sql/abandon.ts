@@ -1,5 +1,6 @@
 /** Ends on the server what a session has given up on. A closed socket alone does not stop a statement. */
 import { isQuote, tokensOf } from './lexer.ts';
+import { NEVER_WAIT_FOR_GROUP } from './preamble.ts';
 import type { Sql } from './queryable.ts';
 import { quoteText } from './quote.ts';
 
@@ -30,8 +31,7 @@ export function mustFinish(statements: string): boolean {
  * `isLocal`: the pod's own account sees all sessions, and has another host at the administrative interface.
  */
 export async function killTagged(sql: Sql, tag: string, isLocal = false): Promise<void> {
-  // A new primary would hold the KILL until it has applied its backlog. Old servers lack the variable
-  await sql.results("SET SESSION group_replication_consistency = 'EVENTUAL'").catch(() => undefined);
+  await sql.results(NEVER_WAIT_FOR_GROUP).catch(() => undefined);
   const id = await sql.value(
     `SELECT PROCESSLIST_ID FROM performance_schema.session_${isLocal ? '' : 'account_'}connect_attrs` +
       ` WHERE ATTR_NAME = '${TAG_ATTRIBUTE}' AND ATTR_VALUE = ${quoteText(tag)}`,

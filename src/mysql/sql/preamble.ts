@@ -45,3 +45,9 @@ export const preambleFor = (user: string | undefined): string =>
 
 /** For the mysql client. It keeps the default collation, in which mysqldump reads a user's `--where` too. */
 export const CLIENT_PREAMBLE = `SET NAMES utf8mb4, ${FOR_ANY_ACCOUNT}, ${RESTRICTED}`;
+
+/**
+ * At any other level a new primary holds back most statements, KILL among them. spec.config may also ask for
+ * one at which reads wait for the applier. It fails on a server without the plugin, and before 8.0.14.
+ */
+export const NEVER_WAIT_FOR_GROUP = "SET SESSION group_replication_consistency = 'EVENTUAL'";
