@@ -9,6 +9,7 @@ import { Misused } from '../../src/tools/command.ts';
 import { aTarget, socketOf } from '../mysqld/support/copy.ts';
 import { INSTALLED, MYSQLDUMP } from '../mysqld/support/installation.ts';
 import { MOVER, Outside } from '../mysqld/support/outside.ts';
+import { cpuOf } from './cpu.ts';
 
 /** What a seed has under the default memory limit of 1 GiB. */
 const TARGET_POOL = 'innodb_buffer_pool_size=384M';
@@ -66,16 +67,6 @@ async function fill(source: Outside, megabytes: number): Promise<void> {
     await source.sql(...quickly, `ALTER TABLE ${name} ${keys}`, `ANALYZE TABLE ${name}`);
   // also writes the pages out, which would otherwise happen during the first measurement
   await source.sql('ALTER INSTANCE ENABLE INNODB REDO_LOG');
-}
-
-/** Seconds, by proc_pid_stat(5): of the process, or of the children that it has waited for. */
-function cpuOf(pid: number | undefined, whose: 'own' | 'children' = 'own'): number {
-  const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
-  const [user, system] = stat
-    .slice(stat.lastIndexOf(')') + 2)
-    .split(' ')
-    .slice(whose === 'own' ? 11 : 13);
-  return (Number(user) + Number(system)) / 100;
 }
 
 const peakOf = (pid: number | undefined): number =>

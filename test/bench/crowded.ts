@@ -1,11 +1,11 @@
 /** `npm run bench:crowded`: what tables and sessions add to the cost of watching a server. */
-import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { command, Misused, type Values, wholeNumber } from '../../src/tools/command.ts';
 import { Machine } from '../mysqld/support/group.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
 import { type Operator, operatorOf } from '../mysqld/support/operator.ts';
 import type { Pod } from '../mysqld/support/pod.ts';
+import { cpuOf } from './cpu.ts';
 
 const HELP = `npm run bench:crowded -- [options]
 
@@ -28,12 +28,6 @@ const OPTIONS = {
 const RECONCILES = 40;
 /** Until the agents have scanned the tables, and poll no longer for an election. */
 const SETTLE_MS = 25_000;
-const MS_PER_CLOCK_TICK = 10;
-
-function cpuMsOf(pid: number | undefined): number {
-  const fields = readFileSync(`/proc/${pid}/stat`, 'utf8').split(') ')[1]?.split(' ') ?? [];
-  return (Number(fields[11]) + Number(fields[12])) * MS_PER_CLOCK_TICK;
-}
 
 async function cpuMsDuring(pods: readonly Pod[], work: () => Promise<unknown>) {
   const groups = [
@@ -41,7 +35,8 @@ async function cpuMsDuring(pods: readonly Pod[], work: () => Promise<unknown>) {
     pods.map(({ agentPid }) => agentPid),
     await Promise.all(pods.map((pod) => pod.mysqldPid())),
   ];
-  const read = () => groups.map((pids) => pids.map(cpuMsOf).reduce((sum, one) => sum + one));
+  const read = () =>
+    groups.map((pids) => pids.map((pid) => 1_000 * cpuOf(pid)).reduce((sum, one) => sum + one));
   const before = read();
   await work();
   const [own = 0, agents = 0, servers = 0] = read().map((ms, index) => ms - (before[index] ?? 0));

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { FunctionName } from '../../src/tools/build/bundle.ts';
 import { PROCESS } from '../../src/tools/build/image-archive.ts';
 import { variablesOf } from '../support/node-options.ts';
+import { cpuOf } from './cpu.ts';
 import type { Command, Counts } from './stub.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -123,12 +124,7 @@ export function startWith(form: Form, env: Environment, programs = DIST, log?: n
     port,
     rss: () => mebibytes('VmRSS'),
     peak: () => mebibytes('VmHWM'),
-    cpu: () => {
-      const stat = readFileSync(`/proc/${child.pid}/stat`, 'utf8');
-      // proc_pid_stat(5): utime and stime in hundredths of a second, counted after the name in brackets
-      const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-      return (Number(fields[11]) + Number(fields[12])) / 100;
-    },
+    cpu: () => cpuOf(child.pid),
     gone,
     post: (subject) => post(port, agent, subject),
     [Symbol.asyncDispose]: async () => {

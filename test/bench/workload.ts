@@ -1,10 +1,9 @@
 /** What an application's own work, and crashes during it, cost a Mysql. The parts share one that is filled once. */
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { freshNamespace, saveLogs } from '../e2e/support/e2e.ts';
-import { collectLog } from '../e2e/support/function-log.ts';
-import { kubectl } from '../e2e/support/kubectl.ts';
+import { saveLogs } from '../e2e/support/e2e.ts';
+import { inLoggedNamespace } from '../e2e/support/logged-namespace.ts';
 import { suite } from '../e2e/support/names.ts';
 import { realMysql } from '../e2e/support/samples.ts';
 import { JOBS, type Job } from '../workload/app/events.ts';
@@ -77,16 +76,8 @@ type Round = Omit<Result, 'timeline'> & { readonly part: string };
 
 export async function playWorkload(names: readonly string[], options: Options): Promise<Round[]> {
   const { seed, memory, tables, tell } = options;
-  await using cleanup = new AsyncDisposableStack();
-  mkdirSync(suite().dumps, { recursive: true });
   tell(`timelines and logs go to ${suite().dumps}`);
-  cleanup.defer(collectLog(suite().log).stop);
-  const at = await freshNamespace();
-  cleanup.defer(async () => {
-    await at.kubectl('delete', 'mysql,pod', '--all', '--wait=false');
-    await kubectl('delete', 'namespace', at.namespace, '--wait=false');
-  });
-  try {
+  return await inLoggedNamespace(tell, async (at, cleanup) => {
     await at.apply(realMysql('m', specFor(memory)));
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(`${suite().mysqlImage} at ${memory}: ${await workload.start(tables)}`);
@@ -94,10 +85,7 @@ export async function playWorkload(names: readonly string[], options: Options): 
     for (const [name, part] of Object.entries(PARTS))
       if (names.includes(name)) rounds.push(...(await playPart(workload, name, part, options)));
     return rounds;
-  } catch (error) {
-    tell(`logs: ${await saveLogs('failed', at.namespace)}`);
-    throw error;
-  }
+  });
 }
 
 async function playPart(

@@ -1,14 +1,14 @@
 /** How soon a Mysql takes writes again after two faults that overlap, and whether its ledger is right on every member and in a restore. */
 import assert from 'node:assert/strict';
-import { appendFileSync, mkdirSync, rmSync } from 'node:fs';
+import { appendFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { reachesArchive } from '../../../src/controller/features/backup/desired-now.ts';
 import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { Misused } from '../../../src/tools/command.ts';
 import { archiverStatusOf } from '../../e2e/support/archive.ts';
-import { type E2eTest, freshNamespace, saveLogs } from '../../e2e/support/e2e.ts';
-import { collectLog } from '../../e2e/support/function-log.ts';
+import { type E2eTest, saveLogs } from '../../e2e/support/e2e.ts';
 import { eventually, kubectl } from '../../e2e/support/kubectl.ts';
+import { inLoggedNamespace } from '../../e2e/support/logged-namespace.ts';
 import { local, podsOf, primaryOf } from '../../e2e/support/members.ts';
 import { NAMESPACE, suite } from '../../e2e/support/names.ts';
 import { firstNode, memberNodes, nodeNames, onlyOn } from '../../e2e/support/nodes.ts';
@@ -50,8 +50,7 @@ export async function playPairs(
   tell: Tell,
 ): Promise<Round[]> {
   const home = await firstNode();
-  await using cleanup = new AsyncDisposableStack();
-  cleanup.use(await onlyOn([home]));
+  await using _cordons = await onlyOn([home]);
   // an operator on a victim's node would be a third fault
   await kubectl(
     'delete',
@@ -62,14 +61,7 @@ export async function playPairs(
     '--grace-period=1',
   );
   rmSync(suite().dumps, { recursive: true, force: true });
-  mkdirSync(suite().dumps, { recursive: true });
-  cleanup.defer(collectLog(suite().log).stop);
-  const at = await freshNamespace();
-  cleanup.defer(async () => {
-    await at.kubectl('delete', 'mysql,pod', '--all', '--wait=false');
-    await kubectl('delete', 'namespace', at.namespace, '--wait=false');
-  });
-  try {
+  return await inLoggedNamespace(tell, async (at, cleanup) => {
     const store = await s3In(at);
     await createMysql(at, store, await memberNodes(), memory);
     const workload = cleanup.use(await clusterWorkload(at, seed));
@@ -84,10 +76,7 @@ export async function playPairs(
     assert.deepEqual([...(await workload.newOomKills()), ...(await workload.lostRows(['restored-0']))], []);
     tell(`${ledger.count()} acknowledged transfers are on every member and in the restore`);
     return rounds;
-  } catch (error) {
-    tell(`logs: ${await saveLogs('failed', at.namespace)}`);
-    throw error;
-  }
+  });
 }
 
 async function playRounds(
