@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { test } from 'node:test';
-import { readScripts, stripComments } from './scripts.ts';
+import { readScripts, squeezeArithmetic, stripComments } from './scripts.ts';
 
 test('comments and indentation go, and lines keep their numbers', () => {
   for (const [script, stripped] of [
@@ -25,6 +25,12 @@ test('a # within a word stays, and so do here-documents and continued lines', ()
     assert.equal(stripComments(script), script);
 });
 
+test('arithmetic loses only the blanks that mean nothing', () => {
+  assert.equal(squeezeArithmetic('$(((a + 1) * $2 < 3 ? b : c)) - (d + e)'), '$(((a+1)*$2<3?b:c)) - (d + e)');
+  for (const script of ['$((a - -b))', '$((a++ + b))', '$((1 + $(ls / x)))'])
+    assert.equal(squeezeArithmetic(script), script);
+});
+
 test('bash reads each script that ships as it reads its source', () => {
   const folder = join(import.meta.dirname, 'scripts');
   const paths = globSync('**/*.sh', { cwd: folder });
@@ -38,6 +44,7 @@ test('bash reads each script that ships as it reads its source', () => {
   assert.match(shipped, /copy_scripts/);
   assert.equal(
     shipped,
-    parsed((path) => readFileSync(join(folder, path), 'utf8')),
+    // bash keeps arithmetic as text
+    parsed((path) => squeezeArithmetic(readFileSync(join(folder, path), 'utf8'))),
   );
 });

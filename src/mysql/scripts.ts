@@ -14,22 +14,31 @@ const COMMENT = /(?:^| +)#(?: .*)?$/;
 const STRIPPED = new RegExp(`(${VERBATIM.source})|${COMMENT.source}|^ +`, 'gm');
 
 /**
- * Blanks comments and indentation, a third of the text. Lines keep their numbers, for bash's errors. Quotes
- * are not parsed, so a test lets bash compare each script before and after.
+ * Blanks comments and indentation, a third of the text. Quotes are not parsed, so a test lets bash
+ * compare each script before and after.
  */
 export const stripComments = (script: string): string => script.replace(STRIPPED, '$1');
 
 const QUOTED = /\\.|'[^']*'|"(?:\\.|\$\([^()\n]*\)|[^"\\])*"/;
 /** Tests, arithmetic and expansions, which have a syntax of their own. */
 const BRACKETED = /\[\[ .*? \]\]|\(\(.*\)\)|\$\{.*?\}/;
-const SPARE = /^#!.*| (?=\|\|? |&& |;;)|(?<= \|\|?| &&|;) (?![;&])|(?<=["'a-z]) (?=[<>][^(<])/;
+const AROUND_OPERATOR = / (?=(?:\|\|?|&&?)\s|;;|<<<)|(?<= \|\|?| &&?|;|\(\)) (?![;&])/;
+const SPARE = /^(?:#!.*)?\n|(?<=["'a-z]) (?=[<>][^(<])|(?<=^[^(\n]*\)) (?=[a-z[])/;
 const SQUEEZED = new RegExp(
-  `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${SPARE.source}`,
+  `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${AROUND_OPERATOR.source}|${SPARE.source}`,
   'gm',
 );
 
-/** Drops the blanks around operators, and the shebang: every script is given to bash by name. */
-const squeeze = (uncommented: string): string => uncommented.replace(SQUEEZED, '$1');
+/** Of numbers and variables only, with up to two levels of parentheses. */
+const ARITHMETIC = /\$\(\((?:[^()"\n]|(?<!\$)\((?:[^()"\n]|(?<!\$)\([^()"\n]*\))*\))*\)\)/g;
+
+/** The blank before a sign stays: `a - -b` is not `a--b`. */
+export const squeezeArithmetic = (script: string): string =>
+  script.replace(ARITHMETIC, (sum) => sum.replace(/(?<![-+]) ([-+*/%<>?:|&]+) (?![-+])/g, '$1'));
+
+/** Drops empty lines, the blanks around operators, and the shebang: every script is given to bash by name. */
+const squeeze = (uncommented: string): string =>
+  squeezeArithmetic(uncommented.replace(SQUEEZED, '$1').replace(/ \\\n +/g, ' \\\n'));
 
 /** Without comments. Throws when there are none: a function without its scripts must not start. */
 export function scriptsIn(folder: string): Scripts {

@@ -12,7 +12,7 @@ const ENDS: Readonly<Record<string, (env: NodeJS.ProcessEnv, exitCode: number) =
   script: (env, exitCode) => {
     const end = exitCode === 143 ? 'kill -TERM $$' : `exit ${exitCode}`;
     const { status } = spawnSync('bash', ['-euc', `. "$0/env.sh"; . "$0/job.sh"; ${end}`, SCRIPTS], {
-      env: { ...env, PATH: process.env.PATH, POD_NAME: 'db-0', HOST_NAME: 'db-0' },
+      env: { ...env, PATH: process.env.PATH, POD_NAME: 'db-0', HOST_NAME: 'db-0', MYSQLD_VERSION: '8.4.6' },
       stdio: 'ignore',
     });
     assert.equal(status, exitCode);

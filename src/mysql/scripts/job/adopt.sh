@@ -4,10 +4,7 @@
 # Job may run once more, from its first container on.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
-. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/job.sh"
-. "$SCRIPTS/checks.sh"
-. "$SCRIPTS/full-text.sh"
 keep_off_data
 tell() { [ ! -e "$JOB/outcome" ] || printf '%s' "$(<"$JOB/outcome")" >"$TERMINATION_LOG"; } # what `backup fetch` has prepared
 if restored; then

@@ -3,24 +3,22 @@
 # stops and sets nothing on the donor. Donors are the members in job/donors, or any other server: DONORS, CLONE_USER, CLONE_PASSWORD.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
-. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/job.sh"
-. "$SCRIPTS/checks.sh"
 TRUST=${TRUST:-/etc/mysql-trust} # ca.crt of the members. Not mounted where donors cannot be verified (docs/adr/0024)
 BUSY=3600            # seconds to wait while all donors serve other clones: each can serve one at a time
 SILENT=${SILENT:-60} # seconds to wait for a donor that does not answer. CLONE itself would wait for five minutes
 ROTATION=$((5 * SILENT)) # seconds to wait until a new CA has reached both this pod and a donor
 MOST_CUT=3           # copies that were cut short
-LOOK=${LOOK:-5}      # seconds between two lines about the progress
 UNFIT=2              # status of `fits` when the donor answers, but its data cannot be taken
 RECIPIENT=$JOB/recipient # the data of the private server that clones
 started=$(time_of -1)
+is_foreign() { [ -n "${CLONE_USER:-}" ]; } # the donor is no member
 
 can_clone || give_up "MySQL $MYSQLD_VERSION cannot be copied while it runs: this needs 8.0.17 or later"
 keep_off_data
 ! restored || exit 0
 tls=(--ssl-mode=REQUIRED) clone_tls=''
-if [ -n "${CLONE_USER:-}" ]; then
+if is_foreign; then
   # shellcheck disable=SC2153 # from the Job
   IFS=, read -r -a donors <<<"$DONORS"
   user=$CLONE_USER password=$CLONE_PASSWORD ca=${CLONE_CA:-}
@@ -32,7 +30,7 @@ fi
 # with a CA, CLONE verifies each of its connections
 [ -z "$ca" ] || tls=(--ssl-mode=VERIFY_CA --ssl-ca="$ca") clone_tls="SET GLOBAL clone_ssl_ca = $(quoted "$ca");"
 [ -n "${donors:-}" ] || give_up "there is no member whose data could be copied"
-(umask 077; printf '%s\n' '[client]' "user = $(quoted "$user")" "password = $(quoted "$password")" >"$RUN/donor.cnf")
+(umask 077; lines '[client]' "user = $(quoted "$user")" "password = $(quoted "$password")" >"$RUN/donor.cnf")
 fixed=$(fixed_variables)
 
 # The donor's settings must not cut an answer short (src/mysql/sql/preamble.ts). This account may set only unrestricted variables
@@ -59,27 +57,25 @@ fits() { # CLONE compares these variables too late, or not at all
         ;;
     esac
   done <<<"$answer"
-  [ -n "${CLONE_USER:-}" ] || return 0
+  is_foreign || return 0
   ask "$bad_table" || return # among those that this user may see
   trouble=$answer; [ -z "$trouble" ] || return "$UNFIT"
 }
 # The first table that would be a bad surprise. CLONE leaves the tables of other engines empty. A group takes no writes to a table without a
 # primary key, or another unique one without NULLs; its own tables may be like that all the same
-read -r -d '' bad_table <<SQL || :
-SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, IF(ENGINE = 'InnoDB', ' has no primary key: give it one',
-  CONCAT(' is a table of ', ENGINE, ', whose rows cannot be copied: ALTER TABLE ', TABLE_SCHEMA, '.', TABLE_NAME, ' ENGINE = InnoDB')))
+bad_table="SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, IF(ENGINE = 'InnoDB', ' has no primary key: give it one',
+CONCAT(' is a table of ', ENGINE, ', whose rows cannot be copied: ALTER TABLE ', TABLE_SCHEMA, '.', TABLE_NAME, ' ENGINE = InnoDB')))
 FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
 AND (ENGINE NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE') OR ENGINE = 'InnoDB' AND '${CLONE_USER:+elsewhere}' <> ''
-  AND (TABLE_SCHEMA, TABLE_NAME) NOT IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
-    WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) <> 'YES')) LIMIT 1
-SQL
+AND (TABLE_SCHEMA, TABLE_NAME) NOT IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
+WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) <> 'YES')) LIMIT 1"
 copy() {
   local client follower done=''
   rm -rf "$COPY"
   [ -d "$RECIPIENT" ] || make_data "$RECIPIENT" >"$LOG" 2>&1 || broken
-  kill -0 "${mysqld_pid:-none}" 2>/dev/null || start_private "$RECIPIENT"
+  is_running || start_private "$RECIPIENT"
   sql 2>"$RUN/said" < <(
-    printf '%s\n' "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = $(quoted "$host:$port");" "$settings" "$clone_tls" \
+    lines "SET SESSION sql_mode = '';" "SET GLOBAL clone_valid_donor_list = $(quoted "$host:$port");" "$settings" "$clone_tls" \
       "CLONE INSTANCE FROM $(quoted "$user")@$(quoted "$host"):$port IDENTIFIED BY $(quoted "$password") DATA DIRECTORY = $(quoted "$COPY") REQUIRE SSL;"
   ) & client=$!
   follow & follower=$!
@@ -107,14 +103,14 @@ final() { # final STATUS: whether another try would end in the same trouble. Onl
   [ "$1" != "$UNFIT" ] || return 0
   case $trouble in
     *' 386'[4-8]' '*|*' 3870 '*|*' 3873 '*) ;;
-    *' 1045 '*|*' 1227 '*|*' 1524 '*) [ -n "${CLONE_USER:-}" ] ;; # members have all it takes, and learn a new password within seconds
+    *' 1045 '*|*' 1227 '*|*' 1524 '*) is_foreign ;; # members have all it takes, and learn a new password within seconds
     *) return 1 ;;
   esac
 }
 is_unverified() { [ -n "$clone_tls" ] && [[ $trouble = *' 2026 '* ]]; }
 way_out() {
   ! is_unverified || echo ". A member must present a valid certificate of the CA in the Secret $CLUSTER-certificate: its log says why it does not"
-  [ -n "${CLONE_USER:-}" ] || return 0
+  is_foreign || return 0
   case $trouble in
     # 8.4 may answer the login of an unknown user with 1524, too
     *' 1045 '*|'ERROR 1524 '*) echo '. Check the Secret that spec.restore.server names' ;;
@@ -157,7 +153,7 @@ rm -rf "$RECIPIENT"
 say 'starting a server on the copy'
 start_private "$COPY"
 own "$bad_table"; [ -z "$answer" ] || give_up "$answer"
-if [ -n "${CLONE_USER:-}" ]; then
+if is_foreign; then
   # A source may have counted no transactions. Without any, the other members would take this one for empty, and not clone it
   own "SELECT IF(@@global.gtid_executed = '', CONCAT('SET GTID_NEXT = ''', IFNULL(NULLIF('${FOLLOW_GROUP:-}', ''), UUID()), ':1''; BEGIN; COMMIT'), 'DO 0')"
   own "$answer"
@@ -166,9 +162,6 @@ else
 fi
 own "SELECT REPLACE(@@global.gtid_executed, '\n', '')"; executed=$answer
 stop_private
-[ -z "${CLONE_USER:-}" ] || printf '%s\n' "$executed" >"$JOB/promised"
-{
-  printf '%s\n' "VERSION=$MYSQLD_VERSION" "GTID_EXECUTED=$executed" "TIME=$moment" "STARTED=$started" "DISCARDED=${discarded:-0}"
-  while read -r variable; do echo "VAR_$variable"; done <<<"$fixed"
-} >"$JOB/facts"
+! is_foreign || lines "$executed" >"$JOB/promised"
+write_facts "$fixed" "GTID_EXECUTED=$executed" "TIME=$moment" "STARTED=$started" "DISCARDED=${discarded:-0}"
 say 'the copy is complete'

@@ -7,6 +7,7 @@ JOB=$VOLUME/job   # where the containers of a Job leave each other what they fou
 COPY=$VOLUME/copy # the data, until it is whole
 LOG=$RUN/mysqld.log
 . "$SCRIPTS/replay.sh"
+. "$SCRIPTS/checks.sh"
 # What a statement does depends on these, and the binary log does not carry them (src/mysql/config/replay-settings.ts)
 REPLAY_VARIABLES=(automatic_sp_privileges block_encryption_mode default_storage_engine default_week_format div_precision_increment
   innodb_default_row_format innodb_ft_enable_stopword innodb_ft_max_token_size innodb_ft_min_token_size innodb_ft_server_stopword_table
@@ -32,17 +33,19 @@ keep_off_data() {
     give_up "the volume holds data already, and a restore never touches it: restore into a new Mysql"
 }
 
-pause() { read -r -t "$1" _ <> <(:) || :; } # a sleep without a program
 time_of() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T' "$1"; } # time_of SECONDS, or -1 for now
-values_in() { # values_in FILE NAME…: NAME=VALUE, as a server with this option file would have them
+fixed_variables() { # NAME=VALUE, for those that are fixed with the data
   local name value
   # without a folder that exists, mysqld takes the file system for one that does not tell apart A and a
   # shellcheck disable=SC2086
-  "$MYSQLD" --defaults-file="$1" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
-    [[ -z $name || " ${*:2} " != *" ${name//-/_} "* ]] || echo "${name//-/_}=$value"
+  "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --datadir="$JOB" --verbose --help ${MYSQLD_INIT_OPTIONS:-} | while read -r name value; do
+    case $name in innodb-data-file-path | innodb-page-size | lower-case-table-names) echo "${name//-/_}=$value" ;; esac
   done
 }
-fixed_variables() { values_in "$CONFIG/init.cnf" innodb_data_file_path innodb_page_size lower_case_table_names; } # with the data
+write_facts() { # write_facts FIXED_VARIABLES [NAME=VALUE…]
+  local prefix=$'\nVAR_'
+  lines "VERSION=$MYSQLD_VERSION" "${@:2}" "VAR_${1//$'\n'/$prefix}" >"$JOB/facts"
+}
 
 own_settings() { # the lines of spec.config that set one of REPLAY_VARIABLES
   local line name
@@ -58,18 +61,18 @@ private_config() {
   server_options
   # only where they matter: an entry that the members refuse must not stop backups
   if [ -n "${FOLLOW_SOURCE:-}" ] || { has_log && [ ! -d "$RECORDED" ]; }; then own_settings; fi
-  printf '%s\n' 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
+  lines 'server_id = 1' 'skip_networking = ON' 'skip_log_bin = ON' 'super_read_only = ON' 'gtid_mode = ON' \
     'enforce_gtid_consistency = ON' 'performance_schema = OFF' 'loose_mysqlx = OFF'
   # after a crash, the Job makes its data anew
   echo 'innodb_flush_log_at_trx_commit = 0'
   if has_log; then replay_options; fi
   # the data may bring events, and channels that would fetch transactions from elsewhere
-  printf '%s\n' 'event_scheduler = OFF' 'loose_skip_slave_start = ON' 'loose_skip_replica_start = ON'
+  lines 'event_scheduler = OFF' 'loose_skip_slave_start = ON' 'loose_skip_replica_start = ON'
   if can_clone; then echo 'plugin_load_add = mysql_clone.so'; fi
   # the data may bring the component, whose defaults would refuse passwords that the members take
   while read -r line; do [[ ${line%%=*} != *validate_password* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
   private_memory_options
-  [ -z "${EXTRA_CONFIG:-}" ] || printf '%s\n' "$EXTRA_CONFIG"
+  [ -z "${EXTRA_CONFIG:-}" ] || lines "$EXTRA_CONFIG"
 }
 start_private() { # start_private FOLDER: returns when the server on this data directory answers
   DATA=$1
@@ -77,13 +80,13 @@ start_private() { # start_private FOLDER: returns when the server on this data d
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
   until sql -e 'DO 0' 2>/dev/null; do
-    kill -0 "$mysqld_pid" 2>/dev/null || broken
+    is_running || broken
     pause 0.2
   done
   rm -f "$RUN/accounts.sql"
 }
 own() { # own STATEMENTS [OPTION…]: the private server carries them out. Sets `answer`
-  answer=$(sql --raw "${@:2}" 2>&1 < <(printf '%s\n' "$1")) && return
+  answer=$(sql --raw "${@:2}" 2>&1 < <(lines "$1")) && return
   refused "$answer"
 }
 refused() { # refused OUTPUT: gives up with the client's last error, but not with the statement that it prints before
@@ -100,7 +103,7 @@ stop_private() {
 broken() {
   local line error='' words=''
   while IFS= read -r line; do
-    printf '%s\n' "$line" >&2
+    lines "$line" >&2
     case $line in
       *'[ERROR]'*"${2:-}"*) error=${error:-${line#*'[ERROR] '}} ;;
       *' ['*) ;;

@@ -8,12 +8,12 @@ has_log() { [ -e "$JOB/log/relay-restore.000001" ]; }
 # that a client could only make with innodb_strict_mode=OFF would end the replay
 replay_options() {
   local line
-  printf '%s\n' "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'
+  lines "relay_log = $JOB/log/relay" 'replicate_same_server_id = ON' 'innodb_strict_mode = OFF'
   echo 'max_heap_table_size = 16G' # a session may have raised it
   echo 'max_allowed_packet = 1G'   # it limits the results of functions in DDL
   # where a member made an InnoDB table in place of a disabled engine, the log still names that engine
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
-  [ ! -d "$RECORDED" ] || printf '%s\n' "$(<"$RECORDED/static.cnf")"
+  [ ! -d "$RECORDED" ] || lines "$(<"$RECORDED/static.cnf")"
 }
 
 load_zones() { # the log names the time zone of each session, and the backup may be older than the zones
@@ -33,7 +33,7 @@ WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAV
 }
 open_channel() { # on the files that are there. Sets `files`
   files=("$JOB"/log/relay-restore.[0-9]*)
-  printf '%s\n' "${files[@]}" >"$JOB/log/relay-restore.index"
+  lines "${files[@]}" >"$JOB/log/relay-restore.index"
   own "$(replay_channel "${files[0]##*/}")"
 }
 # When one of a file's last transactions fails, the server may note the start of the next file as its position, and cannot resume from there.
@@ -57,10 +57,8 @@ resume() { # with `ignored`. Sets `statements`: the GTIDs before which the serve
 }
 
 # How many threads have something to do. The others say what they wait for
-read -r -d '' busy_threads <<'SQL' || :
-SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
-AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'
-SQL
+busy_threads="SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'system user'
+AND STATE NOT LIKE 'Waiting for an event from Coordinator' AND STATE NOT LIKE '%has read all relay log%'"
 
 look() { # sets `running`, `error_number`, `source_position`, and how many bytes of the log it has `reached`. The server deletes its files one by one, so `sizes` has their lengths
   local name value file=1 position=0 size
@@ -110,4 +108,16 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
   done
   own "$(end_replay)"
   say 'the replay has ended'
+}
+
+# After parallel appliers have written to a full-text index, phrase and ngram searches miss rows. So such a log is replayed by one thread.
+keep_full_text_in_order() {
+  local status=0
+  has_log || return 0
+  own "SELECT 1 FROM information_schema.STATISTICS WHERE INDEX_TYPE = 'FULLTEXT' LIMIT 1"
+  # The log may create the first one. A false alarm, or an image without grep, only costs time
+  [ -n "$answer" ] || LC_ALL=C grep -rqiF fulltext "$JOB/log" || status=$?
+  [ "$status" != 1 ] && can_apply_in_parallel || return 0
+  say 'there may be full-text indexes: the log is replayed by one thread'
+  own 'SET GLOBAL replica_parallel_workers = 1'
 }

@@ -11,7 +11,6 @@ exec 5<>"$DESK/pipe.new"
 TERMINATION_LOG=$DESK/failure # the program reports for both
 : >"$TERMINATION_LOG"
 mv "$DESK/pipe.new" "$DESK/pipe"
-. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/job.sh"
 keep_off_data
 
@@ -55,5 +54,5 @@ while :; do
     serve "${words[@]}" >"$DESK/answer.new"
     mv "$DESK/answer.new" "$DESK/answer"
   fi
-  [ -z "$mysqld_pid" ] || kill -0 "$mysqld_pid" 2>/dev/null || broken
+  [ -z "$mysqld_pid" ] || is_running || broken
 done

@@ -14,9 +14,10 @@ secret() { # secret KEY: its value as a SQL string literal, without line breaks 
 }
 account() { # account NAME PASSWORD [HOST], the password as a SQL literal
   # with its password at once: validate_password refuses an account without one
-  printf "CREATE USER IF NOT EXISTS '%s'@'%s' %s %s;\n" "$1" "${3:-%}" "$(identified_by "$2")" "$(account_rules)"
-  printf "ALTER USER '%s'@'%s' %s REQUIRE SSL %s;\n" "$1" "${3:-%}" "$(identified_by "$2")" "$(account_rules)"
+  local user; user="'$1'@'${3:-%}' $(identified_by "$2")"
+  lines "CREATE USER IF NOT EXISTS $user $(account_rules);" "ALTER USER $user REQUIRE SSL $(account_rules);"
 }
+grant_all() { echo "GRANT ALL ON *.* TO '$1'@'${2:-%}' WITH GRANT OPTION;"; } # grant_all NAME [HOST]
 
 root_key='root-password'; [ ! -e "$CREDENTIALS/user-root-password" ] || root_key='user-root-password'
 # Read all passwords before printing anything: if one is missing, this script must fail and not print an account without a password
@@ -39,14 +40,14 @@ echo "SET GLOBAL super_read_only = OFF;"
 # The local account belongs to the operating system's user who runs these scripts. AS names that user: not every image calls it mysql
 echo "CREATE USER IF NOT EXISTS 'mysql'@'localhost' IDENTIFIED WITH auth_socket;"
 echo "ALTER USER 'mysql'@'localhost' IDENTIFIED WITH auth_socket AS '$local_user';"
-echo "GRANT ALL ON *.* TO 'mysql'@'localhost' WITH GRANT OPTION;"
+grant_all mysql localhost
 [ -z "${2:-}" ] || cat "$2" # before a refused password can end the init_file
 account mysql_operator "$operator"
-echo "GRANT ALL ON *.* TO 'mysql_operator'@'%' WITH GRANT OPTION;"
+grant_all mysql_operator
 account mysql_replication "$replication"
 replication_privileges | while read -r privilege; do echo "GRANT $privilege ON *.* TO 'mysql_replication'@'%';"; done
 account root "$root"
-echo "GRANT ALL ON *.* TO 'root'@'%' WITH GRANT OPTION;"
+grant_all root
 printf "ALTER USER IF EXISTS 'root'@'localhost' %s %s;\n" "$(identified_by "$root")" "$(account_rules)" # which some users drop
 exporter="'mysql_metrics'@'127.0.0.1'"
 if [ -n "$metrics" ]; then
@@ -62,7 +63,7 @@ if [ "$1" = start ]; then
   if [[ -e $RUN/admin.cnf && $(<"$RUN/admin.cnf") =~ address=(.+).password=(.+) ]]; then # admin.sh
     from=${BASH_REMATCH[1]}
     account mysql "'${BASH_REMATCH[2]}'" "$from"
-    echo "GRANT ALL ON *.* TO 'mysql'@'$from' WITH GRANT OPTION;"
+    grant_all mysql "$from"
   fi
   echo "SET GLOBAL offline_mode = OFF;"
   echo "SET GLOBAL super_read_only = ON;"

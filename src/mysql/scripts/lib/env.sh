@@ -22,6 +22,8 @@ IS_STANDALONE="@@global.group_replication_group_seeds <=> 'standalone'" # SQL: i
 follower_group() { # the group's name if this Mysql was created with spec.follow, otherwise nothing (src/mysql/group/follower.ts)
   [[ ! $(<"$CONFIG/my.cnf") =~ group_name\ =\ ([0-9a-f]{8}-[0-9a-f]{4}-8[0-9a-f-]{21}) ]] || echo "${BASH_REMATCH[1]}"
 }
+lines() { printf '%s\n' "$@"; }
+pause() { read -r -t "$1" _ <> <(:) || :; } # a sleep without a program
 say() { TZ=UTC0 printf '%(%Y-%m-%dT%H:%M:%SZ)T %s\n' -1 "$*" >&2; }
 give_up() { # for good: only a change from outside helps. The status of the Mysql tells the reason
   say "$*"

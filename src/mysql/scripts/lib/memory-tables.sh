@@ -21,5 +21,5 @@ END
 SQL
   echo 'DROP PROCEDURE IF EXISTS mysql.truncate_memory_tables;'
   compound_statement "CREATE DEFINER = 'mysql'@'localhost' PROCEDURE mysql.truncate_memory_tables() SQL SECURITY INVOKER $body"
-  printf '%s\n' 'CALL mysql.truncate_memory_tables();' 'DROP PROCEDURE mysql.truncate_memory_tables;'
+  lines 'CALL mysql.truncate_memory_tables();' 'DROP PROCEDURE mysql.truncate_memory_tables;'
 }

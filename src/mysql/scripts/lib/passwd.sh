@@ -10,4 +10,4 @@ for folder in "$VOLUME" "$DATA"; do
 done
 entries=$(cat /etc/passwd 2>/dev/null) || :
 [ -n "$(operating_system_user)" ] || entries+=$'\n'"uid$EUID:x:$EUID:${GROUPS[0]}::/tmp:/sbin/nologin"
-printf '%s\n' "$entries" >"$RUN/passwd"
+lines "$entries" >"$RUN/passwd"

@@ -1,22 +1,18 @@
 # shellcheck shell=bash
 # How every script here makes data and starts mysqld on it: run.sh for a member, job.sh for a server that only one script can reach.
+. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/time-zones.sh"
 . "$SCRIPTS/memory-tables.sh"
 mysqld_pid=''
 
+is_running() { kill -0 "${mysqld_pid:-none}" 2>/dev/null; }
 make_data() { # make_data FOLDER [OPTION…]: a data directory with the settings that are fixed from then on, and no transactions
   # shellcheck disable=SC2086
   "$MYSQLD" --defaults-file="$CONFIG/init.cnf" --initialize-insecure --datadir="$1" --tmpdir="${TMPDIR:-/tmp}" ${MYSQLD_INIT_OPTIONS:-} "${@:2}"
 }
 server_options() { # the beginning of my.cnf
-  echo '[mysqld]'
-  echo "datadir = $DATA"
-  echo "socket = $SOCKET"
-  echo "pid_file = $RUN/mysqld.pid"
-  echo "tmpdir = ${TMPDIR:-/tmp}"
-  echo "secure_file_priv = NULL"
-  echo "init_file = $RUN/accounts.sql"
-  echo "plugin_load_add = auth_socket.so"
+  lines '[mysqld]' "datadir = $DATA" "socket = $SOCKET" "pid_file = $RUN/mysqld.pid" "tmpdir = ${TMPDIR:-/tmp}" \
+    'secure_file_priv = NULL' "init_file = $RUN/accounts.sql" 'plugin_load_add = auth_socket.so'
 }
 start_server() { # start_server [OPTION…]: starts mysqld in the background, with $RUN/my.cnf and the accounts of the Secret. Sets mysqld_pid
   (umask 077; bash "$SCRIPTS/accounts.sh" start "${start_sql:-}" >"$RUN/accounts.sql") || return 1

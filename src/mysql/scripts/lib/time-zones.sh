@@ -17,10 +17,10 @@ zone_statements() (
   exec <"$work/sql"
   line=''
   until [[ $line = INSERT* ]]; do read -r line || exit 1; done # without the tool's TRUNCATEs
-  printf '%s\n' "SET SESSION sql_log_bin = 0, sql_mode = '', sql_safe_updates = OFF, completion_type = NO_CHAIN;" 'USE mysql;' 'START TRANSACTION;' \
+  lines "SET SESSION sql_log_bin = 0, sql_mode = '', sql_safe_updates = OFF, completion_type = NO_CHAIN;" 'USE mysql;' 'START TRANSACTION;' \
     "SET @finish = IF($HAS_ZONES, 'DO 0', 'COMMIT');" 'DELETE FROM time_zone_name;' "$line"
   head -n -1
-  printf '%s\n' 'PREPARE finish FROM @finish;' 'EXECUTE finish;' 'ROLLBACK;'
+  lines 'PREPARE finish FROM @finish;' 'EXECUTE finish;' 'ROLLBACK;'
 )
 
 named_default_zone() { # default_time_zone of my.cnf, unless it is SYSTEM or an offset

@@ -36,7 +36,7 @@ version_options() { # the lines that only some versions know or need
   # The defaults of 8.0. Group Replication needs the first four. The agent needs the last one: without it, metadata_locks is empty, and no
   # backup can be seen
   if ! at_least 8.0.0; then
-    printf '%s\n' 'master_info_repository = TABLE' 'relay_log_info_repository = TABLE' \
+    lines 'master_info_repository = TABLE' 'relay_log_info_repository = TABLE' \
       'transaction_write_set_extraction = XXHASH64' 'log_slave_updates = ON' \
       "performance_schema_instrument = 'wait/lock/metadata/sql/mdl=ON'"
   fi
@@ -74,7 +74,7 @@ can_open() { # can_open 8.4.3: data of that version, when there are no steps bet
 
 # --- init_file
 compound_statement() { # compound_statement TEXT. Older servers know no DELIMITER there, and split only at the end of a line
-  if at_least 8.0.18; then printf '%s\n' 'DELIMITER $$' "$1 \$\$" 'DELIMITER ;'; else echo "${1//$'\n'/ };"; fi
+  if at_least 8.0.18; then lines 'DELIMITER $$' "$1 \$\$" 'DELIMITER ;'; else echo "${1//$'\n'/ };"; fi
 }
 
 # --- accounts
@@ -89,7 +89,7 @@ account_rules() { # The Secret says when a password changes: it never expires, a
 # stops reading its init_file, and has no accounts (measured on 8.0.15)
 replication_privileges() {
   echo 'REPLICATION SLAVE'
-  if at_least 8.0.0; then printf '%s\n' CONNECTION_ADMIN BACKUP_ADMIN; fi
+  if at_least 8.0.0; then lines CONNECTION_ADMIN BACKUP_ADMIN; fi
   if can_clone; then echo CLONE_ADMIN; fi
   if ! uses_xcom; then echo GROUP_REPLICATION_STREAM; fi
   ! has_admin_interface || echo SERVICE_CONNECTION_ADMIN

@@ -13,5 +13,5 @@ admin_options() ( # prints lines for my.cnf, and writes the login of the client 
   [[ $ip != *:* ]] || from=::1
   umask 077
   hex=$(od -An -N16 -tx8 /dev/urandom) || exit
-  printf '%s\n' '[client]' "host=$ip" "port=$port" "bind-address=$from" "password=${hex// /}-Qz7-Xw8" >"$RUN/admin.cnf"
+  lines '[client]' "host=$ip" "port=$port" "bind-address=$from" "password=${hex// /}-Qz7-Xw8" >"$RUN/admin.cnf"
 )

@@ -4,7 +4,6 @@
 # open: some leave it so that no server opens it any more (measured: 8.0.15 and 5.7.22 with data of 8.0.31).
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
-. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/server.sh"
 if [ -d "$DATA/mysql" ]; then
   found=$(data_version); steps=$(steps_from "$found")

@@ -17,7 +17,7 @@ respell() { # respell HELP <ENTRIES
       "switch:$name = no") line="$name = OFF" ;;
       "=:$name") line="$name = " ;;
     esac
-    printf '%s\n' "$line"
+    lines "$line"
   done
 }
 
@@ -27,10 +27,10 @@ keep_config() { # The ConfigMap changes under all pods at once. Each pod keeps i
   text=$(<"$CONFIG/my.cnf") && own=$(<"$RUN/my.cnf") || return
   base=${text%%"$SPEC_HEADING"*} rest=${text:${#base}}
   if [[ $rest = ?*$'\n'* ]]; then # entries follow the heading
-    mkdir -p "$folder/data" && printf '%s\n' "${own%'!include '*}" "$base" >"$folder/my.cnf" || return
+    mkdir -p "$folder/data" && lines "${own%'!include '*}" "$base" >"$folder/my.cnf" || return
     # it creates files even so
     timeout 60 "$MYSQLD" --defaults-file="$folder/my.cnf" --datadir="$folder/data" --verbose --help >"$folder/help" 2>/dev/null
     rest=$(respell "$folder/help" <<<"$rest") || return
   fi
-  printf '%s\n' "$base$rest" >"$RUN/shared.cnf.new" && mv "$RUN/shared.cnf.new" "$RUN/shared.cnf"
+  lines "$base$rest" >"$RUN/shared.cnf.new" && mv "$RUN/shared.cnf.new" "$RUN/shared.cnf"
 }

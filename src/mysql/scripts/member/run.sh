@@ -3,7 +3,6 @@
 # again in place, because a container in CrashLoopBackOff would wait for minutes. It ends on a signal, or when mysqld keeps crashing.
 set -uo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
-. "$SCRIPTS/versions.sh"
 . "$SCRIPTS/memory.sh"
 . "$SCRIPTS/throughput.sh"
 . "$SCRIPTS/options.sh"
@@ -16,7 +15,7 @@ START_MIB=32          # a start needs room for temporary tablespaces and redo lo
 # nanoseconds that the timers of mysqld may be late. Without it, two threads of an idle mysqld wake up 100 times a second each
 # (InnoDB's log governor and XCom). Sockets and locks still wake them at once.
 { echo "${TIMER_SLACK:-50000000}" >/proc/self/timerslack_ns; } 2>/dev/null
-mysqld_pid='' tools_pid='' ending='' upgrading=''
+ending='' upgrading=''
 
 group_host() { # The group knows this member by its IP. Names are gone at once when the Mysql is deleted, and no member could leave in good order
   case ${POD_IP:-} in '') echo "$HOST" ;; *:*) echo "[$POD_IP]" ;; *) echo "$POD_IP" ;; esac
@@ -25,21 +24,18 @@ replica_options() {
   local group; group=$(follower_group)
   [ -n "$group" ] || { echo "server_id = $((ORDINAL + 1))"; return; }
   # A replica drops every transaction that carries its own server_id, without an error. And a channel must not start outside the group
-  printf '%s\n' "server_id = $(((1 << 30 | 16#${group:0:6} << 4) + ORDINAL))" 'skip_replica_start = ON'
+  lines "server_id = $(((1 << 30 | 16#${group:0:6} << 4) + ORDINAL))" 'skip_replica_start = ON'
 }
 write_config() { # the settings of this member and this version. The shared file comes last, so that spec.config wins
   server_options
   replica_options
-  echo "report_host = $HOST"
-  echo "report_port = $PORT"
-  echo "port = $PORT"
-  echo "plugin_load_add = group_replication.so"
+  lines "report_host = $HOST" "report_port = $PORT" "port = $PORT" "plugin_load_add = group_replication.so"
   version_options
   admin_options
   echo "loose_group_replication_local_address = $(group_host):$(group_port)"
   memory_options
   throughput_options
-  [ -z "${EXTRA_CONFIG:-}" ] || printf '%s\n' "$EXTRA_CONFIG"
+  [ -z "${EXTRA_CONFIG:-}" ] || lines "$EXTRA_CONFIG"
   echo "!include $RUN/shared.cnf"
 }
 start_mysqld() {
@@ -62,7 +58,7 @@ start_mysqld() {
 keep_first_error() { # passes on the log of a mysqld that has failed before: `kubectl get mysql` tells why, and not only the log
   local line
   while IFS= read -r line; do
-    printf '%s\n' "$line" >&2
+    lines "$line" >&2
     case $line in
       *'ready for connections'*) : >"$RUN/error"; exec cat >&2 ;;
       *'[ERROR] '*) [ -s "$RUN/error" ] || printf '%s' "${line##*'] '}" >"$RUN/error" ;;
@@ -76,7 +72,7 @@ keep_running() { # keep_running SCRIPT: starts it again, whatever ended it
   while :; do
     bash "$SCRIPTS/$1" & pid=$!
     wait "$pid"; say "$1 ended with $?: starting it again"
-    read -r -t 1 _ <> <(:) # a sleep without a program
+    pause 1
   done
 }
 end() { # on SIGTERM and SIGINT: a clean shutdown, within the kubelet's grace period
@@ -89,7 +85,7 @@ end() { # on SIGTERM and SIGINT: a clean shutdown, within the kubelet's grace pe
 # or whose work cannot be seen, has the whole grace period
 await_shutdown() {
   local io last_io='' stat cpu last_cpu=0 idle=0
-  while kill -0 "$mysqld_pid" 2>/dev/null; do
+  while is_running; do
     io='' stat=()
     { read -r -d '' io <"/proc/$mysqld_pid/io"; read -r -a stat <"/proc/$mysqld_pid/stat"; } 2>/dev/null
     cpu=$((${stat[13]:-0} + ${stat[14]:-0})) # in hundredths of a second. Up to 4 % of a core is idling
@@ -125,7 +121,7 @@ while :; do
   while :; do # a trapped signal ends `wait` early: wait again until mysqld is gone
     [ -z "$ending" ] || await_shutdown
     wait "$mysqld_pid"; code=$?
-    kill -0 "$mysqld_pid" 2>/dev/null || break
+    is_running || break
   done
   [ -z "$ending" ] || break
   if [ "$code" = 16 ]; then say "mysqld asked for a restart"; continue; fi
@@ -142,8 +138,8 @@ while :; do
 done
 kill "$tools_pid" 2>/dev/null
 rm -f "$STATE"
-[ -n "$ending" ] || [ -z "$why" ] || give_up "$why"
 if [ -z "$ending" ]; then
+  [ -z "$why" ] || give_up "$why"
   why=$(<"$RUN/error")
   zone=$(refused_zone)
   [[ $why != *'default time zone'* ]] || why=${zone:-$why} # ours names the way out
