@@ -19,6 +19,7 @@ import { peersPort } from './adapters/peers.ts';
 import type { Pod } from './adapters/pod.ts';
 import { notifyPort } from './adapters/post.ts';
 import { writingProbeState } from './adapters/probe-state.ts';
+import { probesPort } from './adapters/probes.ts';
 import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
 import { sparePort } from './adapters/spare.ts';
@@ -53,6 +54,7 @@ import { notifying } from './tasks/notify.ts';
 import { leavingOfflineMode } from './tasks/offline-mode.ts';
 import { pacing } from './tasks/pacing.ts';
 import { aligningPeers } from './tasks/peers.ts';
+import { probing } from './tasks/probes.ts';
 import type { Publisher } from './tasks/publisher.ts';
 import { routing } from './tasks/routing.ts';
 import { closingSessions } from './tasks/sessions.ts';
@@ -121,6 +123,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     root: checkingRoot(context, rootPort(pod), rotation),
     userPasswords: watchingUserPasswords(context, userPasswordsPort(pod)),
     tls: reloadingTls(context, tlsPort(pod)),
+    probes: probing(context, probesPort(pod)),
 
     // the operator reads what is published when it is notified
     publish: publisher.flushing(pod.server),

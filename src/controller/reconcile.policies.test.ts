@@ -125,3 +125,13 @@ test("members start and join on the SQL port where a user's policy closes the ad
     for (const { mock } of starts) assert.equal(mock.calls[0]?.arguments[0].isAdminPortClosed, port && true);
   }
 });
+
+test('members start and join on the SQL port where their peers do not reach the administrative one', async (t) => {
+  await using stage = await aStage();
+  const { members } = stage.ports;
+  t.mock.method(members, 'probeAdminPort', async () => false);
+  const starts = [t.mock.method(members, 'bootstrap'), t.mock.method(members, 'join')];
+  stage.apply();
+  await stage.converged();
+  for (const { mock } of starts) assert.equal(mock.calls[0]?.arguments[0].isAdminPortClosed, true);
+});

@@ -319,6 +319,7 @@ describe('a reconcile', () => {
     const { members } = stage.ports;
     let last: readonly MemberReport[] = [];
     const asking = (change: (now: readonly MemberReport[]) => readonly MemberReport[]): Members => ({
+      probeAdminPort: members.probeAdminPort.bind(members),
       bootstrap: members.bootstrap.bind(members),
       join: members.join.bind(members),
       rebuild: members.rebuild.bind(members),

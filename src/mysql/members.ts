@@ -24,7 +24,7 @@ export interface Member {
   readonly host: string;
   /** It cannot show the certificate of the Secret (pods.ts), so it need not prove who it is. */
   readonly skipCertificateCheck?: true;
-  /** For a start: a NetworkPolicy may keep other members from its administrative interface. */
+  /** For a start: other members may not reach its administrative interface. */
   readonly isAdminPortClosed?: true;
 }
 
@@ -242,6 +242,9 @@ export interface Members {
     signal: AbortSignal,
     options?: ReportOptions,
   ): Promise<MemberReport[]>;
+
+  /** Whether the agents of all `peers`, at least one, get in at the member's administrative port. Never throws. */
+  probeAdminPort(member: Member, access: Access, peers: readonly Member[], signal: AbortSignal): Promise<boolean>;
 
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
   bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;

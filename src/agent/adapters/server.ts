@@ -6,6 +6,7 @@ import type { Dialect } from '../../mysql/dialects/dialect.ts';
 import { IS_TAKING_OVER } from '../../mysql/group/election.ts';
 import { IS_STANDALONE } from '../../mysql/group/standalone.ts';
 import type { MemberRole, MemberState } from '../../mysql/members.ts';
+import { IS_PROBE_ANNOUNCED } from '../../mysql/protocol/probe.ts';
 import type { Texts } from '../../mysql/protocol/values.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../../mysql/sql/preamble.ts';
 import type { Queryable, Row, Sql } from '../../mysql/sql/queryable.ts';
@@ -24,6 +25,7 @@ const IDLE_TIMEOUT = 60;
 
 const statusQuery = ({ ownRole }: Dialect): string =>
   `SELECT IFNULL(MAX(IF(MEMBER_ID = @@server_uuid, MEMBER_STATE, NULL)), 'OFFLINE') AS state, ${ownRole} AS role, COUNT(*) AS total,` +
+  ` ${IS_PROBE_ANNOUNCED} AS probe,` +
   ` SUM(MEMBER_STATE = 'UNREACHABLE') AS unreachable, @@global.super_read_only AS readonly, ${IS_STANDALONE} AS marked FROM performance_schema.replication_group_members`;
 
 /**
@@ -36,6 +38,8 @@ export class Server implements Sql, StatusPort, PublishPort {
   dialect: Dialect = dialectFor('');
   /** The SET statements that have opened a session or published, which are no sign of a client. */
   ownSets = 0;
+  /** As of the last status. */
+  isProbeAnnounced = false;
   readonly #socket: string;
   readonly #log: (message: string) => void;
   #session: Session | undefined;
@@ -60,6 +64,7 @@ export class Server implements Sql, StatusPort, PublishPort {
       this.#session?.close();
       this.#noteRefusal(error);
     }
+    this.isProbeAnnounced = row?.probe === '1';
     const standalone = row?.state === 'OFFLINE' && row.marked === '1';
     return {
       state: standalone ? 'ONLINE' : ((row?.state as MemberState | undefined) ?? 'DOWN'),

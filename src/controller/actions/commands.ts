@@ -37,8 +37,8 @@ export interface Connections {
   readonly access: Access;
   /** Every member that has an address. */
   readonly all: readonly Member[];
-  /** By the NetworkPolicies, which it may read. */
-  isAdminPortOpen(): Promise<boolean>;
+  /** May take seconds. */
+  isAdminPortOpen(member: Member): Promise<boolean>;
 }
 
 interface Definition<O> extends Safeguards {
@@ -50,14 +50,14 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
   bootstrap: {
     disruptive: true,
     async carryOut({ member, data }, connections, signal) {
-      const starter = data.standalone ? member : await withPolicies(member, connections);
+      const starter = data.standalone ? member : await withPort(member, connections);
       await refuseWhenGrouped(connections, signal);
       await connections.members.bootstrap(starter, connections.access, data, signal);
     },
   },
   join: {
     carryOut: async ({ member, seeds }, connections, signal) =>
-      connections.members.join(await withPolicies(member, connections), connections.access, seeds, signal),
+      connections.members.join(await withPort(member, connections), connections.access, seeds, signal),
   },
   rebuild: {
     disruptive: true,
@@ -97,8 +97,8 @@ export const definitionOfCommand = <D extends keyof Commands>(
   command: CommandOf<D>,
 ): Definition<CommandOf<D>> => COMMANDS[command.do];
 
-const withPolicies = async (member: Member, connections: Connections): Promise<Member> =>
-  (await connections.isAdminPortOpen()) ? member : { ...member, isAdminPortClosed: true };
+const withPort = async (member: Member, connections: Connections): Promise<Member> =>
+  (await connections.isAdminPortOpen(member)) ? member : { ...member, isAdminPortClosed: true };
 
 /** The last check before a group is started: somebody else may have started it since. */
 async function refuseWhenGrouped({ members, access, all }: Connections, signal: AbortSignal): Promise<void> {

@@ -101,6 +101,6 @@ function connectionsOf(observed: Observed, { members, cluster }: Sources, signal
     members,
     access,
     all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []),
-    isAdminPortOpen: () => isAdminPortOpen(observed, cluster, signal),
+    isAdminPortOpen: (member) => isAdminPortOpen(member, observed, { members, cluster }, signal),
   };
 }

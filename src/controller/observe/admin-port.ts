@@ -9,7 +9,8 @@ import { ADMIN_PORT, LABEL } from '../../api/names.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { type Labels, selects } from '../../kubernetes/selector.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
-import type { MemberReport } from '../../mysql/members.ts';
+import type { Member, MemberReport, Members } from '../../mysql/members.ts';
+import { memberOf } from '../../mysql/pods.ts';
 import type { Observed } from './observed.ts';
 
 /** The end of an outage may be waiting. */
@@ -24,13 +25,30 @@ const replicatesOnAdminPort = (report: MemberReport): boolean =>
   !report.lacksAdminInterface &&
   compareVersions(report.version, '8.0.27') >= 0;
 
-/** Reads the NetworkPolicies, unless the group uses the port already. */
+/** Unless the group uses the port already, the other members try it: only that shows every kind of firewall. */
 export async function isAdminPortOpen(
-  { mysql, pods, reports }: Observed,
-  cluster: Cluster,
+  member: Member,
+  observed: Observed,
+  { cluster, members }: { readonly cluster: Cluster; readonly members: Members },
   signal: AbortSignal,
 ): Promise<boolean> {
+  const { mysql, pods, reports, access } = observed;
   if (reports.some(replicatesOnAdminPort)) return true;
+  const answers = reports.filter((report) => report.answered);
+  // a member that is starting ignores the command
+  if (!access || answers.some(({ name, starting }) => name === member.name && starting)) return false;
+  const peers = pods
+    .flatMap((pod) => memberOf(mysql, pod) ?? [])
+    .filter(({ name }) => name !== member.name && answers.some((answer) => answer.name === name));
+  const verdicts = await Promise.all([
+    members.probeAdminPort(member, access, peers, signal),
+    policiesAdmit(observed, cluster, signal),
+  ]);
+  return verdicts.every(Boolean);
+}
+
+/** A probe misses a policy that selects by role, or that is not yet enforced on a new pod. */
+function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: AbortSignal): Promise<boolean> {
   const { namespace } = mysql.metadata;
   const members = pods.map(({ metadata }) => metadata.labels ?? {});
   return cluster

@@ -1,14 +1,10 @@
 /** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
 
 import assert from 'node:assert/strict';
-import { once } from 'node:events';
-import { connect, createServer } from 'node:net';
-import { pipeline } from 'node:stream';
 import { describe, test } from 'node:test';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
 import { adminPortOf } from '../../api/names.ts';
-import { freePorts } from '../../dev/fakes/processes/index.ts';
 import type { Access, Member } from '../members.ts';
 import { MysqlMembers } from './client.ts';
 
@@ -112,31 +108,18 @@ test('a member that starts the group anew speaks over SQL, also when its last gr
   );
 });
 
-async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {
-  const relays = new AsyncDisposableStack();
-  for (const port of ports) {
-    const relay = createServer((near) => pipeline(near, connect(target, '127.0.0.1'), near, () => undefined));
-    await once(relays.use(relay).listen(port, '127.0.0.1'), 'listening');
-  }
-  return relays;
-}
-
-test('a member replicates on its administrative port only if no policy closes it and the operator gets in there', async () => {
-  const [port = 0] = await freePorts(1);
-  const adminPort = adminPortOf(port);
-  for (const [isClosed, listens, from, to] of [
-    [false, true, port, adminPort],
-    [true, true, adminPort, port],
-    [false, false, adminPort, port],
-  ] as const) {
+test('a member replicates on its administrative port unless that is closed', async () => {
+  for (const isClosed of [false, true]) {
+    let own = {};
     await using server = await scriptedServer('8.4.3', (statement) => {
-      if (statement.startsWith('SELECT @@admin_address'))
-        return { host: '127.0.0.1', port: `${adminPort}`, address: `127.0.0.1:${from}` };
+      if (statement.startsWith('SELECT @@admin_address')) return own;
       return statement.endsWith('gtid_executed AS executed') ? { executed: '' } : undefined;
     });
-    await using _ = await relaysTo(server.port, listens ? [port, adminPort] : [port]);
+    const adminPort = adminPortOf(server.port);
+    const [from, to] = isClosed ? [adminPort, server.port] : [server.port, adminPort];
+    own = { host: '127.0.0.1', port: `${adminPort}`, address: `127.0.0.1:${from}` };
     const member = { ...memberAt(0), ...(isClosed && { isAdminPortClosed: isClosed }) };
-    await membersAt(() => port).bootstrap(member, ACCESS, { expected: '' }, signal);
+    await membersAt(() => server.port).bootstrap(member, ACCESS, { expected: '' }, signal);
     assert.ok(server.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${to}'`));
   }
 });
@@ -158,34 +141,27 @@ test('a group that uses administrative ports is joined only through those', asyn
   assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
 });
 
-test('a joiner that was refused on its administrative port falls back, unless its group uses that port', async () => {
-  const [port = 0] = await freePorts(1);
-  const address = `127.0.0.1:${adminPortOf(port)}`;
-  for (const [message, ofGroup, fallsBack] of [
-    ['[GCS] Error connecting to all peers.', undefined, true],
-    ['[GCS] Error connecting to all peers.', '127.0.0.1:33062', false],
-    ['This member has more executed transactions', undefined, false],
-  ] as const) {
-    await using seed = await aSeed(ofGroup);
-    await using joiner = await scriptedServer('8.4.3', (statement) => {
-      if (statement.includes('communication_stack')) return { stack: 'MYSQL' };
-      if (statement.includes('starts.times')) return { message, times: '1', ago: '60' };
-      if (statement.startsWith('SELECT @@admin_address'))
-        return { host: '127.0.0.1', port: `${adminPortOf(port)}`, address };
-      return asksForEndpoint(statement) ? { address } : undefined;
+test('an administrative port is open only if there are peers, and the agent of each gets in', async () => {
+  const aPeer = (value: string) =>
+    scriptedServer('8.4.3', (statement) => {
+      if (statement === 'SELECT CONNECTION_ID()') return { id: '7' };
+      return statement.includes('user_variables_by_thread') ? { name: 'probes', value } : undefined;
     });
-    await using _ = await relaysTo(joiner.port, [port, adminPortOf(port)]);
-    await membersAt(({ ordinal }) => (ordinal ? seed.port : port)).join(
-      memberAt(0),
-      ACCESS,
-      [memberAt(1)],
-      signal,
-    );
-    assert.equal(
-      joiner.reported.includes(`SET GLOBAL group_replication_local_address = '127.0.0.1:${port}'`),
-      fallsBack,
-    );
-  }
+  let port = '';
+  await using starter = await scriptedServer('8.4.3', (statement) =>
+    statement.startsWith('SELECT @@admin_address') ? { host: '127.0.0.1', port } : undefined,
+  );
+  port = `${adminPortOf(starter.port)}`;
+  await using open = await aPeer('7_open');
+  await using closed = await aPeer('6_open 7_closed');
+  await using silent = await aPeer('6_open');
+  const members = membersAt(({ ordinal }) => [starter, open, closed, silent][ordinal]?.port ?? assert.fail());
+  const probe = (peers: readonly number[], limit = signal) =>
+    members.probeAdminPort(memberAt(0), ACCESS, peers.map(memberAt), limit);
+  assert.deepEqual(
+    await Promise.all([probe([1]), probe([]), probe([1, 2]), probe([1, 3], AbortSignal.timeout(400))]),
+    [true, false, false, false],
+  );
 });
 
 test('a joiner that reaches no seed names the ports', async () => {

@@ -6,7 +6,7 @@ import { Permanent, Retryable } from '../../errors.ts';
 import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
-import { adminEndpointOf, chooseGroupPort, endpoint, hasFailedOnAdminPort } from '../group/admin-port.ts';
+import { adminEndpointOf, chooseGroupPort, endpoint, interfaceOf } from '../group/admin-port.ts';
 import { alignPreemptiveGc, hasPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
@@ -37,6 +37,7 @@ import { loadDriver } from '../sql/driver.ts';
 import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import { agentReaches } from './probe.ts';
 import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
 
 export interface MysqlMembersOptions {
@@ -51,13 +52,15 @@ export interface MysqlMembersOptions {
 }
 
 const REPORT_TIMEOUT_MS = 1_000;
+/** For the tick in which an agent sees the request, and for its login. */
+const PROBE_WAIT_MS = 3_000;
 const COMMAND_WAIT_MS = 1_500;
 /** Milliseconds after which a statement that runs on alone is given up. A join that fails blocks for about a minute. */
 const COMMAND_TIMEOUT_MS = 180_000;
 /** Seconds that a start waits for a lock. The default is a year, in which nothing would tell why it hangs. */
 const LOCK_TIMEOUT = 5;
 
-type Command = Exclude<keyof Members, 'report' | 'cancel' | 'endSessions'>;
+type Command = Exclude<keyof Members, 'report' | 'probeAdminPort' | 'cancel' | 'endSessions'>;
 
 export class MysqlMembers implements Members {
   readonly #portOf: (member: Member) => number;
@@ -120,6 +123,21 @@ export class MysqlMembers implements Members {
     }
   }
 
+  async probeAdminPort(member: Member, access: Access, peers: readonly Member[], signal: AbortSignal): Promise<boolean> {
+    if (peers.length === 0) return false;
+    const { host, port } = this.#target(member, access);
+    const reaches = (peer: Member) =>
+      onMember(this.#target(peer, access), this.#deadline + PROBE_WAIT_MS, signal, (session) =>
+        agentReaches(session, { host, port: adminPortOf(port) }),
+      );
+    try {
+      const own = await this.#ask(member, access, signal, (session) => interfaceOf(session, { host, port }));
+      return own !== undefined && (await Promise.all(peers.map(reaches))).every(Boolean);
+    } catch {
+      return false;
+    }
+  }
+
   bootstrap(
     member: Member,
     access: Access,
@@ -167,9 +185,8 @@ export class MysqlMembers implements Members {
       await clearError(session);
       // Through an SQL port, the group would admit a joiner that cannot reach these, and could lose its majority
       const adminSeeds = group?.adminEndpoints.join(',');
-      const fallsBack = !adminSeeds && (await hasFailedOnAdminPort(session));
       await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
-      await this.#speak(stack, fallsBack ? { ...member, isAdminPortClosed: true } : member, access, session);
+      await this.#speak(stack, member, access, session);
       if (group) {
         await alignPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
@@ -316,14 +333,7 @@ export class MysqlMembers implements Members {
       const address = quoteText(this.#addresses([member], stack));
       await server.query(`SET GLOBAL group_replication_local_address = ${address}`);
     }
-    const target = this.#target(member, access);
-    await chooseGroupPort(session, target, async () => {
-      if (member.isAdminPortClosed) return false;
-      // other firewalls, and service meshes, show only in an attempt
-      return this.#ask(member, access, undefined, async () => true, adminPortOf(target.port)).catch(
-        () => false,
-      );
-    });
+    await chooseGroupPort(session, this.#target(member, access), !member.isAdminPortClosed);
   }
 
   /** A short session, in which the member has `deadline` to answer. */
@@ -332,13 +342,12 @@ export class MysqlMembers implements Members {
     access: Access,
     signal: AbortSignal | undefined,
     work: (session: MemberSession) => Promise<T>,
-    port = this.#portOf(member),
   ): Promise<T> {
     // loading the driver is not part of the time limit
     await loadDriver();
     using limit = waitLimit(this.#deadline);
     const longest = MOST_STRETCH * this.#deadline;
-    const target = { ...this.#target(member, access), port, connectTimeout: longest };
+    const target = { ...this.#target(member, access), connectTimeout: longest };
     return await onMember(
       target,
       longest,

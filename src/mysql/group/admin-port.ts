@@ -1,11 +1,11 @@
 /** Puts a member's replication on its administrative interface, where clients cannot crowd it out (docs/adr/0043). */
 import { isIPv6 } from 'node:net';
 import { adminPortOf } from '../../api/names.ts';
+import type { Address } from '../protocol/probe.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
 import { newestStack } from './stack.ts';
 import { IS_STANDALONE } from './standalone.ts';
-import { startTrouble } from './start-trouble.ts';
 
 const LOCAL_ADDRESS = '@@global.group_replication_local_address';
 const IS_ON_ADMIN_PORT = `${LOCAL_ADDRESS} LIKE CONCAT('%:', @@admin_port)`;
@@ -26,32 +26,27 @@ export const adminEndpointOf = async ({ server, dialect }: MemberSession): Promi
     ? server.value(`SELECT IF(${IS_ON_ADMIN_PORT}, ${LOCAL_ADDRESS}, NULL)`)
     : undefined;
 
-/**
- * Its last join, with that address, failed in group communication. A group refuses a joiner to which it cannot
- * connect back, as under a firewall that the operator does not see.
- */
-export async function hasFailedOnAdminPort(session: MemberSession): Promise<boolean> {
-  if (!(await adminEndpointOf(session))) return false;
-  const { refused, trouble = '' } = (await startTrouble(session)) ?? {};
-  return refused !== undefined && trouble.startsWith('[GCS]');
-}
-
-/** Before a start. A group may have members on either port. */
-export async function chooseGroupPort(
+/** Undefined: it has no interface there. An earlier release has started it, or spec.config has moved that. */
+export async function interfaceOf(
   { server, dialect }: MemberSession,
-  { host, port }: { readonly host: string; readonly port: number },
-  isAdminPortOpen: () => Promise<boolean>,
-): Promise<void> {
-  if (newestStack(dialect) !== 'MYSQL') return;
+  { host, port }: Address,
+): Promise<{ readonly groupAddress: string } | undefined> {
+  if (newestStack(dialect) !== 'MYSQL') return undefined;
   const [own] = await server.rows(
     `SELECT @@admin_address AS host, @@admin_port AS port, ${LOCAL_ADDRESS} AS address`,
   );
-  // an earlier release has started it, or spec.config has moved the interface
-  if (own?.host !== host || Number(own.port) !== adminPortOf(port)) return;
+  const isThere = own?.host === host && Number(own.port) === adminPortOf(port);
+  return isThere ? { groupAddress: String(own.address) } : undefined;
+}
+
+/** Before a start. A group may have members on either port. */
+export async function chooseGroupPort(session: MemberSession, { host, port }: Address, isOpen: boolean): Promise<void> {
+  const own = await interfaceOf(session, { host, port });
+  if (!own) return;
+  const { server } = session;
   const [usual, admin] = [endpoint(host, port), endpoint(host, adminPortOf(port))];
-  const isOpen = await isAdminPortOpen();
   // XCom has a port of its own
-  if (own.address === (isOpen ? usual : admin))
+  if (own.groupAddress === (isOpen ? usual : admin))
     await server.query(`SET GLOBAL group_replication_local_address = ${quoteText(isOpen ? admin : usual)}`);
   // CLONE takes no IPv6 address
   const donor = isOpen && !isIPv6(host) ? admin : 'DEFAULT';

@@ -50,6 +50,8 @@ const CODECS = {
   rejected,
   crashes,
   awaits_restart: wordList,
+  /** See probe.ts. */
+  probes: wordList,
   root: rootLogin,
   /** An agent that publishes this can also compare the members. */
   unlogged: agentSigns,

@@ -82,6 +82,7 @@ export function interceptMembers(members: Members, around: Around): Members {
         ? around(call('report', first, false), () => members.report(all, access, signal))
         : members.report(all, access, signal);
     },
+    probeAdminPort: (...args) => members.probeAdminPort(...args),
     bootstrap: (member, access, data, signal) =>
       around(call('bootstrap', member), () => members.bootstrap(member, access, data, signal)),
     join: (member, access, seeds, signal) =>

@@ -29,6 +29,11 @@ export class ModelMembers implements Members {
     return members.map((member) => this.#reportOf(member));
   }
 
+  /** The model has no firewall. */
+  async probeAdminPort(_member: Member, _access: Access, peers: readonly Member[]): Promise<boolean> {
+    return peers.length > 0;
+  }
+
   async bootstrap(
     member: Member,
     _access: Access,

@@ -1,0 +1,27 @@
+/** A probe is a whole login: the proxy of a mesh accepts connections that it will not pass on. */
+import { PROBE_REQUESTS } from '../../mysql/protocol/probe.ts';
+import { inSession } from '../../mysql/sql/session.ts';
+import type { ProbesPort } from '../tasks/probes.ts';
+import { peerLogin } from './peer.ts';
+import type { Pod } from './pod.ts';
+
+const TIMEOUT_MS = 2_000;
+
+export const probesPort = ({ server, folders }: Pod): ProbesPort => ({
+  async requests() {
+    const rows = server.isProbeAnnounced ? await server.rows(PROBE_REQUESTS) : [];
+    return new Map(
+      rows.map(({ id, address }) => {
+        const [host = '', port] = String(address).split(' ');
+        return [String(id), { host, port: Number(port) }];
+      }),
+    );
+  },
+  async reaches(address) {
+    try {
+      return await inSession({ ...peerLogin(folders, address), timeout: TIMEOUT_MS }, async () => true);
+    } catch {
+      return false;
+    }
+  },
+});

@@ -1,0 +1,28 @@
+/**
+ * The operator asks a member's agent whether it reaches another member's administrative port (docs/adr/0043).
+ * The request is a user variable of the operator's session, and ends with that. A user lock announces it, as
+ * reading the variables of all sessions is too dear for each tick.
+ */
+import { OPERATOR_USER } from '../../api/accounts.ts';
+import { quoteText } from '../sql/quote.ts';
+
+export interface Address {
+  readonly host: string;
+  readonly port: number;
+}
+
+const LOCK = "'mysql_operator.probe'";
+
+export const requestProbe = ({ host, port }: Address): string =>
+  `SET @probe = ${quoteText(`${host} ${port}`)}`;
+export const ANNOUNCE_PROBE = `DO GET_LOCK(${LOCK}, 0)`;
+export const IS_PROBE_ANNOUNCED = `IS_USED_LOCK(${LOCK}) IS NOT NULL`;
+
+/** Rows (id, address). Any client could set a variable of that name. */
+export const PROBE_REQUESTS =
+  'SELECT t.PROCESSLIST_ID AS id, CONVERT(v.VARIABLE_VALUE USING utf8mb4) AS address' +
+  ' FROM performance_schema.user_variables_by_thread v JOIN performance_schema.threads t USING (THREAD_ID)' +
+  ` WHERE t.PROCESSLIST_USER = '${OPERATOR_USER}' AND v.VARIABLE_NAME = 'probe' LIMIT 20`;
+
+/** A word of the published value `probes`, for the request of the session with this id. */
+export const probeResult = (id: string, isOpen: boolean): string => `${id}_${isOpen ? 'open' : 'closed'}`;
