@@ -23,6 +23,8 @@ root_key='root-password'; [ ! -e "$CREDENTIALS/user-root-password" ] || root_key
 # Read all passwords before printing anything: if one is missing, this script must fail and not print an account without a password
 operator=$(secret operator-password); replication=$(secret replication-password); root=$(secret "$root_key")
 metrics=''; [ -z "${METRICS:-}" ] || metrics=$(secret metrics-password)
+admin=''; [ ! -e "$RUN/admin.cnf" ] || admin=$(<"$RUN/admin.cnf") # admin.sh
+[ -z "$admin" ] || (umask 077; lines "$admin" "password=$root" >"$RUN/root.cnf") # for client.sh
 local_user=$(operating_system_user)
 [ -n "$local_user" ] || give_up "this image has no user with uid $EUID in its /etc/passwd: set runAsUser and fsGroup in spec.podTemplate.securityContext"
 
@@ -60,7 +62,7 @@ elif [ -e "$CREDENTIALS/metrics-password" ]; then
 fi
 
 if [ "$1" = start ]; then
-  if [[ -e $RUN/admin.cnf && $(<"$RUN/admin.cnf") =~ address=(.+).password=(.+) ]]; then # admin.sh
+  if [[ $admin =~ address=(.+).password=(.+) ]]; then
     from=${BASH_REMATCH[1]}
     account mysql "'${BASH_REMATCH[2]}'" "$from"
     grant_all mysql "$from"
