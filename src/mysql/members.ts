@@ -170,6 +170,8 @@ export interface BeginningData {
   readonly standalone?: true;
   /** The member stays read-only, and so does each primary after it. */
   readonly readOnly?: boolean;
+  /** For the new group (group/certification.ts). Undefined: as the server has it. */
+  readonly preemptiveGc?: boolean;
   /** These log in first: until then, caching_sha2_password refuses clients that have no TLS, and those are waiting already. */
   readonly logins?: readonly Pick<WantedUser, 'name' | 'password'>[];
 }
@@ -244,7 +246,12 @@ export interface Members {
   ): Promise<MemberReport[]>;
 
   /** Whether the agents of all `peers`, at least one, get in at the member's administrative port. Never throws. */
-  probeAdminPort(member: Member, access: Access, peers: readonly Member[], signal: AbortSignal): Promise<boolean>;
+  probeAdminPort(
+    member: Member,
+    access: Access,
+    peers: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<boolean>;
 
   /** Starts the group on this member alone. Does nothing when the member is already in a group. */
   bootstrap(member: Member, access: Access, data: BeginningData, signal: AbortSignal): Promise<void>;

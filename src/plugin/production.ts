@@ -233,7 +233,7 @@ function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
 const AWAITED: Readonly<Record<string, string>> = {
   MemorySettings: 'the settings against OOM kills, with a lower transaction size limit',
   AdminInterface: 'the administrative interface',
-  PreemptiveGarbageCollection: "a bound on certification's memory",
+  PreemptiveGarbageCollection: "a bound on certification's memory, which needs a restart of the whole group",
 } satisfies Record<RestartItem, string>;
 
 function restart({ mysql: { metadata, status }, members }: ProductionFacts, typed: Typed): Verdict {

@@ -37,6 +37,8 @@ export interface Connections {
   readonly access: Access;
   /** Every member that has an address. */
   readonly all: readonly Member[];
+  /** For a new group. */
+  readonly preemptiveGc: boolean;
   /** May take seconds. */
   isAdminPortOpen(member: Member): Promise<boolean>;
 }
@@ -52,7 +54,8 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
     async carryOut({ member, data }, connections, signal) {
       const starter = data.standalone ? member : await withPort(member, connections);
       await refuseWhenGrouped(connections, signal);
-      await connections.members.bootstrap(starter, connections.access, data, signal);
+      const { members, access, preemptiveGc } = connections;
+      await members.bootstrap(starter, access, { ...data, preemptiveGc }, signal);
     },
   },
   join: {

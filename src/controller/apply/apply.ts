@@ -6,6 +6,8 @@
 import { statefulSetName } from '../../api/names.ts';
 import { type Failure, Permanent, Retryable } from '../../errors.ts';
 import type { EndedSessions } from '../../mysql/activity/ending.ts';
+import { switchIn } from '../../mysql/config/options.ts';
+import { PREEMPTIVE_GC } from '../../mysql/group/certification.ts';
 import { memberOf } from '../../mysql/pods.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { Action } from '../actions/action.ts';
@@ -101,6 +103,7 @@ function connectionsOf(observed: Observed, { members, cluster }: Sources, signal
     members,
     access,
     all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []),
+    preemptiveGc: switchIn(mysql.spec.config, PREEMPTIVE_GC) ?? true,
     isAdminPortOpen: (member) => isAdminPortOpen(member, observed, { members, cluster }, signal),
   };
 }

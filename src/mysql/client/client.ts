@@ -7,7 +7,7 @@ import { admits } from '../accounts/login.ts';
 import { ACCOUNTS_LIMIT, setUsers } from '../accounts/users.ts';
 import { type Ending, endingLatecomers, endOverdue, type ServerSessions } from '../activity/ending.ts';
 import { adminEndpointOf, chooseGroupPort, endpoint, interfaceOf } from '../group/admin-port.ts';
-import { alignPreemptiveGc, hasPreemptiveGc } from '../group/certification.ts';
+import { hasPreemptiveGc, setPreemptiveGc } from '../group/certification.ts';
 import { holdChannel } from '../group/channel.ts';
 import { cloneThreshold, lastClone } from '../group/clone.ts';
 import { notingFailure } from '../group/failed-start.ts';
@@ -123,7 +123,12 @@ export class MysqlMembers implements Members {
     }
   }
 
-  async probeAdminPort(member: Member, access: Access, peers: readonly Member[], signal: AbortSignal): Promise<boolean> {
+  async probeAdminPort(
+    member: Member,
+    access: Access,
+    peers: readonly Member[],
+    signal: AbortSignal,
+  ): Promise<boolean> {
     if (peers.length === 0) return false;
     const { host, port } = this.#target(member, access);
     const reaches = (peer: Member) =>
@@ -141,7 +146,7 @@ export class MysqlMembers implements Members {
   bootstrap(
     member: Member,
     access: Access,
-    { expected, history: timeline, standalone, readOnly = false, logins = [] }: BeginningData,
+    { expected, history: timeline, standalone, readOnly = false, logins = [], preemptiveGc }: BeginningData,
     signal: AbortSignal,
   ): Promise<void> {
     const kind = standalone ? 'standalone' : 'group';
@@ -167,6 +172,7 @@ export class MysqlMembers implements Members {
       const stack = newestStack(session.dialect);
       await prepare(session, access, this.#addresses([member], stack));
       await this.#speak(stack, member, access, session);
+      if (preemptiveGc !== undefined) await setPreemptiveGc(session, preemptiveGc);
       await server.query('SET GLOBAL group_replication_bootstrap_group = ON');
       try {
         await start(session);
@@ -188,7 +194,7 @@ export class MysqlMembers implements Members {
       await prepare(session, access, adminSeeds || this.#addresses(seeds, stack));
       await this.#speak(stack, member, access, session);
       if (group) {
-        await alignPreemptiveGc(session, group.hasPreemptiveGc);
+        await setPreemptiveGc(session, group.hasPreemptiveGc);
         const threshold = cloneThreshold(await executedOn(session), group.executed, access.groupName);
         await server.query(`SET GLOBAL group_replication_clone_threshold = ${threshold}`);
       }

@@ -105,6 +105,14 @@ export const contradictions = (config: Config): readonly (readonly string[])[] =
     (names) => new Set(names.map((name) => asSwitch(config?.[name]) ?? String(config?.[name]))).size > 1,
   );
 
+/** Undefined: `config` does not set this switch. */
+export function switchIn(config: Config, wanted: string): boolean | undefined {
+  const [name, value] = Object.entries(config ?? {}).find(([key]) => variable(key) === wanted) ?? [];
+  return name === undefined
+    ? undefined
+    : (asSwitch(value) ?? false) !== /^(skip|disable)_/.test(unloosed(name));
+}
+
 /** Lines of an option file, sorted, so that equal settings give equal files. `config` must have passed refusedConfig. */
 export const optionLines = (config: Config, only?: readonly string[]): readonly string[] =>
   Object.entries(config ?? {})

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { optionLines, unsafeEntries } from './options.ts';
+import { optionLines, switchIn, unsafeEntries } from './options.ts';
 
 const isNamed = (key: string, value: unknown): boolean => unsafeEntries({ [key]: value }).length === 1;
 
@@ -57,5 +57,13 @@ test('an entry knows its line in my.cnf', () => {
   assert.deepEqual(
     unsafeEntries(config).map(({ line }) => line),
     optionLines(config),
+  );
+});
+
+test('a switch is found in any spelling', () => {
+  const configs = [{}, { a_b: 'ON' }, { 'loose-a-b': 'off' }, { skip_a_b: '' }];
+  assert.deepEqual(
+    configs.map((config) => switchIn(config, 'a_b')),
+    [undefined, true, false, false],
   );
 });

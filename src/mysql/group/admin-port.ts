@@ -40,7 +40,11 @@ export async function interfaceOf(
 }
 
 /** Before a start. A group may have members on either port. */
-export async function chooseGroupPort(session: MemberSession, { host, port }: Address, isOpen: boolean): Promise<void> {
+export async function chooseGroupPort(
+  session: MemberSession,
+  { host, port }: Address,
+  isOpen: boolean,
+): Promise<void> {
   const own = await interfaceOf(session, { host, port });
   if (!own) return;
   const { server } = session;

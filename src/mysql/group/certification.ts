@@ -12,8 +12,13 @@ export const PREEMPTIVE_GC_QUERY = `SELECT VARIABLE_VALUE AS value FROM performa
 export const hasPreemptiveGc = async ({ server }: MemberSession): Promise<boolean> =>
   (await server.rows(PREEMPTIVE_GC_QUERY))[0]?.value === 'ON';
 
-export async function alignPreemptiveGc({ server }: MemberSession, isOnInGroup: boolean): Promise<void> {
-  const [own] = await server.rows(PREEMPTIVE_GC_QUERY);
-  if (own?.value === (isOnInGroup ? 'OFF' : 'ON'))
-    await server.query(`SET GLOBAL ${PREEMPTIVE_GC} = ${isOnInGroup ? 'ON' : 'OFF'}`);
+/**
+ * Before a start. It is also persisted: after a rollback, neither the operator nor the pod's scripts know the
+ * variable, and the group would refuse the member after its next restart.
+ */
+export async function setPreemptiveGc({ server }: MemberSession, isOn: boolean): Promise<void> {
+  if ((await server.rows(PREEMPTIVE_GC_QUERY))[0]?.value === undefined) return;
+  const assignment = `${PREEMPTIVE_GC} = ${isOn ? 'ON' : 'OFF'}`;
+  // the volume may be full
+  await server.query(`SET PERSIST ${assignment}`).catch(() => server.query(`SET GLOBAL ${assignment}`));
 }

@@ -4,6 +4,7 @@ import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
 import type { MemberAnswer, Refusals } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { redactedLog } from '../sql/redact.ts';
+import { PREEMPTIVE_GC } from './certification.ts';
 import { lastFailedStart } from './failed-start.ts';
 
 /** How MY-013467 begins: the group has admitted the member, but can neither clone it nor send it the binary logs that it needs. */
@@ -55,9 +56,9 @@ const unwrapped = (message: string): string => message.replace(/^Plugin \w+ repo
 
 /** They outlast the pod and win over spec.config, so neither a new pod nor a corrected spec helps. */
 async function withPersisted(words: string, { server, dialect }: MemberSession): Promise<string> {
-  const names = (dialect.persisted ? await server.rows(dialect.persisted) : []).map(({ name }) =>
-    String(name),
-  );
+  const names = (dialect.persisted ? await server.rows(dialect.persisted) : [])
+    .map(({ name }) => String(name))
+    .filter((name) => name !== PREEMPTIVE_GC);
   if (names.length === 0) return words;
   const spoken = words.toLowerCase().replace(/[ -]/g, '_');
   const sorted = names.toSorted((a, b) => Number(spoken.includes(b)) - Number(spoken.includes(a)));

@@ -65,7 +65,7 @@ describe('the memory of a member', {
 
   test('each agent tells what awaits a restart', async () => {
     for (const [pod, awaited] of [
-      [earlier, 'MemorySettings'],
+      [earlier, 'MemorySettings PreemptiveGarbageCollection'],
       [current, 'PreemptiveGarbageCollection'],
     ] as const)
       assert.equal(

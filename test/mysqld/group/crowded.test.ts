@@ -100,7 +100,8 @@ describe('a group without a free connection', {
       30,
       async () => (await pod.run('client.sh', ...client, '-NBe', sleepers)).stdout === '0\n',
     );
-    const definer = (...options: string[]) => pod.run('client.sh', ...client, '-NBe', 'SELECT CURRENT_USER()', ...options);
+    const definer = (...options: string[]) =>
+      pod.run('client.sh', ...client, '-NBe', 'SELECT CURRENT_USER()', ...options);
     assert.equal((await definer()).stdout, 'root@%\n');
     assert.equal((await definer('--force')).stdout, 'mysql@127.0.0.251\n');
   });

@@ -91,7 +91,10 @@ export function operatorOf(
 /** Sends every call to the real servers: the embedded cluster has its own addresses and accounts for these pods. */
 function onRealServers(pods: readonly Pod[], front: Front): Members {
   const podOf = ({ ordinal }: Member): Pod => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
-  const real = (member: Member): Member => ({ ...podOf(member).member, ...(member.isAdminPortClosed && { isAdminPortClosed: true }) });
+  const real = (member: Member): Member => ({
+    ...podOf(member).member,
+    ...(member.isAdminPortClosed && { isAdminPortClosed: true }),
+  });
   const through = (side: 'inside' | 'outside') =>
     new MysqlMembers({
       portOf: (member) => front(podOf(member))[side],
@@ -103,7 +106,8 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
   const reports = through('outside');
   return {
     report: (all, _, ...rest) => reports.report(all.map(real), ACCESS, ...rest),
-    probeAdminPort: (member, _, peers, signal) => commands.probeAdminPort(real(member), ACCESS, peers.map(real), signal),
+    probeAdminPort: (member, _, peers, signal) =>
+      commands.probeAdminPort(real(member), ACCESS, peers.map(real), signal),
     bootstrap: (member, _, data, signal) => commands.bootstrap(real(member), ACCESS, data, signal),
     join: (member, _, seeds, signal) => commands.join(real(member), ACCESS, seeds.map(real), signal),
     rebuild: (member, _, donor, signal) => commands.rebuild(real(member), ACCESS, real(donor), signal),

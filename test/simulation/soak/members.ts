@@ -39,7 +39,8 @@ export class DistantMembers implements Members {
   }
 
   report: Members['report'] = (...args) => this.#ask('report', args) as Promise<MemberReport[]>;
-  probeAdminPort: Members['probeAdminPort'] = (...args) => this.#ask('probeAdminPort', args) as Promise<boolean>;
+  probeAdminPort: Members['probeAdminPort'] = (...args) =>
+    this.#ask('probeAdminPort', args) as Promise<boolean>;
   bootstrap: Members['bootstrap'] = async (...args) => void (await this.#ask('bootstrap', args));
   join: Members['join'] = async (...args) => void (await this.#ask('join', args));
   rebuild: Members['rebuild'] = async (...args) => void (await this.#ask('rebuild', args));

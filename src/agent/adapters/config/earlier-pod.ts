@@ -1,5 +1,6 @@
 /** What a pod's option files lack of this release's, and how its agent makes up for that. */
 import { PREEMPTIVE_GC, PREEMPTIVE_GC_QUERY } from '../../../mysql/group/certification.ts';
+import { IS_STANDALONE } from '../../../mysql/group/standalone.ts';
 import type { AwaitingRestartPort } from '../../tasks/config/awaiting-restart.ts';
 import type { TransactionLimitPort } from '../../tasks/config/transaction-limit.ts';
 import { readLine } from '../files.ts';
@@ -49,7 +50,8 @@ export const awaitingRestartPort = ({ server, folders: { run } }: Pod): Awaiting
   AdminInterface: async () =>
     !sets(run, 'my.cnf', 'admin_address') && (await server.value('SELECT 0 /*!80027 + 1 */')) === '1',
   PreemptiveGarbageCollection: async () =>
-    sets(run, 'my.cnf', PREEMPTIVE_GC) &&
+    sets(run, 'my.cnf', CACHE) &&
     !sets(run, KEPT, PREEMPTIVE_GC) &&
-    (await server.value(PREEMPTIVE_GC_QUERY)) === 'OFF',
+    (await server.value(PREEMPTIVE_GC_QUERY)) === 'OFF' &&
+    (await server.value(`SELECT ${IS_STANDALONE}`)) === '0',
 });

@@ -31,7 +31,8 @@ export function membersHere(book: PortBook): Members {
         if (report.answered) names.set(report.uuid, all[index]?.host ?? '');
       return reports.map(named);
     },
-    probeAdminPort: (member, access, peers, signal) => members.probeAdminPort(here(member), access, peers.map(here), signal),
+    probeAdminPort: (member, access, peers, signal) =>
+      members.probeAdminPort(here(member), access, peers.map(here), signal),
     bootstrap: (member, ...rest) => members.bootstrap(here(member), ...rest),
     join: (member, access, seeds, signal) => members.join(here(member), access, seeds.map(here), signal),
     rebuild: (member, access, donor, signal) => members.rebuild(here(member), access, here(donor), signal),
