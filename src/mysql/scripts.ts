@@ -22,7 +22,7 @@ export const stripComments = (script: string): string => script.replace(STRIPPED
 const QUOTED = /\\.|'[^']*'|"(?:\\.|\$\([^()\n]*\)|[^"\\])*"/;
 /** Tests, arithmetic and expansions, which have a syntax of their own. */
 const BRACKETED = /\[\[ .*? \]\]|\(\(.*\)\)|\$\{.*?\}/;
-const AROUND_OPERATOR = / (?=(?:\|\|?|&&?)\s|;;|<<<)|(?<= \|\|?| &&?|;|\(\)) (?![;&])/;
+const AROUND_OPERATOR = / (?=(?:\|\|?|&&?)\s|;;|<<<)|(?<= \|\|?| &&?|;|\w\(\)) (?![;&])/;
 const SPARE = /^(?:#!.*)?\n|(?<=["'a-z]) (?=[<>][^(<])|(?<=^[^(\n]*\)) (?=[a-z[])/;
 const SQUEEZED = new RegExp(
   `(${VERBATIM.source}|${QUOTED.source}|${BRACKETED.source})|${AROUND_OPERATOR.source}|${SPARE.source}`,

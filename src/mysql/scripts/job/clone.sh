@@ -23,7 +23,7 @@ if is_foreign; then
   IFS=, read -r -a donors <<<"$DONORS"
   user=$CLONE_USER password=$CLONE_PASSWORD ca=${CLONE_CA:-}
 else
-  donors=(); while read -r donor; do donors+=("$donor"); done <"${DONORS_FILE:-$JOB/donors}"
+  mapfile -t donors <"${DONORS_FILE:-$JOB/donors}"
   user=mysql_replication password=$(<"$CREDENTIALS/replication-password")
   ca=''; [ ! -d "$TRUST" ] || ca=$TRUST/ca.crt
 fi

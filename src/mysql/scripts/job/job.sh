@@ -72,7 +72,7 @@ private_config() {
   # the data may bring the component, whose defaults would refuse passwords that the members take
   while read -r line; do [[ ${line%%=*} != *validate_password* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
   private_memory_options
-  [ -z "${EXTRA_CONFIG:-}" ] || lines "$EXTRA_CONFIG"
+  lines "${EXTRA_CONFIG:-}"
 }
 start_private() { # start_private FOLDER: returns when the server on this data directory answers
   DATA=$1

@@ -104,7 +104,7 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
     say "replayed $((reached * 100 / total)) % of $((total / 1048576)) MiB"
     own "$busy_threads"
     [ -n "$was_busy" ] || [ "$answer" != 0 ] || break
-    if [ "$answer" = 0 ]; then was_busy=''; else was_busy=yes; fi
+    was_busy=${answer#0}
   done
   own "$(end_replay)"
   say 'the replay has ended'

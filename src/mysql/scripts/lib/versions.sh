@@ -42,9 +42,10 @@ version_options() { # the lines that only some versions know or need
   fi
   # XCom lets in only the addresses of a list, by default private ones. A pod may have any address. IPv6 came with 8.0.14. Later servers need
   # the list too: a group that older ones started speaks XCom
-  if at_least 8.0.22; then echo 'loose_group_replication_ip_allowlist = 0.0.0.0/0,::/0'
-  elif at_least 8.0.14; then echo 'loose_group_replication_ip_whitelist = 0.0.0.0/0,::/0'
-  else echo 'loose_group_replication_ip_whitelist = 0.0.0.0/0'; fi
+  local list=white ipv6=''
+  ! at_least 8.0.14 || ipv6=,::/0
+  ! at_least 8.0.22 || list=allow
+  echo "loose_group_replication_ip_${list}list = 0.0.0.0/0$ipv6"
 }
 
 # --- data of another version (MySQL manual, Upgrade Paths and Downgrade Paths). src/mysql/upgrade.ts judges images by the same rules

@@ -35,7 +35,7 @@ write_config() { # the settings of this member and this version. The shared file
   echo "loose_group_replication_local_address = $(group_host):$(group_port)"
   memory_options
   throughput_options
-  [ -z "${EXTRA_CONFIG:-}" ] || lines "$EXTRA_CONFIG"
+  lines "${EXTRA_CONFIG:-}"
   echo "!include $RUN/shared.cnf"
 }
 start_mysqld() {
@@ -126,10 +126,8 @@ while :; do
   [ -z "$ending" ] || break
   if [ "$code" = 16 ]; then say "mysqld asked for a restart"; continue; fi
   if [ "$code" = 0 ] && [ -n "$upgrading" ]; then say 'the data is upgraded'; continue; fi
-  now=$SECONDS; recent=()
-  # ${a[@]+…}: to bash before 4.4, as in images of MySQL 5.7, an empty array is an unset one
-  for at in ${crashes[@]+"${crashes[@]}"}; do [ $((now - at)) -gt "$CRASH_WINDOW" ] || recent+=("$at"); done
-  crashes=(${recent[@]+"${recent[@]}"} "$now")
+  crashes+=("$SECONDS")
+  while ((SECONDS - crashes[0] > CRASH_WINDOW)); do crashes=("${crashes[@]:1}"); done
   [ "$code" != 137 ] || [ "$(memory_kills)" = "$kills" ] || why=OOMKilled # the kubelet's word for it
   [ -z "$why" ] || echo >"$RUN/oom-killed" # for the agent
   say "mysqld ended with $code (${#crashes[@]} times within $CRASH_WINDOW s)${why:+: $why, it needed more than the memory limit}"
