@@ -22,7 +22,7 @@ const VARIABLE = /^"\$(MYSQLD?|TZINFO_TO_SQL|\{CLIENT_COMMAND\[@\]\})"$/;
 const OF_BASH = execFileSync('bash', ['--norc', '-c', 'compgen -bk'], { encoding: 'utf8' }).split('\n');
 
 function unknownIn(...scripts: readonly string[]): readonly string[] {
-  const functions = scripts.join('\n').match(/\w+(?=\(\) [{(])/g) ?? [];
+  const functions = scripts.join('\n').match(/\w+(?=\(\) ?[{(])/g) ?? [];
   const known = new Set([...PROGRAMS, ...OF_BASH, ...functions]);
   return scripts.flatMap(commandsIn).filter((word) => !known.has(word) && !VARIABLE.test(word));
 }

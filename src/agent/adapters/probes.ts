@@ -1,5 +1,5 @@
 /** A probe is a whole login: the proxy of a mesh accepts connections that it will not pass on. */
-import { PROBE_REQUESTS } from '../../mysql/protocol/probe.ts';
+import { PROBE_REQUESTS } from '../../mysql/group/probe.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { ProbesPort } from '../tasks/probes.ts';
 import { peerLogin } from './peer.ts';

@@ -1,5 +1,5 @@
 /** Tells the operator whether this pod reaches another member's administrative port. */
-import { type Address, probeResult } from '../../mysql/protocol/probe.ts';
+import { type Address, probeResult } from '../../mysql/group/probe.ts';
 import type { Context, Task } from './task.ts';
 
 export interface ProbesPort {

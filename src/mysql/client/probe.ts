@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Address, ANNOUNCE_PROBE, probeResult, requestProbe } from '../protocol/probe.ts';
+import { type Address, ANNOUNCE_PROBE, probeResult, requestProbe } from '../group/probe.ts';
 import { readValue } from '../protocol/values.ts';
 import { readPublished } from '../report/agent.ts';
 import type { MemberSession } from '../sql/member.ts';

@@ -1,9 +1,9 @@
 /** Puts a member's replication on its administrative interface, where clients cannot crowd it out (docs/adr/0043). */
 import { isIPv6 } from 'node:net';
 import { adminPortOf } from '../../api/names.ts';
-import type { Address } from '../protocol/probe.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import type { Address } from './probe.ts';
 import { newestStack } from './stack.ts';
 import { IS_STANDALONE } from './standalone.ts';
 

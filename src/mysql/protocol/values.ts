@@ -50,7 +50,7 @@ const CODECS = {
   rejected,
   crashes,
   awaits_restart: wordList,
-  /** See probe.ts. */
+  /** See group/probe.ts. */
   probes: wordList,
   root: rootLogin,
   /** An agent that publishes this can also compare the members. */
