@@ -51,6 +51,7 @@ describe('spec.initSql', () => {
   });
 
   for (const [init_sql, message] of Object.entries({
+    'failed a.sql error 3100 (HY000) at line 3': /too large for a group: split it.*new name/,
     'failed a.sql error 1064 (42000) at line 3':
       /a\.sql in ConfigMap schema failed with error 1064 \(42000\) at line 3\..*new name/,
     'failed a.sql': /a\.sql .* was interrupted\..*new name/,

@@ -32,6 +32,11 @@ export const initSqlFailed: Rule = (facts) => {
   return why ? { state: 'InitSqlFailed', message: `spec.initSql: ${why}.`, transitional: false } : undefined;
 };
 
+/** MySQL's text for these errors names no limit, and is not shown for a Secret. */
+const TOO_LARGE = /^error (3100|3231)\b/;
+const LIMIT_ADVICE =
+  'The transaction may be too large for a group: split it, or first raise spec.resources.limits.memory. ';
+
 function obstacle({ initSql, spec, users }: Facts): string | undefined {
   if (!initSql) return undefined;
   const { step, file, detail } = initSql;
@@ -54,6 +59,7 @@ function obstacle({ initSql, spec, users }: Facts): string | undefined {
     case 'failed':
       return (
         `${file} in ${source} ${detail ? `failed with ${detail}` : 'was interrupted'}. What it committed stays, and no key runs twice. ` +
+        (TOO_LARGE.test(detail) ? LIMIT_ADVICE : '') +
         'Replace the key by one with a new name and the remaining statements, or remove spec.initSql'
       );
     case 'running':
