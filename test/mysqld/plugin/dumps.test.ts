@@ -203,6 +203,26 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     );
   });
 
+  test('an INSERT above the transaction limit loads, and such a row is refused before a table is dropped', async (t) => {
+    const limit = (bytes: string) =>
+      group.primary.sql(`SET GLOBAL group_replication_transaction_size_limit = ${bytes}`);
+    await limit('1000000');
+    t.after(() => limit('DEFAULT'));
+    const dumpOf = (rows: readonly string[]) =>
+      `${HEADER}DROP TABLE IF EXISTS t;\nCREATE TABLE t (id INT PRIMARY KEY, b LONGBLOB);\nINSERT INTO t VALUES ${rows};\n-- Dump completed\n`;
+    const small = Array.from({ length: 2_000 }, (_, id) => `(${id},'${'),(x'.repeat(250)}')`);
+    await exits(
+      0,
+      load('large', dumpOf([...small, `(-1,0x${'ab'.repeat(900_000)})`])),
+      /split a long INSERT/,
+    );
+    const tooLarge = dumpOf([`(-1,'${'x'.repeat(1_100_000)}')`, ...small]);
+    await exits(1, load('large', tooLarge), /line 4: its values exceed the 1.0 MB.*\nNothing was imported/);
+    assert.deepEqual(await replicated("SELECT CONCAT(COUNT(*), ' ', SUM(LENGTH(b))) FROM large.t"), [
+      ['2001 2900000'],
+    ]);
+  });
+
   test('checksum raises no alarm under writes', async () => {
     const tables = ['a', 'b', 'c', 'd'].map((name) => `shop.busy_${name}`);
     for (const table of tables)

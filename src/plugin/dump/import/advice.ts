@@ -6,6 +6,8 @@ export const NO_DATABASE_ADVICE = 'The dump names no database: choose one with -
 export const EXISTS_ADVICE =
   'The dump does not drop existing tables: drop them, or import into an empty database.';
 export const PACKET_ADVICE = 'Raise max_allowed_packet in spec.config.';
+export const LIMIT_ADVICE =
+  'raise spec.resources.limits.memory or group_replication_transaction_size_limit in spec.config.';
 const ENCODING_ADVICE =
   'If the file was saved by an editor, its encoding may differ from that in its SET NAMES (utf8mb4 without one).';
 const PRIMARY_ADVICE = 'The primary may have changed. Import again when the Mysql is Healthy.';
@@ -41,9 +43,10 @@ export const ADVICE: Readonly<Record<string, string>> = {
   2006: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   2013: `The statement may be larger than max_allowed_packet. ${PRIMARY_ADVICE}`,
   3098: KEY_ADVICE,
-  3100: 'The transaction may be too large for the group: split it, or raise spec.resources.limits.memory or group_replication_transaction_size_limit in spec.config.',
+  3100: `The transaction may be too large for the group: split it, or ${LIMIT_ADVICE}`,
   3102: EXPRESSION_ADVICE,
   3105: 'MariaDB dumps the values of generated columns. Dump the definitions with the rows, so that import can leave them out.',
+  3231: `The transaction has too many rows for the group: split it, or ${LIMIT_ADVICE}`,
   3763: EXPRESSION_ADVICE,
   3770: 'Remove the default, and let a trigger set the value.',
   3812: CHECK_ADVICE,

@@ -24,6 +24,7 @@ const SERVER = {
   tablespaces: [],
   hasKeyring: false,
   longest: 10_000,
+  transactionLimitBytes: Infinity,
 } as const;
 
 const fixture = (name: string): string => readFileSync(dumpFixture(name), 'latin1');
@@ -195,7 +196,7 @@ test('a value is left out only where it is certain that its column is generated'
     const dump = dumped(`CREATE TABLE t (h INT INVISIBLE, s TEXT, g INT AS (1)); ${between}; ${insert}`);
     const statements = await Array.fromAsync(new DumpReader('shop').statements([Buffer.from(dump)]));
     const rewriter = new Rewriter(
-      { database: undefined, accounts: [], users: [] },
+      { database: undefined, accounts: [], users: [], transactionLimitBytes: Infinity },
       new LateKeys(),
       new Notes(),
     );

@@ -3,9 +3,10 @@
 import { CommandError } from '../../client/kubectl.ts';
 import { size } from '../../client/progress.ts';
 import type { Statement } from '../parse/read.ts';
+import { longValueBytes } from '../parse/rows.ts';
 import { AtLine } from '../parse/split.ts';
 import { pattern } from '../parse/sql.ts';
-import { ADVICE, PACKET_ADVICE } from './advice.ts';
+import { ADVICE, LIMIT_ADVICE, PACKET_ADVICE } from './advice.ts';
 import { Catalog, type Contents } from './catalog.ts';
 import { missingFeatures, type Setup } from './features.ts';
 import type { Notes } from './notes.ts';
@@ -17,6 +18,8 @@ import { isSystemSchema, type Rewriter } from './rewrite.ts';
 export interface Server extends Contents, Setup {
   /** Bytes: max_allowed_packet. */
   readonly longest: number;
+  /** Infinity outside of a group. */
+  readonly transactionLimitBytes: number;
   /** In lower case. */
   readonly keywords: ReadonlySet<string>;
 }
@@ -62,13 +65,13 @@ export class Check {
   #see(statement: Statement): void {
     const { kind, sql, line, database } = statement;
     const found = isSystemSchema(database) ? [] : [...refusalsOf(statement)];
-    const sent = this.#rewritten(statement, found);
+    const all = this.#rewritten(statement, found);
+    const sent = kind === 'rows' ? all.findLast((one) => one !== 'COMMIT') : all.at(-1);
     const isJudged = found.length === 0 && kind !== 'rows' && sql.text.length <= LONGEST_JUDGED;
     const own = sql.with(sent ?? sql.text);
     if (!isSystemSchema(database)) found.push(...this.#catalog.see({ ...statement, sql: own }));
     if (sent) found.push(...missingFeatures(statement, this.#server));
-    if (sent && sent.length >= this.#server.longest)
-      found.push(`this statement is longer than ${size(this.#server.longest)}. ${PACKET_ADVICE}`);
+    found.push(...all.flatMap((text) => this.#exceededLimits({ ...statement, sql: sql.with(text) })));
     for (const why of found) this.#obstacles.add(why, line);
     if (!sent || !isJudged) return;
     const verdict = this.#probe.judge(own, statement, this.#catalog.defaultsOf(database));
@@ -79,15 +82,26 @@ export class Check {
     );
   }
 
-  /** What would be sent for it, without the settings that go before. */
-  #rewritten(statement: Statement, found: string[]): string | undefined {
+  #exceededLimits({ kind, sql }: Statement): readonly string[] {
+    const { longest, transactionLimitBytes: limit } = this.#server;
+    const found: string[] = [];
+    if (sql.text.length >= longest)
+      found.push(`this statement is longer than ${size(longest)}. ${PACKET_ADVICE}`);
+    if (kind === 'rows' && sql.text.length > limit && longValueBytes(sql) > limit)
+      found.push(
+        `its values exceed the ${size(limit)} that the group takes in one transaction: ${LIMIT_ADVICE}`,
+      );
+    return found;
+  }
+
+  /** What would be sent for it. */
+  #rewritten(statement: Statement, found: string[]): readonly string[] {
     try {
-      const sent = this.#rewriter.rewrite(statement);
-      return statement.kind === 'rows' ? sent.findLast((sql) => sql !== 'COMMIT') : sent.at(-1);
+      return this.#rewriter.rewrite(statement);
     } catch (error) {
       if (!(error instanceof AtLine)) throw error;
       if (!found.includes(error.why)) found.push(error.why);
-      return undefined;
+      return [];
     }
   }
 

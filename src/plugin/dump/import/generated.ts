@@ -2,11 +2,11 @@
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { type Statement, tableOf } from '../parse/read.ts';
-import { pattern, type Sql } from '../parse/sql.ts';
+import { ROWS_HEAD } from '../parse/rows.ts';
+import type { Sql } from '../parse/sql.ts';
 import { type Column, columnsOf } from '../parse/table.ts';
 import type { Note } from './definitions.ts';
 
-const HEAD = pattern`^[^(]*?(?:\(([^)]*)\)\s*)?\bVALUES\s*(?=\()`;
 const isGenerated = ({ definition }: Column): boolean => definition.is(/\bAS\s*\(/i);
 
 export class GeneratedColumns {
@@ -29,7 +29,7 @@ export class GeneratedColumns {
   withoutValues(statement: Statement, note: Note): Sql {
     const { sql, isInDump, table } = statement;
     const columns = isInDump ? this.#tables.get(tableOf(statement)) : undefined;
-    const [head, listed] = columns ? sql.match(HEAD) : [];
+    const [head, listed] = columns ? sql.match(ROWS_HEAD) : [];
     if (!columns || !head) return sql;
     const generated = columns.filter(isGenerated).map(({ name }) => name);
     const names = listed

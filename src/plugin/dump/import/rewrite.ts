@@ -1,4 +1,4 @@
-/** Decides what is sent for each statement of a dump. Statements with rows are sent byte for byte, but for the values of generated columns. */
+/** Decides what is sent for each statement of a dump. Rows are sent byte for byte, but for the values of generated columns. */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
@@ -6,6 +6,7 @@ import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
 import { toText } from '../../client/sql-session.ts';
 import { ACCOUNT, ALTER_DATABASE, type Statement, tableOf } from '../parse/read.ts';
+import { inBatches } from '../parse/rows.ts';
 import { atLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
@@ -33,6 +34,7 @@ export interface Destination {
   readonly accounts: readonly string[];
   /** Those that the server has. */
   readonly constraints?: readonly Constraint[];
+  readonly transactionLimitBytes: number;
   /** Of the spec. */
   readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
 }
@@ -47,6 +49,8 @@ const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
 /** Bytes of SQL. Rows can take several times as much in the binary log, and a group of 1Gi refuses transactions above 16 MiB. */
 const COMMIT_AFTER = 1e6;
+/** Of the transaction limit, for the SQL of one INSERT. Those of mysqldump fit as they are. */
+const BATCH_SHARE = 1 / 16;
 
 /** What is added to the dump's SQL mode. Dumps turn strict mode off, and the server would then cut or replace a value that does not fit. */
 const STRICT = 'STRICT_ALL_TABLES,ALLOW_INVALID_DATES';
@@ -169,12 +173,22 @@ export class Rewriter {
   }
 
   #rows(statement: Statement, note: Note): readonly string[] {
-    const { text } = this.#generated.withoutValues(statement, note);
+    const sql = this.#generated.withoutValues(statement, note);
     // an ENUM can hold the error value '', which strict mode refuses
-    const isStrict = this.#withoutEnum.has(tableOf(statement)) || !text.includes("''");
-    const sent = [...this.#addModes(isStrict ? STRICT : LAX), text];
-    // the transactions of a handwritten script may be meant to be atomic
-    if (statement.isInDump && this.#usesTransactions) this.#uncommitted += text.length;
+    const isStrict = this.#withoutEnum.has(tableOf(statement)) || !sql.text.includes("''");
+    const modes = this.#addModes(isStrict ? STRICT : LAX);
+    // the statements and transactions of a handwritten script may be meant to be atomic
+    if (!statement.isInDump) return [...modes, sql.text];
+    const batches = inBatches(sql, this.#destination.transactionLimitBytes * BATCH_SHARE);
+    if (batches.length > 1) note('split a long INSERT to keep its transactions small');
+    return [...modes, ...batches.flatMap((batch) => this.#withCommits(batch, note))];
+  }
+
+  #withCommits(rows: string, note: Note): readonly string[] {
+    if (!this.#usesTransactions) return [rows];
+    // a large row may need the whole limit
+    const sent = this.#uncommitted > 0 && rows.length >= COMMIT_AFTER ? ['COMMIT', rows] : [rows];
+    this.#uncommitted += rows.length;
     if (this.#uncommitted < COMMIT_AFTER) return sent;
     this.#uncommitted = 0;
     note('added a COMMIT to keep the transaction small');

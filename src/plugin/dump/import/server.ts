@@ -12,6 +12,9 @@ export interface Target extends Server {
   readonly needsKeys: boolean;
 }
 
+const IS_IN_GROUP =
+  "EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE')";
+
 export async function describeTarget(session: SqlSession): Promise<Target> {
   const from = (view: string, fields: string) =>
     session.rows(`SELECT ${fields} FROM information_schema.${view}`);
@@ -25,7 +28,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
     plugins,
     tablespaces,
     keyring,
-    [[longest, collation = '', needsKeys] = []],
+    [[longest, collation = '', transactionLimit, needsKeys] = []],
   ] = await Promise.all([
     session.rows('SELECT User, Host FROM mysql.user'),
     from('SCHEMATA', 'SCHEMA_NAME, DEFAULT_COLLATION_NAME'),
@@ -40,7 +43,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
     from("INNODB_TABLESPACES_BRIEF WHERE SPACE_TYPE = 'General'", 'NAME'),
     session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
     session.rows(`SELECT @@max_allowed_packet, @@collation_server,
-        EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE') AND NOT
+        IF(${IS_IN_GROUP}, @@group_replication_transaction_size_limit, 0), ${IS_IN_GROUP} AND NOT
         EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`),
   ]);
   return {
@@ -59,6 +62,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
     tablespaces: tablespaces.flat(),
     hasKeyring: keyring.length > 0 || plugins.flat().some((name) => name.startsWith('keyring_')),
     longest: Number(longest),
+    transactionLimitBytes: Number(transactionLimit) || Infinity,
     needsKeys: needsKeys === '1',
   };
 }

@@ -24,7 +24,11 @@ async function refusal(dump: string, chosen: string | undefined): Promise<string
 }
 
 async function sent(sql: string, database: string | undefined): Promise<string> {
-  const rewriter = new Rewriter({ database, accounts: [], users: [] }, new LateKeys(), new Notes());
+  const rewriter = new Rewriter(
+    { database, accounts: [], users: [], transactionLimitBytes: Infinity },
+    new LateKeys(),
+    new Notes(),
+  );
   return (await statementsOf(script(sql), database))
     .flatMap((one) => rewriter.rewrite(one))
     .join()

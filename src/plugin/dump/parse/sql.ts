@@ -60,12 +60,17 @@ export class Sql {
    */
   isPlainFrom(from: number): boolean {
     const { text } = this;
-    for (let at = from; at >= 0 && at < text.length; ) {
-      const char = text.charAt(at);
+    for (let at = from; at < text.length; ) {
       if (!isPlainAt(text, at)) return false;
-      at = isQuote(char) ? endOfQuoted(text, at + 1, char, this.#backslashEscapes) : at + 1;
+      at = isQuote(text.charAt(at)) ? this.endOfQuoted(at) : at + 1;
     }
     return true;
+  }
+
+  /** After the quote that closes the one at `at`, or else the end of the text. */
+  endOfQuoted(at: number): number {
+    const end = endOfQuoted(this.text, at + 1, this.text.charAt(at), this.#backslashEscapes);
+    return end < 0 ? this.text.length : end;
   }
 
   is(pattern: RegExp): boolean {

@@ -52,6 +52,14 @@ export const unsafe: readonly Guard[] = [
     killers: ['test/mysqld/plugin/dumps-exact.test.ts'],
   },
   {
+    name: 'import-row-fits',
+    against: 'an import drops a table, and then stops at a row that is too large for the group',
+    file: 'src/plugin/dump/import/check.ts',
+    find: 'longValueBytes(sql) > limit',
+    replace: 'false',
+    killers: ['test/mysqld/plugin/dumps.test.ts'],
+  },
+  {
     name: 'import-check-harmless',
     against: 'the check of a dump calls a stored function that writes',
     file: 'src/plugin/dump/import/probe.ts',
