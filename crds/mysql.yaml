@@ -1225,7 +1225,7 @@ spec:
                         required: [sign]
                         properties:
                           member: { type: string, description: Pod name. }
-                          sign: { type: string, description: 'set, setSession, session, import, uncounted, definitions, skipped, filtered or returned.' }
+                          sign: { type: string, description: 'set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.' }
                     marks:
                       type: array
                       description: The last occurrence of each sign, so that it counts once.

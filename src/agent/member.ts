@@ -84,10 +84,10 @@ export interface Member {
 export function memberOf(context: Context, publisher: Publisher, pod: Pod): Member {
   const sessions = closingSessions(context, sessionsPort(pod));
   const statements = new StatementCount();
-  const signs = watchingSigns(context, signsPort(pod, statements));
+  const findings = new TableFindings();
+  const signs = watchingSigns(context, signsPort(pod, statements), findings);
   const handover = handingOver(context, handoverPort(pod), sessions, signs.finish);
   const progress = new ArchiveProgress();
-  const findings = new TableFindings();
   const rotation = new Rotation(context, rotationPort(pod));
 
   const tasks = {

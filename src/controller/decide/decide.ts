@@ -8,7 +8,7 @@ import { agentSentences } from '../features/agent/decide-failing.ts';
 import { agentRollout } from '../features/agent/decide-rollout.ts';
 import { agentWarnings } from '../features/agent/decide-warnings.ts';
 import { lagMessage } from '../features/lag/decide.ts';
-import { digestWarnings } from '../features/unlogged/decide.ts';
+import { digestWarnings, memoryTableWarnings } from '../features/unlogged/decide.ts';
 import { afterSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
@@ -30,6 +30,7 @@ function notesOn(state: State, facts: Facts): readonly string[] {
       ...rootWarnings(facts),
       ...agentWarnings(facts),
       ...digestWarnings(facts),
+      ...memoryTableWarnings(facts),
     ];
   const { isOfSleep, stopsMembers, namesUnsafe } = TRAITS[state];
   return [

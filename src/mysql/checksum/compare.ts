@@ -58,6 +58,8 @@ export interface CompareRequest extends Servers, Selection {
   readonly load?: number;
   /** Reads a table on after its first difference, for the sums of all its rows. */
   readonly completesSums?: boolean;
+  /** Compares only the definitions of MEMORY tables. */
+  readonly skipsMemoryRows?: boolean;
   /** In milliseconds. A `sleep` that rejects ends the comparison. */
   readonly clock: { now(): number; sleep(milliseconds: number): Promise<unknown> };
   readonly onProgress?: (progress: Progress) => void;
@@ -230,6 +232,7 @@ async function compareRows(
   advance: Advance,
 ): Promise<RowsRead> {
   const { original, copies, completesSums } = request;
+  if (request.skipsMemoryRows && table.engine === 'MEMORY') return { total: [] };
   let total: Sum[] = [];
   let doubt: string | undefined;
   const isOpen = (): boolean => !doubt && differing.size < copies.length;

@@ -7,8 +7,9 @@ import { type Codec, json } from './codec.ts';
  * - import: a tablespace was imported
  * - session: a client was seen with sql_log_bin off
  * - uncounted: the statement digests have stopped counting, or were truncated
+ * - converted: rows have left a MEMORY table, perhaps for InnoDB
  */
-export const SERVER_SIGNS = ['set', 'setSession', 'import', 'session', 'uncounted'] as const;
+export const SERVER_SIGNS = ['set', 'setSession', 'import', 'session', 'uncounted', 'converted'] as const;
 export type ServerSign = (typeof SERVER_SIGNS)[number];
 
 /** A mark changes whenever its sign appears again, and means nothing else. */
@@ -25,6 +26,8 @@ export interface Signs {
 export interface AgentSigns extends Signs {
   /** The server was started by scripts that never send the spelling of `setSession`. */
   readonly hasOwnSpelling?: true;
+  /** The first MEMORY table that has rows, in a group. */
+  readonly memoryTable?: string;
 }
 
 export interface ComparisonRequest {

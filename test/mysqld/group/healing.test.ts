@@ -30,6 +30,7 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
       "INSERT INTO shop.lookup WITH RECURSIVE n (id) AS (SELECT 1 UNION SELECT id + 1 FROM n WHERE id < 800) SELECT id, '' FROM n",
     );
     await assert.rejects(primary.sql(RAISE_LIMIT, TO_MEMORY), { errno: 1114 });
+    await primary.sql('DELETE FROM shop.lookup WHERE id > 3', TO_MEMORY);
   });
 
   test('is not suspected for logged accounts, or for a table that all have discarded', async () => {
@@ -92,5 +93,34 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
       assert.doesNotMatch(shareableLog(pod.log), /ALTER USER|\$A\$/);
       assert.equal(pod.log.match(/asked for a restart/g)?.length, 1);
     }
+  });
+
+  const rowCounts = (table: string) =>
+    Promise.all(
+      [primary, ...secondaries].map(async (pod) => (await pod.sql(`SELECT 1 FROM ${table}`)).length),
+    );
+
+  test('then lacks the rows of a MEMORY table, and the status tells how to keep them', async () => {
+    assert.deepEqual(await rowCounts('shop.lookup'), [3, 0, 0]);
+    await eventually('the advice', 60, async () =>
+      assert.match(
+        (await operator.until('Healthy')).message,
+        /shop\.lookup has rows on db-0, which.*INSERT … SELECT/,
+      ),
+    );
+    await primary.sql(
+      'CREATE TABLE shop.kept (id INT PRIMARY KEY)',
+      'INSERT INTO shop.kept SELECT id FROM shop.lookup',
+    );
+    await eventually('all have the copy', 60, async () =>
+      assert.deepEqual(await rowCounts('shop.kept'), [3, 3, 3]),
+    );
+  });
+
+  test('is named when that table is converted to InnoDB', async () => {
+    await primary.sql('ALTER TABLE shop.lookup ENGINE = InnoDB');
+    const { message } = await operator.until('TablesDiffer');
+    assert.match(message, /db-1 and db-2 differ from db-0 in shop\.lookup\..*converted or removed on db-0\./);
+    assert.deepEqual(await rowCounts('shop.lookup'), [3, 0, 0]);
   });
 });

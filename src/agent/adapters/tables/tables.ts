@@ -54,6 +54,7 @@ function scanOf([before, summaries, locks = [], after]: readonly Row[][], durati
     definitions: found,
     incompatible: faults,
     isIncompatible: (name) => allFaulty.includes(`.${toHex(name)},`),
+    otherEngines: allFaulty.match(/engine:[^,]*/g)?.join(),
     isLocked: locks.length > 0,
     duration,
   };

@@ -82,7 +82,15 @@ export const comparingPort = ({ server, folders, pod }: Pod): ComparingPort => (
       const [original, ...copies] = servers.keys();
       if (!original) throw new Error('the request names no member');
       const clock = { now: () => performance.now(), sleep: (pause: number) => sleep(pause, 0, { signal }) };
-      const comparison = await compareServers({ original, copies, load: LOAD, clock, onProgress });
+      // a clone has no rows of MEMORY tables, so no rebuild would end such a difference
+      const comparison = await compareServers({
+        original,
+        copies,
+        load: LOAD,
+        clock,
+        onProgress,
+        skipsMemoryRows: true,
+      });
       const accounts = await compareAccounts({ original, copies }, clock.sleep);
       return verdictOf(comparison, new Map([...servers].map(([{ name }, uuid]) => [name, uuid])), accounts);
     } finally {

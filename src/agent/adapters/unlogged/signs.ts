@@ -11,6 +11,7 @@ import { quoteName, quoteText } from '../../../mysql/sql/quote.ts';
 import type { SignsPort } from '../../tasks/unlogged/signs.ts';
 import { readText } from '../files.ts';
 import type { Pod } from '../pod.ts';
+import { readMemoryTables } from './memory-rows.ts';
 import type { StatementCount } from './statement-count.ts';
 
 /** As myloader and mysqldump name the variable, and as people do. */
@@ -64,6 +65,7 @@ export function signsPort({ server, folders }: Pod, count: StatementCount): Sign
           reservedAt: rowFor(reading, MYLOADER)?.since,
         };
       }),
+    memoryTables: (signal) => server.inSession(signal, readMemoryTables),
     async loadMarks() {
       try {
         // what a crash of the node has left of the file was a sign, too

@@ -23,6 +23,7 @@ export interface Scan {
   readonly definitions: Definitions;
   readonly incompatible: Incompatible;
   readonly isIncompatible: (name: string) => boolean;
+  readonly otherEngines?: string | undefined;
   /** At its end, DDL had its exclusive lock. It keeps that until its GTID counts as executed. */
   readonly isLocked: boolean;
   /** Milliseconds. */
@@ -114,6 +115,7 @@ export class Scanner {
     const isRepeated = isDeepStrictEqual(known.lastScan, { definitions, incompatible }) && !scan.isLocked;
     known.lastScan = { definitions, incompatible };
     this.#findings.isIncompatible = scan.isIncompatible;
+    this.#findings.otherEngines = scan.otherEngines ?? '';
     this.#backoff = this.#context.repeat;
     const leastPause = known.scannedCount === undefined ? BUSY_TICKS : 0;
     this.#pauseTicks = Math.max(leastPause, Math.min(ticksIn(10 * scan.duration), LONGEST_PAUSE));

@@ -1,26 +1,34 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
+import { PRIMARY, STANDALONE, TaskRun } from '../../../../test/support/agent.ts';
 import type { Marks } from '../../../mysql/protocol/unlogged.ts';
+import { TableFindings } from '../tables/findings.ts';
+import type { MemoryTable } from './memory-rows.ts';
 import { type Scan, type WatchingSigns, watchingSigns } from './signs.ts';
 
 const QUIET: Scan = { marks: {}, start: 'first', hasOwnSpelling: true, isCounting: true, reservedAt: '1' };
 
 function aServer() {
-  const server = { scan: QUIET, count: 0, scans: 0, volume: {} as Marks };
+  const server = { scan: QUIET, count: 0, scans: 0, volume: {} as Marks, memory: [] as MemoryTable[] };
+  const findings = new TableFindings();
   let watching: WatchingSigns | undefined;
   const run = new TaskRun((context) => {
-    watching = watchingSigns(context, {
-      statementCount: () => String(server.count),
-      async scan() {
-        server.scans += 1;
-        return server.scan;
+    watching = watchingSigns(
+      context,
+      {
+        statementCount: () => String(server.count),
+        async scan() {
+          server.scans += 1;
+          return server.scan;
+        },
+        memoryTables: async () => server.memory,
+        loadMarks: async () => server.volume,
+        async saveMarks(marks) {
+          server.volume = marks;
+        },
       },
-      loadMarks: async () => server.volume,
-      async saveMarks(marks) {
-        server.volume = marks;
-      },
-    });
+      findings,
+    );
     return watching.task;
   });
   async function after(change: Partial<Scan>, statements = 1) {
@@ -29,7 +37,12 @@ function aServer() {
     await run.ticks(10, PRIMARY);
     return run.publisher.published('unlogged');
   }
-  return { server, run, after, finish: () => watching?.finish() };
+  /** Undefined: the table is no longer a MEMORY table. */
+  function withMemory(hasRows: boolean | undefined) {
+    server.memory = hasRows === undefined ? [] : [{ name: 'a.b', hasRows }];
+    findings.otherEngines = server.memory.map(({ name }) => name).join();
+  }
+  return { server, run, after, withMemory, finish: () => watching?.finish() };
 }
 
 test('the digests are read only after a statement, and nothing is news without a sign', async () => {
@@ -90,4 +103,33 @@ test('full digests are no sign, and truncated ones are one for each start', asyn
     assert.deepEqual((await after({ reservedAt }))?.marks, { uncounted: 'first' });
   for (const start of ['second', 'third'])
     assert.deepEqual((await after({ start, isCounting: false }))?.marks, { uncounted: 'off' });
+});
+
+test('rows that leave a MEMORY table are one sign, unless a restart has emptied it', async () => {
+  for (const [hadRows, hasRows, start, isSign] of [
+    [true, undefined, 'first', true],
+    [true, undefined, 'second', true],
+    [true, false, 'first', true],
+    [true, false, 'second', false],
+    [true, true, 'first', false],
+    [false, undefined, 'first', false],
+  ] as const) {
+    const { run, after, withMemory } = aServer();
+    await after({});
+    withMemory(hadRows);
+    assert.equal((await after({}, 0))?.memoryTable, hadRows ? 'a.b' : undefined);
+    assert.equal(run.publisher.news, Number(hadRows));
+    run.restart();
+    withMemory(hasRows);
+    const mark = (await after({ start }, 0))?.marks.converted;
+    assert.equal(mark !== undefined, isSign, `${[hadRows, hasRows, start]}`);
+    assert.equal((await after({ start }))?.marks.converted, mark);
+  }
+});
+
+test('a standalone server may use MEMORY tables freely', async () => {
+  const { run, withMemory } = aServer();
+  withMemory(true);
+  await run.ticks(10, STANDALONE);
+  assert.deepEqual(run.publisher.published('unlogged'), { marks: {}, hasOwnSpelling: true });
 });

@@ -4,7 +4,9 @@
  */
 import type { AgentSigns, Marks, Signs } from '../../../mysql/protocol/unlogged.ts';
 import { Background } from '../background.ts';
+import type { TableFindings } from '../tables/findings.ts';
 import { type Context, LONGEST_BACKOFF, type Task } from '../task.ts';
+import { type MemoryRows, type MemoryTable, mayBeConverted } from './memory-rows.ts';
 
 export interface Scan extends Signs {
   /** Tells one start of the server from the next. */
@@ -20,9 +22,15 @@ export interface SignsPort {
   /** Changes with each statement that may be a sign. It takes no query of its own. */
   statementCount(): string | undefined;
   scan(signal: AbortSignal): Promise<Scan>;
+  memoryTables(signal: AbortSignal): Promise<readonly MemoryTable[]>;
   /** From the volume. */
   loadMarks(): Promise<Marks>;
   saveMarks(marks: Marks): Promise<void>;
+}
+
+interface MemoryCheck {
+  readonly rows: MemoryRows;
+  readonly isSign: boolean;
 }
 
 export interface WatchingSigns {
@@ -38,15 +46,17 @@ const FINISH_TIMEOUT = 2_000;
 /** Notifications in quick succession. After those there is one for each LONGEST_BACKOFF: a client that keeps setting sql_log_bin must not keep the function awake. */
 const NOTIFICATION_BURST = 10;
 
-export function watchingSigns(context: Context, port: SignsPort): WatchingSigns {
+export function watchingSigns(context: Context, port: SignsPort, findings: TableFindings): WatchingSigns {
   const { clock, publish, published, notify } = context;
   const reservation = context.remembered<Pick<Scan, 'start' | 'reservedAt'>>('digests');
+  const memoryRows = context.remembered<MemoryRows>('memory-rows');
   const scanning = new Background();
   /** The connection and the count for which a scan has begun. */
   let scanned: string | undefined;
   let pausesUntil = 0;
   let saved: string | undefined;
   let hasNews = false;
+  let isInGroup = false;
   /** When the whole burst is available again. */
   let refilledAt = 0;
 
@@ -66,7 +76,17 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
     return before?.start === start && before.reservedAt !== reservedAt ? start : undefined;
   }
 
-  function signsOf(scan: Scan, before: AgentSigns): AgentSigns {
+  async function checkMemory({ start }: Scan, signal: AbortSignal): Promise<MemoryCheck> {
+    const before = memoryRows.get() ?? { start, names: [] };
+    if (!isInGroup || (!findings.otherEngines && before.names.length === 0))
+      return { rows: before, isSign: false };
+    const tables = await port.memoryTables(signal);
+    const names = tables.filter(({ hasRows }) => hasRows).map(({ name }) => name);
+    return { rows: { start, names }, isSign: mayBeConverted(before, start, tables) };
+  }
+
+  function signsOf(scan: Scan, memory: MemoryCheck, before: AgentSigns): AgentSigns {
+    const [memoryTable] = memory.rows.names;
     const { open, isIncomplete, hasOwnSpelling } = scan;
     const { setSession, ...certain } = scan.marks;
     const uncounted = uncountedMark(scan);
@@ -76,34 +96,40 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
       ...(setSession && hasOwnSpelling && { setSession }),
       ...(open === 'client' && before.open !== 'client' && { session: String(clock.date()) }),
       ...(uncounted && { uncounted }),
+      ...(memory.isSign && { converted: String(clock.date()) }),
     };
     return {
       marks,
       ...(open && { open }),
       ...(isIncomplete && { isIncomplete }),
       ...(hasOwnSpelling && { hasOwnSpelling }),
+      ...(memoryTable && { memoryTable }),
     };
   }
 
   async function check(signal: AbortSignal): Promise<void> {
     const began = clock.now();
     const scan = await port.scan(signal);
+    const memory = await checkMemory(scan, signal);
     pausesUntil = clock.now() + Math.min(PAUSE_FACTOR * (clock.now() - began), LONGEST_PAUSE);
     const last = published('unlogged');
     const before = last ?? { marks: await port.loadMarks() };
     saved ??= JSON.stringify(before.marks);
-    const signs = signsOf(scan, before);
+    const signs = signsOf(scan, memory, before);
     const text = JSON.stringify(signs.marks);
     publish('unlogged', signs);
     hasNews ||= text !== '{}' && (text !== JSON.stringify(last?.marks) || signs.open !== last?.open);
+    hasNews ||= signs.memoryTable !== last?.memoryTable;
     notifyIfDue();
     if (text !== saved) await port.saveMarks(signs.marks);
     saved = text;
+    memoryRows.set(memory.rows);
     reservation.set({ start: scan.start, reservedAt: scan.reservedAt });
   }
 
   return {
-    task({ state, isFull, connection, now }) {
+    task({ state, standalone, isFull, connection, now }) {
+      isInGroup = state === 'ONLINE' && !standalone;
       notifyIfDue();
       const result = scanning.take();
       if (result?.ok === false) {
@@ -111,7 +137,8 @@ export function watchingSigns(context: Context, port: SignsPort): WatchingSigns 
         throw result.error;
       }
       if (state === 'DOWN' || !isFull || scanning.isRunning || now < pausesUntil) return;
-      const count = `${connection} ${port.statementCount()}`;
+      const watched = isInGroup ? `${findings.otherEngines}${memoryRows.get()?.names ?? ''}` : '';
+      const count = `${connection} ${port.statementCount()} ${watched}`;
       // the end of a session is no statement
       if (count === scanned && !published('unlogged')?.open) return;
       scanned = count;

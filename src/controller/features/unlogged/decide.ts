@@ -1,5 +1,6 @@
 /** After a sign of writes that bypassed the binary log, another primary may show clients other rows. So it stays until the members are known to agree. */
 import { ANNOTATION } from '../../../api/names.ts';
+import { readValue } from '../../../mysql/protocol/values.ts';
 import { type Conclusion, firstOf, type Rule } from '../../decide/conclusion.ts';
 import { configuring } from '../../decide/configuring.ts';
 import { joining } from '../../decide/joining.ts';
@@ -154,6 +155,7 @@ const SIGNS: Readonly<Record<string, string>> = {
   session: 'sql_log_bin was set',
   import: 'a tablespace was imported',
   uncounted: 'the statement digests were truncated, full or off',
+  converted: 'a MEMORY table with rows was converted or removed',
   definitions: 'the table definitions differed',
   skipped: 'a setting let a member skip writes',
   filtered: 'a setting kept writes out of it',
@@ -194,4 +196,15 @@ export function digestWarnings({ members }: Facts): readonly string[] {
         `The statement digests of ${names(incomplete)} are full or off, so writes with sql_log_bin = 0 may go unnoticed.`,
       ]
     : [];
+}
+
+export function memoryTableWarnings({ members }: Facts): readonly string[] {
+  const holders = members.flatMap(({ name, answer }) => {
+    const table = readValue(answer?.agent, 'unlogged')?.memoryTable;
+    return table ? [{ name, table }] : [];
+  });
+  return [...Map.groupBy(holders, ({ table }) => table)].map(
+    ([table, all]) =>
+      `The MEMORY table ${table} has rows on ${names(all)}, which a restart or a clone does not keep. Copy them into a new InnoDB table with INSERT … SELECT.`,
+  );
 }

@@ -49,7 +49,8 @@ interface Member {
 
 export function memberOf(context: Context, publisher: Publisher, { pod, session, port }: Ports): Member {
   const sessions = closingSessions(context, port('sessions', sessionsPort(pod)));
-  const signs = watchingSigns(context, port('signs', signsPort(pod)));
+  const findings = new TableFindings();
+  const signs = watchingSigns(context, port('signs', signsPort(pod)), findings);
   const handover = handingOver(context, port('handover', handoverPort(pod)), sessions, signs.finish);
   const progress = new ArchiveProgress();
   const archiveTiming = { ...ARCHIVE_TIMING, every: (ARCHIVE_TIMING.every * pod.model.times.tick) / 1_000 };
@@ -65,7 +66,7 @@ export function memberOf(context: Context, publisher: Publisher, { pod, session,
     storage: managingStorage(context, port('storage', storagePort(pod)), progress),
     archive: callingArchiver(context, port('archive', archivePort(pod)), progress, archiveTiming),
     writable: checkingWritable(context, port('writable', writablePort(pod))),
-    tables: watchingTables(context, port('tables', tablesPort(pod)), new TableFindings()),
+    tables: watchingTables(context, port('tables', tablesPort(pod)), findings),
     signs: signs.task,
     comparison: comparing(context, port('comparison', comparingPort(pod))),
     idle: watchingIdle(context, port('idle', idlePort(pod))),

@@ -123,4 +123,12 @@ export const healing: readonly Guard[] = [
     replace: 'peers.some(',
     killers: RULE,
   },
+  {
+    name: 'memory-conversion-sign',
+    against: 'members differ in silence after a MEMORY table became InnoDB',
+    file: 'src/agent/tasks/unlogged/signs.ts',
+    find: 'mayBeConverted(before, start, tables)',
+    replace: 'false',
+    killers: ['src/agent/tasks/unlogged/signs.test.ts'],
+  },
 ];

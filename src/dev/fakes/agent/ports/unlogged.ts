@@ -5,6 +5,7 @@ import type { Pod } from './pod.ts';
 import { connected } from './session.ts';
 
 export const signsPort = (pod: Pod): SignsPort => ({
+  memoryTables: async () => [],
   statementCount: () => String(pod.server.logSwitches),
   async scan() {
     const { signs, starts } = connected(pod);
