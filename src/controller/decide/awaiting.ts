@@ -1,7 +1,7 @@
 import { seesMajority } from '../../mysql/group/group.ts';
 import type { Facts } from '../facts/facts.ts';
 import { holdsData, type MemberView } from '../facts/member-view.ts';
-import { isLongAgo } from '../facts/outage.ts';
+import { isLongAgo, outageMs } from '../facts/outage.ts';
 import { isServerPending, lacksImage } from '../facts/pod-trouble.ts';
 import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
 
@@ -10,12 +10,31 @@ import { AFTER_TOTAL_LOSS, acceptLossOf, names } from './sentences.ts';
  * trouble of a pod may pass. Only later is the user told how to give the members up, and the function stops requeueing.
  */
 export function awaiting(facts: Facts, missing: readonly MemberView[]) {
+  const late = missing.filter((view) => isLateStarting(view, facts));
+  if (late.length > 0) return { transitional: true, wayOut: adviceOnLate(late) };
   const overdue = facts.isLongOutage && !missing.some((view) => isOnItsWay(view, facts.at));
   const perhapsGone = overdue ? missing.filter(({ pod }) => !pod || !lacksImage(pod)) : [];
   const busy = perhapsGone.filter((view) => isAlive(view, facts));
   if (busy.length > 0) return { transitional: true, wayOut: adviceOnBusy(busy) };
   return { transitional: !overdue, wayOut: perhapsGone.length > 0 ? wayOutWithout(perhapsGone, facts) : '' };
 }
+
+/** Within the time for which the function requeues. */
+const LATE_START_MINUTES = 10;
+
+const isLateStarting = (view: MemberView, { isLongOutage, observed }: Facts): boolean =>
+  isLongOutage &&
+  outageMs(observed) > LATE_START_MINUTES * 60_000 &&
+  (view.busy === 'restarting' || isPending(view));
+
+/** Only its log tells a long crash recovery from crashes in place, so there is no annotation to paste. */
+const adviceOnLate = (late: readonly MemberView[]): string =>
+  ` After over ${LATE_START_MINUTES} minutes of outage, read the logs and Events of ${names(late)}. Wait for a start that advances.` +
+  ' If it hangs or keeps crashing, fix the cause and delete the pod, which loses nothing.' +
+  ' If it can never start, see docs/user/troubleshooting.md#accept-the-loss-of-members.';
+
+const isPending = ({ pod, stuck }: Pick<MemberView, 'pod' | 'stuck'>): boolean =>
+  pod !== undefined && isServerPending(pod) && !stuck;
 
 /** Its server has taken our login, or a member that has a majority hears from it. */
 const isAlive = ({ name }: MemberView, { observed: { reports }, sayInGroup }: Facts): boolean =>
@@ -34,7 +53,7 @@ const adviceOnBusy = (busy: readonly MemberView[]): string =>
 const isOnItsWay = ({ pod, stuck, busy, silentSince }: MemberView, now: Date): boolean =>
   busy !== undefined ||
   (silentSince !== undefined && !isLongAgo(silentSince, now)) ||
-  (pod !== undefined && isServerPending(pod) && !stuck);
+  isPending({ pod, stuck });
 
 /** Whoever gives up the only members with current data goes on with old data or with none, so this must be said. */
 function wayOutWithout(gone: readonly MemberView[], facts: Facts): string {

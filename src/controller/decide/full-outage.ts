@@ -43,7 +43,7 @@ export const busyMembers: Rule = (facts) => {
     ({ name, deleting, answer }) =>
       answer?.cloning || (deleting && (answer || !facts.acceptedLosses.has(name))),
   );
-  const cloning = busy.filter(({ answer, trouble }) => answer?.cloning && trouble);
+  const cloning = busy.filter(({ answer }) => answer?.cloning);
   return busy.length === 0
     ? undefined
     : {

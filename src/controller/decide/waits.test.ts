@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { aCluster, gtids, settings } from '../../../test/support/cluster.ts';
+import { ANNOTATION } from '../../api/names.ts';
 import { traitsOf } from '../../api/state-traits.ts';
 import { WAITS } from '../../api/state-waits.ts';
 import { EMPTY } from '../../mysql/gtid.ts';
@@ -68,3 +69,26 @@ test('a long statement beside spec.initSql is named', () =>
     }),
     /a\.sql .*INSERT of app \(session 7, 1 min\)/,
   ));
+
+const withoutGroup = () => aCluster().bootstrapped().offline(0).offline(1).offline(2);
+
+test('a clone that holds up a bootstrap shows its progress', () =>
+  assert.match(
+    messageWhen(withoutGroup(), 'db-2', { cloning: true, clonedPercent: 35, trouble: '' }),
+    /^Waiting for db-2: .*\(35 % cloned\)\./,
+  ));
+
+test('a server that never ends its start gets a way out after ten minutes, and that works', () => {
+  const withoutQuorum = () =>
+    withoutGroup().inView('v', [0], { primary: 0, sees: { 1: 'UNREACHABLE', 2: 'UNREACHABLE' } });
+  for (const [state, cluster] of Object.entries({ FullOutage: withoutGroup, QuorumLost: withoutQuorum })) {
+    const after = (seconds: number) => cluster().busy(2, 'restarting').unavailable(86_400, seconds);
+    assert.doesNotMatch(after(590).decide().decision.message, /accept/);
+    const { decision } = after(610).decide();
+    assert.equal(decision.state, state);
+    assert.match(decision.message, /logs and Events of db-2\..*delete the pod.*#accept-the-loss-of-members/);
+    assert.doesNotMatch(decision.message, /accept-data-loss/);
+    const accepted = after(610).annotated({ [ANNOTATION.acceptDataLoss]: 'db-2' });
+    assert.match(accepted.decide().decision.message, /has every transaction|stopping the group/);
+  }
+});

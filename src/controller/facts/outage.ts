@@ -1,5 +1,6 @@
 /** How long there has been no writable group, as the status has told it. */
 import { conditionOf } from '../../api/mysql.ts';
+import { millisOf } from '../../api/timestamp.ts';
 import { parseBlocker } from '../../mysql/protocol/blocker.ts';
 import type { Observed } from '../observe/observed.ts';
 
@@ -31,3 +32,11 @@ export function isLongOutage({ mysql: { status }, at }: Observed): boolean {
     hasStood('Degraded', 'True')
   );
 }
+
+/** Milliseconds for which Available has been False and Degraded True. Meaningful only in a long outage. */
+export const outageMs = ({ mysql: { status }, at }: Observed): number =>
+  at.getTime() -
+  Math.max(
+    millisOf(conditionOf(status, 'Available')?.lastTransitionTime),
+    millisOf(conditionOf(status, 'Degraded')?.lastTransitionTime),
+  );
