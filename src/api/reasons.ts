@@ -150,6 +150,8 @@ export const EVENTS = {
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Rebuilding:
     'a member that cannot apply a transaction is cloned anew; the message has the GTID and the error number',
+  RebuildRequestRemoved:
+    'the annotation `rebuild` is removed, as its member has been cloned or needs no clone',
   Restored: 'a restore is complete; the message names the recovery point',
   PromotionHeld: 'a follower differs from its source, or a part of it could not be compared',
   Promoted: 'a follower has stopped following, for good',

@@ -1,7 +1,9 @@
 /** Secondaries that cannot apply, with the real tasks of the agents on modelled servers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { applyMysql } from '../../test/support/hands.ts';
 import { aConvergedStage, REF, type Stage } from '../../test/support/stage.ts';
+import { ANNOTATION } from '../api/names.ts';
 import { groupName } from './desired/secret.ts';
 
 const GROUP = groupName(REF.namespace, REF.name);
@@ -41,4 +43,16 @@ test('a former primary keeps the only copy of its unlogged rows, and stops joini
     /error 1032.*db-0 is not rebuilt automatically: it may have the only copy/,
   );
   assert.deepEqual([former.volume.unloggedTables, former.refusals], [['app.t'], 1]);
+});
+
+test('a request to rebuild a sound member is removed, and one Event tells why', async () => {
+  await using stage = await aConvergedStage();
+  const { api } = stage.cluster;
+  applyMysql(stage.cluster, REF, { size: 3, image: 'mysql:8.4' }, { [ANNOTATION.rebuild]: 'db-1' });
+  assert.match(await twoMinutes(stage), /^Healthy/);
+  const events = api
+    .list(api.kindOf('v1', 'Event'), REF.namespace)
+    .filter(({ reason }) => reason === 'RebuildRequestRemoved');
+  assert.equal(events.length, 1);
+  assert.match(JSON.stringify(events), /removed\. db-1 was .*such a member is not rebuilt/);
 });

@@ -1,5 +1,6 @@
 /** Writes to the API server. Each kind of write is spelled here and nowhere else: its data in `Writes`, its meaning in `WRITES`. */
 import type {
+  Announcement,
   Cluster,
   Identity,
   ImagePatch,
@@ -22,8 +23,12 @@ interface Writes {
   readonly delete: { readonly target: Identity };
   /** Null: the label is to be absent. */
   readonly relabel: { readonly target: Identity; readonly labels: NonNullable<Marks['labels']> };
-  /** Null: the annotation is to be absent. */
-  readonly annotate: { readonly target: Identity; readonly annotations: NonNullable<Marks['annotations']> };
+  /** Null: the annotation is to be absent. `announcement` is posted once that is written. */
+  readonly annotate: {
+    readonly target: Identity;
+    readonly annotations: NonNullable<Marks['annotations']>;
+    readonly announcement?: Announcement;
+  };
   readonly patchMetadata: { readonly target: Identity; readonly marks: Marks };
   readonly patchSpec: { readonly target: Identity; readonly patch: SpecPatch };
   readonly setImage: { readonly target: Identity; readonly patch: ImagePatch };
@@ -77,8 +82,9 @@ const WRITES: { readonly [D in keyof Writes]: Definition<WriteOf<D>> } = {
     },
   },
   annotate: {
-    async carryOut({ target, annotations }, cluster, signal) {
+    async carryOut({ target, annotations, announcement }, cluster, signal) {
       await cluster.patchMetadata(target, { annotations }, signal);
+      if (announcement) await cluster.announce(announcement, signal);
       return true;
     },
   },

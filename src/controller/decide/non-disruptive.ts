@@ -11,7 +11,7 @@ import { ANNOTATION, bindingName, LABEL } from '../../api/names.ts';
 import { acceptedDifferences, isSourceDeclaredLost } from '../../api/promotion.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { fieldOf, presentUsers } from '../../api/users.ts';
-import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
+import { identityOf, type Live } from '../../kubernetes/cluster.ts';
 import type { Action } from '../actions/action.ts';
 import { binding, poolerServiceIn, withPoolerKeys } from '../desired/binding.ts';
 import { changeTo } from '../desired/change.ts';
@@ -44,7 +44,7 @@ import { noteConfig } from './configuring.ts';
 import { revokeRouting, unmarkRebuilt } from './declared-lost.ts';
 import { setFence } from './fencing.ts';
 import { keepMetadata } from './metadata.ts';
-import { memberToRebuild } from './rebuilding.ts';
+import { endOfRequest, memberToRebuild } from './rebuilding.ts';
 import { dropAcceptance } from './unsafe.ts';
 
 interface Plan {
@@ -284,14 +284,12 @@ const cleanUp: Step = (facts) => {
   const { status } = observed.mysql;
   const isReported = status?.primary === primary?.name && status?.nodes?.length === online.length;
   const completed = isReported && !isWakeUnrecorded(facts) ? completedAnnotations(facts) : [];
-  return completed.length > 0 ? [without(completed, identityOf('Mysql', observed.mysql))] : [];
+  if (completed.length === 0) return [];
+  const annotations = Object.fromEntries(completed.map((key) => [key, null]));
+  const announcement = ANNOTATION.rebuild in annotations && endOfRequest(facts);
+  const target = identityOf('Mysql', observed.mysql);
+  return [{ do: 'annotate', target, annotations, ...(announcement && { announcement }) }];
 };
-
-const without = (keys: readonly string[], target: Identity): Action => ({
-  do: 'annotate',
-  target,
-  annotations: Object.fromEntries(keys.map((key) => [key, null])),
-});
 
 const steps: readonly Step[] = [
   relabel,

@@ -2,6 +2,7 @@
 
 import { ANNOTATION, claimName } from '../../api/names.ts';
 import { timestamp } from '../../api/timestamp.ts';
+import type { Announcement } from '../../kubernetes/cluster.ts';
 import { applierTrouble } from '../../mysql/group/applier-error.ts';
 import { isCloneUnderWay } from '../facts/clones.ts';
 import type { Facts } from '../facts/facts.ts';
@@ -107,6 +108,23 @@ export function rebuildsAfter({ observed, rebuildRequest }: Facts, { rebuilt }: 
       requested && rest.name === rebuildRequest ? { ...rest, requested } : rest,
     );
   return kept.concat(rebuilt?.record ?? []).sort((a, b) => a.name.localeCompare(b.name));
+}
+
+/** An annotation has no time, so that of the last clone tells the user whether it has had one. */
+export function endOfRequest(facts: Facts): Announcement {
+  const { observed, members, rebuildRequest: name } = facts;
+  const clonedAt = members.find((view) => view.name === name)?.answer?.clonedAt;
+  const last = clonedAt ? `was last cloned at ${timestamp(new Date(clonedAt))}` : 'was not cloned';
+  const why = isRequestServed(facts)
+    ? ''
+    : ' It is ONLINE and not known to differ from the primary, and such a member is not rebuilt.';
+  return {
+    regarding: observed.mysql,
+    type: 'Normal',
+    reason: 'RebuildRequestRemoved',
+    action: 'Reconcile',
+    note: `The annotation ${ANNOTATION.rebuild} is removed. ${name} ${last}.${why}`,
+  };
 }
 
 /** Why a member is not being rebuilt although it was asked for or cannot apply, and the way out. */
