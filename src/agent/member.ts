@@ -29,6 +29,7 @@ import { queryLogsPort } from './adapters/storage/query-logs.ts';
 import { storagePort, storageTiming } from './adapters/storage/storage.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
+import { writeSetPort } from './adapters/tables/write-set.ts';
 import { timeZonesPort } from './adapters/time-zones.ts';
 import { tlsPort } from './adapters/tls.ts';
 import { comparingPort } from './adapters/unlogged/comparing.ts';
@@ -67,6 +68,7 @@ import { managingStorage } from './tasks/storage/storage.ts';
 import { TableFindings } from './tasks/tables/findings.ts';
 import { reportingRejected } from './tasks/tables/rejected.ts';
 import { watchingTables } from './tasks/tables/tables.ts';
+import { reportingWriteSet } from './tasks/tables/write-set.ts';
 import { afterTakeover, type Context, type Task, type Tick } from './tasks/task.ts';
 import { confirmingTimeZones } from './tasks/time-zones.ts';
 import { reloadingTls } from './tasks/tls.ts';
@@ -110,6 +112,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     writable: checkingWritable(context, writablePort(pod)),
     tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),
     rejected: afterTakeover(reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod))),
+    writeSet: afterTakeover(reportingWriteSet(context, writeSetPort(pod), findings, rejectedTicks(pod))),
     transactionLimit: afterTakeover(limitingTransactions(context, transactionLimitPort(pod))),
     awaitsRestart: afterTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: signs.task,

@@ -125,7 +125,8 @@ export const CONDITIONS = {
     means: 'Group Replication has rejected writes of an application. Otherwise the condition is absent',
     reasons: {
       IncompatibleTable: 'error 3098: a table has no primary key, or is not InnoDB',
-      TransactionTooLarge: 'error 3100: a transaction exceeded `group_replication_transaction_size_limit`',
+      TransactionTooLarge:
+        'error 3100 or 3231: a transaction exceeded `group_replication_transaction_size_limit`',
     },
   },
 } as const;
@@ -146,7 +147,7 @@ export const EVENTS = {
   Refused: CONDITIONS.Degraded.reasons.Refused,
   Certificate: 'something is wrong with the certificate in `spec.tlsSecret`, or it expires soon',
   Storage: 'a volume is nearly full, or its expansion has failed',
-  WritesRejected: 'writes failed with error 3098 or 3100; the message names the tables or the limit',
+  WritesRejected: 'writes failed with error 3098, 3100 or 3231; the message names the tables or the limit',
   JobPending: 'a backup, verification or restore Job cannot run; the message says why',
   Rebuilding:
     'a member that cannot apply a transaction is cloned anew; the message has the GTID and the error number',

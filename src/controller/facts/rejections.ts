@@ -1,4 +1,4 @@
-/** The condition WritesRejected: what errors 3098 and 3100 do not tell the client. */
+/** The condition WritesRejected: what errors 3098, 3100 and 3231 do not tell the client. */
 import { conditionOf } from '../../api/mysql.ts';
 import type { RejectionReason } from '../../api/reasons.ts';
 import { type IncompatibleTables, incompatibleTables } from '../../mysql/report/incompatible-tables.ts';
@@ -40,10 +40,19 @@ const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
         'Copy a MEMORY table with INSERT … SELECT instead, as some members may lack its rows.',
       ];
 
-const ofSize = ({ size }: RejectedWrites): readonly string[] =>
-  size
+const ofSize = ({ size, writeSetLimit }: RejectedWrites): readonly string[] =>
+  size || writeSetLimit
     ? [
-        `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
+        ...(size
+          ? [
+              `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
+            ]
+          : []),
+        ...(writeSetLimit
+          ? [
+              `A transaction failed with error 3231: it changed too many rows for the limit of ${writeSetLimit} bytes.`,
+            ]
+          : []),
         'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
         'spec.config.group_replication_transaction_size_limit overrides that, but a commit takes up to nine times its size in memory.',
       ]

@@ -48,6 +48,8 @@ const CODECS = {
   /** The sum of the DDL counters for which `incompatible_tables` of a standalone member holds. */
   ddl_count: ddlCount,
   rejected,
+  /** The limit in bytes at which a transaction has failed with error 3231. */
+  rejected_write_set: wholeNumber,
   crashes,
   awaits_restart: wordList,
   /** See group/probe.ts. */

@@ -83,6 +83,16 @@ describe('the tables of a group', { skip: noMysqld || without('generated primary
     await rejection(/^none$/);
   });
 
+  test('so is one that changes too many rows, which is in no log', async () => {
+    await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 4000');
+    const session = await primary.connect();
+    const insert = `INSERT INTO shop.orders (note) VALUES ${Array(600).fill("('')")}`;
+    const fail = () => assert.rejects(session.query(insert), { errno: 3231 });
+    await rejection(/error 3231: .* limit of 4000 bytes\. Split it/, fail).finally(() => session.destroy());
+    await primary.sql('SET GLOBAL group_replication_transaction_size_limit = 2000000', insert);
+    await rejection(/^none$/);
+  });
+
   test('CREATE TABLE … SELECT is reported for a while, although it leaves no table', async () => {
     const fail = () =>
       assert.rejects(primary.sql('CREATE TABLE shop.copy SELECT id FROM shop.orders'), { errno: 3098 });

@@ -14,7 +14,8 @@ const SCAN_TIMEOUT = 3_600_000;
 
 const EXECUTED = 'SELECT @@global.gtid_executed AS executed';
 const LOG_WRITTEN = 'Error_log_latest_write';
-const COUNTERS = `${EXECUTED}; ${showDdlCounters(LOG_WRITTEN)}`;
+const ROLLBACKS = 'Handler_rollback';
+const COUNTERS = `${EXECUTED}; ${showDdlCounters(LOG_WRITTEN, ROLLBACKS)}`;
 const DDL_RUNS =
   "SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'SCHEMA' OR OBJECT_TYPE <> 'USER LEVEL LOCK' AND LOCK_STATUS = 'PENDING' LIMIT 1";
 
@@ -69,6 +70,7 @@ export const tablesPort = ({ server }: Pod): TablesPort => ({
       ddlCount: ddlCountIn(status),
       isDdlRunning: running.length > 0,
       logWrittenAt: status.find((row) => row.Variable_name === LOG_WRITTEN)?.Value ?? undefined,
+      rollbacks: status.find((row) => row.Variable_name === ROLLBACKS)?.Value ?? undefined,
     };
   },
   scan: (signal) =>

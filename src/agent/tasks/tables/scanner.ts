@@ -15,6 +15,7 @@ export interface Counters {
   /** False unless asked for. */
   readonly isDdlRunning: boolean;
   readonly logWrittenAt: string | undefined;
+  readonly rollbacks?: string | undefined;
 }
 
 export interface Scan {
@@ -94,6 +95,7 @@ export class Scanner {
     const hasCounted = counters.ddlCount !== known.ddlCount;
     known.ddlCount = counters.ddlCount;
     this.#findings.logWrittenAt = counters.logWrittenAt;
+    this.#findings.rollbacks = counters.rollbacks;
     if (known.dueTicks === undefined) {
       if (hasCounted) [known.dueTicks, known.incompatible] = [0, undefined];
       else known.digest &&= { ...known.digest, covers: counters.executed };

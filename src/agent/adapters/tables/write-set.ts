@@ -1,0 +1,30 @@
+/** How the agent finds error 3231 in performance_schema. */
+import { quoteText } from '../../../mysql/sql/quote.ts';
+import type { WriteSetPort } from '../../tasks/tables/write-set.ts';
+import type { Pod } from '../pod.ts';
+import { rejectedPort } from './rejected.ts';
+
+const WRITE_SET_EXCEEDS_LIMIT = 3231;
+
+const WRITES = ['insert', 'insert_select', 'replace', 'replace_select', 'load', 'create_table']
+  .concat('update', 'update_multi', 'delete', 'delete_multi', 'execute_sql', 'call_procedure')
+  .map((kind) => `statement/sql/${kind}`)
+  .concat('statement/com/Execute');
+const FAILED_WRITES = `SELECT SUM(SUM_ERRORS) FROM performance_schema.events_statements_summary_global_by_event_name
+  WHERE EVENT_NAME IN (${WRITES.map(quoteText)})`;
+
+/** Small members do not count this error (scripts/lib/memory.sh), so there only an open session shows it. */
+const exceededWithin = (seconds: number): string =>
+  `SELECT IFNULL(
+    (SELECT IFNULL(LAST_SEEN >= NOW() - INTERVAL ${seconds} SECOND, 0)
+      FROM performance_schema.events_errors_summary_global_by_error WHERE ERROR_NUMBER = ${WRITE_SET_EXCEEDS_LIMIT}),
+    (SELECT MAX(TIMER_END) + ${seconds}e12
+      FROM performance_schema.events_statements_history WHERE MYSQL_ERRNO = ${WRITE_SET_EXCEEDS_LIMIT})
+    >= (SELECT MAX(TIMER_START)
+      FROM performance_schema.events_statements_current WHERE THREAD_ID = PS_CURRENT_THREAD_ID()))`;
+
+export const writeSetPort = (pod: Pod): WriteSetPort => ({
+  sizeLimit: rejectedPort(pod).sizeLimit,
+  failedWrites: async () => Number(await pod.server.value(FAILED_WRITES)),
+  hasExceeded: async (seconds) => (await pod.server.value(exceededWithin(seconds))) === '1',
+});

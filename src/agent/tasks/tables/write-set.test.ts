@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PRIMARY, TaskRun } from '../../../../test/support/agent.ts';
+import { TableFindings } from './findings.ts';
+import { reportingWriteSet } from './write-set.ts';
+
+test('error 3231 is looked for after a failed write, and reported for ten minutes or until the limit changes', async () => {
+  const findings = Object.assign(new TableFindings(), { logWrittenAt: '1' });
+  const server = { failed: 0, limit: 1_000, searches: 0 };
+  const port = {
+    sizeLimit: async () => server.limit,
+    failedWrites: async () => server.failed,
+    hasExceeded: async () => ++server.searches > 0,
+  };
+  const run = new TaskRun((context) => reportingWriteSet(context, port, findings));
+  async function after(ticks: number, failures = 0) {
+    findings.rollbacks = `${findings.rollbacks}+`;
+    server.failed += failures;
+    await run.ticks(ticks, PRIMARY);
+    return run.publisher.published('rejected_write_set');
+  }
+  assert.deepEqual([await after(5), await after(600, 1), await after(5)], [undefined, 1_000, undefined]);
+  assert.deepEqual([server.searches, run.publisher.news], [1, 2]);
+  assert.equal(await after(5, 1), 1_000);
+  server.limit = 2_000;
+  assert.equal(await after(5), undefined);
+});
