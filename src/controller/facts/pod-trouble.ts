@@ -3,7 +3,7 @@
 import type { ContainerStatus, Pod } from 'kubernetes-types/core/v1.d.ts';
 import { agentContainerOf } from '../../api/agent-container.ts';
 import { SERVER_CONTAINER } from '../../api/names.ts';
-import { redactedLog } from '../../mysql/sql/redact.ts';
+import { redactedEntry } from '../../mysql/sql/redact.ts';
 import { memoryLimitOf } from '../desired/member-resources.ts';
 import { isEnough, LEAST_MEMORY } from '../desired/memory.ts';
 
@@ -46,7 +46,7 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (server) {
     if (ranOutOfMemory(server)) return { why: outOfMemory(pod), stuck: true, crashed: true };
     const said = terminationMessage(server);
-    if (said) return { why: `does not start: ${redactedLog(said)}`, stuck: true, crashed: true };
+    if (said) return { why: `does not start: ${shareable(said)}`, stuck: true, crashed: true };
     const why = waitingFor(server);
     if (why) return { why, stuck: true, ...(isBackingOff(server) && { crashed: true }) };
   }
@@ -56,6 +56,10 @@ export function podTrouble(pod: Pod, now: Date, warning?: string): PodTrouble | 
   if (status?.phase !== 'Running') return { why: `is ${status?.phase ?? 'Pending'}`, stuck: false };
   return status.podIP ? undefined : { why: 'has no address yet', stuck: false };
 }
+
+/** A refused setting quotes only the configuration. */
+const shareable = (said: string): string =>
+  said.startsWith('mysqld does not take its settings: ') ? said : redactedEntry(said);
 
 function whyUnscheduled({ status }: Pod): string | undefined {
   const refusal = status?.conditions?.find((one) => one.type === 'PodScheduled' && one.status === 'False');

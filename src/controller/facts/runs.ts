@@ -6,7 +6,7 @@ import { controllerOf } from '../../api/live.ts';
 import { ANNOTATION, LABEL } from '../../api/names.ts';
 import { parseTerminationMessage, type TerminationMessage } from '../../backup/status/termination-message.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
-import { redacted } from '../../mysql/sql/redact.ts';
+import { redactedLog } from '../../mysql/sql/redact.ts';
 import { JOB_SERVER_CONTAINER } from '../desired/job-step.ts';
 
 export interface Run {
@@ -68,7 +68,7 @@ export function runOf(pod: Live<Pod>): Run | undefined {
   if (reported && 'failed' in reported)
     return {
       ...run,
-      outcome: { failed: { ...reported.failed, message: redacted(reported.failed.message) } },
+      outcome: { failed: { ...reported.failed, message: redactedLog(reported.failed.message) } },
     };
   const message =
     failed?.message?.trim() ||
@@ -76,7 +76,7 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     // evicted, or past its deadline
     [status.reason, status.message].filter(Boolean).join(': ') ||
     'its pod was ended from outside';
-  return failure(redacted(message));
+  return failure(redactedLog(message));
 }
 
 /** A deleted pod on a lost node may never end, and must not hold up the next backup. */

@@ -8,7 +8,7 @@ import type { StartKind } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
-import { redactedLog } from '../sql/redact.ts';
+import { redactedEntry } from '../sql/redact.ts';
 import { IS_STANDALONE } from './standalone.ts';
 
 export interface FailedStart {
@@ -79,7 +79,7 @@ export async function notingFailure(
 
 async function loggedSince({ server, dialect }: MemberSession, seconds: number): Promise<string | undefined> {
   const [row] = dialect.startError ? await server.rows(dialect.startError(seconds)) : [];
-  return row && redactedLog(String(row.message));
+  return row && redactedEntry(String(row.message));
 }
 
 async function write(

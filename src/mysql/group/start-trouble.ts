@@ -3,7 +3,7 @@
 import { ADMIN_PORT, SQL_PORT } from '../../api/names.ts';
 import type { MemberAnswer, Refusals } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
-import { redactedLog } from '../sql/redact.ts';
+import { redactedEntry } from '../sql/redact.ts';
 import { PREEMPTIVE_GC } from './certification.ts';
 import { lastFailedStart } from './failed-start.ts';
 
@@ -42,7 +42,7 @@ export async function startTrouble(
         failed: noted.kind,
       }
     : byLog;
-  const words = redactedLog(unwrapped(noted?.message ?? String(logged?.message ?? '')));
+  const words = redactedEntry(unwrapped(noted?.message ?? String(logged?.message ?? '')));
   return {
     refused,
     trouble: refused

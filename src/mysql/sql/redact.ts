@@ -29,12 +29,50 @@ const IN_ERRORS: readonly Quotation[] = [
 /** For the error of a statement. */
 export const redacted = without(IN_ERRORS);
 
-/** For a line of the error log. Of a user's statement that has failed there, not even the error's text stays. */
-export const redactedLog = without([
+/** Of a user's statement that has failed in the error log, not even the error's text stays. */
+const withoutKnown = without([
   ["\\bError '", "', Error_code: "],
   ['Could not execute \\w+ event on table [^;]*; ', ', Error_code: '],
-  ['Event Scheduler: \\[.*?\\]\\.?\\[.*?\\] '],
+  // a scheduled event, after its definer and its name
+  ['\\[[^\\]]*@.*?\\]\\.?\\[.*?\\] '],
   // InnoDB's dumps of transactions, records and pages
   ['\\bquery(?: id \\d+|:) |(?:TUPLE|RECORD) ?\\(|len \\d+; hex '],
   ...IN_ERRORS,
 ]);
+
+const NAMED =
+  'channel|column|database|engine|file|host|index|for key|master|option|plugin|server on|source|table|tablespace' +
+  '|transaction|user|variable|group_replication_\\w+';
+
+/** The quotes that are known to hold no statement and no value. */
+const HARMLESS = [
+  `\\b(?:${NAMED}):? '[^'\\s]*'(?:@'[^'\\s]*')?`,
+  "'(?:\\.\\.\\.|group_replication\\w*)'",
+  // around the message of a plugin or a donor
+  "(?:^|\\] )Plugin \\w+ reported: '|from binary log: '|'\\.?$",
+  "(?<=[a-z]{2})'[st] ",
+];
+const QUOTES = new RegExp(`${HARMLESS.join('|')}|(['"]|\\b0x(?=[\\da-f]{17}))`, 'gi');
+
+/** An applier tells where it has stopped, and then the cause, which may have values without quotes. */
+const OF_APPLIER = /MY-010584|Error_code|[\da-f-]{36}(?::\w+)?:\d+'/;
+const UNKNOWN_CAUSE = /; (?!(?:Error ')?\.\.\.|Could not execute \w+ event on table [^;]*; \.\.\.)/;
+
+function harmlessLength(text: string): number {
+  const quote = [...text.matchAll(QUOTES)].find(([, unknown]) => unknown);
+  const cause = OF_APPLIER.test(text) ? UNKNOWN_CAUSE.exec(text) : undefined;
+  return Math.min(text.length, ...[quote, cause].flatMap((one) => (one ? one.index + one[0].length : [])));
+}
+
+/** For a message of the server. In unknown wording, it ends where data may begin, and keeps its error number. */
+export function redactedEntry(message: string): string {
+  const text = withoutKnown(message);
+  const length = harmlessLength(text);
+  if (length === text.length) return text;
+  const [code = ''] = /, Error_code: (?:MY-)?\d{4,6}\b/.exec(text.slice(length)) ?? [];
+  return `${text.slice(0, length)}...${code}`;
+}
+
+/** For a text that may end in a line of the error log. */
+export const redactedLog = (text: string): string =>
+  withoutKnown(text).replace(/\[(?:MY-\d+|System|ERROR|Warning|Note)\] .*/s, redactedEntry);

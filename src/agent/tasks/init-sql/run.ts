@@ -1,7 +1,7 @@
 /** Takes spec.initSql as far as it can go. A file is recorded before it starts, so it never starts twice, whenever the agent or the server ends. */
 
 import { type InitSqlProgress, progressAt } from '../../../mysql/protocol/init-sql.ts';
-import { redacted } from '../../../mysql/sql/redact.ts';
+import { redactedEntry } from '../../../mysql/sql/redact.ts';
 import type { Remembered } from '../task.ts';
 import { type ClientError, type InitSqlPort, type InitSqlSettings, type RecordState, WHOLE } from './port.ts';
 
@@ -66,7 +66,9 @@ export async function awaitClient({ port, current, report }: InitSqlRun): Promis
 /** MySQL's messages quote statements and values. The record takes ASCII. */
 function describe({ where, message }: ClientError, isSecret: boolean): string {
   if (!message) return '';
-  const text = isSecret ? `error${where}` : `error${where}: ${redacted(message).slice(0, LONGEST_MESSAGE)}`;
+  const text = isSecret
+    ? `error${where}`
+    : `error${where}: ${redactedEntry(message).slice(0, LONGEST_MESSAGE)}`;
   return text.replace(/[^ -~]/g, '?');
 }
 

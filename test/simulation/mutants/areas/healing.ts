@@ -131,4 +131,12 @@ export const healing: readonly Guard[] = [
     replace: 'false',
     killers: ['src/agent/tasks/unlogged/signs.test.ts'],
   },
+  {
+    name: 'redact-unknown-wording',
+    against: 'a message in other words carries a statement into the status',
+    file: 'src/mysql/sql/redact.ts',
+    find: 'if (length === text.length) return text;',
+    replace: 'if (true) return text;',
+    killers: ['src/mysql/sql/redact.test.ts'],
+  },
 ];
