@@ -11,6 +11,7 @@ import { bootstrap } from './areas/bootstrap.ts';
 import { certificates } from './areas/certificates.ts';
 import { cloudRole } from './areas/cloud-role.ts';
 import { copy } from './areas/copy.ts';
+import { crashes } from './areas/crashes.ts';
 import { cutover } from './areas/cutover.ts';
 import { events } from './areas/events.ts';
 import { followers } from './areas/followers.ts';
@@ -72,6 +73,7 @@ export const guards: readonly Guard[] = [
   ...unsafe,
   ...unlogged,
   ...healing,
+  ...crashes,
   ...users,
   ...tenants,
   ...certificates,
