@@ -1703,7 +1703,7 @@ signs?: {
  */
 member?: string
 /**
- * set, setSession, session, import, uncounted, definitions, skipped, filtered or returned.
+ * set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.
  */
 sign: string
 }[]
