@@ -37,7 +37,7 @@ const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
     : [
         `Writes to ${tables.join(', ')} failed with error 3098: a group needs InnoDB tables with a primary key.`,
         'Use ALTER TABLE … ADD PRIMARY KEY or ENGINE = InnoDB, and declare the key in CREATE TABLE … SELECT.',
-        'Copy a MEMORY table with INSERT … SELECT instead, as some members may lack its rows.',
+        'Dump and reload a MEMORY table instead, as some members may lack its rows.',
       ];
 
 const ofSize = ({ size, writeSetLimit }: RejectedWrites): readonly string[] =>

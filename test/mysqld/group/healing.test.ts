@@ -105,16 +105,11 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
     await eventually('the advice', 60, async () =>
       assert.match(
         (await operator.until('Healthy')).message,
-        /shop\.lookup has rows on db-0, which.*INSERT … SELECT/,
+        /shop\.lookup has rows on db-0, which.*Dump them there/,
       ),
     );
-    await primary.sql(
-      'CREATE TABLE shop.kept (id INT PRIMARY KEY)',
-      'INSERT INTO shop.kept SELECT id FROM shop.lookup',
-    );
-    await eventually('all have the copy', 60, async () =>
-      assert.deepEqual(await rowCounts('shop.kept'), [3, 3, 3]),
-    );
+    // so no statement can be advised
+    await assert.rejects(primary.sql('INSERT INTO shop.orders SELECT * FROM shop.lookup'), { errno: 3098 });
   });
 
   test('is named when that table is converted to InnoDB', async () => {

@@ -205,6 +205,6 @@ export function memoryTableWarnings({ members }: Facts): readonly string[] {
   });
   return [...Map.groupBy(holders, ({ table }) => table)].map(
     ([table, all]) =>
-      `The MEMORY table ${table} has rows on ${names(all)}, which a restart or a clone does not keep. Copy them into a new InnoDB table with INSERT … SELECT.`,
+      `The MEMORY table ${table} has rows on ${names(all)}, which a restart or a clone does not keep. Dump them there, and load them into a new InnoDB table.`,
   );
 }
