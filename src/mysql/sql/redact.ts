@@ -42,7 +42,7 @@ const withoutKnown = without([
 
 const NAMED =
   'channel|column|database|engine|file|host|index|for key|master|option|plugin|server on|source|table|tablespace' +
-  '|transaction|user|variable|group_replication_\\w+';
+  '|address|socket|transaction|user|variable|version|group_replication_\\w+';
 
 /** The quotes that are known to hold no statement and no value. */
 const HARMLESS = [
