@@ -16,15 +16,15 @@ const FAILED_WRITES = `SELECT SUM(SUM_ERRORS) FROM performance_schema.events_sta
 /** Small members do not count this error (scripts/lib/memory.sh), so there only an open session shows it. */
 const exceededWithin = (seconds: number): string =>
   `SELECT IFNULL(
-    (SELECT IFNULL(LAST_SEEN >= NOW() - INTERVAL ${seconds} SECOND, 0)
+    (SELECT IF(LAST_SEEN >= NOW() - INTERVAL ${seconds} SECOND, SUM_ERROR_RAISED, '')
       FROM performance_schema.events_errors_summary_global_by_error WHERE ERROR_NUMBER = ${WRITE_SET_EXCEEDS_LIMIT}),
-    (SELECT MAX(TIMER_END) + ${seconds}e12
-      FROM performance_schema.events_statements_history WHERE MYSQL_ERRNO = ${WRITE_SET_EXCEEDS_LIMIT})
-    >= (SELECT MAX(TIMER_START)
-      FROM performance_schema.events_statements_current WHERE THREAD_ID = PS_CURRENT_THREAD_ID()))`;
+    (SELECT MAX(TIMER_END)
+      FROM performance_schema.events_statements_history WHERE MYSQL_ERRNO = ${WRITE_SET_EXCEEDS_LIMIT}
+      AND TIMER_END + ${seconds}e12 >= (SELECT MAX(TIMER_START)
+        FROM performance_schema.events_statements_current WHERE THREAD_ID = PS_CURRENT_THREAD_ID())))`;
 
 export const writeSetPort = (pod: Pod): WriteSetPort => ({
   sizeLimit: rejectedPort(pod).sizeLimit,
   failedWrites: async () => Number(await pod.server.value(FAILED_WRITES)),
-  hasExceeded: async (seconds) => (await pod.server.value(exceededWithin(seconds))) === '1',
+  lastError: async (seconds) => (await pod.server.value(exceededWithin(seconds))) || undefined,
 });

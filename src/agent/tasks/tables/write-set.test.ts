@@ -10,7 +10,7 @@ test('error 3231 is looked for after a failed write, and reported for ten minute
   const port = {
     sizeLimit: async () => server.limit,
     failedWrites: async () => server.failed,
-    hasExceeded: async () => ++server.searches > 0,
+    lastError: async () => (++server.searches === 1 ? 'first' : 'second'),
   };
   const run = new TaskRun((context) => reportingWriteSet(context, port, findings));
   async function after(ticks: number, failures = 0) {
@@ -24,4 +24,5 @@ test('error 3231 is looked for after a failed write, and reported for ten minute
   assert.equal(await after(5, 1), 1_000);
   server.limit = 2_000;
   assert.equal(await after(5), undefined);
+  assert.equal(await after(5, 1), undefined, 'another kind of failure does not bring it back');
 });

@@ -4,10 +4,10 @@ import type { TableFindings } from './findings.ts';
 import { REJECTED_TICKS, type RejectedPort } from './rejected.ts';
 
 export interface WriteSetPort extends Pick<RejectedPort, 'sizeLimit'> {
-  /** Changes when a statement that can write rows fails. Far cheaper than `hasExceeded`. */
+  /** Changes when a statement that can write rows fails. Far cheaper than `lastError`. */
   failedWrites(): Promise<number>;
-  /** Whether the server still knows of such an error within the last seconds. */
-  hasExceeded(seconds: number): Promise<boolean>;
+  /** Identifies the last such error, if it is within these seconds and the server still knows of it. */
+  lastError(seconds: number): Promise<string | undefined>;
 }
 
 export function reportingWriteSet(
@@ -21,15 +21,19 @@ export function reportingWriteSet(
   let ticksLeft = lifetime;
   let rollbacks: string | undefined;
   let failedWrites = 0;
+  let lastError: string | undefined;
   let checkedAt = clock.now();
 
   async function hasNewError(now: number): Promise<boolean> {
     // as for the other rejections, the server must be 8.0.22 or later
     if (findings.rollbacks === rollbacks || findings.logWrittenAt === undefined) return false;
     const failed = await port.failedWrites();
-    const isNew = failed !== failedWrites && (await port.hasExceeded(Math.ceil((now - checkedAt) / 1_000)));
+    const seconds = Math.ceil((now - checkedAt) / 1_000) + 1;
+    const error = failed === failedWrites ? undefined : await port.lastError(seconds);
     [rollbacks, failedWrites, checkedAt] = [findings.rollbacks, failed, now];
-    return isNew;
+    if (!error || error === lastError) return false;
+    lastError = error;
+    return true;
   }
 
   publish('rejected_write_set', exceededLimit.get());
