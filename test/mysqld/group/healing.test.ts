@@ -30,7 +30,6 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
       "INSERT INTO shop.lookup WITH RECURSIVE n (id) AS (SELECT 1 UNION SELECT id + 1 FROM n WHERE id < 800) SELECT id, '' FROM n",
     );
     await assert.rejects(primary.sql(RAISE_LIMIT, TO_MEMORY), { errno: 1114 });
-    await primary.sql('DELETE FROM shop.lookup WHERE id > 3', TO_MEMORY);
   });
 
   test('is not suspected for logged accounts, or for a table that all have discarded', async () => {
@@ -100,22 +99,34 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
       [primary, ...secondaries].map(async (pod) => (await pod.sql(`SELECT 1 FROM ${table}`)).length),
     );
 
-  test('then lacks the rows of a MEMORY table, and the status tells how to keep them', async () => {
-    assert.deepEqual(await rowCounts('shop.lookup'), [3, 0, 0]);
+  test('lacks the rows of MEMORY tables after any start, and the status tells how to keep them', async () => {
+    for (const table of ['shop.codes', 'shop.rates'])
+      await primary.sql(
+        `CREATE TABLE ${table} (id INT PRIMARY KEY, v INT)`,
+        `INSERT INTO ${table} (id) VALUES (1), (2), (3)`,
+        `ALTER TABLE ${table} ENGINE = MEMORY`,
+      );
+    await primary.sql('CREATE TABLE shop.later (id SERIAL)');
+    await eventually('all have applied that', 60, () => rowCounts('shop.later'));
+    const restarted = secondaries[1] ?? assert.fail();
+    await restarted.stop();
+    restarted.start();
+    await operator.until('Healthy');
+    assert.deepEqual(await rowCounts('shop.codes'), [3, 3, 0]);
     await eventually('the advice', 60, async () =>
       assert.match(
         (await operator.until('Healthy')).message,
-        /shop\.lookup has rows on db-0, which.*Dump them there/,
+        /shop\.codes has rows on db-0 and db-1, which.*Dump them there/,
       ),
     );
     // so no statement can be advised
-    await assert.rejects(primary.sql('INSERT INTO shop.orders SELECT * FROM shop.lookup'), { errno: 3098 });
+    await assert.rejects(primary.sql('INSERT INTO shop.orders SELECT * FROM shop.codes'), { errno: 3098 });
   });
 
-  test('is named when that table is converted to InnoDB', async () => {
-    await primary.sql('ALTER TABLE shop.lookup ENGINE = InnoDB');
+  test('is named when one such MEMORY table is converted to InnoDB', async () => {
+    await primary.sql('ALTER TABLE shop.codes ENGINE = InnoDB');
     const { message } = await operator.until('TablesDiffer');
-    assert.match(message, /db-1 and db-2 differ from db-0 in shop\.lookup\..*converted or removed on db-0\./);
-    assert.deepEqual(await rowCounts('shop.lookup'), [3, 0, 0]);
+    assert.match(message, /db-2 differs from db-0 in shop\.codes\..*converted or removed on db-[01]/);
+    assert.deepEqual(await rowCounts('shop.codes'), [3, 3, 0]);
   });
 });
