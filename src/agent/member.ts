@@ -23,6 +23,7 @@ import { probesPort } from './adapters/probes.ts';
 import { routingPort } from './adapters/routing.ts';
 import { sessionsPort } from './adapters/sessions.ts';
 import { sparePort } from './adapters/spare.ts';
+import { staleReadersPort } from './adapters/stale-readers.ts';
 import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
 import { queryLogsPort } from './adapters/storage/query-logs.ts';
@@ -39,6 +40,7 @@ import { writablePort } from './adapters/writable.ts';
 import { checkingRoot } from './tasks/accounts/root.ts';
 import { Rotation } from './tasks/accounts/rotation.ts';
 import { watchingUserPasswords } from './tasks/accounts/user-passwords.ts';
+import { closingStaleReaders } from './tasks/applier/stale-readers.ts';
 import { watchingApplier } from './tasks/applier/task.ts';
 import { applyingConfig } from './tasks/config/apply.ts';
 import { reportingAwaitedRestart } from './tasks/config/awaiting-restart.ts';
@@ -106,6 +108,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     applier: watchingApplier(context, applierPort(pod)),
     sessions: sessions.task,
     handover: handover.task,
+    staleReaders: closingStaleReaders(context, staleReadersPort(pod)),
     storage: managingStorage(context, storagePort(pod), progress, storageTiming(pod)),
     queryLogs: boundingQueryLogs(context, queryLogsPort(pod)),
     archive: callingArchiver(context, archivePort(pod), progress, archiveTiming(pod)),

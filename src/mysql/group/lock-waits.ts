@@ -10,6 +10,8 @@ export interface LockWait {
   readonly user: string;
   /** For a person, as `table shop.orders`. */
   readonly object: string;
+  /** The holder serves a clone, for a joiner or a backup. */
+  readonly isClone?: true;
 }
 
 /** The rest show once these have ended. */
@@ -55,7 +57,8 @@ const NAMES_OTHER_TABLES = `IFNULL(${FLUSH} RLIKE '^flush +tables? +[a-z0-9_]' A
   AND LOCATE(${unquoted('held.OBJECT_NAME')}, SUBSTRING(${FLUSH}, LENGTH('flush tables '))) = 0, FALSE)`;
 
 const select = (object: string): string =>
-  `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user, ${object} AS object`;
+  `SELECT STRAIGHT_JOIN w.PROCESSLIST_ID AS waiter, h.PROCESSLIST_ID AS holder, h.PROCESSLIST_USER AS user,
+    h.PROCESSLIST_COMMAND AS command, ${object} AS object`;
 const OBJECT = `IF(held.OBJECT_SCHEMA IS NULL, 'the server',
   CONCAT(LOWER(held.OBJECT_TYPE), ' ', CONCAT_WS('.', held.OBJECT_SCHEMA, held.OBJECT_NAME)))`;
 
@@ -96,11 +99,12 @@ export async function readLockWaits(
   const found = await rows(
     `${QUERIES[kind]} AND (${waiters}) AND ${isClient('h')} AND h.THREAD_ID <> w.THREAD_ID LIMIT ${MOST}`,
   );
-  return found.map(({ waiter, holder, user, object }) => ({
+  return found.map(({ waiter, holder, user, command, object }) => ({
     waiter: Number(waiter),
     holder: Number(holder),
     user: String(user),
     object: String(object),
+    ...(command === 'clone' && { isClone: true }),
   }));
 }
 

@@ -122,10 +122,9 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     assert.deepEqual([await isOpen(report), await isOpen(other)], [false, true]);
   });
 
-  test('gets past the clone of a backup', async () => {
+  /** Leaves a slow clone of `first` in the stage for which DDL waits. */
+  async function slowClone(letter: string) {
     const { user, password } = ACCESS.replication;
-    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)');
-    await isApplied("INSERT INTO app.big VALUES (1, REPEAT('x', 12000000))");
     const backup = await session(
       primary,
       `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${first.port}', GLOBAL clone_max_concurrency = 1`,
@@ -136,24 +135,42 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     const copy = backup
       .query(
         `CLONE INSTANCE FROM ${user}@'127.0.0.1':${first.port} IDENTIFIED BY ? DATA DIRECTORY ? REQUIRE SSL`,
-        [password, join(primary.folder, 'copy')],
+        [password, join(primary.folder, `copy-${letter}`)],
       )
       .catch(String);
     await stage('FILE COPY');
-    await isApplied("UPDATE app.big SET b = REPEAT('y', 12000000)");
+    await isApplied(`UPDATE app.big SET b = REPEAT('${letter}', 12000000)`);
     await first.sql('FLUSH TABLES app.big FOR EXPORT');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 10');
     await stage('PAGE COPY');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
+    return { copy };
+  }
+
+  test('gets past the clone of a backup', async () => {
+    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)');
+    await isApplied("INSERT INTO app.big VALUES (1, REPEAT('x', 12000000))");
+    const { copy } = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
     assert.match(String(await copy), /^Error/);
     assert.match(first.log, /for a clone/);
   });
 
+  test('waits for the next clone', async () => {
+    const { copy } = await slowClone('z');
+    await primary.sql('ALTER TABLE app.other FORCE');
+    await finds(first, `user_variables_by_thread WHERE VARIABLE_VALUE LIKE '%"seconds":5,%for a clone%'`);
+    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
+    assert.doesNotMatch(String(await copy), /^Error/);
+    await isApplied('DO 0');
+  });
+
   test('is named in the status, and passed over by an election; an elected one answers, and is freed at once', async () => {
     await configure(3_600);
     const reader = await session(first, ...IDLE_READER);
+    const pooled = await session(first);
+    const dump = await session(first, 'START TRANSACTION WITH CONSISTENT SNAPSHOT');
     await primary.sql(ALTER, 'INSERT INTO app.other VALUES (1, 1)');
     await eventually('the status names it', 60, async () => {
       const { message = '' } = await operator.until('ReplicaLagging');
@@ -169,6 +186,8 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
       assert.ok(Number(weights[0]) < 50 && weights[1] === 50);
       assert.equal(await value(second, '(SELECT COUNT(*) FROM app.other)'), 1);
     });
+    await eventually('the idle session is closed', 60, async () => !(await isOpen(pooled)));
+    assert.equal(await isOpen(dump), true);
     await primary.kill();
     await eventually('the fresh one takes writes', 60, () =>
       second.sql('REPLACE INTO app.other VALUES (2, 2)'),

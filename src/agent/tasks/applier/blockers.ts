@@ -1,11 +1,16 @@
 /** Ends the sessions that an applier waits for, the operator's own included. */
 import type { LockWait } from '../../../mysql/group/lock-waits.ts';
 import type { EndedBlockers } from '../../../mysql/protocol/applier.ts';
-import type { Context } from '../task.ts';
+import type { Context, Remembered } from '../task.ts';
 import type { ApplierPort } from './port.ts';
 
 /** However far behind a secondary is, an ordinary query gets this long to finish. */
 const LEAST_WAIT_MS = 1_000;
+/**
+ * An ended clone starts from nothing, so recurring DDL could end each attempt. After one, the applier waits
+ * for clones, until none has blocked it for so long. Two days cover a daily backup.
+ */
+const SPARE_CLONES_MS = 48 * 3_600_000;
 const MOST_NAMED = 3;
 /** The operator may read them only after several more. */
 const MOST_REMEMBERED = 5;
@@ -27,10 +32,13 @@ interface Blocker extends LockWait {
 export class Blockers {
   readonly #context: Context;
   readonly #port: ApplierPort;
+  /** By `Clock.date`. */
+  readonly #cloneBlockedAt: Remembered<number>;
   #known = new Map<number, Blocker>();
 
   constructor(context: Context, port: ApplierPort) {
     [this.#context, this.#port] = [context, port];
+    this.#cloneBlockedAt = context.remembered('clone-blocked');
   }
 
   /** Empty: the last check found none. */
@@ -45,6 +53,7 @@ export class Blockers {
   /**
    * The grace period counts from the arrival of the transaction that waits, as on a PostgreSQL standby. If it
    * began anew for each session, a pool that reconnects would delay each statement of a migration by it.
+   * `lagMs` is infinite at a follower's cutover.
    */
   async endOverdue(now: number, lagMs: number, isElected: boolean): Promise<void> {
     const found = (await this.#port.blockers()).toSorted((one, other) => one.holder - other.holder);
@@ -57,16 +66,25 @@ export class Blockers {
     const graceMs = this.#port.settings().applierGracePeriodSeconds * 1_000;
     const isOverdue = ({ since }: Blocker): boolean =>
       now - since >= LEAST_WAIT_MS && Math.max(lagMs, now - since) >= graceMs;
+    const sparesClones = Number.isFinite(lagMs) && this.#sparesClones();
+    const isDue = (one: Blocker): boolean => isOverdue(one) && !(one.isClone && sparesClones);
     const ended: Blocker[] = [];
     try {
       for (const one of this.#known.values()) {
-        if (one.isKilled || !(isElected || isOverdue(one))) continue;
+        if (one.isKilled || !(isElected || isDue(one))) continue;
         one.isKilled = await this.#port.kill(one.holder);
         if (one.isKilled) ended.push(one);
       }
     } finally {
+      if ((sparesClones ? found : ended).some(({ isClone }) => isClone))
+        this.#cloneBlockedAt.set(this.#context.clock.date());
       if (ended.length > 0) this.#report(describe(ended));
     }
+  }
+
+  #sparesClones(): boolean {
+    const at = this.#cloneBlockedAt.get();
+    return at !== undefined && this.#context.clock.date() - at < SPARE_CLONES_MS;
   }
 
   #report(sessions: string): void {

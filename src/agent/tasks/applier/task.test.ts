@@ -6,7 +6,7 @@ import { follow } from '../../../mysql/protocol/follow.ts';
 import { type Arrival, stillWaiting } from './backlog.ts';
 import { watchingApplier } from './task.ts';
 
-function aMember(settings = {}) {
+function aMember(settings = {}, lock = {}) {
   const server = { applied: 0, received: 0, weight: 50, isFollower: false, holders: [] as number[] };
   const killed: number[] = [];
   const spared = new Set<number>();
@@ -16,7 +16,7 @@ function aMember(settings = {}) {
       isFollower: () => server.isFollower,
       backlog: async () => ({ applied: server.applied, pending: server.received - server.applied }),
       blockers: async () =>
-        server.holders.map((holder) => ({ waiter: 1, holder, user: 'app', object: 'table a.t' })),
+        server.holders.map((holder) => ({ waiter: 1, holder, user: 'app', object: 'table a.t', ...lock })),
       kill: async (id) => !spared.has(id) && killed.push(id) > 0,
       weight: async () => server.weight,
       async setWeight(weight) {
@@ -128,6 +128,29 @@ describe('a session that blocks the applier', () => {
       await writes(7, 0, PRIMARY);
       assert.deepEqual(killed, ended);
     });
+
+  test('is spared if it is the next attempt of a clone, also by a new agent, but not after an election', async () => {
+    const { writes, server, killed, run } = aMember({}, { isClone: true });
+    server.holders = [7, 8];
+    await writes(40, STUCK);
+    run.restart();
+    server.holders = [9];
+    await writes(100, STUCK);
+    assert.deepEqual(killed, [7, 8]);
+    await writes(1, STUCK, PRIMARY);
+    assert.deepEqual(killed, [7, 8, 9]);
+  });
+
+  test('of a follower is named for as long as it holds up the channel', async () => {
+    const { writes, server, run, lag } = aMember({ applierGracePeriodSeconds: 600 });
+    [server.holders, server.isFollower] = [[7], true];
+    run.publisher.publish('follow', follow.read('running 30 - - -'));
+    await writes(7, 0, PRIMARY);
+    assert.match(lag()?.blockedBy ?? '', /^session 7 of app/);
+    server.holders = [];
+    await writes(1, 0, PRIMARY);
+    assert.equal(lag(), undefined);
+  });
 
   test('is named while a long grace period lets it stay', async () => {
     const { writes, server, lag } = aMember({ applierGracePeriodSeconds: 600 });

@@ -59,6 +59,11 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     else blockers.forget();
   }
 
+  function namedBlockers(tick: Tick): string {
+    const isBehind = isPrimary(tick) ? channelLagMs() > 0 : verdict.lag.isLagging;
+    return isBehind ? blockers.description : '';
+  }
+
   function report(tick: Tick): void {
     const before = verdict.lag;
     const seconds = lagMsAt(tick.now) / 1_000;
@@ -66,10 +71,10 @@ export function watchingApplier(context: Context, port: ApplierPort): Task {
     else if (seconds > 0 || !isDeepStrictEqual(before, NO_LAG))
       verdict = nextVerdict(verdict, seconds, port.settings().maxLagSeconds, tick.now);
     const { lag } = verdict;
-    const blockedBy = lag.isLagging && blockers.description;
+    const blockedBy = namedBlockers(tick);
     const told = { ...lag, ...(blockedBy && { blockedBy }) };
     const isNews = !isDeepStrictEqual(told, published('lag') ?? before);
-    publish('lag', isSecondary(tick) ? told : undefined, isNews);
+    publish('lag', isSecondary(tick) || blockedBy ? told : undefined, isNews);
     if (isDeepStrictEqual(lag, NO_LAG)) memory.set(undefined);
     else if (isNews || tick.isFull)
       memory.set({ lag, waiting: shifted(waiting, clock.date() - clock.now()) });

@@ -50,6 +50,11 @@ describe('a follower', () => {
     assert.ok(lifted.actions.every((action) => action.do === 'annotate'));
   });
 
+  test('names the session that blocks its channel', () => {
+    const agent = { follow: 'running 60 - - -', lag: '{"seconds":0,"blockedBy":"session 7 of app"}' };
+    assert.match(judged(aFollower(), '', { agent }).message, /db-0 waits for session 7 of app/);
+  });
+
   test('lets no member join while its primary holds joins', () => {
     const cluster = aCluster({ follow }).inView('1:2', [0, 1], { primary: 0 }).offline(2).bootstrapped();
     const joins = (agent: Record<string, string>) =>

@@ -23,7 +23,10 @@ export const following: Rule = (facts) => {
   const { channel, comparison } = follow;
   const { host } = spec.follow;
   if (isSourceDeclaredLost(observed.mysql) && !spec.readOnly)
-    return promoting(`Promoting without what has not arrived from ${host}.${discarded(channel)}`, true);
+    return promoting(
+      `Promoting without what has not arrived from ${host}.${remarkOnBlockers(facts)}${discarded(channel)}`,
+      true,
+    );
   const isAsked = isToBePromoted(observed.mysql);
   if (!channel || channel.state === 'starting')
     return (
@@ -43,7 +46,8 @@ export const following: Rule = (facts) => {
   }
   // the comparison names the accounts that count
   const accounts = comparison && comparison.state !== 'Skipped' ? [] : channel.differingAccounts;
-  const remarks = remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
+  const remarks =
+    remarkOnBlockers(facts) + remarksOn(channel, accounts, incompatibleTables(primary.answer)?.text);
   // beside a read-only source nothing is awaited, and only the comparison shows that the agent may still promote
   const isComparing = (readValue(primary.answer?.agent, 'comparison')?.state ?? 'idle') !== 'idle';
   if (!isAsked && !channel.awaited && !isComparing)
@@ -128,6 +132,13 @@ function awaitedOf(
     case undefined:
       return ['Starting the promotion', true];
   }
+}
+
+function remarkOnBlockers({ primary }: Facts): string {
+  const sessions = readValue(primary?.answer?.agent, 'lag')?.blockedBy;
+  return sessions
+    ? ` Replication on ${primary?.name} waits for ${sessions}: see spec.replication.applierGracePeriodSeconds.`
+    : '';
 }
 
 const remarksOn = ({ lagSeconds }: Channel, accounts: readonly string[], tables = ''): string =>

@@ -41,7 +41,7 @@ export function lagMessage(facts: Facts): string {
     `${names(lagging)} fell more than ${maxLagSeconds} s behind (spec.replication.maxLagSeconds) and left the read Service.`,
     ...blocked.map(({ name, lag }) => `Replication on ${name} waits for ${lag.blockedBy}.`),
     blocked.length > 0 &&
-      `Such sessions are ended after ${applierGracePeriodSeconds} s (spec.replication.applierGracePeriodSeconds).`,
+      `Such sessions are ended after ${applierGracePeriodSeconds} s (spec.replication.applierGracePeriodSeconds), except a repeated clone.`,
     primary && readersOf(facts).includes(primary) && `The primary ${primary.name} serves reads meanwhile.`,
     preferredPrimary?.lag.isLagging &&
       `The switchover to ${preferredPrimary.name} waits until it has caught up.`,

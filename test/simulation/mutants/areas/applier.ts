@@ -3,8 +3,40 @@ import type { Guard } from './guard.ts';
 
 const TASK = { file: 'src/agent/tasks/applier/task.ts', killers: ['src/agent/tasks/applier/task.test.ts'] };
 const BLOCKERS = { ...TASK, file: 'src/agent/tasks/applier/blockers.ts' };
+const READERS = {
+  file: 'src/agent/tasks/applier/stale-readers.ts',
+  killers: ['src/agent/tasks/applier/stale-readers.test.ts'],
+};
 
 export const applier: readonly Guard[] = [
+  {
+    name: 'applier-next-clone',
+    against: 'recurring DDL ends each attempt of a clone',
+    find: ' && !(one.isClone && sparesClones)',
+    replace: '',
+    ...BLOCKERS,
+  },
+  {
+    name: 'stale-readers-busy',
+    against: 'a lagging member ends reports and transactions',
+    find: '.filter(({ isIdle }) => isIdle)',
+    replace: '',
+    ...READERS,
+  },
+  {
+    name: 'stale-readers-later',
+    against: 'a client that wants the lagging member is ended again and again',
+    find: 'stale?.has(id) ?? true',
+    replace: 'true',
+    ...READERS,
+  },
+  {
+    name: 'stale-readers-routed',
+    against: 'readers are ended while the Service sends them back',
+    find: 'isRouted ?? clock.now() < until',
+    replace: 'false',
+    ...READERS,
+  },
   {
     name: 'applier-grace-period',
     against: 'a reader is ended before its time is up',
