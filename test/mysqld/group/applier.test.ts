@@ -130,20 +130,24 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
       `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${first.port}', GLOBAL clone_max_concurrency = 1`,
       'SET GLOBAL clone_max_data_bandwidth = 1',
     );
-    const stage = (name: string) =>
-      finds(primary, `clone_progress WHERE STAGE = '${name}' AND STATE = 'In Progress'`);
     const copy = backup
       .query(
         `CLONE INSTANCE FROM ${user}@'127.0.0.1':${first.port} IDENTIFIED BY ? DATA DIRECTORY ? REQUIRE SSL`,
         [password, join(primary.folder, `copy-${letter}`)],
       )
       .catch(String);
-    await stage('FILE COPY');
+    await finds(primary, "clone_progress WHERE STAGE = 'FILE COPY' AND STATE = 'In Progress'");
     await isApplied(`UPDATE app.big SET b = REPEAT('${letter}', 12000000)`);
     await first.sql('FLUSH TABLES app.big FOR EXPORT');
-    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 10');
-    await stage('PAGE COPY');
-    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 1');
+    // on a busy machine, the stage could pass in the time that new connections take
+    const throttle = await session(primary, 'SET GLOBAL clone_max_data_bandwidth = 8');
+    await eventually('the pages are being copied', 90, async () => {
+      const [rows] = await throttle.query(
+        "SELECT 1 FROM performance_schema.clone_progress WHERE STAGE = 'PAGE COPY' AND STATE = 'In Progress'",
+      );
+      assert.notDeepEqual(rows, []);
+    });
+    await throttle.query('SET GLOBAL clone_max_data_bandwidth = 1');
     return { copy };
   }
 
