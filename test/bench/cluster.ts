@@ -45,8 +45,9 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
   --from REF          for that (${RELEASED})
-  --only workload     only these four under an application's workload, on one Mysql; or name some, with commas:
+  --only workload     only these five under an application's workload, on one Mysql; or name some, with commas:
     steady              OOM kills and the staleness of reads during --minutes
+    lagging             the staleness of reads while no secondary can apply
     blocked-appliers    --rounds crashes of the primary while idle readers block the appliers
     full-connections    --rounds crashes of the primary while all connections are taken
     two-kills           --rounds crashes of the primary and, within seconds, of another member

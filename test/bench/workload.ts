@@ -15,6 +15,7 @@ import {
   crashWithBlockedAppliers,
   inWords,
   JOBS_BESIDE_FAULTS,
+  laggingSecondaries,
   play,
   type Result,
   type Scenario,
@@ -63,6 +64,7 @@ const crashes = (scenario: (round: number) => Scenario, bounds: Partial<Bounds> 
 
 const PARTS: Readonly<Record<string, Part>> = {
   steady: { jobs: JOBS, bounds: { ...BOUNDS, withoutWrites: 30 }, scenarios: (options) => [steady(options)] },
+  lagging: { jobs: JOBS_BESIDE_FAULTS, bounds: BOUNDS, scenarios: () => [laggingSecondaries] },
   'blocked-appliers': crashes(() => crashWithBlockedAppliers),
   'full-connections': crashes(() => crashWithAllConnectionsTaken, { membersBack: 30 }),
   'two-kills': crashes(

@@ -17,6 +17,7 @@ import { timelineOf } from './timeline.ts';
 import { MEMBERS, type Workload } from './workload.ts';
 
 const RECOVERY_SECONDS = 150;
+const BEYOND_LAG_BOUND_MS = 20_000;
 
 /** The jobs beside a fault. A storm would take the connections that the test itself needs. */
 export const JOBS_BESIDE_FAULTS = JOBS.filter((job) => job !== 'storm');
@@ -97,6 +98,25 @@ export const crashWithBlockedAppliers: Scenario = async (workload) => {
     ),
   );
   return recovery(workload, await workload.kill(workload.primary));
+};
+
+/** With a grace period that never ends the readers, so only the read Service can keep reads fresh. */
+export const laggingSecondaries: Scenario = async ({ at, application, observer }) => {
+  const setGracePeriod = (applierGracePeriodSeconds: number | null) => {
+    const patch = JSON.stringify({ spec: { replication: { applierGracePeriodSeconds } } });
+    return at.kubectl('patch', 'mysql', 'm', '--type=merge', '-p', patch);
+  };
+  const isLagging = () => conditionOf(observer.status, 'Degraded')?.reason === 'ReplicaLagging';
+  await setGracePeriod(3_600);
+  try {
+    await application.call('blockAppliers', MEMBERS.length - 1);
+    await eventually('the status names the lag', RECOVERY_SECONDS, async () => isLagging());
+    await pause(BEYOND_LAG_BOUND_MS);
+  } finally {
+    await setGracePeriod(null);
+  }
+  await eventually('the secondaries have caught up', RECOVERY_SECONDS, async () => !isLagging());
+  return undefined;
 };
 
 export const crashWithAllConnectionsTaken: Scenario = async (workload) => {
