@@ -46,6 +46,7 @@ export const JOBS = [
   'batch-near-limit',
   'batch-past-limit',
   'batch-120mb',
+  'parallel-batches',
   'storm',
   'add-index',
   'add-column',

@@ -11,6 +11,7 @@ import { FIXED_BATCH_BYTES, PAST_LIMIT, type Sizes, UPDATE_BYTES } from './schem
 import type { Storm } from './storm.ts';
 
 const LARGE_ROW_BYTES = 16 * 2 ** 20;
+const WORKERS = 8;
 const STORM_MS = 3_000;
 /** A migration behind a transaction of its own application gives up, as all requests queue behind it. */
 const LOCK_WAIT_SECONDS = 8;
@@ -50,10 +51,11 @@ export function jobsOf(context: Context, sizes: Sizes, storm: Storm): Record<Job
     await client.query(...statement);
     await commitOrder(context, client);
   };
+  const update = (first: number, rows: number) =>
+    write(`UPDATE items SET n = n + 1 WHERE id >= ${first} AND id < ${first + rows}`);
   const batch = (bytes: number) => () => {
     const rows = Math.floor(bytes / UPDATE_BYTES);
-    const first = random.below(items - rows);
-    return write(`UPDATE items SET n = n + 1 WHERE id >= ${first} AND id < ${first + rows}`);
+    return update(random.below(items - rows), rows);
   };
   return {
     report: () => readOnBoth(REPORT),
@@ -72,6 +74,11 @@ export function jobsOf(context: Context, sizes: Sizes, storm: Storm): Record<Job
     'batch-near-limit': batch(0.95 * transactionLimitBytes),
     'batch-past-limit': batch(PAST_LIMIT * transactionLimitBytes),
     'batch-120mb': batch(FIXED_BATCH_BYTES),
+    'parallel-batches': () => {
+      const rows = Math.floor(Math.min(items, (2 * transactionLimitBytes) / UPDATE_BYTES) / WORKERS);
+      // a row is left between the ranges, so that their locks do not meet
+      return Promise.all(Array.from({ length: WORKERS }, (_, worker) => update(worker * rows, rows - 1)));
+    },
     storm: async () => {
       await storm
         .begin()
