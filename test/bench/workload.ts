@@ -43,9 +43,10 @@ const SECOND_KILL_SECONDS = [3, 6, 1, 9, 4.5];
 const steady =
   ({ minutes, tell }: Options): Scenario =>
   async (workload) => {
+    const began = Date.now();
     for (let minute = 1; minute <= minutes; minute += 1) {
-      const from = Date.now();
-      await pause(60_000);
+      const from = began + (minute - 1) * 60_000;
+      await pause(Math.max(0, from + 60_000 - Date.now()));
       const oomKills = [...(await workload.observer.oomKills()).values()].reduce((a, b) => a + b, 0);
       const figures = figuresOf(workload.since(from));
       tell(
