@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { type E2eTest, freshNamespace } from '../support/e2e.ts';
 import { eventually, kubectl } from '../support/kubectl.ts';
+import { signal } from '../support/members.ts';
 import { NAMESPACE, suite } from '../support/names.ts';
 import { asleep, install, ready, resyncNow, staysAsleep } from '../support/operator.ts';
 import { lightMysql, realMysql } from '../support/samples.ts';
@@ -64,6 +65,8 @@ describe('Prometheus', { concurrency: 1 }, () => {
       lightMysql('standby', { paused: true, follow: { host: 'shop', credentialsSecret: 'source' } }),
     );
     await at.until('shop', 'Healthy', 300);
+    // the time of the last crash is absent until there is one
+    await signal(at, 'shop-2', 'KILL');
     await resyncNow();
     const { rules, dashboard } = await manifests();
     const texts = [...rules.map(({ expr }) => expr), JSON.stringify(dashboard.panels)];
@@ -77,6 +80,7 @@ describe('Prometheus', { concurrency: 1 }, () => {
       if (absent.length > 0) throw new Error(`there are no samples of ${absent.join(', ')}`);
       return true;
     });
+    await at.until('shop', 'Healthy', 300);
     // it is not Ready, so each resync would wake the function
     await at.kubectl('delete', 'mysql', 'standby');
   });
