@@ -21,6 +21,16 @@ const isOpen = (session: Connection) =>
   );
 const value = async (pod: Pod, expression: string) => (await pod.sql(`SELECT ${expression} AS v`))[0]?.v;
 
+/** In the server, as the stage could pass between two queries of a test on a busy machine. */
+const HURRY_UNTIL_PAGE_COPY = `CREATE PROCEDURE app.hurry_until_page_copy() BEGIN
+  DECLARE deadline DATETIME DEFAULT SYSDATE() + INTERVAL 90 SECOND;
+  SET GLOBAL clone_max_data_bandwidth = 8;
+  WHILE SYSDATE() < deadline AND EXISTS (
+    SELECT 1 FROM performance_schema.clone_progress WHERE STAGE = 'PAGE COPY' AND STATE = 'Not Started'
+  ) DO DO SLEEP(0.01); END WHILE;
+  SET GLOBAL clone_max_data_bandwidth = 1;
+END`;
+
 describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', '8.0.27') }, () => {
   let machine: Machine;
   let operator: Operator;
@@ -139,20 +149,12 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     await finds(primary, "clone_progress WHERE STAGE = 'FILE COPY' AND STATE = 'In Progress'");
     await isApplied(`UPDATE app.big SET b = REPEAT('${letter}', 12000000)`);
     await first.sql('FLUSH TABLES app.big FOR EXPORT');
-    // on a busy machine, the stage could pass in the time that new connections take
-    const throttle = await session(primary, 'SET GLOBAL clone_max_data_bandwidth = 8');
-    await eventually('the pages are being copied', 90, async () => {
-      const [rows] = await throttle.query(
-        "SELECT 1 FROM performance_schema.clone_progress WHERE STAGE = 'PAGE COPY' AND STATE = 'In Progress'",
-      );
-      assert.notDeepEqual(rows, []);
-    });
-    await throttle.query('SET GLOBAL clone_max_data_bandwidth = 1');
+    await primary.sql('CALL app.hurry_until_page_copy()');
     return { copy };
   }
 
   test('gets past the clone of a backup', async () => {
-    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)');
+    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)', HURRY_UNTIL_PAGE_COPY);
     await isApplied("INSERT INTO app.big VALUES (1, REPEAT('x', 12000000))");
     const { copy } = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
