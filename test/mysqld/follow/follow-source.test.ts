@@ -78,6 +78,20 @@ describe('a follower', { skip: noFollower }, () => {
     assert.deepEqual(await follower.sql('SELECT LENGTH(body) AS bytes FROM app.wide'), [{ bytes: 700_000 }]);
   });
 
+  test('does the same for a transaction with too many rows', async () => {
+    const { site, source } = follower;
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 4_000 } });
+    await site.until('db', 'Following');
+    await source.sql(
+      'CREATE TABLE app.narrow (id INT PRIMARY KEY)',
+      `INSERT INTO app.narrow VALUES ${Array.from({ length: 900 }, (_, id) => `(${id})`)}`,
+    );
+    await site.until('db', 'FollowBroken', /error 3231: \S+ is too large/);
+    await site.patch('db', { config: { group_replication_transaction_size_limit: 0 } });
+    await follower.replicates();
+    assert.deepEqual(await follower.sql('SELECT COUNT(*) AS count FROM app.narrow'), [{ count: 900 }]);
+  });
+
   test('stops receiving while its relay log is large, and misses nothing', async () => {
     const { source } = follower;
     const HOLD = 'DO SLEEP(120)';

@@ -16,11 +16,15 @@ const OF_CONNECTION: Readonly<Record<string, string>> = {
   13117: 'cannot be replicated from: it needs gtid_mode = ON',
 };
 
+const TOO_LARGE =
+  'is too large for a group: raise group_replication_transaction_size_limit in spec.config, and spec.resources.limits.memory to leave room for nine times its size';
+
 const OF_APPLIER: Readonly<Record<string, string>> = {
   3098: `changes a table that has no primary key or is not InnoDB: correct the table on the source, then ${SEED_AGAIN}`,
   3161: `creates a table that is not InnoDB: convert it on the source, then ${SEED_AGAIN}`,
   3635: `changes a table without a primary key: add one on the source, then ${SEED_AGAIN}`,
-  3100: 'is too large for a group: raise group_replication_transaction_size_limit in spec.config, and spec.resources.limits.memory to leave room for nine times its size',
+  3100: TOO_LARGE,
+  3231: TOO_LARGE,
 };
 
 export function whyBroken(

@@ -85,10 +85,17 @@ describe('a follower', () => {
   }
 
   test('tells what a broken channel needs', () => {
-    const lines = ['source:2003:', 'source:1045:', 'applier:3100:', 'applier:3161:', 'purged'];
+    const lines = [
+      'source:2003:',
+      'source:1045:',
+      'applier:3100:',
+      'applier:3231:',
+      'applier:3161:',
+      'purged',
+    ];
     assert.deepEqual(
       lines.map((line) => judged(aFollower(), `${line} 0 - - -`).status.follow?.recovery),
-      ['Automatic', 'Manual', 'Manual', 'NewCopy', 'NewCopy'],
+      ['Automatic', 'Manual', 'Manual', 'Manual', 'NewCopy', 'NewCopy'],
     );
   });
 
