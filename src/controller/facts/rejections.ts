@@ -54,6 +54,6 @@ const ofSize = ({ size, writeSetLimit }: RejectedWrites): readonly string[] =>
             ]
           : []),
         'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
-        'spec.config.group_replication_transaction_size_limit overrides that, but a commit takes up to nine times its size in memory.',
+        'spec.config.group_replication_transaction_size_limit overrides that without a restart, as for one large row, but a commit takes up to nine times its size in memory.',
       ]
     : [];
