@@ -12,6 +12,9 @@ export interface Target extends Server {
   readonly needsKeys: boolean;
 }
 
+/** A server without the plugin lacks the variable. */
+const TRANSACTION_LIMIT =
+  "(SELECT VARIABLE_VALUE FROM performance_schema.global_variables WHERE VARIABLE_NAME = 'group_replication_transaction_size_limit')";
 const IS_IN_GROUP =
   "EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_STATE = 'ONLINE')";
 
@@ -43,7 +46,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
     from("INNODB_TABLESPACES_BRIEF WHERE SPACE_TYPE = 'General'", 'NAME'),
     session.rows('SELECT 1 /*!80024 FROM performance_schema.keyring_component_status */'),
     session.rows(`SELECT @@max_allowed_packet, @@collation_server,
-        IF(${IS_IN_GROUP}, @@group_replication_transaction_size_limit, 0), ${IS_IN_GROUP} AND NOT
+        IF(${IS_IN_GROUP}, ${TRANSACTION_LIMIT}, 0), ${IS_IN_GROUP} AND NOT
         EXISTS (SELECT 1 FROM performance_schema.session_variables WHERE VARIABLE_NAME = 'sql_generate_invisible_primary_key' AND VARIABLE_VALUE = 'ON')`),
   ]);
   return {
