@@ -48,6 +48,8 @@ const NAMED =
 const HARMLESS = [
   `\\b(?:${NAMED}):? '[^'\\s]*'(?:@'[^'\\s]*')?`,
   "'(?:\\.\\.\\.|group_replication\\w*)'",
+  // a setting for which a group refuses a member
+  "option value '\\w+',? different from the group '\\w+'",
   // around the message of a plugin or a donor
   "(?:^|\\] )Plugin \\w+ reported: '|from binary log: '|'\\.?$",
   "(?<=[a-z]{2})'[st] ",
