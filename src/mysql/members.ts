@@ -245,7 +245,7 @@ export interface Members {
     options?: ReportOptions,
   ): Promise<MemberReport[]>;
 
-  /** Whether the agents of all `peers`, at least one, get in at the member's administrative port. Never throws. */
+  /** Whether the agents of all `peers` get in at its administrative port; without peers, we try. Never throws. */
   probeAdminPort(
     member: Member,
     access: Access,

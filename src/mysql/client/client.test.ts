@@ -141,7 +141,7 @@ test('a group that uses administrative ports is joined only through those', asyn
   assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
 });
 
-test('an administrative port is open only if there are peers, and the agent of each gets in', async () => {
+test('an administrative port is open only if the agent of each peer gets in', async () => {
   const aPeer = (value: string) =>
     scriptedServer('8.4.3', (statement) => {
       if (statement === 'SELECT CONNECTION_ID()') return { id: '7' };
@@ -158,10 +158,11 @@ test('an administrative port is open only if there are peers, and the agent of e
   const members = membersAt(({ ordinal }) => [starter, open, closed, silent][ordinal]?.port ?? assert.fail());
   const probe = (peers: readonly number[], limit = signal) =>
     members.probeAdminPort(memberAt(0), ACCESS, peers.map(memberAt), limit);
-  assert.deepEqual(
-    await Promise.all([probe([1]), probe([]), probe([1, 2]), probe([1, 3], AbortSignal.timeout(400))]),
-    [true, false, false, false],
-  );
+  assert.deepEqual(await Promise.all([probe([1]), probe([1, 2]), probe([1, 3], AbortSignal.timeout(400))]), [
+    true,
+    false,
+    false,
+  ]);
 });
 
 test('a joiner that reaches no seed names the ports', async () => {

@@ -129,7 +129,6 @@ export class MysqlMembers implements Members {
     peers: readonly Member[],
     signal: AbortSignal,
   ): Promise<boolean> {
-    if (peers.length === 0) return false;
     const { host, port } = this.#target(member, access);
     const reaches = (peer: Member) =>
       onMember(this.#target(peer, access), this.#deadline + PROBE_WAIT_MS, signal, (session) =>
@@ -137,7 +136,10 @@ export class MysqlMembers implements Members {
       );
     try {
       const own = await this.#ask(member, access, signal, (session) => interfaceOf(session, { host, port }));
-      return own !== undefined && (await Promise.all(peers.map(reaches))).every(Boolean);
+      if (!own) return false;
+      if (peers.length > 0) return (await Promise.all(peers.map(reaches))).every(Boolean);
+      const admin = { ...this.#target(member, access), port: adminPortOf(port) };
+      return await onMember(admin, this.#deadline, signal, async () => true);
     } catch {
       return false;
     }

@@ -30,8 +30,8 @@ export class ModelMembers implements Members {
   }
 
   /** The model has no firewall. */
-  async probeAdminPort(_member: Member, _access: Access, peers: readonly Member[]): Promise<boolean> {
-    return peers.length > 0;
+  async probeAdminPort(_member: Member, _access: Access, _peers: readonly Member[]): Promise<boolean> {
+    return true;
   }
 
   async bootstrap(
