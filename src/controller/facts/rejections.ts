@@ -40,20 +40,16 @@ const ofTables = ({ tables }: RejectedWrites): readonly string[] =>
         'Dump and reload a MEMORY table instead, as some members may lack its rows.',
       ];
 
-const ofSize = ({ size, writeSetLimit }: RejectedWrites): readonly string[] =>
-  size || writeSetLimit
-    ? [
-        ...(size
-          ? [
-              `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
-            ]
-          : []),
-        ...(writeSetLimit
-          ? [
-              `A transaction failed with error 3231: it changed too many rows for the limit of ${writeSetLimit} bytes.`,
-            ]
-          : []),
-        'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
-        'spec.config.group_replication_transaction_size_limit overrides that without a restart, as for one large row, but a commit takes up to nine times its size in memory.',
-      ]
-    : [];
+function ofSize({ size, writeSetLimit }: RejectedWrites): readonly string[] {
+  const failures = [
+    size && `A transaction of ${size.megabytes} MB failed with error 3100: the limit is ${size.limit} bytes.`,
+    writeSetLimit &&
+      `A transaction failed with error 3231: it changed too many rows for the limit of ${writeSetLimit} bytes.`,
+  ].filter((text) => typeof text === 'string');
+  if (failures.length === 0) return [];
+  return [
+    ...failures,
+    'Split it: an UPDATE counts each row twice. Or raise spec.resources.limits.memory, of which the limit is 1/64, up to 144 MiB.',
+    'spec.config.group_replication_transaction_size_limit overrides that without a restart, as for one large row, but a commit takes up to nine times its size in memory.',
+  ];
+}
