@@ -129,16 +129,16 @@ export class MysqlMembers implements Members {
     peers: readonly Member[],
     signal: AbortSignal,
   ): Promise<boolean> {
-    const { host, port } = this.#target(member, access);
+    const target = this.#target(member, access);
+    const admin = { ...target, port: adminPortOf(target.port) };
     const reaches = (peer: Member) =>
       onMember(this.#target(peer, access), this.#deadline + PROBE_WAIT_MS, signal, (session) =>
-        agentReaches(session, { host, port: adminPortOf(port) }),
+        agentReaches(session, admin),
       );
     try {
-      const own = await this.#ask(member, access, signal, (session) => interfaceOf(session, { host, port }));
+      const own = await this.#ask(member, access, signal, (session) => interfaceOf(session, target));
       if (!own) return false;
       if (peers.length > 0) return (await Promise.all(peers.map(reaches))).every(Boolean);
-      const admin = { ...this.#target(member, access), port: adminPortOf(port) };
       return await onMember(admin, this.#deadline, signal, async () => true);
     } catch {
       return false;
