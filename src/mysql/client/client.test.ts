@@ -1,10 +1,14 @@
 /** What the function says to servers of all versions. How real ones take it: test/contract/members.test.ts. */
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, createServer } from 'node:net';
+import { pipeline } from 'node:stream';
 import { describe, test } from 'node:test';
 import { CERTIFICATES } from '../../../test/support/pair.ts';
 import { SCRIPTED_UUID, scriptedServer } from '../../../test/support/scripted-server.ts';
 import { adminPortOf } from '../../api/names.ts';
+import { freePorts } from '../../dev/fakes/processes/index.ts';
 import type { Access, Member } from '../members.ts';
 import { MysqlMembers } from './client.ts';
 
@@ -139,6 +143,29 @@ test('a group that uses administrative ports is joined only through those', asyn
   const members = membersAt(({ ordinal }) => [joiner, old, current][ordinal]?.port ?? assert.fail());
   await members.join(memberAt(0), ACCESS, [memberAt(1), memberAt(2)], signal);
   assert.ok(joiner.reported.includes("SET GLOBAL group_replication_group_seeds = '127.0.0.1:33062'"));
+});
+
+async function relaysTo(target: number, ports: readonly number[]): Promise<AsyncDisposable> {
+  const relays = new AsyncDisposableStack();
+  for (const port of ports) {
+    const relay = createServer((near) => pipeline(near, connect(target, '127.0.0.1'), near, () => undefined));
+    await once(relays.use(relay).listen(port, '127.0.0.1'), 'listening');
+  }
+  return relays;
+}
+
+test('without peers, an administrative port is open only if the operator gets in there', async () => {
+  const [port = 0] = await freePorts(1);
+  const adminPort = adminPortOf(port);
+  for (const listens of [true, false]) {
+    await using server = await scriptedServer('8.4.3', (statement) =>
+      statement.startsWith('SELECT @@admin_address')
+        ? { host: '127.0.0.1', port: `${adminPort}` }
+        : undefined,
+    );
+    await using _ = await relaysTo(server.port, listens ? [port, adminPort] : [port]);
+    assert.equal(await membersAt(() => port).probeAdminPort(memberAt(0), ACCESS, [], signal), listens);
+  }
 });
 
 test('an administrative port is open only if the agent of each peer gets in', async () => {
