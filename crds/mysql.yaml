@@ -1159,6 +1159,10 @@ spec:
                     databases: { type: integer, description: How many it admits. }
                     observed: { type: string, description: A digest of these objects. Absent while they are being reconciled. }
                     applied: { type: string, description: "A keyed digest of what they ask for. Absent while the members lack a part of it, such as a lock." }
+                drops:
+                  type: object
+                  description: 'For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.'
+                  additionalProperties: { type: string }
                 networkPolicy: { type: boolean, description: 'True with spec.networkPolicy, and until its policies are deleted.' }
                 routing:
                   type: object

@@ -8,7 +8,8 @@ const ON_8_4 = `workload members moment mixed data applier follow-source mysql-5
   crowded firewall dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   shutdown follow-login member-memory`;
 const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
-  planned query-logs tenants unsafe defaults config settings own-scripts accounts options-review`;
+  planned query-logs tenants tenants-guards tenants-full
+  unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));
 

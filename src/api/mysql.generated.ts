@@ -1581,6 +1581,12 @@ observed?: string
 applied?: string
 }
 /**
+ * For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.
+ */
+drops?: {
+[k: string]: string
+}
+/**
  * True with spec.networkPolicy, and until its policies are deleted.
  */
 networkPolicy?: boolean

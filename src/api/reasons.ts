@@ -165,13 +165,16 @@ export type EventReason = State | ProtectionReason | keyof typeof EVENTS;
 export const DATABASE_REASONS = {
   Ready: 'with the status `True`: each user has logged in, and its account has not changed since',
   Dropped: 'with the status `True`: `ensure: absent` is carried out',
-  DropRefused: 'the database was not its own to drop. It is not tried again',
+  DropRefused:
+    'this object did not have the database on this Mysql, or another one asks for it. It is not tried again',
   NotShared: 'the Mysql does not exist, or does not admit the namespace',
   NameTaken: 'the database or a user belongs to somebody else, or to another object',
   QuotaExceeded: 'the namespace has reached a limit of `spec.sharing.perNamespace`',
   PasswordMissing: 'a `passwordSecret` has no usable password. An existing account stays as it is',
   SecretFailed: 'a connection Secret cannot be written',
-  Refused: 'MySQL rejects a statement or the login',
+  Refused: 'MySQL rejects a statement or the login, or a change of a user would break what it has defined',
+  DefinerMissing:
+    'a trigger, view, routine or event has a definer that does not exist, or lacks the privileges',
   Pending: 'a statement waits, as for a lock, and is tried again',
   Unavailable: 'the Mysql has no primary, or takes no changes',
   NotChecked: 'with the status `Unknown`: the operator cannot log in to the Mysql',

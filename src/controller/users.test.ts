@@ -5,6 +5,7 @@ import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/su
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import type { WantedUsers } from '../mysql/members.ts';
+import { dropsOf } from './desired/drops.ts';
 
 const app = { name: 'app', owner: ['shop'] };
 
@@ -164,6 +165,29 @@ test('a database is not dropped while a user still names it', async () => {
   await stage.converged();
   assert.deepEqual(commands.at(-1)?.databases, [{ name: 'shop', absent: true }]);
   assert.equal(degraded(stage)?.status, 'False');
+});
+
+test('ensure: absent is a request only as an edit of a Mysql that has served, and keeps its id', async () => {
+  await using stage = await aStage();
+  const commands = commandsOf(stage);
+  const ids = async (...names: string[]) => {
+    stage.apply({ databases: names.map((name) => ({ name, ensure: 'absent' as const })) });
+    await stage.converged();
+    return names.map((name) => commands.at(-1)?.drops?.[`spec.databases[${name}]`]?.replace(/.* /, ''));
+  };
+  assert.deepEqual(await ids('old'), ['']);
+  assert.deepEqual(await ids('old', 'new'), ['', '2']);
+  assert.deepEqual(await ids('new'), ['2']);
+  assert.deepEqual(await ids('old', 'new'), ['4', '2']);
+  const mysql = stage.live('Mysql');
+  const edited = { ...mysql.status, observedGeneration: 3, drops: {} };
+  for (const change of [
+    { status: {} },
+    { metadata: { ...mysql.metadata, uid: 'restored' } },
+    { status: { ...edited, follow: {} } },
+    { status: { ...edited, bootstrap: undefined } },
+  ])
+    assert.deepEqual(Object.values(dropsOf({ ...mysql, ...change }) ?? {}), ['', '']);
 });
 
 test('a server that knows no attributes of accounts is told of, with the way out', async () => {

@@ -204,8 +204,16 @@ export interface WantedDatabase {
 export interface WantedUsers {
   readonly databases: readonly WantedDatabase[];
   readonly users: readonly WantedUser[];
-  /** Of all of it, keyed. */
+  /** The ids of the requests to drop, by field. Without one, nothing is dropped. */
+  readonly drops?: Readonly<Record<string, string>>;
+  /** Of all the above, keyed. */
   readonly digest: string;
+  /** Tells this Mysql's credentials from those of its source. */
+  readonly keyId?: string;
+  /** The users with a passwordSecret of a restore or standby. The password in the copied data may have been rotated away. */
+  readonly givenOnCopy?: readonly string[];
+  /** The names that admitted MysqlDatabases ask for, by `ownerKey`. */
+  readonly inUse?: readonly string[];
 }
 
 /** By field, for example `spec.users[app]`: why the server did not take it. */
@@ -216,6 +224,8 @@ export interface SetUsers {
   /** Of its WantedUsers. */
   readonly digest: string;
   readonly refused: Refused;
+  /** The requests to drop that were carried out or refused. */
+  readonly drops?: WantedUsers['drops'];
 }
 
 /** `true` lasts across failovers and restarts, and lets a follower of this Mysql be promoted. `untilRestart` does neither. */

@@ -41,6 +41,8 @@ export interface Connections {
   readonly preemptiveGc: boolean;
   /** May take seconds. */
   isAdminPortOpen(member: Member): Promise<boolean>;
+  /** For `WantedUsers.inUse`. */
+  namesOfTenants(): Promise<readonly string[]>;
 }
 
 interface Definition<O> extends Safeguards {
@@ -89,8 +91,13 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
   setUsers: {
     // it may drop a database
     disruptive: true,
-    carryOut: ({ primary, wanted }, { members, access }, signal) =>
-      members.setUsers(primary, access, wanted, signal),
+    carryOut: async ({ primary, wanted }, { members, access, namesOfTenants }, signal) =>
+      members.setUsers(
+        primary,
+        access,
+        wanted.drops ? { ...wanted, inUse: await namesOfTenants() } : wanted,
+        signal,
+      ),
   },
 };
 

@@ -18,6 +18,7 @@ import type { Decision } from '../decide/decision.ts';
 import { isAdminPortOpen } from '../observe/admin-port.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
+import { readNamesOfTenants } from '../observe/tenant-names.ts';
 
 export interface Applied {
   /** Actions that changed something. An apply that changed nothing does not count. */
@@ -104,6 +105,7 @@ function connectionsOf(observed: Observed, { members, cluster }: Sources, signal
     access,
     all: pods.flatMap((pod) => memberOf(mysql, pod) ?? []),
     preemptiveGc: switchIn(mysql.spec.config, PREEMPTIVE_GC) ?? true,
+    namesOfTenants: () => readNamesOfTenants(mysql, cluster, signal),
     isAdminPortOpen: (member) => isAdminPortOpen(member, observed, { members, cluster }, signal),
   };
 }

@@ -6,6 +6,7 @@ import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
 import type { Grant, Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
 import { keyedDigest } from './digest.ts';
+import { dropsOf } from './drops.ts';
 
 export interface Requested {
   readonly wanted: WantedUsers;
@@ -57,8 +58,11 @@ export function requestedUsers(
     const digest = digestOf([password, grants, ...(maxConnections ? [maxConnections] : [])]);
     wantedUsers.push({ name, password, grants, ...(maxConnections && { maxConnections }), digest });
   }
-  const wanted = { databases: wantedDatabases, users: wantedUsers };
-  return { wanted: { ...wanted, digest: digestOf(wanted) }, refused };
+  const drops = dropsOf(mysql);
+  const wanted = { databases: wantedDatabases, users: wantedUsers, ...(drops && { drops }) };
+  const isCopy = Boolean(mysql.spec.restore ?? mysql.spec.follow);
+  const givenOnCopy = present.flatMap(({ name, passwordSecret }) => (isCopy && passwordSecret ? name : []));
+  return { wanted: { ...wanted, digest: digestOf(wanted), keyId: digestOf('key'), givenOnCopy }, refused };
 }
 
 const READ = ['SELECT', 'SHOW VIEW'];

@@ -8,6 +8,7 @@ import type { Failure } from '../../errors.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Decision } from '../decide/decision.ts';
+import { dropsOf } from '../desired/drops.ts';
 import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
 import type { MemberView } from '../facts/member-view.ts';
@@ -25,6 +26,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
   const volumes = volumesWithData(facts);
   const routing = routingOf(facts);
   const sleep = sleepStatus(facts, decision.state);
+  const drops = dropsOf(mysql);
   const [bound] = presentUsers(mysql);
   return withShortTexts({
     ...(decision.state === 'LockedOut' ? servingBefore(mysql.status) : serving(facts)),
@@ -42,6 +44,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(decision.rebuilds ? { rebuilds: decision.rebuilds } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
+    ...(drops ? { drops } : {}),
     ...crashesStatus(facts),
     ...initSqlStatus(facts.initSql),
     ...followStatus(facts.follow, facts.observed),

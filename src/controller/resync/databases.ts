@@ -2,6 +2,7 @@
 import { fingerprintOf, type MysqlDatabase, mysqlOf, readyOf } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { refKey, refOf } from '../../api/names.ts';
+import { isAsleep } from '../../api/sleep.ts';
 import { asFailure, type Failure } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
 import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
@@ -41,7 +42,7 @@ export class DatabaseSurvey {
     }
   }
 
-  /** `waiting`: for a Secret, of which no event tells. `unknown`: see `failure`. */
+  /** `waiting`: for a Secret or a lock, of which no event tells. `unknown`: see `failure`. */
   async check(mysql: Mysql, signal: AbortSignal): Promise<'changed' | 'waiting' | 'unknown' | undefined> {
     if (mysql.metadata.deletionTimestamp) return undefined;
     const admitted = await this.#admittedBy(mysql, signal);
@@ -55,6 +56,7 @@ export class DatabaseSurvey {
     if (!sharing && admitted.length === 0) return undefined;
     const reasons = new Set(admitted.map((one) => readyOf(one)?.reason));
     if (sharing?.observed !== fingerprintOf(admitted) || reasons.has('NotShared')) return 'changed';
+    if (reasons.has('Pending') && !isAsleep(mysql)) return 'waiting';
     return reasons.has('PasswordMissing') || reasons.has('SecretFailed') ? 'waiting' : undefined;
   }
 

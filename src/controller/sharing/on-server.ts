@@ -2,7 +2,14 @@
 import { readyOf } from '../../api/database.ts';
 import { TRAITS } from '../../api/state-traits.ts';
 import { dialectFor } from '../../mysql/dialect.ts';
-import type { TenantOutcome, TenantProblem, Tenants, WantedTenants } from '../../mysql/tenants/port.ts';
+import type { Blocker } from '../../mysql/protocol/blocker.ts';
+import type {
+  MayWrite,
+  TenantOutcome,
+  TenantProblem,
+  Tenants,
+  WantedTenants,
+} from '../../mysql/tenants/port.ts';
 import type { Decision } from '../decide/decision.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Tenant } from './wanted.ts';
@@ -23,7 +30,7 @@ const failed = (reason: TenantProblem['reason'], message: string): TenantOutcome
 const blocked = (outcome: TenantOutcome): OnServer => ({ outcomeOf: () => outcome, progress: 'blocked' });
 const NO_CHANGES = failed(
   'Unavailable',
-  'The Mysql takes no changes now: it is read-only, paused or not initialized.',
+  'The Mysql takes no changes now: it is read-only, full, paused or not initialized.',
 );
 
 /** The others keep what was last found: most failures pass with the next reconcile. */
@@ -37,18 +44,22 @@ export const afterFailure = (failure: unknown): OnServer => ({
 });
 
 /** Nothing changes on a server that sleeps. */
-const asBefore = ({ object, request }: Tenant): TenantOutcome | undefined =>
-  readyOf(object)?.status === 'True'
-    ? { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [] }
-    : undefined;
+function asBefore({ object, request }: Tenant): TenantOutcome | undefined {
+  const ready = readyOf(object);
+  if (ready?.status !== 'True') return undefined;
+  const [, ...notes] = ready.message.split(/(?<=\.) /);
+  return { users: request?.users.flatMap(({ name, password }) => (password ? name : [])) ?? [], notes };
+}
 
 /** Initial SQL comes first, as it may create databases. */
-const takesChanges = ({ spec, readOnly, primary, initSql }: Facts, { state }: Decision): boolean =>
+const takesChanges = ({ spec, readOnly, initSql }: Facts, { state }: Decision): boolean =>
   !spec.paused &&
   !readOnly &&
-  !primary?.blocker &&
   !TRAITS[state].stopsMembers &&
   (!initSql || initSql.step === 'completed' || initSql.step === 'skipped');
+
+/** The tenant that causes such a shortage must be open to a lock, a limit or a drop. */
+const DESPITE: Partial<Record<Blocker, MayWrite>> = { TooManyConnections: true, DiskFull: 'ifRoom' };
 
 /** `isNew`: it differs from what was last applied in full, or an object awaits an answer. */
 export async function onServer(
@@ -63,7 +74,8 @@ export async function onServer(
     online,
     observed: { access },
   } = facts;
-  const mayWrite = takesChanges(facts, decision);
+  const blocker = primary?.blocker;
+  const mayWrite = takesChanges(facts, decision) && (!blocker || (DESPITE[blocker] ?? false));
   if (decision.state === 'Asleep') {
     if (!isNew) return { outcomeOf: asBefore, progress: 'applied' };
     if (mayWrite) return { outcomeOf: () => undefined, progress: 'needsWake' };
@@ -76,7 +88,7 @@ export async function onServer(
   if (!dialectFor(primary.answer.version).users)
     return blocked(failed('Refused', 'The Mysql needs MySQL 8.0.21 or later.'));
 
-  const { outcomes, hasWritten, isComplete, executed } = await tenants.apply(
+  const { outcomes, hasWritten, isComplete, executed, unwanted } = await tenants.apply(
     primary.member,
     access,
     wanted,
@@ -84,15 +96,16 @@ export async function onServer(
     signal,
   );
   const hasChanged = isNew || hasWritten;
+  const relief = blocker && !facts.spec.paused ? { unwanted, surplus: blocker === 'TooManyConnections' } : {};
   const ended = await Promise.all(
     online.map(
       ({ member, answer }) =>
         member &&
         answer &&
-        tenants.endSessions(member, access, hasChanged ? executed : '', signal).catch(() => false),
+        tenants.endSessions(member, access, hasChanged ? executed : '', signal, relief).catch(() => false),
     ),
   );
-  const isBlocked = !mayWrite && !decision.transitional;
+  const isBlocked = mayWrite !== true && !hasWritten && !decision.transitional;
   return {
     outcomeOf: ({ request }) => outcomes.get(request?.id ?? '') ?? (isBlocked ? NO_CHANGES : undefined),
     // a write may have freed a name for another request

@@ -49,7 +49,8 @@ export async function publish(
     // workloads stay bound while a login fails
     const isBound =
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
-    const report = { ...verdict, ...(isBound && { binding: { name } }) };
+    const message = [verdict.message, ...(outcome.notes ?? [])].join(' ');
+    const report = { ...verdict, message, ...(isBound && { binding: { name } }) };
     if (users.length === 0) return report;
     const secretsDigest = keyedDigest(key, [
       users.map((user) => secretOf(observed, object, user)),

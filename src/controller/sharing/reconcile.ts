@@ -147,7 +147,7 @@ async function share(
       ...(isSettled && { observed: fingerprint }),
     },
     writes: Number(hasWritten ?? false) + woken.writes + published.writes,
-    again: !isSettled || tenants.some((tenant) => awaitsPassword(tenant, at)),
+    again: !isSettled || tenants.some((tenant) => awaitsPassword(tenant, at) || awaitsLock(tenant, at)),
     failures: failure ? [toRetry(failure)] : woken.failures,
   };
 }
@@ -155,3 +155,9 @@ async function share(
 /** A secret store takes some seconds for a Secret that was applied with the object, and no event tells of it. */
 const awaitsPassword = ({ object, request }: Tenant, now: Date): boolean =>
   Boolean(request?.untouched.length) && now.getTime() - millisOf(object.metadata.creationTimestamp) < 30_000;
+
+/** Most locks that hold up a drop last only seconds. The resync tries the others. */
+function awaitsLock({ object }: Tenant, now: Date): boolean {
+  const ready = readyOf(object);
+  return ready?.reason === 'Pending' && now.getTime() - millisOf(ready.lastTransitionTime) < 30_000;
+}

@@ -9,7 +9,7 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
 import { textIn } from '../../api/secrets.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
-import type { ServerState } from '../../mysql/tenants/plan.ts';
+import type { ServerState } from '../../mysql/tenants/model.ts';
 import { resync } from '../resync/resync.ts';
 import { dispatchDatabases } from './dispatch.ts';
 
@@ -208,6 +208,9 @@ test('only its namespace drops a database, once, and not while another object as
   await drop('b/drop');
   assert.deepEqual([site.reason('b/drop'), isThere()], ['DropRefused', true]);
   await drop('a/drop');
+  assert.deepEqual([site.reason('a/drop'), isThere()], ['DropRefused', true]);
+  await site.put(aDatabase('a/drop', { name: 'one' }));
+  await drop('a/drop');
   assert.deepEqual([site.reason('a/drop'), isThere()], ['Dropped', false]);
   await site.put(aDatabase('a/one'));
   await site.change({ sharing: {} });
@@ -216,11 +219,53 @@ test('only its namespace drops a database, once, and not while another object as
   assert.ok(isThere());
 });
 
+test('an old manifest neither drops nor takes the database that a later object has made', async () => {
+  await using site = await shared();
+  const [v1, v2] = ['a/v1', 'a/v2'].map((path) => aDatabase(path, { name: 'orders' }));
+  const dropped = aDatabase('a/v1', { name: 'orders', ensure: 'absent' });
+  for (const object of [v1, dropped, v2, v1]) await site.put(object ?? {});
+  assert.deepEqual(['a/v1', 'a/v2'].map(site.reason), ['NameTaken', 'Ready']);
+  await site.remove('a/v1');
+  await site.remove('a/v2');
+  await site.put(dropped);
+  assert.deepEqual([site.reason('a/v1'), site.databases()], ['DropRefused', ['orders']]);
+});
+
+test('a refused drop stays refused when the other object goes', async () => {
+  await using site = await shared();
+  await site.put(aDatabase('a/one'));
+  await site.change({ readOnly: true });
+  await site.put(aDatabase('a/one', { ensure: 'absent' }), aDatabase('a/two', { name: 'one' }));
+  await site.remove('a/two');
+  await site.change();
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('an object that comes back from another Mysql with ensure: absent drops nothing', async () => {
+  await using site = await shared();
+  for (const spec of [{}, { mysql: { name: 'other' } }, { ensure: 'absent' }])
+    await site.put(aDatabase('a/one', spec));
+  assert.deepEqual([site.reason('a/one'), site.databases()], ['DropRefused', ['one']]);
+});
+
+test('a user of two objects has one password, and counts once against the limit', async () => {
+  await using site = await shared({
+    sharing: { namespaces: ['a', 'b'], perNamespace: { maxConnections: 10 } },
+  });
+  const paths = ['a/one', 'a/two', 'b/three'];
+  await site.put(...paths.map((path) => aDatabase(path, { users: [{ name: 'app' }] })));
+  assert.deepEqual(paths.map(site.reason), ['Ready', 'Ready', 'NameTaken']);
+  assert.deepEqual(
+    [site.secret('a/two-app'), site.secret('a/two-app', 'database')],
+    [site.secret('a/one-app'), 'two'],
+  );
+});
+
 test('an older object does not take the user of a younger one', async () => {
   await using site = await shared();
   await site.put(aDatabase('a/one'));
   await site.put(aDatabase('a/two'));
-  await site.put(aDatabase('a/one', { users: [{ name: 'one' }, { name: 'two' }] }));
+  await site.put(aDatabase('a/one', { users: [{ name: 'one' }, { name: 'two', passwordVersion: 2 }] }));
   assert.deepEqual(['a/one', 'a/two'].map(site.reason), ['NameTaken', 'Ready']);
 });
 
@@ -368,6 +413,25 @@ for (const spec of [{ readOnly: true }, { paused: true }, { size: 0 }])
     assert.deepEqual([site.unlocked(), site.live('Mysql').status.sharing.applied], [['one'], undefined]);
     await site.change();
     assert.deepEqual([site.unlocked(), site.reason('a/two')], [['two'], 'Ready']);
+  });
+
+for (const [blocker, unlocked] of [
+  ['TooManyConnections', []],
+  ['DiskFull', []],
+  ['GlobalReadLock', ['one']],
+] as const)
+  test(`with ${blocker}, an unwanted account is locked, or at least loses its sessions`, async (t) => {
+    await using site = await shared();
+    await site.put(aDatabase('a/one'));
+    const { members, tenants = assert.fail() } = site.ports;
+    const report = members.report.bind(members);
+    t.mock.method(members, 'report', async (...all: Parameters<typeof report>) =>
+      (await report(...all)).map((one) => ({ ...one, agent: {}, blocker })),
+    );
+    const ending = t.mock.method(tenants, 'endSessions');
+    site.apply({ size: 1 });
+    assert.equal((await site.reconcile()).state, 'NotWritable');
+    assert.deepEqual([site.unlocked(), ending.mock.calls[0]?.arguments[4]?.unwanted], [unlocked, unlocked]);
   });
 
 test('long default names fit a grant and stay apart', () => {

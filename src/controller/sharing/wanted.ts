@@ -5,6 +5,7 @@ import {
   dropOf,
   fitsGrant,
   type MysqlDatabase,
+  readyOf,
 } from '../../api/database.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
@@ -28,8 +29,14 @@ const CONNECTIONS = 10;
 
 export const DROPPED: TenantProblem = {
   reason: 'Dropped',
-  message: 'The database and its users are gone. This object can be deleted.',
+  message: 'The database is gone. This object can be deleted.',
 };
+
+/** Its message may name users that have stayed. */
+function asDropped(object: MysqlDatabase): TenantProblem {
+  const ready = readyOf(object);
+  return ready?.reason === 'Dropped' ? { ...DROPPED, message: ready.message } : DROPPED;
+}
 
 export const isPresent = ({ spec }: MysqlDatabase, { ensure }: DatabaseUser): boolean =>
   spec.ensure !== 'absent' && ensure !== 'absent';
@@ -53,12 +60,18 @@ export function tenantsOf(
 ): readonly Tenant[] {
   const quota = sharing?.perNamespace?.maxConnections;
   const left = new Map<string, number>();
-  /** What the namespace has left goes to the users in their order. */
-  function takeConnections(namespace: string, asked: number | undefined): number | undefined {
-    if (quota === undefined) return asked;
+  const limits = new Map<string, number | undefined>();
+  /** What the namespace has left goes to the users in their order. One of several objects has the limit of the oldest. */
+  function takeConnections(
+    namespace: string,
+    { name, maxConnections: asked }: DatabaseUser,
+  ): number | undefined {
+    const key = `${namespace} ${name}`;
+    if (limits.has(key)) return limits.get(key);
     const rest = left.get(namespace) ?? quota;
-    const taken = Math.min(asked ?? CONNECTIONS, rest);
-    left.set(namespace, rest - taken);
+    const taken = rest === undefined ? asked : Math.min(asked ?? CONNECTIONS, rest);
+    if (rest !== undefined) left.set(namespace, rest - (taken ?? 0));
+    limits.set(key, taken);
     return taken;
   }
 
@@ -77,8 +90,9 @@ export function tenantsOf(
         leaveOut('SecretFailed', 'another user has a Secret of the same name: rename one');
         continue;
       }
-      const maxConnections = takeConnections(namespace, user.maxConnections);
-      if (maxConnections !== undefined && maxConnections < (user.maxConnections ?? 1))
+      const isShared = limits.has(`${namespace} ${name}`);
+      const maxConnections = takeConnections(namespace, user);
+      if (maxConnections !== undefined && maxConnections < ((!isShared && user.maxConnections) || 1))
         leaveOut(
           'QuotaExceeded',
           `${maxConnections} of this namespace's ${quota} connections are left for it: lower the users' maxConnections`,
@@ -101,9 +115,9 @@ export function tenantsOf(
   function tenantOf(object: MysqlDatabase): Tenant {
     const { namespace, uid, generation } = object.metadata;
     const database = databaseName(object);
-    // once, or it would drop a later database of this name when that one's object is deleted
+    // a refusal is final, or deleting the other object that asks for the database would drop it
     const decided = dropOf(object);
-    if (decided) return { object, trouble: decided === 'Dropped' ? DROPPED : NOT_DROPPED };
+    if (decided) return { object, trouble: decided === 'Dropped' ? asDropped(object) : NOT_DROPPED };
     if (!fitsGrant(database))
       return {
         object,
@@ -115,7 +129,8 @@ export function tenantsOf(
       };
     const { users, untouched, troubles } = usersOf(object, database);
     const request = {
-      id: `${uid} ${generation}`,
+      id: uid,
+      generation,
       namespace,
       database,
       absent: object.spec.ensure === 'absent',
@@ -127,9 +142,10 @@ export function tenantsOf(
   return admitted.toSorted((a, b) => (age(a) < age(b) ? -1 : 1)).map(tenantOf);
 }
 
-export function wantedTenants({ spec }: Mysql, tenants: readonly Tenant[]): WantedTenants {
+export function wantedTenants({ metadata, spec }: Mysql, tenants: readonly Tenant[]): WantedTenants {
   const { users = [], databases = [], sharing, sleep } = spec;
   return {
+    mysql: metadata.uid,
     requests: tenants.flatMap(({ request }) => request ?? []),
     reserved: {
       database: [

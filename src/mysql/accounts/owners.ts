@@ -14,6 +14,22 @@ export interface Owner {
   readonly name: string;
   /** Empty: it was dropped, and the name is free. */
   readonly namespace: string;
+  readonly claim?: Claim | undefined;
+}
+
+/** Who asked for it last. Only they may drop it. */
+export interface Claim {
+  /** The uid of the Mysql: a restore may have the name and the group name of its source. */
+  readonly mysql: string;
+  /** The generation of each MysqlDatabase, by its uid. */
+  readonly objects: Readonly<Record<string, number>>;
+}
+
+interface DatabaseAccess {
+  readonly database: string;
+  readonly grants: readonly Grant[];
+  /** Of the WantedUser with which a login has worked, unless the account has changed since. */
+  readonly provenDigest?: string | undefined;
 }
 
 export interface ServerAccount {
@@ -22,9 +38,7 @@ export interface ServerAccount {
   /** For which it was created. Undefined: it is no tenant's. */
   readonly namespace?: string | undefined;
   /** On which it was given privileges. */
-  readonly database?: string | undefined;
-  /** Of the WantedUser with which a login has worked, unless the account has changed since. */
-  readonly provenDigest?: string | undefined;
+  readonly databases?: readonly DatabaseAccess[] | undefined;
 }
 
 /** Names that differ only in case are one, whatever lower_case_table_names is here or after a migration. */
@@ -33,7 +47,7 @@ export const ownerKey = (kind: Owner['kind'], name: string): string => `${kind} 
 export const ownersByKey = (owners: readonly Owner[]): Map<string, Owner> =>
   new Map(owners.map((owner) => [ownerKey(owner.kind, owner.name), owner]));
 
-const OWNERS = `${OWNERS_SCHEMA}.${OWNERS_TABLE}`;
+export const OWNERS: string = `${OWNERS_SCHEMA}.${OWNERS_TABLE}`;
 /** ER_BAD_DB_ERROR, ER_NO_SUCH_TABLE */
 const isMissing = (error: unknown): boolean => [1049, 1146].includes(serverError(error) ?? 0);
 const noneIfMissing = (error: unknown): Row[] => {
@@ -41,53 +55,90 @@ const noneIfMissing = (error: unknown): Row[] => {
   throw error;
 };
 
-export async function readOwners({ server }: MemberSession): Promise<Owner[]> {
-  const found = await server
-    .rows(`SELECT kind, name, namespace FROM ${OWNERS} ORDER BY kind, name`)
-    .catch(noneIfMissing);
-  return found.map(({ kind, name, namespace }) => ({
+/** All, or the row of one user. */
+export async function readOwners(
+  { server }: MemberSession,
+  user?: string,
+): Promise<(Owner & { readonly record: AccountRecord | undefined })[]> {
+  const only = user ? `WHERE kind = 'user' AND name = ${quoteText(user)}` : '';
+  const found = await server.rows(`SELECT * FROM ${OWNERS} ${only} ORDER BY kind, name`).catch(noneIfMissing);
+  return found.map(({ kind, name, namespace, claim, account }) => ({
     kind: kind === 'user' ? kind : 'database',
     name: String(name),
     namespace: String(namespace),
+    claim: jsonIn<Claim>(claim),
+    record: parseRecord(account),
   }));
 }
 
-export async function writeOwner({ server }: MemberSession, { kind, name, namespace }: Owner): Promise<void> {
-  const replace = () =>
-    server.query(
-      `REPLACE INTO ${OWNERS} (kind, name, namespace) VALUES (${[kind, name, namespace].map(quoteText)})`,
-    );
-  await replace().catch(async (error: unknown) => {
-    if (!isMissing(error)) throw error;
-    await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
-    await server.query(
-      `CREATE TABLE IF NOT EXISTS ${OWNERS} (kind ENUM('database', 'user'), name VARCHAR(64), namespace VARCHAR(63) NOT NULL,` +
-        ' account JSON, PRIMARY KEY (kind, name)) ENGINE = InnoDB COLLATE ascii_general_ci',
-    );
-    await replace();
+/** ER_BAD_FIELD_ERROR */
+const NO_SUCH_COLUMN = 1054;
+
+/** Creates the table at the first need, or adds the column that one of an earlier release lacks. */
+async function write({ server }: MemberSession, statement: string): Promise<void> {
+  await server.query(statement).catch(async (error: unknown) => {
+    if (serverError(error) === NO_SUCH_COLUMN) await server.query(`ALTER TABLE ${OWNERS} ADD claim JSON`);
+    else if (isMissing(error)) {
+      await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
+      await server.query(
+        `CREATE TABLE IF NOT EXISTS ${OWNERS} (kind ENUM('database', 'user'), name VARCHAR(64), namespace VARCHAR(63) NOT NULL,` +
+          ' account JSON, claim JSON, PRIMARY KEY (kind, name)) ENGINE = InnoDB COLLATE ascii_general_ci',
+      );
+    } else throw error;
+    await server.query(statement);
   });
 }
+
+const quoteClaim = (claim: Claim | undefined): string => (claim ? quoteText(JSON.stringify(claim)) : 'NULL');
+
+export const writeOwner = (session: MemberSession, { kind, name, namespace, claim }: Owner): Promise<void> =>
+  write(
+    session,
+    `REPLACE INTO ${OWNERS} (kind, name, namespace, claim) VALUES (${[kind, name, namespace].map(quoteText)}, ${quoteClaim(claim)})`,
+  );
+
+export const writeClaim = (session: MemberSession, { kind, name, claim }: Owner): Promise<void> =>
+  write(
+    session,
+    `UPDATE ${OWNERS} SET claim = ${quoteClaim(claim)} WHERE kind = ${quoteText(kind)} AND name = ${quoteText(name)}`,
+  );
 
 /** What was done to an account. */
 export interface AccountRecord {
   /** The name of the group in which it was done. */
   readonly group: string;
-  readonly database?: string;
-  /** How the grants spell the database. That depends on partial_revokes. */
-  readonly pattern?: string;
-  readonly grants?: readonly Grant[];
-  /** Once all is set: that of the WantedUser, and what the account was like then. */
-  readonly digest?: string;
+  /** What the account was like once all was set. */
   readonly fingerprint?: string | undefined;
+  readonly databases: readonly RecordedAccess[];
+}
+
+export interface RecordedAccess {
+  readonly database: string;
+  /** How the grants spell the database. That depends on partial_revokes. */
+  readonly pattern: string;
+  readonly grants: readonly Grant[];
+  /** Of the WantedUser, once all is set. */
+  readonly digest?: string;
   readonly hasLoggedIn?: true;
+}
+
+/** The first database stands at the top level, where earlier releases have their only one. */
+type StoredRecord = Omit<AccountRecord, 'databases'> &
+  RecordedAccess & { readonly others?: readonly RecordedAccess[] };
+
+function parseRecord(json: string | null | undefined): AccountRecord | undefined {
+  const stored = jsonIn<StoredRecord>(json);
+  if (!stored) return undefined;
+  const { group, fingerprint, others = [], ...first } = stored;
+  return { group, fingerprint, databases: first.database ? [first, ...others] : [] };
 }
 
 export async function writeRecord(
   { server }: MemberSession,
   user: string,
-  record: AccountRecord,
+  { databases: [first, ...others], ...record }: AccountRecord,
 ): Promise<void> {
-  const account = quoteText(JSON.stringify(record));
+  const account = quoteText(JSON.stringify({ ...record, ...first, ...(others.length > 0 && { others }) }));
   await server.query(
     `UPDATE ${OWNERS} SET account = ${account} WHERE kind = 'user' AND name = ${quoteText(user)}`,
   );
@@ -102,35 +153,36 @@ const FINGERPRINT = `LEFT(SHA2(CONCAT_WS(' ', HEX(authentication_string), ssl_ty
     (SELECT SUM(CRC32(CONCAT_WS(' ', HEX(Db), d.Select_priv, d.Insert_priv, d.Create_priv))) FROM mysql.db d WHERE d.User = u.User AND d.Host = u.Host)), 256), 16)`;
 
 export interface LiveAccount extends ServerAccount {
+  /** Of its connections. 0: none. */
+  readonly limit: number;
   readonly fingerprint: string;
   readonly record: AccountRecord | undefined;
 }
 
-/** No namespace has this name. */
-const FORMER_OWNER = '(none)';
+/** In place of a namespace: the account is left from a seed, and the source has dropped it. */
+export const FORMER_OWNER = '(none)';
 
 /** All, or that of one tenant's user. */
-export async function readAccounts({ server }: MemberSession, user?: string): Promise<LiveAccount[]> {
+export async function readAccounts(session: MemberSession, user?: string): Promise<LiveAccount[]> {
   const only = user && quoteText(user);
-  const owners = await server
-    .rows(
-      `SELECT name, namespace, account FROM ${OWNERS} WHERE kind = 'user' ${only ? `AND name = ${only}` : ''}`,
-    )
-    .catch(noneIfMissing);
-  const byName = new Map(owners.map((row) => [String(row.name), row]));
+  const owners = (await readOwners(session, user)).filter(({ kind }) => kind === 'user');
+  const byName = new Map(owners.map((owner) => [owner.name, owner]));
   const found =
-    await server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
-      ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
-  return found.map(({ name, host, locked, marked, fingerprint }) => {
+    await session.server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
+      max_user_connections AS most, ${FINGERPRINT} AS fingerprint FROM mysql.user u ${only ? `WHERE Host = '%' AND User = ${only}` : ''}`);
+  return found.map(({ name, host, locked, marked, most, fingerprint }) => {
     const owner = String(host) === '%' ? byName.get(String(name)) : undefined;
-    const record = jsonIn<AccountRecord>(owner?.account);
+    const record = owner?.record;
     return {
       name: String(name),
       isLocked: locked === 'Y',
-      namespace:
-        owner && (record || Number(marked) === 1) ? String(owner.namespace) || FORMER_OWNER : undefined,
-      database: record?.database,
-      provenDigest: record?.hasLoggedIn && record.fingerprint === fingerprint ? record.digest : undefined,
+      namespace: owner && (record || Number(marked) === 1) ? owner.namespace || FORMER_OWNER : undefined,
+      databases: record?.databases.map(({ database, grants, digest, hasLoggedIn }) => ({
+        database,
+        grants,
+        provenDigest: hasLoggedIn && record.fingerprint === fingerprint ? digest : undefined,
+      })),
+      limit: Number(most),
       fingerprint: String(fingerprint),
       record,
     };

@@ -2,7 +2,6 @@
  * Databases and users of the spec, as statements to the primary. Each account carries as an attribute what it was given here. So a privilege that is
  * no longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
  */
-import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
@@ -12,7 +11,17 @@ import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
+import {
+  definedBy,
+  endangered,
+  inWords,
+  REDEFINE,
+  readStoredObjects,
+  type StoredObjects,
+} from './definers.ts';
+import { type Account, grantsWith, schemaPattern, setGrants, setLimit } from './grants.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
+import { setPassword } from './password.ts';
 
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
@@ -27,7 +36,15 @@ interface Given {
   readonly grants: readonly Grant[];
   /** Its limit of connections is ours to lift. */
   readonly limited?: true;
+  /** So is its lock. */
+  readonly locked?: true;
+  /** Of the WantedUsers that have set its password. */
+  readonly keyId?: string;
 }
+
+const OLD_REQUEST =
+  'it is not dropped, as this request was answered before, or came with the object or before its data';
+const ASK_AGAIN = 'To ask again, remove the entry, wait for the status to change, and add it again';
 
 export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
   const { server, dialect } = session;
@@ -38,32 +55,68 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   }
   const refused: Record<string, string> = {};
   const [last] = await server.rows(dialect.users);
-  const guard = await guardOfTenants(session, jsonIn<SetUsers>(last?.users)?.refused);
-  const attempt = async (...[kind, name, drops, work]: Parameters<Guard>) => {
-    const field = fieldOf(`${kind}s`, { name });
-    try {
-      const why = await guard(kind, name, drops, work);
-      if (why) refused[field] = why;
-    } catch (error) {
-      const code = serverError(error);
-      if (code === undefined || TRANSIENT_ERRORS.has(code)) throw error;
-      refused[field] = messageOf(error);
-    }
+  const before = jsonIn<SetUsers>(last?.users);
+  const guard = await guardOfTenants(session, wanted);
+  const record = (users: object) => note(session, quoteText(OPERATOR_USER), { users });
+  const set = async (kind: Kind, name: string, work: Work) => {
+    const why = await guard(kind, name, false, work).catch(asRefusal);
+    if (why) refused[fieldOf(`${kind}s`, { name })] = why;
   };
-  for (const database of wanted.databases)
-    await attempt('database', database.name, database.absent, () => setDatabase(session, database));
+  const drop = async (kind: Kind, name: string, exists: boolean, work: Work) => {
+    const field = fieldOf(`${kind}s`, { name });
+    const id = wanted.drops?.[field];
+    if (id && id !== before?.drops?.[field]) {
+      const why = await guard(kind, name, true, work).catch(asRefusal);
+      if (why) refused[field] = `${why}. ${ASK_AGAIN}`;
+      await record({ drops: { [field]: id } });
+    } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;
+  };
+  for (const database of wanted.databases) {
+    const { name, absent } = database;
+    const work = async () => void (await setDatabase(session, database));
+    if (absent) await drop('database', name, await hasDatabase(session, name), work);
+    else await set('database', name, work);
+  }
   const accounts = await accountsOf(session, wanted.users);
   const grantSchema = await schemaPattern(session);
+  const stored = await readStoredObjects(session);
   for (const user of wanted.users) {
-    const given = accounts.get(user.name);
-    if (user.password === undefined ? !given : given?.digest === user.digest) continue;
-    const account = { session, name: quoteText(user.name), given, admits, grantSchema };
-    await attempt('user', user.name, user.password === undefined, () => setUser(user, account));
+    const { name, password, digest } = user;
+    const given = accounts.get(name);
+    const account = { session, name: quoteText(name), given, admits, grantSchema };
+    const defined = definedBy(name, stored);
+    if (password === undefined)
+      await drop('user', name, given !== undefined, () => dropUser(account, defined));
+    else if (given?.digest !== digest) {
+      const { allowed, why } = keepingDefiner(user, given, defined);
+      // not under the user's own field, which would keep a new password from its Secret
+      if (why) refused[`${fieldOf('users', user)}.grants`] = why;
+      await set('user', name, () => setUser(allowed, account, wanted));
+    }
   }
-  // null first: the server merges, and would keep what an earlier order was refused
-  await note(session, quoteText(OPERATOR_USER), { users: null });
-  await note(session, quoteText(OPERATOR_USER), { users: { digest: wanted.digest, refused } });
+  await record({
+    digest: wanted.digest,
+    refused: { ...removed(before?.refused), ...refused },
+    ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
+  });
 }
+
+type Kind = Parameters<Guard>[0];
+type Work = Parameters<Guard>[3];
+
+/** The server merges attributes, and null removes a key. */
+const removed = (before: object = {}, kept: object = {}): object =>
+  Object.fromEntries(Object.keys(before).flatMap((key) => (key in kept ? [] : [[key, null]])));
+
+function asRefusal(error: unknown): string {
+  const code = serverError(error);
+  if (code === undefined || TRANSIENT_ERRORS.has(code)) throw error;
+  return messageOf(error);
+}
+
+const hasDatabase = async ({ server }: MemberSession, name: string): Promise<boolean> =>
+  (await server.rows(`SELECT 1 FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ${quoteText(name)}`))
+    .length > 0;
 
 /**
  * Errors that say nothing about the spec: the server has no free connection, shuts down, is read-only by now,
@@ -112,110 +165,74 @@ const isGrant = (grant: Partial<Grant> | null): boolean =>
   Array.isArray(grant.privileges) &&
   grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
 
-/** In a database's name, GRANT takes `_` and `%` for any letters, unless the server has partial_revokes. */
-export async function schemaPattern({ server }: MemberSession): Promise<(name: string) => string> {
-  const [row] = await server.rows('SELECT @@global.partial_revokes AS literal');
-  return Number(row?.literal) === 1 ? (name) => name : (name) => name.replace(/[_%]/g, '\\$&');
-}
-
-interface Account {
-  readonly session: MemberSession;
-  /** A string literal. */
-  readonly name: string;
-  readonly grantSchema: (name: string) => string;
-}
-
 interface DeclaredAccount extends Account {
   /** Undefined: there is no such account yet. */
   readonly given: Given | undefined;
   readonly admits: Admits;
 }
 
+/** A definer is locked instead: its objects go on working. */
+async function dropUser(
+  { session: { server }, name, given }: DeclaredAccount,
+  defined: readonly StoredObjects[],
+): Promise<string | undefined> {
+  if (!given || defined.length === 0) return void (await server.query(`DROP USER IF EXISTS ${name}@'%'`));
+  await server.query(
+    `ALTER USER ${name}@'%' ACCOUNT LOCK ATTRIBUTE '{"given": {"digest": null, "locked": true}}'`,
+  );
+  return `it is locked but not dropped, as it is the definer of ${inWords(defined)}: ${REDEFINE}`;
+}
+
+/** Keeps the grants that its stored objects may need. Without its digest, the next order looks at it again. */
+function keepingDefiner(
+  user: WantedUser,
+  given: Given | undefined,
+  defined: readonly StoredObjects[],
+): { readonly allowed: AllowedUser; readonly why?: string } {
+  const kept = given?.grants.filter((grant) => endangered(defined, [grant], user.grants).length > 0) ?? [];
+  if (kept.length === 0) return { allowed: user };
+  return {
+    allowed: { ...user, digest: '', kept },
+    why: `it keeps its privileges, as it is the definer of ${inWords(endangered(defined, kept, user.grants))}: ${REDEFINE}. ${ASK_AGAIN}`,
+  };
+}
+
+/** `kept`: neither revoked nor granted. A user can write anything into its own attribute. */
+type AllowedUser = WantedUser & { readonly kept?: readonly Grant[] };
+
 async function setUser(
-  { name, password, grants, maxConnections, digest }: WantedUser,
+  { name: user, password = '', grants, kept = [], maxConnections, digest }: AllowedUser,
   account: DeclaredAccount,
-): Promise<void> {
+  { keyId, givenOnCopy = [] }: WantedUsers,
+): Promise<undefined> {
   const { session, given, admits } = account;
   const { server } = session;
-  if (password === undefined) {
-    await server.query(`DROP USER IF EXISTS ${account.name}@'%'`);
-    return;
-  }
-  const identified = `${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`;
-  if (!given) await server.query(`CREATE USER IF NOT EXISTS ${identified}`);
-  // Applications go on with the old password until they have read the new one. Said again with the same password, this would end the old one
-  else if (!(await admits(name, password))) await changePassword(session, identified);
+  const retainsOld = !givenOnCopy.includes(user) || (given?.keyId ?? keyId) === keyId;
+  if (given) await setPassword(session, { user, password, retainsOld, admits: () => admits(user, password) });
+  else
+    await server.query(`CREATE USER IF NOT EXISTS ${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`);
+  if (given?.locked) await server.query(`ALTER USER ${account.name}@'%' ACCOUNT UNLOCK`);
   const before = given?.grants ?? [];
   // Noted before they are granted: after a crash in between, nobody could tell where they came from. The digest no longer holds
   await note(session, account.name, {
     given: { digest: null, grants: grantsWith(before, grants), ...(maxConnections && { limited: true }) },
   });
   if (maxConnections || given?.limited) await setLimit(account, maxConnections);
-  await setGrants(account, grants, before);
-  await note(session, account.name, {
-    given: { digest, grants, ...(given?.limited && !maxConnections && { limited: null }) },
-  });
-}
-
-export const grantsWith = (before: readonly Grant[], grants: readonly Grant[]): readonly Grant[] => [
-  ...before,
-  ...grants.filter((grant) => !before.some((one) => isDeepStrictEqual(one, grant))),
-];
-
-export async function setLimit({ session: { server }, name }: Account, connections = 0): Promise<void> {
-  const [now] = await server.rows(
-    `SELECT max_user_connections AS most FROM mysql.user WHERE User = ${name} AND Host = '%'`,
+  await setGrants(
+    account,
+    grants,
+    before.filter((grant) => !kept.includes(grant)),
   );
-  if (Number(now?.most) !== connections)
-    await server.query(`ALTER USER ${name}@'%' WITH MAX_USER_CONNECTIONS ${Number(connections)}`);
-}
-
-export async function setGrants(
-  account: Account,
-  grants: readonly Grant[],
-  before: readonly Grant[],
-): Promise<void> {
-  const { server } = account.session;
-  for (const grant of grants) await server.query(`GRANT ${spelled(grant, account)} TO ${account.name}@'%'`);
-  for (const grant of noLongerIn(grants, before)) {
-    await server.query(`REVOKE ${spelled(grant, account)} FROM ${account.name}@'%'`).catch(unlessGone);
-  }
-}
-
-/** The old password is empty, or of another plugin. */
-const NOT_RETAINED: ReadonlySet<number> = new Set([3878, 3894]);
-
-export async function changePassword({ server }: MemberSession, identified: string): Promise<void> {
-  try {
-    await server.query(`ALTER USER ${identified} RETAIN CURRENT PASSWORD`);
-  } catch (error) {
-    if (!NOT_RETAINED.has(serverError(error) ?? 0)) throw error;
-    await server.query(`ALTER USER ${identified}`);
-  }
-}
-
-/** The privileges that were given and are not wanted any more, by where they hold. */
-const noLongerIn = (wanted: readonly Grant[], before: readonly Grant[]): readonly Grant[] =>
-  before.flatMap(({ privileges, on }) => {
-    const kept = new Set(wanted.filter((grant) => grant.on === on).flatMap((grant) => grant.privileges));
-    const rest = privileges.filter((privilege) => !kept.has(privilege));
-    return rest.length > 0 ? [{ privileges: rest, on }] : [];
+  await note(session, account.name, {
+    given: {
+      digest,
+      keyId,
+      locked: null,
+      grants: grantsWith(kept, grants),
+      ...(given?.limited && !maxConnections && { limited: null }),
+    },
   });
-
-function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
-  const [database = '', table = ''] = on.split('.');
-  const where =
-    table === '*'
-      ? `${database === '*' ? '*' : quoteName(grantSchema(database))}.*`
-      : `${quoteName(database)}.${quoteName(table)}`;
-  return `${privileges.join(', ')} ON ${where}`;
 }
-
-/** ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT: somebody has revoked it already. ER_NO_SUCH_TABLE: it went with its table. */
-const GONE: ReadonlySet<number> = new Set([1141, 1147, 1146]);
-export const unlessGone = (error: unknown): void => {
-  if (!GONE.has(serverError(error) ?? 0)) throw error;
-};
 
 /** Sets these keys of an account's attribute and leaves the others. `name` is a string literal. */
 async function note({ server }: MemberSession, name: string, attribute: object): Promise<void> {

@@ -1,22 +1,26 @@
 /** The adapter of the `Tenants` port for real servers. */
+
+import { hash } from 'node:crypto';
 import { SQL_PORT } from '../../api/names.ts';
-import { readAccounts, readOwners } from '../accounts/owners.ts';
 import { ACCOUNTS_LIMIT } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
 import { placeOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import { awaitRoom, hasStuckCommit } from './obstacles.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
-import { runPlan } from './run.ts';
+import { runPlan, withoutClaims } from './run.ts';
 import { endStaleSessions } from './sessions.ts';
+import { readState } from './state.ts';
 import { carryOut } from './steps.ts';
 
 /** Milliseconds after which no further request is begun, and after which the session is given up. A failover may be waiting for the reconcile. */
 const [BUDGET, TIMEOUT] = [3_000, 8_000];
-/** Two functions must not give away the same name. */
-const MAY_WRITE = "SELECT NOT @@global.read_only AND GET_LOCK('mysql_operator.tenants', 0) AS value";
+/** Two functions must not give away the same name. Any account can take a named lock, so its name is a secret. */
+const takeLock = ({ operator: { password } }: Access): string =>
+  `SELECT NOT @@global.read_only AND GET_LOCK('mysql_operator.tenants.${hash('sha256', password).slice(0, 24)}', 0) AS value`;
 
 const value = async ({ server }: MemberSession, query: string): Promise<unknown> =>
   (await server.rows(query))[0]?.value;
@@ -41,26 +45,29 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
   return {
     apply: (primary, access, wanted, mayWrite, signal) =>
       on(primary, access, signal, async (session, target) => {
-        const writes = mayWrite && Number(await value(session, MAY_WRITE)) === 1;
-        const plan = planTenants(wanted, {
-          owners: await readOwners(session),
-          databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
-          accounts: await readAccounts(session),
-        });
+        const isShort = mayWrite === 'ifRoom';
+        const writes =
+          mayWrite &&
+          !(isShort && (await hasStuckCommit(session))) &&
+          Number(await value(session, takeLock(access))) === 1;
+        const plan = planTenants(wanted, await readState(session, access.groupName));
         const end = performance.now() + BUDGET;
         const result = await runPlan(
-          plan,
-          (step) => carryOut(step, { session, target, group: access.groupName }),
+          mayWrite === true ? plan : withoutClaims(plan),
+          async (step) => {
+            if (isShort) await awaitRoom(session);
+            await carryOut(step, { session, target, group: access.groupName });
+          },
           () => writes && performance.now() < end,
         );
         const executed = await value(session, 'SELECT @@global.gtid_executed AS value, RELEASE_ALL_LOCKS()');
         return { ...result, executed: String(executed) };
       }),
-    endSessions: (member, access, after, signal) =>
+    endSessions: (member, access, after, signal, relief) =>
       on(member, access, signal, async (session) => {
         const wait = `SELECT WAIT_FOR_EXECUTED_GTID_SET(${quoteText(after)}, 1) AS value`;
         const hasCaughtUp = after === '' || Number(await value(session, wait)) === 0;
-        await endStaleSessions(session);
+        await endStaleSessions(session, relief);
         return hasCaughtUp;
       }),
   };

@@ -4,7 +4,9 @@ import type { Access, Member, WantedUser } from '../members.ts';
 
 /** One MysqlDatabase. */
 export interface TenantRequest {
+  /** Its uid. */
   readonly id: string;
+  readonly generation: number;
   readonly namespace: string;
   readonly database: string;
   readonly absent: boolean;
@@ -15,6 +17,8 @@ export interface TenantRequest {
 
 /** All of a Mysql's tenants. An account that no request names is locked. */
 export interface WantedTenants {
+  /** Its uid. */
+  readonly mysql: string;
   /** Oldest first: that one gets a free name. */
   readonly requests: readonly TenantRequest[];
   /** The names in the Mysql's own spec. */
@@ -33,6 +37,8 @@ export interface TenantOutcome {
   /** Those whose login has worked, and whose account has not changed since. */
   readonly users: readonly string[];
   readonly trouble?: TenantProblem | undefined;
+  /** Sentences for the status, about what does not keep it from being Ready. */
+  readonly notes?: readonly string[];
 }
 
 export interface TenantsResult {
@@ -40,8 +46,20 @@ export interface TenantsResult {
   readonly outcomes: ReadonlyMap<string, TenantOutcome>;
   readonly hasWritten: boolean;
   readonly isComplete: boolean;
+  /** Users that are to be locked, and are not yet. */
+  readonly unwanted: readonly string[];
   /** gtid_executed afterwards. */
   readonly executed: string;
+}
+
+/** `ifRoom`: the volume is almost full. */
+export type MayWrite = boolean | 'ifRoom';
+
+/** Further sessions to end, while the primary is in trouble. */
+export interface Relief {
+  readonly unwanted?: readonly string[];
+  /** Those beyond their account's limit, which the server checks only at a login. */
+  readonly surplus?: boolean;
 }
 
 /** Both throw Retryable or Permanent. */
@@ -51,9 +69,15 @@ export interface Tenants {
     primary: Member,
     access: Access,
     wanted: WantedTenants,
-    mayWrite: boolean,
+    mayWrite: MayWrite,
     signal: AbortSignal,
   ): Promise<TenantsResult>;
   /** Ends the sessions that have outlived their rights. False: the member has not executed `after` yet. */
-  endSessions(member: Member, access: Access, after: string, signal: AbortSignal): Promise<boolean>;
+  endSessions(
+    member: Member,
+    access: Access,
+    after: string,
+    signal: AbortSignal,
+    relief?: Relief,
+  ): Promise<boolean>;
 }

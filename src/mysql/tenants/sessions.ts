@@ -3,6 +3,8 @@
 import { ownerKey, ownersByKey, readAccounts, readOwners } from '../accounts/owners.ts';
 import { killSession } from '../group/server-sessions.ts';
 import type { MemberSession } from '../sql/member.ts';
+import { quoteText } from '../sql/quote.ts';
+import type { Relief } from './port.ts';
 
 const SESSIONS =
   'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user, PROCESSLIST_DB AS db FROM performance_schema.threads' +
@@ -10,19 +12,32 @@ const SESSIONS =
 /** The Mysql's owner may have given a tenant more by SQL. */
 const GRANTS = 'SELECT User AS user, Db AS db FROM mysql.db UNION SELECT User, Db FROM mysql.tables_priv';
 
-export async function endStaleSessions(session: MemberSession): Promise<void> {
+const IDLE_LAST = "ORDER BY PROCESSLIST_COMMAND = 'Sleep', PROCESSLIST_TIME";
+
+export async function endSessionsOf(session: MemberSession, user: string): Promise<void> {
+  const ask = (query: string) => session.server.rows(query);
+  for (const { id } of await ask(`${SESSIONS} AND PROCESSLIST_USER = ${quoteText(user)}`))
+    await killSession(ask, Number(id));
+}
+
+export async function endStaleSessions(
+  session: MemberSession,
+  { unwanted = [], surplus }: Relief = {},
+): Promise<void> {
   const ask = (query: string) => session.server.rows(query);
   // first, so that no session is newer than what it is judged by
-  const sessions = await ask(SESSIONS);
+  const sessions = await ask(`${SESSIONS} ${IDLE_LAST}`);
   const owners = ownersByKey(await readOwners(session));
   const accounts = Map.groupBy(await readAccounts(session), ({ name }) => name);
   const granted = new Set((await ask(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')));
-  const isStale = (user: string, database: string): boolean => {
+  const isStale = (user: string, database: string, position: number): boolean => {
     const account = accounts.get(user)?.find(({ namespace }) => namespace);
     if (!account) return !accounts.has(user) && owners.has(ownerKey('user', user));
+    if (unwanted.includes(user) || (surplus && account.limit > 0 && position >= account.limit)) return true;
     const { namespace } = owners.get(ownerKey('database', database)) ?? account;
     return account.isLocked || (namespace !== account.namespace && !granted.has(`${user} ${database}`));
   };
-  for (const { id, user, db } of sessions)
-    if (isStale(String(user), String(db ?? ''))) await killSession(ask, Number(id));
+  for (const [user, own] of Map.groupBy(sessions, (one) => String(one.user)))
+    for (const [position, { id, db }] of own.entries())
+      if (isStale(user, db ?? '', position)) await killSession(ask, Number(id));
 }

@@ -1,28 +1,26 @@
 /** The steps of a plan as statements. Each can be cut short and repeated. */
 
+import { grantsWith, schemaPattern, setGrants, setLimit, unlessGone } from '../accounts/grants.ts';
 import { admits, logIn } from '../accounts/login.ts';
 import {
   type AccountRecord,
   type LiveAccount,
   MARK,
+  type RecordedAccess,
   readAccounts,
+  readOwners,
+  writeClaim,
   writeOwner,
   writeRecord,
 } from '../accounts/owners.ts';
-import {
-  changePassword,
-  grantsWith,
-  schemaPattern,
-  setDatabase,
-  setGrants,
-  setLimit,
-  unlessGone,
-} from '../accounts/users.ts';
+import { setPassword } from '../accounts/password.ts';
+import { setDatabase } from '../accounts/users.ts';
 import type { Target } from '../sql/connect.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
-import type { Step } from './plan.ts';
-import { endStaleSessions } from './sessions.ts';
+import type { Step } from './model.ts';
+import { refuseIfInUse } from './obstacles.ts';
+import { endSessionsOf } from './sessions.ts';
 
 export interface Primary {
   readonly session: MemberSession;
@@ -36,77 +34,118 @@ export async function carryOut(step: Step, primary: Primary): Promise<void> {
   switch (step.do) {
     case 'own':
       return writeOwner(session, step.owner);
+    case 'claim':
+      return writeClaim(session, step.owner);
     case 'createDatabase':
+      return setDatabase(session, { name: step.name, absent: false });
     case 'dropDatabase':
-      return setDatabase(session, { name: step.name, absent: step.do === 'dropDatabase' });
+      await refuseIfInUse(session, step.name);
+      return setDatabase(session, { name: step.name, absent: true });
     case 'lock':
       return void (await session.server.query(`ALTER USER ${quoteText(step.name)}@'%' ACCOUNT LOCK`));
     case 'dropUser':
-      return void (await session.server.query(`DROP USER IF EXISTS ${quoteText(step.name)}@'%'`));
+      return dropUser(session, step.name);
+    case 'recreate':
+      return recreate(step.name, primary);
     case 'revoke':
-      return revoke(session, (await readAccounts(session, step.name))[0]);
+      return revoke(step.name, step.database, primary);
     case 'setUser':
       return setAndLogIn(step, primary);
   }
 }
 
-async function revoke(session: MemberSession, account: LiveAccount | undefined): Promise<void> {
-  if (!account?.record?.pattern) return;
-  const {
-    name,
-    record: { group, pattern },
-  } = account;
-  await session.server
-    .query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${quoteText(name)}@'%'`)
-    .catch(unlessGone);
-  await writeRecord(session, name, { group });
+/** Its sessions would pass for those of the next account of this name. */
+async function dropUser(session: MemberSession, name: string): Promise<void> {
+  await session.server.query(`DROP USER IF EXISTS ${quoteText(name)}@'%'`);
+  await endSessionsOf(session, name);
+}
+
+/** A follower's account is as old as its seed, when the name may have been somebody else's. Stored objects need it even if nobody logs in. */
+async function recreate(name: string, { session, group }: Primary): Promise<void> {
+  const [owner] = await readOwners(session, name);
+  const account = { session, name: quoteText(name), grantSchema: await schemaPattern(session) };
+  const databases = (owner?.record?.databases ?? []).map(({ database, grants }) => ({
+    database,
+    grants,
+    pattern: account.grantSchema(database),
+  }));
+  await dropUser(session, name);
+  await session.server.query(
+    `CREATE USER ${account.name}@'%' IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK ${MARK}`,
+  );
+  for (const { grants } of databases) await setGrants(account, grants, []);
+  await writeRecord(session, name, { group, databases });
+}
+
+const accessTo = (database: string, record: AccountRecord | undefined): RecordedAccess | undefined =>
+  record?.databases.find((one) => one.database === database);
+
+const revokeAll = ({ server }: MemberSession, name: string, { pattern }: RecordedAccess) =>
+  server.query(`REVOKE ALL ON ${quoteName(pattern)}.* FROM ${quoteText(name)}@'%'`).catch(unlessGone);
+
+async function revoke(name: string, database: string, { session, group }: Primary): Promise<void> {
+  const record = (await readOwners(session, name))[0]?.record;
+  const access = accessTo(database, record);
+  if (!record || !access) return;
+  await revokeAll(session, name, access);
+  await writeRecord(session, name, { group, databases: record.databases.filter((one) => one !== access) });
 }
 
 type SetUser = Extract<Step, { do: 'setUser' }>;
 
+const isAsRecorded = (live: LiveAccount | undefined): boolean =>
+  live?.record?.fingerprint === live?.fingerprint;
+
 async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
-  const { session, target, group } = primary;
+  const { session, target } = primary;
   const { name, password = '', digest } = step.user;
   const login = { ...target, user: name, password };
-  let [live] = await readAccounts(session, name);
-  const isAsRecorded = live?.record?.fingerprint === live?.fingerprint;
-  if (live?.record && live.record.group !== group && !isAsRecorded) {
-    // a follower's account is as old as its seed, when the name may have been somebody else's
-    await carryOut({ do: 'dropUser', name }, primary);
-    await endStaleSessions(session);
-    live = undefined;
-  }
+  const [live] = await readAccounts(session, name);
   // so a login that keeps failing causes no writes
   const record =
-    isAsRecorded && live?.record?.digest === digest
+    live?.record && isAsRecorded(live) && accessTo(step.database, live.record)?.digest === digest
       ? live.record
       : await setAccount(step, live, login, primary);
   if (live?.isLocked) await session.server.query(`ALTER USER ${quoteText(name)}@'%' ACCOUNT UNLOCK`);
   await logIn(login, step.database);
-  await writeRecord(session, name, { ...record, hasLoggedIn: true });
+  const databases = record.databases.map(
+    (one): RecordedAccess => (one.database === step.database ? { ...one, hasLoggedIn: true } : one),
+  );
+  await writeRecord(session, name, { ...record, databases });
 }
 
 async function setAccount(
-  { user, database }: SetUser,
+  { user, database, retainsOld }: SetUser,
   live: LiveAccount | undefined,
   login: Target,
   { session, group }: Primary,
 ): Promise<AccountRecord> {
-  const { server } = session;
   const account = { session, name: quoteText(user.name), grantSchema: await schemaPattern(session) };
-  const identified = `${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)}`;
   // this fails if somebody has made such an account since the plan
-  if (!live?.namespace) await server.query(`CREATE USER ${identified} ${MARK}`);
+  if (!live?.namespace)
+    await session.server.query(
+      `CREATE USER ${account.name}@'%' IDENTIFIED BY ${quoteText(login.password)} ${MARK}`,
+    );
   if (live || user.maxConnections) await setLimit(account, user.maxConnections);
-  if (live && !(await admits(login))) await changePassword(session, identified);
-  const place = { group, database, pattern: account.grantSchema(database) };
-  const hasMoved = live?.record?.pattern !== place.pattern;
-  if (hasMoved) await revoke(session, live);
-  const before = (!hasMoved && live?.record?.grants) || [];
-  await writeRecord(session, user.name, { ...place, grants: grantsWith(before, user.grants) });
-  await setGrants(account, user.grants, before);
+  const isRotated =
+    live && (await setPassword(session, { ...login, retainsOld, admits: () => admits(login) }));
+  const access = { database, pattern: account.grantSchema(database), grants: user.grants };
+  const before = accessTo(database, live?.record);
+  if (before && before.pattern !== access.pattern) await revokeAll(session, user.name, before);
+  // the new fingerprint must not vouch for what was proven of another state of the account
+  const others = (live?.record?.databases ?? [])
+    .filter((one) => one !== before)
+    .map((one) =>
+      isAsRecorded(live) && !isRotated
+        ? one
+        : { database: one.database, pattern: one.pattern, grants: one.grants },
+    );
+  const grants = grantsWith(before?.grants ?? [], user.grants);
+  await writeRecord(session, user.name, { group, databases: [...others, { ...access, grants }] });
+  await setGrants(account, user.grants, before?.grants ?? []);
   const [after] = await readAccounts(session, user.name);
-  const record = { ...place, grants: user.grants, digest: user.digest, fingerprint: after?.fingerprint };
+  const databases = [...others, { ...access, digest: user.digest }];
+  const record = { group, databases, fingerprint: after?.fingerprint };
   await writeRecord(session, user.name, record);
   return record;
 }

@@ -1,95 +1,21 @@
 /** MysqlDatabases on a real server, as their users find them. The model must give the same outcomes. */
 import assert from 'node:assert/strict';
-import { after, afterEach, before, describe, test } from 'node:test';
+import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
-import type { MysqlSpec } from '../../../src/api/mysql.ts';
-import { newSecret } from '../../../src/controller/desired/secret.ts';
-import { requestedUsers } from '../../../src/controller/desired/users.ts';
-import { tenantsOf, wantedTenants } from '../../../src/controller/sharing/wanted.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
-import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
-import type { Tenants } from '../../../src/mysql/tenants/port.ts';
-import { aDatabase } from '../../support/databases.ts';
-import { eventually } from '../../support/eventually.ts';
 import { Random, SEED } from '../../support/random.ts';
-import { aMysql } from '../../support/settings.ts';
-import { ACCESS, Machine, membersOf } from '../support/group.ts';
-import { noMysqld, without } from '../support/installation.ts';
-import { connectAs, type Pod, sqlAs } from '../support/pod.ts';
+import { ACCESS } from '../support/group.ts';
+import { type Pod, sqlAs } from '../support/pod.ts';
 import { answerOf } from '../support/tables.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
 
-const signal = () => AbortSignal.timeout(60_000);
-
-function live(path: string, spec: object = {}, age = 0) {
-  const object = aDatabase(path, spec);
-  const metadata = {
-    ...object.metadata,
-    uid: path,
-    generation: 1,
-    creationTimestamp: new Date(age).toISOString(),
-  };
-  return { ...object, metadata } as MysqlDatabase;
-}
-
-describe('tenants of a real server', {
-  skip: noMysqld || without('attributes of accounts', '8.0.21'),
-}, () => {
-  let machine: Machine;
+describe('tenants of a real server', { skip: noTenants }, () => {
   let pod: Pod;
-  let real: Tenants;
-  const open: Connection[] = [];
-  before(async () => {
-    machine = await Machine.create();
-    pod = await machine.started(0);
-    await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '', standalone: true }, signal());
-    await eventually('it takes writes', 60, async () => !(await answerOf(pod)).superReadOnly);
-    real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
+  const { apply, connect, refusedOfSpec } = withTenants((its) => {
+    pod = its;
   });
-  afterEach(() => {
-    for (const client of open.splice(0)) client.destroy();
-  });
-  after(() => machine?.[Symbol.asyncDispose]());
-
-  /** Until it writes no more. Returns each object's reason, and the logins that it would publish. */
-  async function apply(objects: readonly MysqlDatabase[], spec: Partial<MysqlSpec> = {}, port = real) {
-    const wanted = wantedTenants(aMysql(spec), tenantsOf(aMysql(spec), objects, new Map(), 'key'));
-    for (let round = 0; round < 20; round += 1) {
-      const { outcomes, hasWritten } = await port.apply(pod.member, ACCESS, wanted, true, signal());
-      await port.endSessions(pod.member, ACCESS, '', signal());
-      if (hasWritten || outcomes.size < objects.length) continue;
-      const logins = wanted.requests.flatMap(({ id, namespace, database, users }) =>
-        users
-          .filter(({ name }) => outcomes.get(id)?.users.includes(name))
-          .map((user) => ({ ...user, namespace, database })),
-      );
-      return {
-        logins,
-        reasons: wanted.requests.map(({ id }) => outcomes.get(id)?.trouble?.reason ?? 'Ready'),
-      };
-    }
-    return assert.fail('it keeps writing');
-  }
   type Login = Awaited<ReturnType<typeof apply>>['logins'][number];
-  async function connect(login: Login | undefined) {
-    const client = await connectAs(login?.name ?? assert.fail(), login?.password ?? '', pod.port);
-    open.push(client.on('error', () => undefined));
-    return client;
-  }
-  const refusedOfSpec = async (spec: Partial<MysqlSpec>) => {
-    const mysql = aMysql(spec);
-    const { wanted } =
-      requestedUsers(
-        mysql,
-        newSecret(mysql, () => 'made'),
-        () => false,
-      ) ?? assert.fail();
-    await membersOf(pod).setUsers(pod.member, ACCESS, wanted, signal());
-    return eventually('it is done', 60, async () => {
-      const { users } = await answerOf(pod);
-      return users?.digest === wanted.digest && Object.keys(users.refused).sort();
-    });
-  };
 
   test("the operator's database alone is no sign of tenants", async () => {
     await pod.sql('CREATE DATABASE IF NOT EXISTS mysql_operator');
@@ -145,7 +71,10 @@ describe('tenants of a real server', {
         await pod.sql(`UPDATE ${database}.t SET owner = '${namespace}'`).catch(() => undefined);
 
       const result = await apply([...objects.values()], { sharing: { handOver } });
-      assert.deepEqual(await apply([...objects.values()], { sharing: { handOver } }, model), result);
+      assert.deepEqual(
+        await apply([...objects.values()], { sharing: { handOver } }, { port: model }),
+        result,
+      );
       for (const login of result.logins) {
         const { database, namespace } = login;
         assert.ok(!['dba', 'local'].includes(login.name));
@@ -266,7 +195,7 @@ describe('tenants of a real server', {
   test('a drop that waits for a lock holds up no other object', async () => {
     await apply([live('a/busy'), live('a/holder')]);
     await pod.sql('CREATE TABLE busy.t (id INT)', 'GRANT SELECT ON busy.t TO holder');
-    const holder = await connect((await apply([live('a/holder')])).logins[0]);
+    const holder = await connect((await apply([live('a/busy'), live('a/holder')])).logins[1]);
     await holder.query('BEGIN');
     await holder.query('SELECT * FROM busy.t');
     const objects = [live('a/busy', { ensure: 'absent' }), live('a/holder'), live('b/next')];
@@ -289,6 +218,9 @@ describe('tenants of a real server', {
       ]);
     await apply([]);
     assert.equal((await refusedOfSpec(both('absent', 'other'))).length, 2);
+    await refusedOfSpec(both('present', 'other'));
+    const inUse = ['database theirs', 'user theirs'];
+    assert.equal((await refusedOfSpec(both('absent', 'other'), { inUse })).length, 2);
     await refusedOfSpec(both('present', 'other'));
     assert.deepEqual(await refusedOfSpec(both('absent', 'other')), []);
     assert.deepEqual((await apply([live('b/own'), live('b/theirs')])).reasons, ['NameTaken', 'Ready']);

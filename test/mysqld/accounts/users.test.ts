@@ -36,7 +36,8 @@ describe('databases and users of the spec', {
     spec: Pick<MysqlSpec, 'users' | 'databases'>,
     passwords: Readonly<Record<string, string>> = {},
   ): Promise<Refused> {
-    const mysql = aMysql(spec);
+    // an edit of a Mysql that has served
+    const mysql = { ...aMysql(spec), status: { bootstrap: {}, observedGeneration: 0 } } as never;
     const secret = newSecret(mysql, () => 'made');
     const own = Object.entries(passwords).map(([user, password]) => [
       passwordKey(user),

@@ -1,8 +1,9 @@
 /** The `Tenants` port for modelled servers, with the real plan. The state belongs to a group's name and not to its data, and there are no sessions. */
-import { ownersByKey, type ServerAccount } from '../../../mysql/accounts/owners.ts';
-import { planTenants, type ServerState, type Step } from '../../../mysql/tenants/plan.ts';
+import { ownersByKey } from '../../../mysql/accounts/owners.ts';
+import type { PlannedAccount, ServerState, Step } from '../../../mysql/tenants/model.ts';
+import { planTenants } from '../../../mysql/tenants/plan.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
-import { runPlan } from '../../../mysql/tenants/run.ts';
+import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
 
 export function modelledTenants(states: Map<string, ServerState> = new Map()): Tenants {
   return {
@@ -10,7 +11,13 @@ export function modelledTenants(states: Map<string, ServerState> = new Map()): T
       const state = () => states.get(groupName) ?? { owners: [], databases: [], accounts: [] };
       const carryOut = async (step: Step) =>
         void states.set(groupName, { ...state(), ...effectOf(step, state()) });
-      return { ...(await runPlan(planTenants(wanted, state()), carryOut, () => mayWrite)), executed: '' };
+      const plan = planTenants(wanted, state());
+      const result = await runPlan(
+        mayWrite === true ? plan : withoutClaims(plan),
+        carryOut,
+        () => mayWrite !== false,
+      );
+      return { ...result, executed: '' };
     },
     endSessions: async () => true,
   };
@@ -18,10 +25,13 @@ export function modelledTenants(states: Map<string, ServerState> = new Map()): T
 
 function effectOf(step: Step, { owners, databases, accounts }: ServerState): Partial<ServerState> {
   const without = (name: string) => accounts.filter((one) => one.name !== name);
-  const changed = (name: string, change: Partial<ServerAccount>) =>
+  const changed = (name: string, change: Partial<PlannedAccount>) =>
     accounts.map((one) => (one.name === name ? { ...one, ...change } : one));
+  const beside = (name: string, database: string) =>
+    accounts.find((one) => one.name === name)?.databases?.filter((one) => one.database !== database) ?? [];
   switch (step.do) {
     case 'own':
+    case 'claim':
       return { owners: [...ownersByKey([...owners, step.owner]).values()] };
     case 'createDatabase':
       return { databases: [...databases, step.name] };
@@ -29,16 +39,24 @@ function effectOf(step: Step, { owners, databases, accounts }: ServerState): Par
       return { databases: databases.filter((name) => name !== step.name) };
     case 'lock':
       return { accounts: changed(step.name, { isLocked: true }) };
+    case 'recreate':
+      return { accounts: changed(step.name, { isLocked: true, copy: undefined }) };
     case 'revoke':
-      return { accounts: changed(step.name, { database: undefined, provenDigest: undefined }) };
+      return { accounts: changed(step.name, { databases: beside(step.name, step.database) }) };
     case 'dropUser':
       return { accounts: without(step.name) };
     case 'setUser': {
       const { user, namespace, database } = step;
+      const access = { database, grants: user.grants, provenDigest: user.digest };
       return {
         accounts: [
           ...without(user.name),
-          { name: user.name, namespace, database, isLocked: false, provenDigest: user.digest },
+          {
+            name: user.name,
+            namespace,
+            isLocked: false,
+            databases: [...beside(user.name, database), access],
+          },
         ],
       };
     }

@@ -4,6 +4,7 @@ import type { Guard } from './guard.ts';
 const PLAN = 'src/mysql/tenants/plan.ts';
 const MODELLED = ['src/controller/sharing/sharing.test.ts'];
 const REAL = ['test/mysqld/accounts/tenants.test.ts'];
+const GUARDS = ['test/mysqld/accounts/tenants-guards.test.ts'];
 
 export const tenants: readonly Guard[] = [
   {
@@ -18,8 +19,8 @@ export const tenants: readonly Guard[] = [
     name: 'tenant-existing',
     against: 'a namespace gets or drops a database that was made by SQL',
     file: PLAN,
-    find: '!this.#databases.has(key) && !this.#reserved.has(key)',
-    replace: '!this.#reserved.has(key)',
+    find: '!this.#databases.has(key) && !this.#names.isReserved',
+    replace: '!this.#names.isReserved',
     killers: REAL,
   },
   {
@@ -32,7 +33,7 @@ export const tenants: readonly Guard[] = [
   },
   {
     name: 'tenant-dropped-twice',
-    against: 'a forgotten object drops the next database of its name',
+    against: 'a refused drop is carried out once the other object is gone',
     file: 'src/controller/sharing/wanted.ts',
     find: 'if (decided)',
     replace: 'if (false)',
@@ -53,5 +54,61 @@ export const tenants: readonly Guard[] = [
     find: '!(drops && isAbandoned)',
     replace: '!drops',
     killers: REAL,
+  },
+  {
+    name: 'tenant-old-manifest',
+    against: 'an object that is created anew drops a later database',
+    file: 'src/mysql/tenants/names.ts',
+    find: 'claim?.mysql === this.#mysql && (claim.objects[id] ?? generation) < generation',
+    replace: 'true',
+    killers: MODELLED,
+  },
+  {
+    name: 'tenant-drop-on-copy',
+    against: 'an object drops its database on a restore too',
+    file: 'src/mysql/tenants/names.ts',
+    find: 'claim?.mysql === this.#mysql &&',
+    replace: 'claim !== undefined &&',
+    killers: GUARDS,
+  },
+  {
+    name: 'tenant-claim-lapses',
+    against: 'an object brings its drop back from another Mysql',
+    file: 'src/mysql/tenants/plan.ts',
+    find: ', ...lapsed]',
+    replace: ']',
+    killers: MODELLED,
+  },
+  {
+    name: 'tenant-definer',
+    against: 'a definer is dropped',
+    file: 'src/mysql/tenants/plan-accounts.ts',
+    find: 'if (defined.length === 0)',
+    replace: 'if (true)',
+    killers: GUARDS,
+  },
+  {
+    name: 'tenant-admitted',
+    against: "the Mysql's spec drops what an object asks for that has no account yet",
+    file: 'src/mysql/accounts/owners-guard.ts',
+    find: '!inUse.includes(ownerKey(kind, name))',
+    replace: 'true',
+    killers: REAL,
+  },
+  {
+    name: 'spec-drops-once',
+    against: 'an entry drops a later database of its name',
+    file: 'src/mysql/accounts/users.ts',
+    find: 'id && id !== before?.drops?.[field]',
+    replace: 'id',
+    killers: GUARDS,
+  },
+  {
+    name: 'spec-old-manifest',
+    against: 'a Mysql that is created anew, restored or promoted drops a database',
+    file: 'src/controller/desired/drops.ts',
+    find: 'const isEdit = hasOwnData &&',
+    replace: 'const isEdit =',
+    killers: ['src/controller/users.test.ts'],
   },
 ];

@@ -1,0 +1,23 @@
+/** Which `ensure: absent` of a Mysql's spec is a request for the data that it has (docs/design/failure-model.md). */
+import { isPromoted, type Mysql } from '../../api/mysql.ts';
+import { fieldOf } from '../../api/users.ts';
+
+/** By field: an id of the request, or '' for an entry that came before the data or with a new object. The server carries out each id once. */
+export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefined {
+  const {
+    metadata: { uid, generation = 1 },
+    spec,
+    status = {},
+  } = mysql;
+  const fields = (['databases', 'users'] as const).flatMap((list) =>
+    (spec[list] ?? []).flatMap((entry) => (entry.ensure === 'absent' ? fieldOf(list, entry) : [])),
+  );
+  if (fields.length === 0) return undefined;
+  const hasOwnData = status.bootstrap !== undefined && (!status.follow || isPromoted(mysql));
+  const isEdit = hasOwnData && (status.observedGeneration ?? generation) < generation;
+  const idOf = (field: string): string => {
+    const id = status.drops?.[field] ?? (isEdit ? `${uid} ${generation}` : '');
+    return id.startsWith(`${uid} `) ? id : '';
+  };
+  return Object.fromEntries(fields.map((field) => [field, idOf(field)]));
+}

@@ -1,0 +1,21 @@
+/** The databases and users that a Mysql's admitted MysqlDatabases ask for. The server may not have heard of an object yet. */
+import { databaseName, type MysqlDatabase, mysqlOf } from '../../api/database.ts';
+import type { Mysql } from '../../api/mysql.ts';
+import { refKey, refOf } from '../../api/names.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import { byConsent, readDatabases } from '../../kubernetes/databases.ts';
+import { ownerKey } from '../../mysql/accounts/owners.ts';
+
+export async function readNamesOfTenants(
+  mysql: Mysql,
+  cluster: Cluster,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const only = (one: MysqlDatabase) =>
+    refKey(mysqlOf(one)) === refKey(refOf(mysql)) && one.spec.ensure !== 'absent';
+  const asking = (await readDatabases(cluster, { only }, signal)) ?? [];
+  return (await byConsent(mysql, asking, cluster, signal)).admitted.flatMap((one) => [
+    ownerKey('database', databaseName(one)),
+    ...one.spec.users.flatMap(({ name, ensure }) => (ensure === 'absent' ? [] : ownerKey('user', name))),
+  ]);
+}

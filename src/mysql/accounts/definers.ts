@@ -1,0 +1,99 @@
+/** Triggers, views, routines and events run with their definer's privileges, and fail once it lacks them. */
+import type { Grant } from '../members.ts';
+import type { MemberSession } from '../sql/member.ts';
+
+/** The stored objects of one kind that one account has defined in one database. */
+export interface StoredObjects {
+  readonly database: string;
+  /** `user@host` */
+  readonly definer: string;
+  readonly kind: keyof typeof KINDS;
+  /** The first by name. */
+  readonly name: string;
+  readonly count: number;
+  /** False with SQL SECURITY INVOKER. The definer can still read their text. */
+  readonly runsAsDefiner: boolean;
+  /** `privilege`: on the database as a whole; roles and grants on tables are not counted. */
+  readonly lacks?: 'account' | 'privilege' | undefined;
+}
+
+/** `needs`: the privilege without which none of them runs. */
+const KINDS = {
+  trigger: { table: 'TRIGGERS', prefix: 'TRIGGER', security: "'DEFINER'", needs: 'TRIGGER' },
+  view: { table: 'VIEWS', prefix: 'TABLE', security: 'SECURITY_TYPE', needs: 'SELECT' },
+  routine: { table: 'ROUTINES', prefix: 'ROUTINE', security: 'SECURITY_TYPE', needs: 'EXECUTE' },
+  event: { table: 'EVENTS', prefix: 'EVENT', security: "'DEFINER'", needs: 'EVENT' },
+} as const;
+
+export async function readStoredObjects({ server }: MemberSession): Promise<StoredObjects[]> {
+  const found: StoredObjects[] = [];
+  for (const [kind, { table, prefix, security, needs }] of Object.entries(KINDS)) {
+    const isDefiner =
+      'User = LEFT(o.definer, CHAR_LENGTH(o.definer) - CHAR_LENGTH(o.at) - 1) AND Host = o.at';
+    const rows = await server.rows(`SELECT o.*, CASE
+        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${isDefiner}) THEN 'account'
+        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${isDefiner} AND ${needs}_priv = 'Y')
+          AND NOT EXISTS (SELECT 1 FROM mysql.db d WHERE ${isDefiner} AND ${needs}_priv = 'Y' AND CAST(o.db AS BINARY) LIKE d.Db) THEN 'privilege' END AS lacks
+      FROM (SELECT ${prefix}_SCHEMA AS db, DEFINER AS definer, ${security} AS security, SUBSTRING_INDEX(DEFINER, '@', -1) AS at,
+          MIN(${prefix}_NAME) AS name, COUNT(*) AS count
+        FROM information_schema.${table} WHERE DEFINER NOT LIKE 'mysql.%' GROUP BY 1, 2, 3, 4) o ORDER BY db, name`);
+    for (const row of rows)
+      found.push({
+        database: String(row.db),
+        definer: String(row.definer),
+        kind: kind as StoredObjects['kind'],
+        name: String(row.name),
+        count: Number(row.count),
+        runsAsDefiner: row.security !== 'INVOKER',
+        lacks: (row.lacks ?? undefined) as StoredObjects['lacks'],
+      });
+  }
+  return found;
+}
+
+export const definedBy = (user: string, all: readonly StoredObjects[]): StoredObjects[] =>
+  all.filter(({ definer }) => definer === `${user}@%`);
+
+/** With lower_case_table_names, the server spells it in lower case. */
+export const isIn = (database: string, objects: StoredObjects): boolean =>
+  objects.database === database || objects.database === database.toLowerCase();
+
+export const mayRun = ({ kind }: StoredObjects, grants: readonly Grant[]): boolean =>
+  grants.some(({ privileges }) => privileges.includes(KINDS[kind].needs));
+
+const DML = ['SELECT', 'INSERT', 'UPDATE', 'DELETE', 'EXECUTE'];
+const DDL = ['CREATE', 'ALTER', 'DROP', 'INDEX', 'CREATE VIEW', 'CREATE TEMPORARY TABLES'];
+/** Their text is not read. */
+const MAY_USE: Readonly<Record<StoredObjects['kind'], readonly string[]>> = {
+  view: DML,
+  trigger: [...DML, 'TRIGGER'],
+  routine: [...DML, ...DDL],
+  event: [...DML, ...DDL, 'EVENT'],
+};
+
+/** Those of one definer that may fail once it has only the grants `after`. */
+export const endangered = (
+  defined: readonly StoredObjects[],
+  before: readonly Grant[],
+  after: readonly Grant[],
+): StoredObjects[] =>
+  defined.filter((objects) => {
+    const applies = ({ on }: Grant) => on === '*.*' || isIn(on.replace(/\..*/, ''), objects);
+    const losesAny = ({ on, privileges }: Grant) => {
+      const kept = after.filter((one) => one.on === on || (applies(one) && one.on.endsWith('.*')));
+      return MAY_USE[objects.kind].some(
+        (used) => privileges.includes(used) && !kept.some((one) => one.privileges.includes(used)),
+      );
+    };
+    return objects.runsAsDefiner && before.filter(applies).some(losesAny);
+  });
+
+const MOST_NAMED = 4;
+
+export function inWords(all: readonly StoredObjects[]): string {
+  const named = all.slice(0, MOST_NAMED).map(({ kind, database, name }) => `the ${kind} ${database}.${name}`);
+  const more = all.reduce((sum, { count }) => sum + count, -named.length);
+  return `${named.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+}
+
+export const REDEFINE = 'drop these, or create them again as another user';

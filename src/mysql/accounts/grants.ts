@@ -1,0 +1,67 @@
+/** An account's privileges and limit, as statements. */
+import { isDeepStrictEqual } from 'node:util';
+import type { Grant } from '../members.ts';
+import { serverError } from '../sql/failure.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { quoteName } from '../sql/quote.ts';
+
+/** In a database's name, GRANT takes `_` and `%` for any letters, unless the server has partial_revokes. */
+export async function schemaPattern({ server }: MemberSession): Promise<(name: string) => string> {
+  const [row] = await server.rows('SELECT @@global.partial_revokes AS literal');
+  return Number(row?.literal) === 1 ? (name) => name : (name) => name.replace(/[_%]/g, '\\$&');
+}
+
+export interface Account {
+  readonly session: MemberSession;
+  /** A string literal. */
+  readonly name: string;
+  readonly grantSchema: (name: string) => string;
+}
+
+export const grantsWith = (before: readonly Grant[], grants: readonly Grant[]): readonly Grant[] => [
+  ...before,
+  ...grants.filter((grant) => !before.some((one) => isDeepStrictEqual(one, grant))),
+];
+
+export async function setLimit({ session: { server }, name }: Account, connections = 0): Promise<void> {
+  const [now] = await server.rows(
+    `SELECT max_user_connections AS most FROM mysql.user WHERE User = ${name} AND Host = '%'`,
+  );
+  if (Number(now?.most) !== connections)
+    await server.query(`ALTER USER ${name}@'%' WITH MAX_USER_CONNECTIONS ${Number(connections)}`);
+}
+
+export async function setGrants(
+  account: Account,
+  grants: readonly Grant[],
+  before: readonly Grant[],
+): Promise<void> {
+  const { server } = account.session;
+  for (const grant of grants) await server.query(`GRANT ${spelled(grant, account)} TO ${account.name}@'%'`);
+  for (const grant of noLongerIn(grants, before)) {
+    await server.query(`REVOKE ${spelled(grant, account)} FROM ${account.name}@'%'`).catch(unlessGone);
+  }
+}
+
+/** The privileges that were given and are not wanted any more, by where they hold. */
+const noLongerIn = (wanted: readonly Grant[], before: readonly Grant[]): readonly Grant[] =>
+  before.flatMap(({ privileges, on }) => {
+    const kept = new Set(wanted.filter((grant) => grant.on === on).flatMap((grant) => grant.privileges));
+    const rest = privileges.filter((privilege) => !kept.has(privilege));
+    return rest.length > 0 ? [{ privileges: rest, on }] : [];
+  });
+
+function spelled({ privileges, on }: Grant, { grantSchema }: Account): string {
+  const [database = '', table = ''] = on.split('.');
+  const where =
+    table === '*'
+      ? `${database === '*' ? '*' : quoteName(grantSchema(database))}.*`
+      : `${quoteName(database)}.${quoteName(table)}`;
+  return `${privileges.join(', ')} ON ${where}`;
+}
+
+/** ER_NONEXISTING_GRANT, ER_NONEXISTING_TABLE_GRANT: somebody has revoked it already. ER_NO_SUCH_TABLE: it went with its table. */
+const GONE: ReadonlySet<number> = new Set([1141, 1147, 1146]);
+export const unlessGone = (error: unknown): void => {
+  if (!GONE.has(serverError(error) ?? 0)) throw error;
+};

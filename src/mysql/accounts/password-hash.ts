@@ -1,0 +1,49 @@
+/** Checks a password against mysql.user.authentication_string. */
+import { hash } from 'node:crypto';
+
+/** Thousands of rounds in hexadecimal, the salt, and the digest. */
+const CACHING_SHA2 = /^\$A\$([0-9A-F]{3})\$(.{20})(.{43})$/s;
+/** A user can set its own hash, and the rounds block the event loop. MySQL's default is 5,000, or 10,000. */
+const MAX_ROUNDS = 20_000;
+
+/** Undefined: it cannot tell. */
+export function matchesHash(password: string, plugin: string, stored: Buffer): boolean | undefined {
+  const text = stored.toString('latin1');
+  if (plugin === 'mysql_native_password')
+    return text === `*${hash('sha1', hash('sha1', password, 'buffer')).toUpperCase()}`;
+  const [, thousands = '', salt = '', digest] = CACHING_SHA2.exec(text) ?? [];
+  const rounds = Number.parseInt(thousands, 16) * 1_000;
+  if (plugin !== 'caching_sha2_password' || !digest || rounds > MAX_ROUNDS) return undefined;
+  return digest === encode(shaCrypt(Buffer.from(password), Buffer.from(salt, 'latin1'), rounds));
+}
+
+const sha256 = (parts: readonly Buffer[]): Buffer => hash('sha256', Buffer.concat(parts), 'buffer');
+
+/** Unix crypt with SHA-256. Libraries cut the salt to 16 bytes as its specification says; MySQL's has 20. */
+function shaCrypt(password: Buffer, salt: Buffer, rounds: number): Buffer {
+  const alternate = sha256([password, salt, password]);
+  const byBits = [...password.length.toString(2)]
+    .reverse()
+    .map((bit) => (bit === '1' ? alternate : password));
+  let digest = sha256([password, salt, Buffer.alloc(password.length, alternate), ...byBits]);
+  const sequence = (of: Buffer, times: number) => Buffer.alloc(of.length, sha256(Array(times).fill(of)));
+  const [p, s] = [sequence(password, password.length), sequence(salt, 16 + digest.readUInt8(0))];
+  for (let round = 0; round < rounds; round += 1) {
+    const middle = [...(round % 3 ? [s] : []), ...(round % 7 ? [p] : [])];
+    digest = sha256(round % 2 ? [p, ...middle, digest] : [digest, ...middle, p]);
+  }
+  return digest;
+}
+
+const ALPHABET = './0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz';
+
+/** Crypt's base64 shuffles the bytes, and puts the low bits first. */
+function encode(digest: Buffer): string {
+  const triples = Array.from({ length: 10 }, (_, at) => [0, 10, 20].map((step) => (21 * at + step) % 30));
+  return [...triples, [31, 30]]
+    .flatMap((offsets) => {
+      const bits = offsets.reduce((sum, offset) => sum * 256 + digest.readUInt8(offset), 0);
+      return Array.from({ length: offsets.length + 1 }, (_, at) => ALPHABET[(bits >> (6 * at)) & 63]);
+    })
+    .join('');
+}

@@ -1,0 +1,46 @@
+/** What a plan is made from, and what it consists of. */
+import type { StoredObjects } from '../accounts/definers.ts';
+import type { Owner, ServerAccount } from '../accounts/owners.ts';
+import type { WantedUser } from '../members.ts';
+import type { TenantOutcome } from './port.ts';
+
+export interface PlannedAccount extends ServerAccount {
+  /** Its record comes from another group. `outdated`: it differs from that, or is missing, as after a promotion. */
+  readonly copy?: 'exact' | 'outdated' | undefined;
+}
+
+export interface ServerState {
+  readonly owners: readonly Owner[];
+  readonly databases: readonly string[];
+  readonly accounts: readonly PlannedAccount[];
+  readonly stored?: readonly StoredObjects[];
+}
+
+type OnName = 'createDatabase' | 'dropDatabase' | 'lock' | 'recreate' | 'dropUser';
+
+export type Step =
+  | { readonly do: 'own' | 'claim'; readonly owner: Owner }
+  | { readonly do: OnName; readonly name: string }
+  | { readonly do: 'revoke'; readonly name: string; readonly database: string }
+  | {
+      readonly do: 'setUser';
+      readonly user: WantedUser;
+      readonly namespace: string;
+      readonly database: string;
+      readonly retainsOld: boolean;
+    };
+
+export const each = (act: OnName, all: readonly { readonly name: string }[]): Step[] =>
+  all.map(({ name }) => ({ do: act, name }));
+
+/** With the outcome if all steps pass. */
+export interface RequestPlan extends TenantOutcome {
+  readonly id: string;
+  readonly steps: readonly Step[];
+}
+
+export interface Plan {
+  /** Rights are taken away before any are given. */
+  readonly first: readonly Step[];
+  readonly requests: readonly RequestPlan[];
+}

@@ -1,0 +1,76 @@
+/** Who has which name on the server, as a plan goes on (docs/adr/0041). No I/O. */
+import { isDeepStrictEqual } from 'node:util';
+import { OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { type Claim, type Owner, ownerKey, ownersByKey } from '../accounts/owners.ts';
+import type { Step } from './model.ts';
+import type { TenantProblem, TenantRequest, WantedTenants } from './port.ts';
+
+export const SYSTEM: Readonly<Record<Owner['kind'], RegExp>> = {
+  database: new RegExp(
+    `^(mysql|sys|(information|performance)_schema|${OWNERS_SCHEMA}|mysql_innodb_cluster_.*)$`,
+    'i',
+  ),
+  user: /^(root|mysql.*|event_scheduler)$/i,
+};
+
+/** The same text whoever has it. */
+export const taken = (field: string, name: string): TenantProblem => ({
+  reason: 'NameTaken',
+  message: `${field}: the name ${name} is not available on this Mysql: choose another one.`,
+});
+
+export class Names {
+  readonly #mysql: string;
+  readonly #owners: Map<string, Owner>;
+  readonly #reserved: ReadonlySet<string>;
+
+  constructor({ mysql, reserved }: WantedTenants, owners: readonly Owner[]) {
+    this.#mysql = mysql;
+    this.#owners = ownersByKey(owners.filter(({ namespace }) => namespace));
+    this.#reserved = new Set(
+      (['database', 'user'] as const).flatMap((kind) => reserved[kind].map((name) => ownerKey(kind, name))),
+    );
+  }
+
+  ownerOf(kind: Owner['kind'], name: string): Owner | undefined {
+    return this.#owners.get(ownerKey(kind, name));
+  }
+
+  isReserved(kind: Owner['kind'], name: string): boolean {
+    return this.#reserved.has(ownerKey(kind, name));
+  }
+
+  get databases(): readonly Owner[] {
+    return [...this.#owners.values()].filter(({ kind }) => kind === 'database');
+  }
+
+  claimOf(requests: readonly TenantRequest[]): Claim {
+    return {
+      mysql: this.#mysql,
+      objects: Object.fromEntries(requests.map((one) => [one.id, one.generation])),
+    };
+  }
+
+  /** Only the object that had it on this Mysql, by a later edit. */
+  mayDrop(kind: Owner['kind'], name: string, { id, generation }: TenantRequest): boolean {
+    const claim = this.ownerOf(kind, name)?.claim;
+    return claim?.mysql === this.#mysql && (claim.objects[id] ?? generation) < generation;
+  }
+
+  own(owner: Owner): Step[] {
+    const before = this.ownerOf(owner.kind, owner.name);
+    if (before?.namespace === owner.namespace && before.name === owner.name) return [];
+    this.#owners.set(ownerKey(owner.kind, owner.name), owner);
+    return [{ do: 'own', owner }];
+  }
+
+  claim(owner: Owner): Step[] {
+    return isDeepStrictEqual(this.ownerOf(owner.kind, owner.name)?.claim, owner.claim)
+      ? []
+      : [{ do: 'claim', owner }];
+  }
+
+  release(kind: Owner['kind'], name: string): Step[] {
+    return this.ownerOf(kind, name) ? [{ do: 'own', owner: { kind, name, namespace: '' } }] : [];
+  }
+}

@@ -1,0 +1,204 @@
+/** The steps for tenants' accounts. Several objects of a namespace may list one user. No I/O. */
+import {
+  definedBy,
+  endangered,
+  inWords,
+  isIn,
+  mayRun,
+  REDEFINE,
+  type StoredObjects,
+} from '../accounts/definers.ts';
+import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
+import type { Grant, WantedUser } from '../members.ts';
+import { each, type PlannedAccount, type RequestPlan, type ServerState, type Step } from './model.ts';
+import { type Names, SYSTEM, taken } from './names.ts';
+import type { TenantProblem, TenantRequest } from './port.ts';
+
+type Part = Partial<RequestPlan>;
+
+const fieldOf = (name: string): string => `spec.users[${name}]`;
+const accessTo = (database: string, account: PlannedAccount | undefined) =>
+  account?.databases?.find((one) => one.database === database);
+const keptFor = (objects: readonly StoredObjects[], name: string): TenantProblem => ({
+  reason: 'Refused',
+  message: `The user ${name} keeps its privileges, as it is the definer of ${inWords(objects)}: ${REDEFINE}.`,
+});
+
+export class AccountPlanner {
+  readonly #names: Names;
+  readonly #tenants: readonly PlannedAccount[];
+  readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
+  readonly #stored: readonly StoredObjects[];
+  /** By the users that may log in: the requests that list each, oldest first. */
+  readonly #listing = new Map<string, readonly TenantRequest[]>();
+  /** Access that no object lists any more, and that stored objects need. */
+  readonly #kept: { name: string; database: string; objects: readonly StoredObjects[] }[] = [];
+  readonly #revoked: Step[] = [];
+
+  /** `served`: the requests that have their database, oldest first. */
+  constructor(served: readonly TenantRequest[], { accounts, stored = [] }: ServerState, names: Names) {
+    this.#names = names;
+    this.#stored = stored;
+    this.#tenants = accounts.filter(({ namespace }) => namespace);
+    this.#accounts = Map.groupBy(accounts, ({ name }) => ownerKey('user', name));
+    for (const request of served) {
+      const { namespace, users, untouched } = request;
+      for (const name of [...untouched, ...users.flatMap((one) => (one.password ? one.name : []))])
+        if (this.#mayHave(name, namespace)) this.#listing.set(name, [...this.#requestsFor(name), request]);
+    }
+    for (const account of this.#tenants) if (this.#mayLogIn(account)) this.#dropUnlistedAccess(account);
+  }
+
+  /** A locked account keeps its privileges, so what it has defined goes on working. */
+  restrictions(): Step[] {
+    const unwanted = this.#tenants.filter(
+      (one) => !one.isLocked && (!this.#mayLogIn(one) || one.copy === 'outdated'),
+    );
+    const leftOver = this.#tenants.filter(
+      (one) => one.namespace === FORMER_OWNER && this.#listing.has(one.name),
+    );
+    const outdated = this.#tenants.filter(({ copy }) => copy === 'outdated');
+    return [
+      ...each('lock', unwanted),
+      ...each('dropUser', leftOver),
+      ...each('recreate', outdated),
+      ...this.#revoked,
+    ];
+  }
+
+  plan(request: TenantRequest): RequestPlan {
+    const parts = request.users.map((user) =>
+      user.password === undefined ? this.#drop(user.name, request) : this.#set(user, request),
+    );
+    if (!request.absent) parts.push(...this.#keptAccess(request), { trouble: this.#brokenObjects(request) });
+    return {
+      id: request.id,
+      steps: parts.flatMap(({ steps = [] }) => steps),
+      users: parts.flatMap(({ users = [] }) => users),
+      notes: parts.flatMap(({ notes = [] }) => notes),
+      trouble: parts.find(({ trouble }) => trouble)?.trouble,
+    };
+  }
+
+  #requestsFor(name: string): readonly TenantRequest[] {
+    return this.#listing.get(name) ?? [];
+  }
+
+  #accountOf(name: string): PlannedAccount | undefined {
+    return this.#accounts.get(ownerKey('user', name))?.find(({ namespace }) => namespace);
+  }
+
+  #mayLogIn({ name, namespace }: PlannedAccount): boolean {
+    return this.#requestsFor(name)[0]?.namespace === namespace;
+  }
+
+  #owns(namespace: string | undefined, { database }: { readonly database: string }): boolean {
+    return this.#names.ownerOf('database', database)?.namespace === namespace;
+  }
+
+  /** Not beside an account of that name at another host or in another case. Nor the definer of others' objects, which could read them. */
+  #mayHave(name: string, namespace: string): boolean {
+    const holder = this.#names.ownerOf('user', name) ?? this.#requestsFor(name)[0];
+    const isAvailable = holder
+      ? holder.namespace === namespace
+      : !this.#names.isReserved('user', name) &&
+        definedBy(name, this.#stored).every((one) => this.#owns(namespace, one));
+    const isOthers = this.#accounts
+      .get(ownerKey('user', name))
+      ?.some((one) => (one.namespace !== namespace && one.namespace !== FORMER_OWNER) || one.name !== name);
+    return isAvailable && !isOthers && !SYSTEM.user.test(name);
+  }
+
+  #endangered(name: string, database: string, after: readonly Grant[]): StoredObjects[] {
+    const before = accessTo(database, this.#accountOf(name))?.grants ?? [];
+    return endangered(definedBy(name, this.#stored), before, after);
+  }
+
+  #dropUnlistedAccess({ name, namespace, databases = [] }: PlannedAccount): void {
+    for (const { database } of databases.filter((one) => this.#owns(namespace, one))) {
+      if (this.#requestsFor(name).some((one) => one.database === database)) continue;
+      const objects = this.#endangered(name, database, []);
+      if (objects.length > 0) this.#kept.push({ name, database, objects });
+      else this.#revoked.push({ do: 'revoke', name, database });
+    }
+  }
+
+  /** The database's own object may be gone, so those that list the user tell of it too. */
+  #keptAccess(request: TenantRequest): Part[] {
+    return this.#kept.map(({ name, database, objects }): Part => {
+      const trouble = keptFor(objects, name);
+      if (database === request.database) return { trouble };
+      return this.#requestsFor(name).includes(request) ? { notes: [trouble.message] } : {};
+    });
+  }
+
+  #set(asked: WantedUser, request: TenantRequest): Part {
+    const { name } = asked;
+    const { namespace, database } = request;
+    const requests = this.#requestsFor(name);
+    if (!requests.includes(request)) return { trouble: taken(fieldOf(name), name) };
+    const account = this.#accountOf(name);
+    const leader = requests.find((one) => accessTo(one.database, account)) ?? requests[0] ?? request;
+    if (leader.users.find((one) => one.name === name)?.password !== asked.password) {
+      const message = `${fieldOf(name)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
+      return { trouble: { reason: 'NameTaken', message } };
+    }
+    const access = accessTo(database, account);
+    const objects = this.#endangered(name, database, asked.grants);
+    const isKept = objects.length > 0;
+    const user = isKept ? { ...asked, grants: access?.grants ?? [], digest: `${asked.digest} kept` } : asked;
+    const claim = this.#names.claimOf(requests);
+    const owner: Owner = { kind: 'user', name, namespace, claim };
+    // the password of a restored account may have been rotated away since
+    const before = this.#names.ownerOf('user', name)?.claim;
+    const retainsOld = before ? before.mysql === claim.mysql : !account?.copy;
+    const steps = this.#names.own(owner);
+    if (access?.provenDigest !== user.digest || account?.isLocked)
+      steps.push({ do: 'setUser', user, namespace, database, retainsOld });
+    steps.push(...this.#names.claim(owner));
+    return { steps, users: [name], trouble: isKept ? keptFor(objects, name) : undefined };
+  }
+
+  #drop(name: string, request: TenantRequest): Part {
+    const { namespace, database, absent } = request;
+    if (this.#listing.has(name) || this.#names.ownerOf('user', name)?.namespace !== namespace) return {};
+    const account = this.#accountOf(name);
+    const stays = `The user ${name} is locked but not dropped, as`;
+    if (!this.#names.mayDrop('user', name, request)) {
+      const note = `${stays} this object did not have it on this Mysql: to drop it, set ensure to present, wait for Ready, and set it to absent.`;
+      return account ? { notes: [note] } : {};
+    }
+    const defined = definedBy(name, this.#stored).filter((one) => !(absent && isIn(database, one)));
+    if (defined.length === 0)
+      return { steps: [...each('dropUser', account ? [account] : []), ...this.#names.release('user', name)] };
+    const own = defined.filter((one) => this.#owns(namespace, one));
+    if (own.length === 0) return { notes: [`${stays} it is a definer in somebody else's database.`] };
+    const message = `${stays} it is the definer of ${inWords(own)}: ${REDEFINE}.`;
+    return absent ? { notes: [message] } : { trouble: { reason: 'Refused', message } };
+  }
+
+  /** After a hand-over, or a drop by SQL. Tenants' accounts are judged as the plan leaves them. */
+  #brokenObjects(request: TenantRequest): TenantProblem | undefined {
+    const isBroken = (objects: StoredObjects): boolean => {
+      const name = objects.definer.replace(/@%$/, '');
+      const account = this.#accountOf(name);
+      const isListed = this.#requestsFor(name).includes(request);
+      const asked = isListed && request.users.find((one) => one.name === name);
+      if (!asked && !account) return objects.lacks === 'account';
+      const recorded = accessTo(request.database, account);
+      if (recorded && account?.namespace !== request.namespace) return true;
+      const coming = asked ? asked.grants : account?.copy === 'outdated' ? recorded?.grants : [];
+      return objects.lacks !== undefined && !mayRun(objects, coming ?? []);
+    };
+    const broken = this.#stored.filter(
+      (one) => isIn(request.database, one) && one.runsAsDefiner && isBroken(one),
+    );
+    const [first] = broken;
+    return (
+      first && {
+        reason: 'DefinerMissing',
+        message: `The definer of ${inWords(broken)} does not exist, or lacks the privileges (${first.definer}): ${REDEFINE}.`,
+      }
+    );
+  }
+}

@@ -1,0 +1,25 @@
+/** Reads what a plan is made from. */
+import { readStoredObjects } from '../accounts/definers.ts';
+import { readAccounts, readOwners } from '../accounts/owners.ts';
+import type { MemberSession } from '../sql/member.ts';
+import type { PlannedAccount, ServerState } from './model.ts';
+
+export async function readState(session: MemberSession, group: string): Promise<ServerState> {
+  const owners = await readOwners(session);
+  const live = await readAccounts(session);
+  const accounts = live.map((one): PlannedAccount => {
+    if (!one.record || one.record.group === group) return one;
+    return { ...one, copy: one.record.fingerprint === one.fingerprint ? 'exact' : 'outdated' };
+  });
+  // a follower replicates the records, but not the accounts
+  const existing = new Set(live.flatMap(({ name, record }) => (record ? name : [])));
+  for (const { name, namespace, record } of owners)
+    if (record && record.group !== group && !existing.has(name))
+      accounts.push({ name, namespace, isLocked: true, databases: record.databases, copy: 'outdated' });
+  return {
+    owners,
+    accounts,
+    databases: (await session.server.rows('SHOW DATABASES')).map((row) => String(row.Database)),
+    stored: await readStoredObjects(session),
+  };
+}

@@ -1,0 +1,46 @@
+/** Tenants on a volume that is full. */
+import assert from 'node:assert/strict';
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, describe, test } from 'node:test';
+import { eventually } from '../../support/eventually.ts';
+import type { Pod } from '../support/pod.ts';
+import { noTmpfs, SmallVolume } from '../support/small-volume.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
+
+describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
+  let pod: Pod;
+  let volume: SmallVolume;
+  after(() => volume?.[Symbol.dispose]());
+  const { apply, connect } = withTenants((its) => {
+    pod = its;
+    volume = new SmallVolume(join(pod.folder, 'volume'), 400);
+  });
+  const leaveFree = (bytes: number) =>
+    appendFileSync(join(volume.path, 'filler'), Buffer.alloc(volume.freeBytes - bytes));
+  const short = { mayWrite: 'ifRoom' } as const;
+
+  test('are locked and dropped while commits pass', async () => {
+    const { logins } = await apply([live('a/banned'), live('a/filler')]);
+    await pod.sql("CREATE TABLE filler.t SELECT REPEAT('x', 1e6) AS v");
+    leaveFree(2 ** 20);
+    await apply([live('a/filler', { ensure: 'absent' })], {}, short);
+    await assert.rejects(connect(logins[0]), { errno: 3118 });
+    assert.deepEqual(await pod.sql("SHOW DATABASES LIKE 'filler'"), []);
+  });
+
+  test('lose their sessions once commits hang, and the others can still log in', async () => {
+    const staying = live('b/reader');
+    const { logins } = await apply([live('a/unwanted'), staying]);
+    const client = await connect(logins[0]);
+    leaveFree(0);
+    await eventually(
+      'the wait for room is noticed',
+      40,
+      async () => !(await apply([staying], {}, short)).isComplete,
+    );
+    await assert.rejects(client.query('SELECT 1'), { fatal: true });
+    await (await connect(logins[1])).query('USE reader');
+    await pod.kill();
+  });
+});

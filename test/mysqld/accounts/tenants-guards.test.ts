@@ -1,0 +1,224 @@
+/** What keeps old requests, changed accounts and greedy tenants from doing harm, on a real server. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { matchesHash } from '../../../src/mysql/accounts/password-hash.ts';
+import { eventually } from '../../support/eventually.ts';
+import { type Pod, sqlAs } from '../support/pod.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
+
+const absent = { ensure: 'absent' } as const;
+const define = (database: string) => [
+  `USE ${database}`,
+  'CREATE TABLE t (n INT)',
+  'CREATE TRIGGER b BEFORE INSERT ON t FOR EACH ROW SET NEW.n = 1',
+  'CREATE VIEW w AS SELECT n FROM t',
+];
+
+describe('the guards of accounts and databases', { skip: noTenants }, () => {
+  let pod: Pod;
+  const { apply, connect, refusedOfSpec } = withTenants((its) => {
+    pod = its;
+  });
+  const exists = async (name: string) => (await pod.sql(`SHOW DATABASES LIKE '${name}'`)).length > 0;
+  const assertWorks = async (database: string) =>
+    assert.deepEqual(
+      await pod.sql(`INSERT ${database}.t VALUES (0)`, `SELECT DISTINCT n FROM ${database}.w`),
+      [{ n: 1 }],
+    );
+  const loginOf = async (...request: Parameters<typeof apply>) =>
+    (await apply(...request)).logins[0] ?? assert.fail();
+  const run = ({ name, password = '' }: Awaited<ReturnType<typeof loginOf>>, ...statements: string[]) =>
+    sqlAs(name, password, pod.port, statements);
+
+  test('a table without claims gets them, and its tenants notice nothing', async () => {
+    const object = live('a/early');
+    const client = await connect(await loginOf([object]));
+    await pod.sql('ALTER TABLE mysql_operator.owners DROP claim');
+    const [{ account } = {}] = await pod.sql("SELECT account FROM mysql_operator.owners WHERE kind = 'user'");
+    assert.equal(
+      Object.keys(account as object)
+        .sort()
+        .join(),
+      'database,digest,fingerprint,grants,group,hasLoggedIn,pattern',
+    );
+    for (const mayWrite of [false, true])
+      assert.deepEqual((await apply([object], {}, { mayWrite })).reasons, ['Ready']);
+    await client.query('SELECT 1');
+    await apply([live('a/early', absent)]);
+    assert.equal(await exists('early'), false);
+  });
+
+  test('neither an earlier generation of the object nor a request on a copy drops', async () => {
+    const earlier = live('a/copied', absent);
+    await apply([live('a/copied')]);
+    assert.deepEqual((await apply([earlier])).reasons, ['DropRefused']);
+    assert.deepEqual((await apply([live('a/copied', absent)], {}, { mysql: 'restore' })).reasons, [
+      'DropRefused',
+    ]);
+    assert.ok(await exists('copied'));
+  });
+
+  test('an entry of the spec drops once, and not with a new Mysql', async () => {
+    const spec = (other: string) => ({
+      databases: [{ name: 'once', ...absent }],
+      users: [{ name: 'once', ...absent }, { name: other }],
+    });
+    const create = () => pod.sql('CREATE DATABASE once', 'CREATE USER once');
+    const both = ['spec.databases[once]', 'spec.users[once]'];
+    await create();
+    assert.deepEqual([await refusedOfSpec(spec('x'), { isNew: true }), await exists('once')], [both, true]);
+    await refusedOfSpec({});
+    assert.deepEqual([await refusedOfSpec(spec('x')), await exists('once')], [[], false]);
+    await create();
+    for (const other of ['y', 'z'])
+      assert.deepEqual([await refusedOfSpec(spec(other)), await exists('once')], [both, true]);
+  });
+
+  test("the server's hashes are recognised", async () => {
+    await pod.sql('CREATE USER hashed');
+    for (const password of ['a', 'é ü', 'x'.repeat(32), 'y'.repeat(33), 'z'.repeat(256)]) {
+      const [{ plugin, hex } = {}] = await pod.sql(
+        `ALTER USER hashed IDENTIFIED BY '${password}'`,
+        "SELECT plugin, HEX(authentication_string) AS hex FROM mysql.user WHERE User = 'hashed'",
+      );
+      const matches = (text: string) => matchesHash(text, String(plugin), Buffer.from(String(hex), 'hex'));
+      assert.deepEqual([password, 'b'].map(matches), [true, false]);
+    }
+  });
+
+  test('a rotation after a revert keeps the password in use, and one on a copy keeps none', async () => {
+    const version = (passwordVersion: number, mysql?: string) =>
+      loginOf(
+        [live('a/reverted', { users: [{ name: 'reverted', passwordVersion }] })],
+        {},
+        { ...(mysql && { mysql }) },
+      );
+    const [, second, first, third] = [await version(1), await version(2), await version(1), await version(3)];
+    await run(first);
+    await assert.rejects(run(second), { errno: 1045 });
+    const restored = await version(5, 'restore');
+    for (const old of [first, third]) await assert.rejects(run(old), { errno: 1045 });
+    await version(6, 'restore');
+    await run(restored);
+  });
+
+  test('the same holds for a user of the spec', async () => {
+    const users = [{ name: 'declared', passwordSecret: { name: 'vault' } }];
+    const logIn = (password: string) => sqlAs('declared', password, pod.port, []);
+    for (const password of ['one', 'two', 'one', 'three']) await refusedOfSpec({ users }, { password });
+    await logIn('one');
+    await assert.rejects(logIn('two'), { errno: 1045 });
+    await refusedOfSpec({ users, restore: { name: 'source' } as never }, { password: 'five' });
+    for (const old of ['one', 'three']) await assert.rejects(logIn(old), { errno: 1045 });
+  });
+
+  test('a definer is neither lowered nor dropped nor given to another team, until its objects are gone', async () => {
+    const team = (change: object) => live('a/def', { users: [{ name: 'def', ...change }, { name: 'heir' }] });
+    const other = live('b/rival', { users: [{ name: 'def' }] });
+    const login = await loginOf([team({})]);
+    await run(login, ...define('def'));
+    for (const change of [{ access: 'readWrite' }, absent]) {
+      const { reasons, text } = await apply([team(change), other]);
+      assert.deepEqual(reasons, ['Refused', 'NameTaken']);
+      assert.match(text, /definer of the trigger def\.b/);
+      await assertWorks('def');
+    }
+    await assert.rejects(run(login), { errno: 3118 });
+    await pod.sql('DROP TRIGGER def.b', 'DROP VIEW def.w');
+    assert.deepEqual((await apply([team(absent), other])).reasons, ['Ready', 'Ready']);
+  });
+
+  test('nor is a definer of the spec, which can be declared again', async () => {
+    const user = (more: object) =>
+      refusedOfSpec({ databases: [{ name: 'own' }], users: [{ name: 'own', ...more }] });
+    await user({ owner: ['own'] });
+    await sqlAs('own', 'made', pod.port, define('own'));
+    assert.deepEqual(await user({ readWrite: ['own'] }), ['spec.users[own].grants']);
+    assert.deepEqual(await user(absent), ['spec.users[own]']);
+    await assertWorks('own');
+    await assert.rejects(sqlAs('own', 'made', pod.port, []), { errno: 3118 });
+    await pod.sql('DROP TRIGGER own.b');
+    assert.deepEqual(await user({ readWrite: ['own'] }), []);
+    await assert.rejects(sqlAs('own', 'made', pod.port, ['DROP TABLE own.t']), { errno: 1142 });
+  });
+
+  test('a definer that only the source had is created, locked', async () => {
+    await run(await loginOf([live('a/la_te')]), ...define('la_te'));
+    await pod.sql(
+      'DROP USER la_te',
+      "UPDATE mysql_operator.owners SET account = JSON_SET(account, '$.group', 'source') WHERE name = 'la_te'",
+    );
+    assert.deepEqual((await apply([live('a/la_te', { users: [{ name: 'later' }] })])).reasons, ['Ready']);
+    await assertWorks('la_te');
+    assert.deepEqual(await pod.sql("SELECT account_locked AS locked FROM mysql.user WHERE User = 'la_te'"), [
+      { locked: 'Y' },
+    ]);
+  });
+
+  test('objects that a hand-over breaks are named, and a missing definer is no free name', async () => {
+    await run(await loginOf([live('a/gift')]), ...define('gift'));
+    await pod.sql('CREATE DEFINER = ghost PROCEDURE gift.p() DO 1');
+    const { reasons, text } = await apply([live('b/gift', { users: [{ name: 'taker' }] }), live('c/ghost')], {
+      sharing: { handOver: [{ database: 'gift', namespace: 'b' }] },
+    });
+    assert.deepEqual(reasons, ['DefinerMissing', 'NameTaken']);
+    assert.match(text, /the trigger gift\.b, the view gift\.w, the routine gift\.p/);
+  });
+
+  test('a user has each database as its object says, and loses only that one', async () => {
+    const of = (name: string, access = 'owner', more = {}) =>
+      live(`a/${name}`, { users: [{ name: 'many', access }], ...more });
+    const login = await loginOf([of('m1'), of('m2'), of('m3', 'readOnly')]);
+    await run(login, ...define('m1'), ...define('m2'), 'USE m3');
+    await assert.rejects(run(login, 'CREATE TABLE m3.t (n INT)'), { errno: 1142 });
+    assert.match((await apply([of('m1')])).text, /keeps its privileges.*trigger m2\.b/);
+    await assertWorks('m2');
+    await apply([of('m1'), of('m2')]);
+    await apply([of('m1'), of('m2', 'owner', absent)]);
+    assert.deepEqual((await apply([of('m1'), live('b/m2')])).reasons, ['Ready', 'Ready']);
+    for (const name of ['m2', 'm3']) await assert.rejects(run(login, `USE ${name}`), { errno: 1044 });
+    await run(login, 'INSERT m1.t VALUES (0)');
+  });
+
+  test('a named lock of a tenant holds up nothing', async () => {
+    const login = await loginOf([live('a/locker')]);
+    await (await connect(login)).query("DO GET_LOCK('mysql_operator.tenants', 0)");
+    assert.deepEqual((await apply([live('b/waiter')])).reasons, ['Ready']);
+    await assert.rejects(run(login), { errno: 3118 });
+  });
+
+  test('a drop behind a prepared XA transaction says so, and leaves no work that would keep anything awake', async () => {
+    const xa = ["XA START 'x'", 'INSERT xa.t VALUES (1)', "XA END 'x'", "XA PREPARE 'x'"];
+    await run(await loginOf([live('a/xa')]), 'CREATE TABLE xa.t (n INT)', ...xa);
+    const objects = [live('a/xa', absent)];
+    const { reasons, text, isComplete } = await apply(objects);
+    assert.deepEqual([reasons, isComplete], [['Pending'], true]);
+    assert.match(text, /prepared XA transaction/);
+    await pod.sql("XA ROLLBACK 'x'");
+    await apply(objects);
+    assert.equal(await exists('xa'), false);
+  });
+
+  test('a limit applies to a tenant that has all connections', async () => {
+    const objects = [live('a/greedy'), live('b/modest')];
+    const {
+      logins: [greedy, modest = assert.fail()],
+    } = await apply(objects);
+    await pod.sql('SET GLOBAL max_connections = 20');
+    for (let count = 0; count < 20; count += 1) await connect(greedy).catch(() => undefined);
+    await assert.rejects(run(modest), { errno: 1040 });
+    await eventually('both are served', 30, async () => {
+      const { reasons } = await apply(
+        objects,
+        { sharing: { perNamespace: { maxConnections: 3 } } },
+        { surplus: true },
+      );
+      assert.deepEqual(reasons, ['Ready', 'Ready']);
+    });
+    await run(modest);
+    assert.equal(
+      (await pod.sql("SELECT 1 FROM performance_schema.threads WHERE PROCESSLIST_USER = 'greedy'")).length,
+      3,
+    );
+  });
+});

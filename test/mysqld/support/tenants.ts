@@ -1,0 +1,123 @@
+/** One real server for the tests of a suite, with the `Tenants` port and `setUsers` on it. */
+import assert from 'node:assert/strict';
+import { after, afterEach, before } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import type { MysqlDatabase } from '../../../src/api/database.ts';
+import type { MysqlSpec } from '../../../src/api/mysql.ts';
+import { dropsOf } from '../../../src/controller/desired/drops.ts';
+import { newSecret } from '../../../src/controller/desired/secret.ts';
+import { requestedUsers } from '../../../src/controller/desired/users.ts';
+import { tenantsOf, wantedTenants } from '../../../src/controller/sharing/wanted.ts';
+import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
+import type { MayWrite, Tenants } from '../../../src/mysql/tenants/port.ts';
+import { aDatabase } from '../../support/databases.ts';
+import { eventually } from '../../support/eventually.ts';
+import { aMysql } from '../../support/settings.ts';
+import { ACCESS, answers, Machine, membersOf } from './group.ts';
+import { noMysqld, without } from './installation.ts';
+import { connectAs, type Pod } from './pod.ts';
+import { answerOf } from './tables.ts';
+
+export const noTenants = noMysqld || without('attributes of accounts', '8.0.21');
+const signal = () => AbortSignal.timeout(60_000);
+
+let generation = 0;
+
+/** Each call is a later edit of the object at that path. */
+export function live(path: string, spec: object = {}, age = 0) {
+  const object = aDatabase(path, spec);
+  const metadata = {
+    ...object.metadata,
+    uid: path,
+    generation: ++generation,
+    creationTimestamp: new Date(age).toISOString(),
+  };
+  return { ...object, metadata } as MysqlDatabase;
+}
+
+export function withTenants(beforeStart: (pod: Pod) => void) {
+  let machine: Machine;
+  let pod: Pod;
+  let real: Tenants;
+  const open: Connection[] = [];
+  before(async () => {
+    machine = await Machine.create();
+    pod = await machine.prepared(0);
+    beforeStart(pod);
+    pod.start();
+    await answers(pod);
+    await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '', standalone: true }, signal());
+    await eventually('it takes writes', 60, async () => !(await answerOf(pod)).superReadOnly);
+    real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
+  });
+  afterEach(() => {
+    for (const client of open.splice(0)) client.destroy();
+  });
+  after(() => machine?.[Symbol.asyncDispose]());
+
+  /** Until it writes no more. Returns each object's reason, and the logins that it would publish. */
+  async function apply(
+    objects: readonly MysqlDatabase[],
+    spec: Partial<MysqlSpec> = {},
+    { port = real, mysql = 'mysql-uid', mayWrite = true as MayWrite, surplus = false } = {},
+  ) {
+    const wanted = {
+      ...wantedTenants(aMysql(spec), tenantsOf(aMysql(spec), objects, new Map(), 'key')),
+      mysql,
+    };
+    for (let round = 0; round < 20; round += 1) {
+      const { outcomes, hasWritten, unwanted, isComplete } = await port.apply(
+        pod.member,
+        ACCESS,
+        wanted,
+        mayWrite,
+        signal(),
+      );
+      await port.endSessions(pod.member, ACCESS, '', signal(), { unwanted, surplus });
+      if (hasWritten || outcomes.size < objects.length) continue;
+      const logins = wanted.requests.flatMap(({ id, namespace, database, users }) =>
+        users
+          .filter(({ name }) => outcomes.get(id)?.users.includes(name))
+          .map((user) => ({ ...user, namespace, database })),
+      );
+      return {
+        logins,
+        isComplete,
+        text: [...outcomes.values()]
+          .flatMap(({ trouble, notes = [] }) => [trouble?.message, ...notes])
+          .join(' '),
+        reasons: wanted.requests.map(({ id }) => outcomes.get(id)?.trouble?.reason ?? 'Ready'),
+      };
+    }
+    return assert.fail('it keeps writing');
+  }
+  type Login = Awaited<ReturnType<typeof apply>>['logins'][number];
+  async function connect(login: Login | undefined) {
+    const client = await connectAs(login?.name ?? assert.fail(), login?.password ?? '', pod.port);
+    open.push(client.on('error', () => undefined));
+    return client;
+  }
+  let status = {};
+  /** Each call is an edit of a Mysql that has served, unless `isNew`. */
+  const refusedOfSpec = async (
+    spec: Partial<MysqlSpec>,
+    { isNew = false, password = 'made', inUse = [] as string[] } = {},
+  ) => {
+    const metadata = { ...aMysql().metadata, generation: ++generation };
+    const mysql = { ...aMysql(spec), metadata, status: isNew ? {} : status };
+    status = { bootstrap: {}, observedGeneration: generation, drops: dropsOf(mysql) };
+    const { wanted } =
+      requestedUsers(
+        mysql,
+        newSecret(mysql, () => password),
+        () => false,
+      ) ?? assert.fail();
+    await membersOf(pod).setUsers(pod.member, ACCESS, { ...wanted, inUse }, signal());
+    return eventually('it is done', 60, async () => {
+      const { users } = await answerOf(pod);
+      return users?.digest === wanted.digest && Object.keys(users.refused).sort();
+    });
+  };
+
+  return { apply, connect, refusedOfSpec };
+}
