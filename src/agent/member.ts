@@ -9,6 +9,7 @@ import { configPort, settingsPort } from './adapters/config/port.ts';
 import { crashesPort } from './adapters/crashes.ts';
 import { eventsPort } from './adapters/events/events.ts';
 import { followPort } from './adapters/follow/port.ts';
+import { tenantsPort } from './adapters/follow/tenants.ts';
 import { handoverPort } from './adapters/handover.ts';
 import { hangPort } from './adapters/hang.ts';
 import { idlePort } from './adapters/idle.ts';
@@ -49,6 +50,7 @@ import { limitingTransactions } from './tasks/config/transaction-limit.ts';
 import { reportingCrashes } from './tasks/crashes.ts';
 import { managingEvents } from './tasks/events/events.ts';
 import { following } from './tasks/follow/task.ts';
+import { lockingTenants } from './tasks/follow/tenants.ts';
 import { handingOver } from './tasks/handover.ts';
 import { restartingIfHung } from './tasks/hang.ts';
 import { watchingIdle } from './tasks/idle.ts';
@@ -122,6 +124,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     comparison: afterTakeover(comparing(context, comparingPort(pod))),
     idle: watchingIdle(context, idlePort(pod)),
     follow: afterTakeover(following(context, followPort(pod))),
+    tenants: afterTakeover(lockingTenants(context, tenantsPort(pod))),
     timeZones: afterTakeover(confirmingTimeZones(context, timeZonesPort(pod))),
     events: afterTakeover(managingEvents(context, eventsPort(pod))),
     peers: afterTakeover(aligningPeers(context, peersPort(pod))),

@@ -5,6 +5,7 @@
 
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
 import { PASSWORD_PLUGINS, USER_ACCOUNTS } from '../mysql/source/providers.ts';
+import { lockTenants, readTenants } from '../mysql/source/tenants.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
 import { type GrantRow, readRows, sharedTable, writeRows } from './grant-tables.ts';
 import { someOf } from './outcome.ts';
@@ -51,8 +52,11 @@ export async function copyAccounts(
   }
   const locked = await copyAsLocked(source, target);
   const lost = [...(await copyDynamicPrivileges(source, target)), ...(await rolesLeftOut(source))];
+  const tenants = await readTenants(source);
   await source.query('COMMIT', QUERY_TIMEOUT);
   await target.query('FLUSH PRIVILEGES', QUERY_TIMEOUT);
+  // adopt.sh knows only the tenants in the copied rows, which are older than these accounts
+  if (tenants.length > 0) await target.query(lockTenants(tenants), QUERY_TIMEOUT);
   for (const grant of lost) say(`a privilege was not granted: ${grant}`);
   return [
     ...(locked.length > 0 ? [`Locked, as they have no password that works here: ${someOf(locked)}.`] : []),

@@ -4,6 +4,7 @@
  */
 
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { readTenants } from '../source/tenants.ts';
 import { LOCAL_HOSTS } from '../sql/local-account.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
@@ -71,6 +72,10 @@ async function digestQuery(sessions: readonly Queryable[]): Promise<string> {
     FROM (${selects.join(' UNION ALL ')}) AS grants WHERE who NOT IN (${OWN_ACCOUNTS.map(quoteText)}) GROUP BY who`;
 }
 
+/** A tenant that this group has not set yet. On a follower, each member may lock it at another time. */
+const IS_COPIED_TENANT =
+  "@@global.read_only AND NOT account->>'$.group' <=> @@global.group_replication_group_name";
+
 const ROUNDS = 3;
 const ROUND_PAUSE_MS = 500;
 
@@ -80,7 +85,10 @@ export async function compareAccounts(
   sleep: (milliseconds: number) => Promise<unknown>,
 ): Promise<AccountOutcome[]> {
   const query = await digestQuery([servers.original, ...servers.copies].map(({ db }) => db));
-  let suspects = [...(await mismatches(servers, query))];
+  const copied = new Set(
+    (await readTenants(servers.original.db, IS_COPIED_TENANT)).map((user) => `${user}@%`),
+  );
+  let suspects = [...(await mismatches(servers, query))].filter(([, { account }]) => !copied.has(account));
   const changing = new Set<string>();
   for (let round = 1; round < ROUNDS && suspects.length > 0; round++) {
     await sleep(ROUND_PAUSE_MS);

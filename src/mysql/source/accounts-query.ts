@@ -139,6 +139,8 @@ export interface Accounts {
   readonly all: ReadonlyMap<string, Account>;
   /** The dynamic privileges that any account of the server has. root has all that it knows. */
   readonly privileges: ReadonlyMap<number, string>;
+  /** The keys of those that belong to MysqlDatabases. */
+  readonly tenants?: ReadonlySet<string>;
 }
 
 const ACCOUNT_LINE = /^([01])([01])([01])\|([0-9A-Z,]+)\|(\[[-\d, ]*\])\|([0-9A-F]*)\|(.*)$/s;

@@ -21,6 +21,19 @@ test('an account that is new, gone, locked or changed is named with what differs
   );
 });
 
+test("a tenant's account is no difference, unless the source has given its name to somebody else", () => {
+  const locked = { isLocked: true };
+  const theirs = {
+    ...accountsOf({ kept: {}, late: {}, reused: {} }),
+    tenants: new Set(['kept@%', 'late@%']),
+  };
+  const ours = accountsOf({ kept: locked, gone: locked, reused: locked });
+  assert.deepEqual(
+    differingAccounts(theirs, { ...ours, tenants: new Set(ours.all.keys()) }, true).map(({ name }) => name),
+    ['reused@%'],
+  );
+});
+
 test('a difference has another version when the rights or limits on the source change, but not the passwords', () => {
   const versionWith = (there: Described) =>
     differingAccounts(accountsOf({ a: there }), accountsOf({}), true)[0]?.version;

@@ -123,6 +123,8 @@ class Comparison {
 export function differingAccounts(theirs: Accounts, ours: Accounts, resolvesNames: boolean): Difference[] {
   const comparison = new Comparison(theirs, ours, resolvesNames);
   return [...new Set(theirs.all.keys()).union(ours.all)].sort().flatMap((name): Difference[] => {
+    // the reconciler sets a tenant's account after the promotion, or leaves it locked if the source has none
+    if ((theirs.all.has(name) ? theirs : ours).tenants?.has(name)) return [];
     const difference = comparison.differenceOf(name);
     return difference ? [{ kind: 'account', name, ...difference, version: comparison.versionOf(name) }] : [];
   });

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { readyOf } from '../../../src/api/database.ts';
 import { conditionOf } from '../../../src/api/mysql.ts';
-import { ANNOTATION } from '../../../src/api/names.ts';
 import { textIn } from '../../../src/api/secrets.ts';
 import { aDatabase, aNamespace } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -81,12 +80,6 @@ describe('the tenants of a Mysql that is copied', { skip: noSite }, () => {
     await ask('a', 'copy', 'Ready');
     await site.patch('db', { readOnly: true });
     await site.patch('standby', { follow: { promote: true } });
-    const id = await eventually(
-      'the account differs',
-      90,
-      async () => (await site.mysql('standby')).status?.follow?.comparison?.id ?? false,
-    );
-    await site.kubectl(['annotate', 'mysql', 'standby', `${ANNOTATION.acceptDifferences}=${id}`]);
     await site.until('standby', 'Healthy');
     await assertStillOwned('standby');
   });

@@ -39,6 +39,11 @@ const ACCOUNTS = [
   'GRANT SELECT (pin), INSERT ON d.secret TO app',
   'GRANT EXECUTE ON PROCEDURE d.p TO app',
   'GRANT XA_RECOVER_ADMIN ON *.* TO app',
+  // a tenant whose record is newer than the copied rows
+  "CREATE USER tenant IDENTIFIED BY 'pw'",
+  'CREATE DATABASE mysql_operator',
+  'CREATE TABLE mysql_operator.owners (kind CHAR(8), name CHAR(64) PRIMARY KEY, account JSON) CHARSET ascii',
+  "INSERT mysql_operator.owners VALUES ('user', 'tenant', '{}')",
 ];
 
 describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () => {
@@ -121,6 +126,13 @@ describe('a cutover', { skip: noMysqld || without('followers', '8.0.27') }, () =
     await both('SET GLOBAL read_only = OFF');
     assert.deepEqual([details.differences, logged], [[], []]);
     assert.deepEqual(await port.member.sourceEvents(), ['64.70757267655F6F6C64']);
+  });
+
+  test("a tenant's account is copied locked", async () => {
+    assert.deepEqual(
+      await copy.sql("SELECT account_locked AS locked FROM mysql.user WHERE User = 'tenant'"),
+      [{ locked: 'Y' }],
+    );
   });
 
   test('names each change of an account, and nothing once it is repeated', async () => {

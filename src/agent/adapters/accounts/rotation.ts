@@ -9,7 +9,7 @@ import type { Pod } from '../pod.ts';
 
 const KEYS = [SECRET_KEY.operator, SECRET_KEY.replication, SECRET_KEY.root, USER_ROOT_KEY];
 
-const BACKUP_LOCKS =
+export const BACKUP_LOCKS =
   "SELECT COUNT(*) FROM performance_schema.metadata_locks WHERE OBJECT_TYPE IN ('GLOBAL', 'BACKUP LOCK') AND LOCK_TYPE = 'SHARED'";
 
 /** The scripts begin each line of their log with the time. */

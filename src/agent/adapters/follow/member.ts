@@ -13,7 +13,7 @@ import { IS_FENCED, setFence } from '../../../mysql/group/fence.ts';
 import { promotionSource } from '../../../mysql/group/follower.ts';
 import { formatGtidSet, parseGtidSet } from '../../../mysql/gtid.ts';
 import type { EventId } from '../../../mysql/source/events.ts';
-import type { Sql } from '../../../mysql/sql/queryable.ts';
+import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { Member, MemberPort } from '../../tasks/follow/port.ts';
 import { killServer } from '../kill.ts';
@@ -70,7 +70,7 @@ async function promote(sql: Sql, group: string, events: readonly EventId[]): Pro
 
 export function memberPort(pod: Pod): MemberPort {
   const { server, folders } = pod;
-  const inSession = <Value>(work: (sql: Sql) => Promise<Value>) =>
+  const inSession = <Value>(work: (sql: Sql & Queryable) => Promise<Value>) =>
     server.inSession(undefined, work, SLOW_TIMEOUT);
   const run = async (statements: string) => void (await inSession((sql) => sql.results(statements)));
 

@@ -1,7 +1,8 @@
 /** SQL that the follower's agent sends both to its own server and to the source. */
 import { ACCOUNTS_QUERY, parseAccounts } from '../../../mysql/source/accounts-query.ts';
 import { parseSettings, SETTINGS } from '../../../mysql/source/settings.ts';
-import type { Sql } from '../../../mysql/sql/queryable.ts';
+import { readTenants } from '../../../mysql/source/tenants.ts';
+import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import type { Setup } from '../../tasks/follow/port.ts';
 
 export const IS_PRIMARY =
@@ -20,11 +21,12 @@ const SETUP = `${ACCOUNTS_QUERY} UNION ALL SELECT ${SETTINGS} LIMIT 184467440737
 /** Milliseconds. Ten thousand accounts take a server most of a second of CPU. */
 const SETUP_TIMEOUT = 30_000;
 
-export async function readSetup(sql: Sql): Promise<Setup> {
+export async function readSetup(sql: Sql & Queryable): Promise<Setup> {
   const lines = (await sql.rows(SETUP, SETUP_TIMEOUT)).map(({ line }) => line ?? '');
   const isSettings = (line: string) => line.startsWith('{');
+  const tenants = new Set((await readTenants(sql)).map((user) => `${user}@%`));
   return {
-    accounts: parseAccounts(lines.filter((line) => !isSettings(line))),
+    accounts: { ...parseAccounts(lines.filter((line) => !isSettings(line))), tenants },
     settings: parseSettings(lines.find(isSettings) ?? ''),
   };
 }

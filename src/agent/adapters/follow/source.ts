@@ -4,7 +4,7 @@ import { IS_FENCED } from '../../../mysql/group/fence.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { errorNumberOf } from '../../../mysql/source/client-error.ts';
 import type { SourceEvents } from '../../../mysql/source/events.ts';
-import type { Sql } from '../../../mysql/sql/queryable.ts';
+import type { Queryable, Sql } from '../../../mysql/sql/queryable.ts';
 import { inSession } from '../../../mysql/sql/session.ts';
 import {
   type Connection,
@@ -75,7 +75,7 @@ async function readEvents(sql: Sql, hasRecord: boolean): Promise<SourceEvents> {
   return { enabled: idsOf('1'), replicated: idsOf('0') };
 }
 
-async function readSourceSetup(sql: Sql): Promise<SourceSetup> {
+async function readSourceSetup(sql: Sql & Queryable): Promise<SourceSetup> {
   const [row] = await sql.rows(
     `SELECT @@global.read_only AS readOnly, ${IS_REPLICA} AS isReplica, ${HAS_CHANNEL} AS hasChannel, EXISTS (${FIND_EVENT_RECORD}) AS hasRecord`,
   );
@@ -91,7 +91,10 @@ async function readSourceSetup(sql: Sql): Promise<SourceSetup> {
 
 export function sourcePort(login: SourceLogin): SourcePort {
   /** A new session each time: the address may lead to another server by now. */
-  async function ask<Value>(connection: Connection, work: (sql: Sql) => Promise<Value>): Promise<Value> {
+  async function ask<Value>(
+    connection: Connection,
+    work: (sql: Sql & Queryable) => Promise<Value>,
+  ): Promise<Value> {
     try {
       return await inSession({ ...login(connection), replyLimit: REPLY_LIMIT }, work);
     } catch (cause) {

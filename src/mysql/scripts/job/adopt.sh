@@ -41,6 +41,13 @@ check_copy
 # Without a mark of their own, the log of these data would go on in the archive of the old ones, where the same GTIDs stand for other transactions
 own "SELECT REPLACE(@@global.gtid_executed, '\n', '')"; new_mark "$answer"
 own "SET GLOBAL super_read_only = OFF; SET GTID_NEXT = '$mark'; BEGIN; COMMIT"
+# Tenants are locked until the reconciler has set their accounts (src/mysql/source/tenants.ts). Their records
+# lose the group, because a restore under the name of its source has that group's name too
+own "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA='mysql_operator' AND TABLE_NAME='owners'"
+[ -z "$answer" ] || own "UPDATE mysql.user JOIN mysql_operator.owners ON kind='user' AND User=name AND Host='%'
+SET account_locked='Y',account=JSON_SET(account,'$.group','copy'),
+User_attributes=JSON_MERGE_PATCH(IFNULL(User_attributes,'{}'),'{\"metadata\":{\"mysqlDatabase\":true}}')
+WHERE account IS NOT NULL OR User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL"
 if [ -n "${FOLLOW_SOURCE:-}" ]; then # the seed of an earlier release has left its events to this script
   own "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"
   [ "$answer" = 0 ] || give_up 'the copy has scheduled events that would run on the follower'

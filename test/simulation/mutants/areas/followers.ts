@@ -11,6 +11,38 @@ export const followers: readonly Guard[] = [
     killers: ['test/mysqld/follow/follow-identity.test.ts'],
   },
   {
+    name: 'copy-locks-tenants',
+    against: 'a former tenant reads the rows of its successor on a copy',
+    file: 'src/mysql/scripts/job/adopt.sh',
+    find: "account_locked='Y',",
+    replace: '',
+    killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+  },
+  {
+    name: 'seed-locks-late-tenants',
+    against: 'a tenant that came during a copy by SQL can log in to the follower',
+    file: 'src/seed/accounts.ts',
+    find: 'tenants.length > 0',
+    replace: 'false',
+    killers: ['test/mysqld/follow/follow-cutover.test.ts'],
+  },
+  {
+    name: 'tenant-lock-unlogged',
+    against: 'the lock of tenants is a transaction that the source lacks',
+    file: 'src/agent/adapters/follow/tenants.ts',
+    find: '  OWN_LOG_OFF,\n',
+    replace: '',
+    killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+  },
+  {
+    name: 'tenant-lock-until-promotion',
+    against: 'the agent locks the tenants of a promoted standby',
+    file: 'src/agent/adapters/follow/tenants.ts',
+    find: '`NOT GTID_SUBSET(',
+    replace: '`-1 <> GTID_SUBSET(',
+    killers: ['test/mysqld/follow/follow-tenants.test.ts'],
+  },
+  {
     name: 'follower-group-name',
     against:
       'a follower shares its GTIDs with an earlier Mysql of its namespace and name, and skips that one’s transactions',

@@ -1,0 +1,54 @@
+/** The tenants' accounts on a member of a follower. */
+import { followerGroupIn, promotionSource } from '../../../mysql/group/follower.ts';
+import { killSession } from '../../../mysql/group/server-sessions.ts';
+import { OWN_LOG_OFF } from '../../../mysql/report/unlogged.ts';
+import { lockTenants, readTenants } from '../../../mysql/source/tenants.ts';
+import { CLIENT_PREAMBLE } from '../../../mysql/sql/preamble.ts';
+import type { TenantsPort } from '../../tasks/follow/tenants.ts';
+import { BACKUP_LOCKS } from '../accounts/rotation.ts';
+import { onlyIf } from '../conditional.ts';
+import { readLine } from '../files.ts';
+import type { Pod } from '../pod.ts';
+
+const SESSIONS =
+  'SELECT PROCESSLIST_ID AS id, PROCESSLIST_USER AS user FROM performance_schema.threads WHERE CONNECTION_TYPE IS NOT NULL';
+
+const isFollowing = (group: string): string =>
+  `NOT GTID_SUBSET('${promotionSource(group)}:1', @@global.gtid_executed)`;
+
+const lockStatements = (group: string, users: readonly string[]): string[] => [
+  CLIENT_PREAMBLE,
+  OWN_LOG_OFF,
+  // a statement that waits for a lock would leave super_read_only off for as long
+  'SET SESSION lock_wait_timeout = 1',
+  'SET GLOBAL super_read_only = OFF',
+  onlyIf(isFollowing(group), lockTenants(users)),
+  'SET SESSION lock_wait_timeout = 31536000',
+  // a promotion may have lifted read_only meanwhile
+  'SET GLOBAL super_read_only = @@global.read_only',
+];
+
+export const tenantsPort = ({ server, tools, folders }: Pod): TenantsPort => ({
+  followerGroup: () => followerGroupIn(readLine(folders.config, 'my.cnf')),
+  unlocked: (group) =>
+    server.inSession(undefined, (sql) => readTenants(sql, `account_locked = 'N' AND ${isFollowing(group)}`)),
+  async lock(group, users) {
+    if ((await server.inSession(undefined, (sql) => sql.value(BACKUP_LOCKS))) !== '0')
+      throw new Error('the accounts of MysqlDatabases cannot be locked during a backup');
+    // the client outlives the agent and goes on after an error, so it always comes to the last statement
+    const { exitCode, errors } = await tools.run('lock-tenants', {
+      tool: 'mysql',
+      args: ['--force'],
+      input: `${lockStatements(group, users).join(';\n')};\n`,
+    });
+    if (exitCode !== 0 || errors) throw new Error(errors.trim() || `mysql ended with ${exitCode}`);
+  },
+  endSessions: (group) =>
+    server.inSession(undefined, async (sql) => {
+      // the sessions first, so that none is newer than what it is judged by
+      const sessions = await sql.rows(SESSIONS);
+      const locked = new Set(await readTenants(sql, `account_locked = 'Y' AND ${isFollowing(group)}`));
+      for (const { id, user } of sessions)
+        if (locked.has(user ?? '')) await killSession((query) => sql.rows(query), Number(id));
+    }),
+});
