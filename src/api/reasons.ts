@@ -14,6 +14,7 @@ export const STATES = {
   Asleep: '`spec.sleep`: no member runs, and the next connection wakes it. Ready is True',
   Waking: '`spec.sleep`: the members start, and connections are held. Ready is True, for two minutes at most',
   Restoring: 'the initial data is being restored from a backup or from another server',
+  WaitingForVelero: 'Velero has restored the Mysql, but not its Secrets or its data',
   LockedOut: 'members run, but the operator cannot log in, so their state is unknown',
   WaitingForPods: 'pods are missing or do not run, or a sidecar is not ready',
   QuorumLost: 'the reachable members have no quorum, so writes are unavailable',

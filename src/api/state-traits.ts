@@ -34,6 +34,7 @@ export const TRAITS: Readonly<Record<State, Traits>> = {
   Asleep: { health: 'ready', mayLast: true, isOfSleep: true, namesUnsafe: true },
   Waking: { health: 'ready', isOfSleep: true },
   Restoring: { health: 'pending' },
+  WaitingForVelero: { health: 'pending', holdsSpec: true },
   LockedOut: { health: 'pending' },
   WaitingForPods: { health: 'pending' },
   QuorumLost: { health: 'degraded', isOutage: true },

@@ -35,6 +35,7 @@ export const WAITS: Readonly<Record<State, Wait | undefined>> = {
     names: 'the Job, or the volume claims in the way',
     progress: "percent of the download; of a clone, seed or replay, in the Job's log",
   },
+  WaitingForVelero: { names: 'the Secrets and volume claims, and how to go on without them' },
   LockedOut: { names: 'the members and their errors' },
   WaitingForPods: { names: 'the pods or sidecars, and why' },
   QuorumLost: FOR_MEMBERS,

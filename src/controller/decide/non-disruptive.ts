@@ -46,6 +46,7 @@ import { setFence } from './fencing.ts';
 import { keepMetadata } from './metadata.ts';
 import { endOfRequest, memberToRebuild } from './rebuilding.ts';
 import { dropAcceptance } from './unsafe.ts';
+import { removeRestoredRuns } from './waiting-for-velero.ts';
 
 interface Plan {
   readonly membership: Membership;
@@ -304,6 +305,7 @@ const steps: readonly Step[] = [
   verifyAgain,
   tidy,
   abandonLostJobs,
+  removeRestoredRuns,
   unmarkRebuilt,
   join,
   setFence,

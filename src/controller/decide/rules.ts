@@ -48,6 +48,7 @@ import { switchingOver } from './switching-over.ts';
 import { tablesDiffer } from './tables-differ.ts';
 import { keepingUnloggedWrites, refusingUnsafeSuccessor, unsafe } from './unsafe.ts';
 import { waitingForPods } from './waiting-for-pods.ts';
+import { restoredEmpty, waitingForVelero } from './waiting-for-velero.ts';
 
 /**
  * The group lost its majority, or is gone. Nobody can write, so this is repaired even while the spec asks for something that cannot be: the cluster
@@ -77,6 +78,7 @@ export const rules: readonly Rule[] = [
   // the user wants nothing done, or something that cannot be
   paused, // spec.paused: change nothing, only report
   fencingLost, // members that were declared lost are back and replicate: stop them, whatever the spec says
+  waitingForVelero, // a restored Mysql lacks its Secrets or volumes: make none in their place
   asleep, // rest, or start the members as they were, whatever the spec says now
   wakingForTenants, // only MysqlDatabases needed the members: go back to sleep, unless a client has come
   awake, // they serve again: route the clients back
@@ -105,6 +107,7 @@ export const rules: readonly Rule[] = [
   notBootstrapped, // a new cluster: every member must answer first
   silentMembers, // a silent member may hold the last writes: wait for it, and later tell how to give it up
   busyMembers, // a clone or a deletion is under way: wait for its end
+  restoredEmpty, // a restored Mysql has only empty volumes: the user decides
   lostWrites, // the volumes with the last writes are gone: the user decides
   nothingLeft, // no member holds data that counts: wait, or tell how to begin anew
   divergedMembers, // no member has every transaction: the user decides which ones may be lost

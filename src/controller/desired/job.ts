@@ -16,6 +16,7 @@ import {
   SQL_PORT,
 } from '../../api/names.ts';
 import { credentialKeys, storeEnv } from '../../api/store-env.ts';
+import { NOT_BACKED_UP } from '../../api/velero.ts';
 import type { Mounted } from '../features/follow/desired.ts';
 import { digest } from './digest.ts';
 import { withCleanup } from './job-cleanup.ts';
@@ -65,6 +66,7 @@ export function jobTemplate(input: JobInput, retries: number): JobTemplateSpec &
     [LABEL.name]: 'mysql',
     [LABEL.instance]: name,
     [LABEL.managedBy]: FIELD_MANAGER,
+    ...NOT_BACKED_UP,
   };
   const last = steps.at(-1);
   // not a native sidecar, which Kubernetes would restart in the middle of the program's work

@@ -10,6 +10,7 @@ import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { DEFAULT_STORAGE } from '../../api/mysql.ts';
 import { ANNOTATION, nodesServiceName, selectorLabels, statefulSetName } from '../../api/names.ts';
+import { NOT_BACKED_UP } from '../../api/velero.ts';
 import { withTrackedMetadata } from './common-metadata.ts';
 import { containerMinimum, minimumNote } from './container-minimum.ts';
 import { withMinimum } from './member-resources.ts';
@@ -47,6 +48,8 @@ export function statefulSet(
     apiVersion: 'apps/v1',
     kind: 'StatefulSet',
     metadata: ownedMetadata(mysql, statefulSetName(name), {
+      // restored before its claims, it would make empty ones
+      labels: NOT_BACKED_UP,
       annotations: {
         ...(revisions && { [ANNOTATION.revisions]: revisions }),
         ...(minimum && { [ANNOTATION.containerMinimum]: minimumNote(minimum) }),

@@ -2,6 +2,7 @@
 import type { PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION, parsePodName, podName } from '../../api/names.ts';
+import { isFromVelero } from '../../api/velero.ts';
 import { type Identity, identityOf, type Live } from '../../kubernetes/cluster.ts';
 import { inSomeGroup, newestTimeline } from '../../mysql/group/group.ts';
 import type { MemberAnswer, MemberReport } from '../../mysql/members.ts';
@@ -13,7 +14,7 @@ export interface Claim {
   readonly name: string;
   /** Uid of the claim: a claim that was made anew is another volume. */
   readonly volume: string;
-  /** Older than this Mysql: it may hold transactions of an earlier one of the same name. */
+  /** Restored, or older than this Mysql: it may hold transactions of an earlier one of the same name. */
   readonly hasHistory: boolean;
   /** When the user gave up the data on it, in milliseconds since 1970. */
   readonly declaredLostAt: number | undefined;
@@ -30,7 +31,7 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
     name: podName(mysql.metadata.name, ordinal),
     volume: uid,
     // also when a time cannot be read
-    hasHistory: !(createdAt(live) >= createdAt(mysql)),
+    hasHistory: !(createdAt(live) >= createdAt(mysql)) || isFromVelero(live),
     declaredLostAt: declaredLost === undefined ? undefined : Date.parse(declaredLost),
     identity: identityOf('PersistentVolumeClaim', live),
   };

@@ -3,6 +3,7 @@ import type { CronJob, Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { FIELD_MANAGER, jobSelector, LABEL, restoreName } from '../../api/names.ts';
+import { isFromVelero } from '../../api/velero.ts';
 import type { Cluster, Live } from '../../kubernetes/cluster.ts';
 import { backupDueNow, type DueBackup } from '../features/backup/desired-now.ts';
 import { type IdleJob, readIdleJobs } from './idle-jobs.ts';
@@ -34,9 +35,12 @@ export interface JobSources {
 
 const NONE: Jobs = { pods: [], restore: undefined, idle: [], percent: undefined, image: undefined };
 
-/** spec.restore is read, and a follower seeded, only until it is recorded who starts the first group. */
-export const mayRestore = ({ spec, status }: Mysql): boolean =>
-  (spec.restore ?? spec.follow) !== undefined && status?.bootstrap === undefined;
+/** spec.restore is read, and a follower seeded, only until it is recorded who starts the first group. Velero drops that record. */
+export function mayRestore(mysql: Mysql): boolean {
+  const { spec, status } = mysql;
+  if (isFromVelero(mysql)) return false;
+  return (spec.restore ?? spec.follow) !== undefined && status?.bootstrap === undefined;
+}
 
 export async function readJobs(
   mysql: Mysql,

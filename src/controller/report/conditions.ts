@@ -35,7 +35,7 @@ export function conditions(
     health === 'degraded' ||
     facts.primary?.blocker !== undefined ||
     // a restore that waits for a person
-    (decision.state === 'Restoring' && !decision.transitional) ||
+    ((decision.state === 'Restoring' || decision.state === 'WaitingForVelero') && !decision.transitional) ||
     (isToServe && missesMembers(facts)) ||
     (decision.state === 'LockedOut' && stood(facts, 'Degraded') === 'True');
   const drafts: readonly Draft[] = [

@@ -8,7 +8,7 @@ import { keyedDigest } from '../desired/digest.ts';
 import { eachAtOnce } from '../observe/at-once.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
-import { secretOf, writeSecret } from './secrets.ts';
+import { IN_THE_WAY, secretOf, writeSecrets } from './secrets.ts';
 import { notShared, type Report, writeStatus } from './status.ts';
 import { DROPPED, type Tenant } from './wanted.ts';
 
@@ -58,7 +58,7 @@ export async function publish(
     ]);
     try {
       if (isSampled || secretsDigest !== object.status?.secretsDigest)
-        for (const user of users) count(await writeSecret(observed, object, user, sources.cluster, signal));
+        await writeSecrets(observed, object, users, { ...sources, onWrite: () => count(true) }, signal);
       return { ...report, secretsDigest };
     } catch (error) {
       // a webhook that is down causes a 500
@@ -67,9 +67,12 @@ export async function publish(
       if (!(error instanceof Permanent || mayLast)) throw error;
       // a webhook's refusal may have another id each time
       const before = readyOf(object);
+      const isRepeated =
+        before?.reason === 'SecretFailed' &&
+        ![before, error].some(({ message }) => message.startsWith(IN_THE_WAY));
       return {
         reason: 'SecretFailed',
-        message: before?.reason === 'SecretFailed' ? before.message : shorten(error.message, 1_000),
+        message: isRepeated ? before.message : shorten(error.message, 1_000),
       };
     }
   }

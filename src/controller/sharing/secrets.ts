@@ -1,7 +1,7 @@
 /** The connection Secrets beside a MysqlDatabase. */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import { databaseName, type MysqlDatabase } from '../../api/database.ts';
-import { controllerOf, type Named } from '../../api/live.ts';
+import { controllerOf, type Live, type Named } from '../../api/live.ts';
 import { API_VERSION, bindingName, DATABASE_KIND, FIELD_MANAGER, LABEL } from '../../api/names.ts';
 import { Permanent } from '../../errors.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
@@ -29,23 +29,46 @@ export function secretOf(
   };
 }
 
-/** Resolves with whether it has written. Throws Permanent for a Secret of somebody else, which one of an earlier object of this name is not. */
-export async function writeSecret(
+/**
+ * That of an earlier object of this name is ours too. A restore drops the owner: then the Secret must have our
+ * label, and be for this very account. Its name and its user together tell the name of its object.
+ */
+function isOurs(object: MysqlDatabase, live: Secret, wanted: Secret): boolean {
+  const owner = controllerOf(live);
+  if (owner) return owner.kind === DATABASE_KIND && owner.name === object.metadata.name;
+  const { labels = {}, ownerReferences = [] } = live.metadata ?? {};
+  return (
+    ownerReferences.length === 0 &&
+    labels[LABEL.managedBy] === FIELD_MANAGER &&
+    labels[LABEL.cluster] === undefined &&
+    ['host', 'username'].every((key) => live.data?.[key] === wanted.data?.[key])
+  );
+}
+
+export const IN_THE_WAY = 'Secrets of somebody else are in the way';
+
+/** Writes all that it may, and then throws Permanent with the names of those that belong to somebody else. */
+export async function writeSecrets(
   observed: Observed,
   object: MysqlDatabase,
-  user: WantedUser,
-  cluster: Cluster,
+  users: readonly WantedUser[],
+  { cluster, onWrite }: { readonly cluster: Cluster; readonly onWrite: () => void },
   signal: AbortSignal,
-): Promise<boolean> {
+): Promise<readonly Live<Secret>[]> {
   const { namespace, name } = object.metadata;
-  const live = await cluster.get('Secret', namespace, bindingName(name, user.name), signal);
-  const owner = live && controllerOf(live);
-  if (live && !(owner?.kind === DATABASE_KIND && owner.name === name))
-    throw new Permanent(
-      `the Secret ${live.metadata.name} belongs to somebody else: delete it, or rename the user`,
-    );
-  const wanted = secretOf(observed, object, user, live);
-  if (live && isHeldBy(wanted, live)) return false;
-  await cluster.apply('Secret', wanted, live && identityOf('Secret', live), signal);
-  return true;
+  const own: Live<Secret>[] = [];
+  const foreign: string[] = [];
+  for (const user of users) {
+    const live = await cluster.get('Secret', namespace, bindingName(name, user.name), signal);
+    const wanted = secretOf(observed, object, user, live);
+    if (live && !isOurs(object, live, wanted)) foreign.push(live.metadata.name);
+    else if (live && isHeldBy(wanted, live)) own.push(live);
+    else {
+      own.push(await cluster.apply('Secret', wanted, live && identityOf('Secret', live), signal));
+      onWrite();
+    }
+  }
+  if (foreign.length > 0)
+    throw new Permanent(`${IN_THE_WAY}. Rename their users, or delete ${foreign.join(', ')}.`);
+  return own;
 }

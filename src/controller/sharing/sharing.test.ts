@@ -196,6 +196,37 @@ test('each bad object has its own cause, and holds up no other', async () => {
   );
 });
 
+test('a Secret without an owner is adopted only if it was written for that account, and all others are named', async () => {
+  await using site = await shared();
+  const changes = {
+    own: {},
+    helm: { metadata: { labels: { 'app.kubernetes.io/managed-by': 'Helm' } } },
+    of_db: { metadata: { labels: { 'mysql.example.com/cluster': 'one' } } },
+    host: { data: { host: btoa('elsewhere') } },
+    login: { data: { username: btoa('other') } },
+  };
+  const secretOf = (user: string) => refAt(`a/one-${user.replace('_', '-')}`);
+  const users = Object.keys(changes).toReversed();
+  const rotate = (passwordVersion: number) =>
+    site.put(aDatabase('a/one', { users: users.map((name) => ({ name, passwordVersion })) }));
+  const passwords = () => users.map((user) => site.secret(`a/${secretOf(user).name}`));
+  const named = () => readyOf(site.object('a/one'))?.message.match(/one-[\w-]+/g);
+  await rotate(1);
+  const before = passwords();
+  for (const [user, change] of Object.entries(changes))
+    for (const patch of [{ metadata: { ownerReferences: null } }, change])
+      editObject(site.cluster, 'v1', 'Secret', secretOf(user), patch);
+  await rotate(2);
+  assert.deepEqual(
+    users.filter((_, index) => passwords()[index] !== before[index]),
+    ['own'],
+  );
+  assert.deepEqual(named(), ['one-login', 'one-host', 'one-of-db', 'one-helm']);
+  deleteObject(site.cluster, 'v1', 'Secret', secretOf('login'));
+  await site.converged();
+  assert.deepEqual(named(), ['one-host', 'one-of-db', 'one-helm']);
+});
+
 test('only its namespace drops a database, once, and not while another object asks for it', async () => {
   await using site = await shared();
   const drop = (path: string) => site.put(aDatabase(path, { name: 'one', ensure: 'absent' }));

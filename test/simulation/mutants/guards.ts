@@ -34,6 +34,7 @@ import { tenants } from './areas/tenants.ts';
 import { unlogged } from './areas/unlogged.ts';
 import { unsafe } from './areas/unsafe.ts';
 import { users } from './areas/users.ts';
+import { velero } from './areas/velero.ts';
 import { verification } from './areas/verification.ts';
 import { versions } from './areas/versions.ts';
 import { volumeGrowth } from './areas/volume-growth.ts';
@@ -76,5 +77,6 @@ export const guards: readonly Guard[] = [
   ...crashes,
   ...users,
   ...tenants,
+  ...velero,
   ...certificates,
 ];

@@ -9,6 +9,7 @@ import type { Live, Named } from '../../../api/live.ts';
 import { conditionOf, isArchived, type Mysql } from '../../../api/mysql.ts';
 import { ANNOTATION, backupName } from '../../../api/names.ts';
 import { millisOf } from '../../../api/timestamp.ts';
+import { NOT_BACKED_UP } from '../../../api/velero.ts';
 import { type ArchiverStatus, archiverStatusOn } from '../../../backup/status/archiver-status.ts';
 import { outgrownFrom } from '../../../backup/status/growth.ts';
 import { seriesOf } from '../../../mysql/upgrade.ts';
@@ -167,7 +168,7 @@ export function backupNow(mysql: Mysql, { spec }: CronJob, name: string): Named<
     template?.spec && {
       apiVersion: 'batch/v1',
       kind: 'Job',
-      metadata: ownedMetadata(mysql, name),
+      metadata: ownedMetadata(mysql, name, { labels: NOT_BACKED_UP }),
       spec: { ...template.spec, ttlSecondsAfterFinished: KEPT },
     }
   );

@@ -4,6 +4,7 @@ import type { EnvVar, PersistentVolumeClaim } from 'kubernetes-types/core/v1.d.t
 import type { Named } from '../../../api/live.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../../api/names.ts';
+import { NOT_BACKED_UP } from '../../../api/velero.ts';
 import { digest } from '../../desired/digest.ts';
 import { type JobInput, jobTemplate } from '../../desired/job.ts';
 import type { Step } from '../../desired/job-step.ts';
@@ -73,7 +74,7 @@ export function restoreJob(
     apiVersion: 'batch/v1',
     kind: 'Job',
     metadata: ownedMetadata(mysql, restoreName(name), {
-      labels: { [LABEL.job]: 'restore' },
+      labels: { [LABEL.job]: 'restore', ...NOT_BACKED_UP },
       annotations: {
         [ANNOTATION.restoring]: restoreId(mysql),
         [ANNOTATION.generation]: `${mysql.metadata.generation}`,

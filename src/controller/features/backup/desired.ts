@@ -7,6 +7,7 @@ import type { Volume } from 'kubernetes-types/core/v1.d.ts';
 import type { Named } from '../../../api/live.ts';
 import { type Mysql, type MysqlSpec, scratchClassOf } from '../../../api/mysql.ts';
 import { backupName, verifyName } from '../../../api/names.ts';
+import { NOT_BACKED_UP } from '../../../api/velero.ts';
 import { jobTemplate } from '../../desired/job.ts';
 import type { JobKind, Step } from '../../desired/job-step.ts';
 import { ownedMetadata, withCommonMetadata } from '../../desired/owner.ts';
@@ -129,7 +130,7 @@ function scratch(mysql: Mysql, { storage }: Backup): Volume {
     name: 'data',
     ephemeral: {
       volumeClaimTemplate: {
-        ...(spec.commonMetadata && { metadata: withCommonMetadata(mysql) }),
+        metadata: withCommonMetadata(mysql, { labels: NOT_BACKED_UP }),
         spec: {
           accessModes: ['ReadWriteOnce'],
           ...(storageClassName ? { storageClassName } : {}),

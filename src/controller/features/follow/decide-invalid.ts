@@ -1,4 +1,6 @@
 /** What a follower's spec may not ask for. Each would lose transactions of the source without an error. */
+
+import { isFromVelero } from '../../../api/velero.ts';
 import { optionLines } from '../../../mysql/config/options.ts';
 import type { Facts } from '../../facts/facts.ts';
 
@@ -19,7 +21,8 @@ export function refusedFollow({ spec, follow, bootstrapRecord, observed }: Facts
   if (!follow && bootstrapRecord && observed.access)
     return ['spec.follow is for a new Mysql, and this one has data: remove it'];
   // The manifest of a finished cutover starts with its data. A promotion that is asked for later is meant for the source's data of today
-  const wasCreatedPromoted = spec.follow.promote === true && observed.mysql.metadata.generation === 1;
+  const isFinished = spec.follow.promote === true || isFromVelero(observed.mysql);
+  const wasCreatedPromoted = isFinished && observed.mysql.metadata.generation === 1;
   if (follow?.isPromoted && !bootstrapRecord && !wasCreatedPromoted)
     return [
       'spec.follow: the volumes hold an earlier Mysql that was promoted, and cannot follow again. To start with their data, remove spec.follow. ' +

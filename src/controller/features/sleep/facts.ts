@@ -9,6 +9,7 @@ import { TRAITS } from '../../../api/state-traits.ts';
 import { durationOf, millisOf, timestamp } from '../../../api/timestamp.ts';
 import type { Use } from '../../../mysql/protocol/idle.ts';
 import { readValue } from '../../../mysql/protocol/values.ts';
+import { isOwnedBy } from '../../desired/owner.ts';
 import { givenValues, holdsAll } from '../../desired/secret.ts';
 import type { Facts } from '../../facts/facts.ts';
 import { podTrouble } from '../../facts/pod-trouble.ts';
@@ -47,6 +48,8 @@ export function causeToWake({ observed, protection }: Facts): string | undefined
   const { mysql, sleepNote: note, doorbells, jobs, at } = observed;
   if (doorbells.some(({ answer }) => answer?.ringing)) return 'a client is waiting';
   if (note && note.generation !== mysql.metadata.generation) return 'the spec has changed';
+  const set = observed.children.statefulSet;
+  if (note && set && !isOwnedBy(mysql, set)) return 'the Mysql was created again';
   if (mysql.metadata.annotations?.[ANNOTATION.wake] !== undefined)
     return `the annotation ${ANNOTATION.wake} is set`;
   if (!holdsAll(observed.children.secret, givenValues(observed.passwords)))

@@ -8,7 +8,7 @@ import type { Kind } from '../api/kinds.ts';
 import { isLeaving, nameOf, namespaceOf, objectsAt, uidOf } from '../api/objects.ts';
 import { environmentsOf } from './environment.ts';
 import { claimNameOf, makeEphemeralClaims, mayUse } from './ephemeral-claims.ts';
-import { filesOf, mountFailure } from './mounts.ts';
+import { filesOf, missingConfigMap, mountFailure } from './mounts.ts';
 import { hasEnded, isOurs, isToEnd, lacksImage, type PodPlace, podStatus } from './pod-status.ts';
 import { record } from './record.ts';
 import type { Ended, Running, Runtime } from './runtime.ts';
@@ -19,6 +19,9 @@ const MANAGER = { manager: 'kubelet' };
 const STATUS = { ...MANAGER, subresource: 'status' } as const;
 /** Storage classes with such a name do not exist, so that everybody can try what happens then. */
 const ABSENT_CLASS = /^(bad|missing)/;
+
+/** A new volume has the uid of its claim for a name. */
+const volumeOf = (claim: JsonObject): string => textAt(claim, 'spec', 'volumeName') ?? uidOf(claim);
 
 export class Kubelet {
   readonly #api: Api;
@@ -53,10 +56,11 @@ export class Kubelet {
         if (type === 'MODIFIED' && !isLeaving(object)) this.#running.get(key)?.refresh?.();
       }
       if (resource === 'persistentvolumeclaims.') {
-        if (type === 'DELETED') this.#runtime?.removeVolume(uidOf(object));
+        if (type === 'DELETED') this.#runtime?.removeVolume(volumeOf(object));
         else this.#claims.add(`${namespace}/${name}`);
       }
-      if (resource === 'secrets.') this.#addPodsOf(namespace);
+      if (resource === 'secrets.' || (resource === 'configmaps.' && type === 'ADDED'))
+        this.#addPodsOf(namespace);
       if (resource === 'secrets.' || resource === 'configmaps.') this.#refreshPodsOf(namespace);
     });
     runtime?.onChange((namespace, pod) => this.#pods.add(`${namespace}/${pod}`));
@@ -113,7 +117,7 @@ export class Kubelet {
     if (this.#running.has(key)) return this.#running.get(key);
     const environments = environmentsOf(pod, address, (name) => this.#secretOf(pod, name));
     if (typeof environments === 'string') return environments;
-    const claims = this.#claimsOf(pod).map(uidOf);
+    const claims = this.#claimsOf(pod).map(volumeOf);
     const files = () =>
       filesOf(this.#api.find(this.#pod, namespaceOf(pod), nameOf(pod)) ?? pod, (kind, name) =>
         this.#api.find(kind === 'Secret' ? this.#secret : this.#configMap, namespaceOf(pod), name),
@@ -142,7 +146,10 @@ export class Kubelet {
   }
 
   #mountFailureOf(pod: JsonObject): string | undefined {
-    return mountFailure(pod, (name) => this.#secretOf(pod, name));
+    return (
+      mountFailure(pod, (name) => this.#secretOf(pod, name)) ??
+      missingConfigMap(pod, (name) => this.#api.find(this.#configMap, namespaceOf(pod), name) !== undefined)
+    );
   }
 
   #secretOf(pod: JsonObject, name: string): JsonObject | undefined {

@@ -1,4 +1,4 @@
-/** What the kubelet mounts from ConfigMaps, Secrets and a pod's metadata. A pod whose Secret is missing waits for it on its node, without an address. */
+/** What the kubelet mounts from ConfigMaps, Secrets and a pod's metadata. A pod whose Secret or ConfigMap is missing waits for it on its node, without an address. */
 import { at, type JsonObject, textAt } from '../api/json.ts';
 import { objectsAt } from '../api/objects.ts';
 
@@ -52,6 +52,16 @@ export function mountFailure(
       const why = secret ? `references non-existent secret key: ${missing}` : `secret "${name}" not found`;
       return `MountVolume.SetUp failed for volume "${textAt(volume, 'name')}" : ${why}`;
     }
+  }
+  return undefined;
+}
+
+/** The same for ConfigMaps. */
+export function missingConfigMap(pod: JsonObject, exists: (name: string) => boolean): string | undefined {
+  for (const volume of objectsAt(pod, 'spec', 'volumes')) {
+    const name = textAt(volume, 'configMap', 'name');
+    if (name && !at(volume, 'configMap', 'optional') && !exists(name))
+      return `MountVolume.SetUp failed for volume "${textAt(volume, 'name')}" : configmap "${name}" not found`;
   }
   return undefined;
 }

@@ -1,0 +1,110 @@
+/**
+ * Velero creates a namespace's objects one by one, and skips those that exist. A Secret or a volume that is
+ * made for a restored Mysql would thus take the place of the real one.
+ */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { controllerOf } from '../../api/live.ts';
+import { ANNOTATION, certificateName, claimName, secretName } from '../../api/names.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import { isFromVelero, RESTORE_LABEL } from '../../api/velero.ts';
+import { identityOf, type Live } from '../../kubernetes/cluster.ts';
+import type { Action } from '../actions/action.ts';
+import { isOwnedBy } from '../desired/owner.ts';
+import type { Facts } from '../facts/facts.ts';
+import type { Conclusion, Rule } from './conclusion.ts';
+
+/** Secrets and claims send no events. After this time, the wait is left to the resync. */
+const REQUEUE_MS = 600_000;
+/** The init container that holds a pod while Velero copies files to its volumes. */
+const COPY_CONTAINER = 'restore-wait';
+
+const createdAt = ({ metadata }: Live): number => millisOf(metadata.creationTimestamp);
+const listOf = (objects: readonly Live[]): string => objects.map(({ metadata }) => metadata.name).join(', ');
+
+const isUnstarted = ({ observed, bootstrapRecord }: Facts): boolean =>
+  isFromVelero(observed.mysql) && !bootstrapRecord;
+
+const waiting = ({ name, observed }: Facts, message: string, transitional = false): Conclusion => ({
+  state: 'WaitingForVelero',
+  message: `${message}: kubectl label mysql ${name} -n ${observed.mysql.metadata.namespace} ${RESTORE_LABEL}-`,
+  transitional,
+  allowedWork: 'none',
+});
+
+/** It ends for good once the Mysql owns a StatefulSet, so that a hibernated one can resume with more members. */
+export const waitingForVelero: Rule = (facts) => {
+  const { mysql, children } = facts.observed;
+  if (!isUnstarted(facts) || (children.statefulSet && isOwnedBy(mysql, children.statefulSet)))
+    return undefined;
+  return displacedClaims(facts) ?? unfinishedCopy(facts) ?? missingObjects(facts);
+};
+
+/** Backups of earlier releases hold the StatefulSet, whose controller waits for no claim. */
+const displacedClaims: Rule = (facts) => {
+  const { mysql, claims, children } = facts.observed;
+  const set = children.statefulSet;
+  // that of an earlier restore may have made claims that have data by now
+  if (!set || set.metadata.labels?.[RESTORE_LABEL] !== mysql.metadata.labels?.[RESTORE_LABEL])
+    return undefined;
+  const made = claims.filter((claim) => !isFromVelero(claim) && createdAt(claim) >= createdAt(set));
+  if (made.length === 0) return undefined;
+  return waiting(
+    facts,
+    `The StatefulSet was restored before ${listOf(made)}, and has made empty volumes instead. Delete it and ` +
+      'these claims, and restore again without StatefulSets. To go on and lose what only the real ones hold',
+  );
+};
+
+/** The claim's mark may be older than its volume, which the Job would overwrite. */
+const unfinishedCopy: Rule = (facts) => {
+  const marked = facts.observed.claims.filter(({ metadata }) => metadata.annotations?.[ANNOTATION.restoring]);
+  if (marked.length === 0) return undefined;
+  return waiting(
+    facts,
+    `${listOf(marked)} was backed up before it had its first data. Restore a later backup. To copy the data ` +
+      'again and lose what the volume holds',
+  );
+};
+
+const missingObjects: Rule = (facts) => {
+  const { name, size, claims, at } = facts;
+  const { mysql, children, pods } = facts.observed;
+  const missing = [
+    ...(children.secret ? [] : [`Secret ${secretName(name)}`]),
+    ...(children.tls ? [] : [`Secret ${certificateName(name)}`]),
+    // without any claim, a hibernated follower would get a new group name
+    ...Array.from({ length: Math.max(size, facts.membership.replicas, 1) }, (_, ordinal) => ordinal)
+      .filter((ordinal) => !claims.some((claim) => claim.ordinal === ordinal))
+      .map((ordinal) => `volume claim ${claimName(name, ordinal)}`),
+    ...pods.filter(awaitsFiles).map(({ metadata }) => `the files of ${metadata.name}`),
+  ];
+  if (missing.length === 0) return undefined;
+  return waiting(
+    facts,
+    `Waiting for Velero to restore ${missing.join(', ')}. To go on with new passwords, a new CA or empty ` +
+      'volumes in place of what is missing',
+    at.getTime() - createdAt(mysql) < REQUEUE_MS,
+  );
+};
+
+/** A pod that replaced this one would start on half of the files. */
+const awaitsFiles = ({ spec, status }: Pod): boolean =>
+  (spec?.initContainers ?? []).some(({ name }) => name === COPY_CONTAINER) &&
+  status?.initContainerStatuses?.find(({ name }) => name === COPY_CONTAINER)?.state?.terminated?.exitCode !==
+    0;
+
+/** Velero gives a claim a new volume when it has no snapshot. A Mysql that has served holds a timeline marker at least. */
+export const restoredEmpty: Rule = (facts) =>
+  isUnstarted(facts) && facts.bootstrapPlan?.isEmpty && facts.bootstrapPlan.everything.size === 0
+    ? waiting(
+        facts,
+        'Velero has restored this Mysql, but its volumes are empty. Restore it with its volumes, or from its ' +
+          'own backup (docs/user/velero.md). To begin with an empty database instead',
+      )
+    : undefined;
+
+/** A non-disruptive step. No Job adopts a restored pod, and it cannot use its scratch claim: it would count as running for ever. */
+export const removeRestoredRuns = ({ observed }: Facts): readonly Action[] =>
+  observed.jobs.pods
+    .filter((pod) => isFromVelero(pod) && !controllerOf(pod) && !pod.metadata.deletionTimestamp)
+    .map((pod) => ({ do: 'delete', target: identityOf('Pod', pod) }));

@@ -1,0 +1,68 @@
+/** Guards: objects that Velero restores. */
+import type { Guard } from './guard.ts';
+
+export const velero: readonly Guard[] = [
+  {
+    name: 'restored-passwords',
+    against: 'new passwords take the place of the restored ones',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: 'children.secret ?',
+    replace: 'true ?',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'comes last',
+  },
+  {
+    name: 'restored-claims',
+    against: 'empty volumes take the place of the restored ones',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: '!claims.some((claim) => claim.ordinal === ordinal)',
+    replace: 'false',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'comes last',
+  },
+  {
+    name: 'displaced-claims',
+    against: 'a group starts without the volumes that a restored StatefulSet has displaced',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: 'displacedClaims(facts) ?? ',
+    replace: '',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'before its claims',
+  },
+  {
+    name: 'restored-half-copy',
+    against: 'members start on a volume that was backed up during its first copy',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: 'unfinishedCopy(facts) ?? ',
+    replace: '',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'being filled',
+  },
+  {
+    name: 'restored-empty',
+    against: 'a Mysql that was restored without its data becomes Ready',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: 'everything.size === 0',
+    replace: 'everything.size < 0',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'empty volumes',
+  },
+  {
+    name: 'only-restored-runs',
+    against: 'the pod of a run is deleted although no restore has made it',
+    file: 'src/controller/decide/waiting-for-velero.ts',
+    find: 'isFromVelero(pod) && ',
+    replace: '',
+    killers: ['src/controller/reconcile.velero.test.ts'],
+    testPattern: 'pod of a run',
+  },
+  {
+    name: 'adopt-by-label',
+    against: 'a MysqlDatabase overwrites the Secret of somebody else',
+    file: 'src/controller/sharing/secrets.ts',
+    find: 'labels[LABEL.managedBy] === FIELD_MANAGER',
+    replace: 'true',
+    killers: ['src/controller/sharing/sharing.test.ts'],
+    testPattern: 'is adopted',
+  },
+];
