@@ -1066,6 +1066,10 @@ spec:
                     properties:
                       name: { type: string, description: Name of the Job. }
                       message: { type: string, description: What it waits for. }
+                observedVersions:
+                  type: object
+                  additionalProperties: { type: string }
+                  description: Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
                 volumes:
                   type: object
                   additionalProperties: { type: string }

@@ -123,6 +123,10 @@ spec:
                     name: { type: string, description: The Secret of the first user. }
                 drop: { type: string, enum: [Dropped, DropRefused], description: 'How `ensure: absent` has ended. Each generation drops at most once.' }
                 secretsDigest: { type: string, description: A keyed digest of the connection Secrets as they were last written. }
+                observedVersions:
+                  type: object
+                  additionalProperties: { type: string }
+                  description: Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
                 conditions:
                   type: array
                   description: Ready.

@@ -6,6 +6,7 @@ resources:
   - list-rbac.yaml
   - archive-rbac.yaml
   - resync-rbac.yaml
+  - versions-rbac.yaml
   - source-rbac.yaml
   - people-rbac.yaml
   - function.yaml

@@ -12,6 +12,8 @@ spec:
   # an empty selector means all namespaces. Knative still writes their list into the adapter's Deployment: when a namespace comes or goes,
   # the adapter's pod is replaced
   namespaceSelector: {}
+  # each entry costs Knative three access reviews for each namespace, so the less urgent kinds are left to the resync. So are CronJobs,
+  # which the archiver keeps annotating
   resources:
     - apiVersion: example.com/v1alpha1
       kind: Mysql
@@ -31,6 +33,26 @@ spec:
           app.kubernetes.io/managed-by: mysql-operator
     - apiVersion: v1
       kind: Service
+      selector:
+        matchLabels:
+          app.kubernetes.io/managed-by: mysql-operator
+    - apiVersion: apps/v1
+      kind: StatefulSet
+      selector:
+        matchLabels:
+          app.kubernetes.io/managed-by: mysql-operator
+    - apiVersion: v1
+      kind: ConfigMap
+      selector:
+        matchLabels:
+          app.kubernetes.io/managed-by: mysql-operator
+    - apiVersion: networking.k8s.io/v1
+      kind: NetworkPolicy
+      selector:
+        matchLabels:
+          app.kubernetes.io/managed-by: mysql-operator
+    - apiVersion: policy/v1
+      kind: PodDisruptionBudget
       selector:
         matchLabels:
           app.kubernetes.io/managed-by: mysql-operator

@@ -29,8 +29,13 @@ export function replacementOn(pod: Pod): Replacement | undefined {
 }
 
 /** Undefined for a pod without an agent container. */
-export const agentImageOn = (pod: Pod): string | undefined =>
-  replacementOn(pod)?.image ?? agentContainerOf(pod.spec)?.image;
+export function agentImageOn(pod: Pod): string | undefined {
+  const inSpec = agentContainerOf(pod.spec)?.image;
+  const { annotations = {} } = pod.metadata ?? {};
+  const asked =
+    ANNOTATION.agentReplaced in annotations ? replacementOn(pod)?.image : annotations[ANNOTATION.agentImage];
+  return inSpec && (asked ?? inSpec);
+}
 
 function parse(text: string | undefined): Replacement | undefined {
   if (text === undefined) return undefined;

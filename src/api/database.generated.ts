@@ -98,6 +98,12 @@ drop?: ("Dropped" | "DropRefused")
  */
 secretsDigest?: string
 /**
+ * Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+ */
+observedVersions?: {
+[k: string]: string
+}
+/**
  * Ready.
  */
 conditions?: {

@@ -1399,6 +1399,12 @@ name: string
 message: string
 }[]
 /**
+ * Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+ */
+observedVersions?: {
+[k: string]: string
+}
+/**
  * Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
  */
 volumes?: {

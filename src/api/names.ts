@@ -73,6 +73,10 @@ export const ANNOTATION = {
   config: 'mysql.example.com/config',
   /** On a pod whose agent applies spec.config: the digest of the last one that it was to apply. */
   configOffered: 'mysql.example.com/config-offered',
+  /** On the pod template: the agent's image, before any admission webhook has rewritten it. */
+  agentImage: 'mysql.example.com/agent-image',
+  /** On the Secret with the members' token: when a refused token was last removed. */
+  tokenRenewed: 'mysql.example.com/token-renewed',
   /** On a pod whose agent was replaced in place: with which image, and when (agent-image.ts). */
   agentReplaced: 'mysql.example.com/agent-replaced',
   /** On a follower's pods: a digest of the last settings of spec.follow that they were to read. */
@@ -173,10 +177,6 @@ export const jobOfPod = (pod: string): string | undefined => /^(.+)-[a-z0-9]{5}$
 /** The cluster in the name of a Job that is made from the names above. Works for a Job that is gone, too. */
 export const clusterOfJob = (job: string): string | undefined =>
   /^(.+)-(backup|verify|restore)(-[a-z0-9-]+)?$/.exec(job)?.[1];
-
-/** The cluster in the name of a Service. But `a-read` may also be the primary Service of a Mysql `a-read`. */
-export const clusterOfService = (service: string): string =>
-  service.replace(/-(read|nodes|awake|pooler)$/, '');
 
 /** The cluster in the name of a doorbell's or pooler's pod, which Kubernetes may have cut short. */
 export const clusterOfDeployed = (pod: string): string | undefined =>

@@ -21,4 +21,6 @@ export const fieldOf = (list: 'databases' | 'users', { name }: { readonly name: 
 export interface GivenPassword {
   readonly password?: string;
   readonly fault?: string;
+  /** Its Secret, for status.observedVersions. */
+  readonly versions?: Readonly<Record<string, string>>;
 }

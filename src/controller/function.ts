@@ -111,17 +111,22 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     ports.recent.forget(mysql.metadata.uid);
     server.enqueue(refOf(mysql), 'MysqlDatabase');
   };
+  /** Mysqls that the resync has named. If this process ends first, it names them again. */
+  const resynced = new Set<string>();
   const server: RunningServer = await startServer({
     ...config,
     log,
     ...(host ? { host } : {}),
     jobOwner: jobOwnerFrom(cluster),
     adapterNamespace: namespace,
+    onResync: (ref) => resynced.add(refKey(ref)),
     reconcile: async (ref, signal) => {
+      const comparesSecrets = resynced.delete(refKey(ref));
       if (refKey(ref) === refKey(DATABASES)) return dispatchDatabases(ports, enqueueShared, signal);
       if (ref.name === MISSED)
         return findMissed(cluster, (one) => server.enqueue(one, 'missed event'), signal);
-      const result = await reconcile(ref, ports, signal);
+      const result = await reconcile(ref, { ...ports, comparesSecrets }, signal);
+      if (result.owesComparison && (result.again || result.failure)) resynced.add(refKey(ref));
       if (result.hasTimeout) stayUp();
       onReconcile?.(ref, result);
       return result;

@@ -245,6 +245,20 @@ describe('an upgrade of the operator', () => {
     );
   });
 
+  test('leaves alone an image that a webhook rewrites only in new pods', async () => {
+    await using stage = await aStage();
+    const { api } = stage.cluster;
+    const create = api.create.bind(api);
+    api.create = (kind, namespace, object, options) => {
+      const mirrored = JSON.stringify(object).replaceAll(`"image":"${OLD}"`, `"image":"mirror/${OLD}"`);
+      return create(kind, namespace, kind.kind === 'Pod' ? JSON.parse(mirrored) : object, options);
+    };
+    stage.apply();
+    await stage.converged();
+    await rollOut(stage);
+    assert.deepEqual([new Set(imagesOf(stage)), doubtOf(stage)], [new Set([`mirror/${OLD}`]), undefined]);
+  });
+
   test('does not wake a sleeping Mysql, which then wakes with the new agent', async () => {
     await using stage = await aConvergedStage({ sleep: { afterIdle: '1m' } });
     stage.advance(MINUTE);

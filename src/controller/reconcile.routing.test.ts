@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { editObject } from '../../test/support/hands.ts';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
 
 /** `published`: what each member's agent says. */
@@ -57,6 +58,25 @@ describe('member routing', () => {
       stage.requests.filter(({ path }) => path.includes(AGENT)),
       [],
     );
+  });
+
+  test('empties a token that the API server does not know, and gives the members time for the next', async () => {
+    const published: Record<string, string> = {};
+    await using stage = await aRoutedStage(published);
+    stage.apply();
+    await stage.converged();
+    const isEmptiedAfter = async (status: number) => {
+      editObject(stage.cluster, 'v1', 'Secret', { ...REF, name: AGENT }, { data: { token: 'dG9rZW4=' } });
+      published['db-1'] = `gets HTTP ${status} from the API server: see its log`;
+      await stage.converged();
+      return !stage.live('Secret', AGENT).data?.token;
+    };
+    assert.deepEqual(
+      [await isEmptiedAfter(403), await isEmptiedAfter(401), await isEmptiedAfter(401)],
+      [false, true, false],
+    );
+    stage.advance(900_000);
+    assert.ok(await isEmptiedAfter(401));
   });
 
   test('falls back to the function when a policy refuses its objects, and the Mysql is Ready', async () => {

@@ -15,6 +15,7 @@ import { newsSince } from './observe/news.ts';
 import { observe } from './observe/observe.ts';
 import type { Observed } from './observe/observed.ts';
 import { type Pause, untilPrimary } from './observe/until-primary.ts';
+import { versionsOf } from './observe/versions.ts';
 import { announceEnded } from './report/ended-sessions.ts';
 import { type ReportResult, report } from './report/report.ts';
 import { sameStatus, statusOf } from './report/status.ts';
@@ -54,14 +55,19 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
   ]);
   const unannounced = await announceEnded(facts, applied.ended ?? [], ports.cluster, signal);
   const shared = await reconcileSharing(seen, ports, signal);
+  const isUnderWay = decision.transitional || applied.writes > 0;
+  // until the work is done, the old versions have the resync ask again
+  const observedVersions =
+    isUnderWay || applied.failures.length > 0
+      ? facts.observedVersions
+      : versionsOf(facts.observed, ports.settings.memberRouting);
   const reported = await report(
-    { ...facts, sharing: shared.status },
+    { ...facts, sharing: shared.status, observedVersions },
     decision,
     applied.failures,
     ports.cluster,
     signal,
   );
-  const isUnderWay = decision.transitional || applied.writes > 0;
   remember(seen, reported, isUnderWay || reported.writes > 0, ports);
   // MysqlDatabases are not served from what is remembered
   const awaitsTenants = shared.again || facts.observed.sleepNote?.forTenants === true;
@@ -84,6 +90,7 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     failure: worst([...applied.failures, ...unannounced, ...shared.failures, ...reported.failures]),
     // while a pod is awaited, its event comes sooner than a reconcile
     ...(isClientWaiting && (canPeek || applied.writes + reported.writes > 0) ? { isUrgent: true } : {}),
+    ...(ports.comparesSecrets && !shared.hasCompared ? { owesComparison: true } : {}),
     ...(hasTimeout ? { hasTimeout } : {}),
     ...(canPeek ? { hasNews: newsSince(facts.observed, ports.members) } : {}),
   };

@@ -7,4 +7,6 @@ export interface ReconcileResult extends ServedResult {
   readonly state: State | 'Gone' | 'Unknown';
   /** It waits for a time, of which no event will tell. */
   readonly hasTimeout?: true;
+  /** It was to compare the Secrets of its MysqlDatabases, and leaves that to the next reconcile. */
+  readonly owesComparison?: true;
 }

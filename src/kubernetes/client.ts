@@ -17,7 +17,7 @@ import type {
   Named,
   SpecPatch,
 } from './cluster.ts';
-import type { Send } from './request.ts';
+import type { Request, Send } from './request.ts';
 import { apiVersionOf, collectionPath, coreEventsPath, eventsPath, objectPath } from './resources.ts';
 
 /** Measured: the API server takes a server-side apply with this content type only. The body may be JSON, because JSON is YAML too. */
@@ -25,6 +25,7 @@ const APPLY = 'application/apply-patch+yaml';
 const MERGE = 'application/merge-patch+json';
 /** Merges the containers by name, where a plain merge patch replaces the list. */
 const STRATEGIC = 'application/strategic-merge-patch+json';
+const METADATA = 'application/json;as=PartialObjectMetadata;g=meta.k8s.io;v=v1';
 /** Measured: the API server counts bytes of UTF-8, although its message speaks of characters. */
 const NOTE_LIMIT = 1_024;
 
@@ -51,10 +52,23 @@ export class KubernetesClient implements Cluster {
     this.#instance = instance;
   }
 
-  async get<K extends Kind>(kind: K, namespace: string, name: string, signal: AbortSignal) {
+  get<K extends Kind>(kind: K, namespace: string, name: string, signal: AbortSignal) {
+    return this.#find(kind, { path: objectPath(kind, namespace, name) }, signal);
+  }
+
+  async getMetadata(kind: Kind, namespace: string, name: string, signal: AbortSignal) {
+    const path = objectPath(kind, namespace, name);
+    const live: Live | undefined = await this.#find(
+      kind,
+      { path, query: { resourceVersion: '0' }, accept: METADATA },
+      signal,
+    );
+    return live?.metadata;
+  }
+
+  async #find<K extends Kind>(kind: K, request: Omit<Request, 'method'>, signal: AbortSignal) {
     try {
-      const answer = await this.#send({ method: 'GET', path: objectPath(kind, namespace, name) }, signal);
-      return asLive(kind, answer);
+      return asLive(kind, await this.#send({ method: 'GET', ...request }, signal));
     } catch (error) {
       if (error instanceof Permanent && error.code === 404) return undefined;
       throw error;

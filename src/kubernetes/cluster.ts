@@ -96,6 +96,14 @@ export interface Cluster {
     signal: AbortSignal,
   ): Promise<Live<Kinds[K]> | undefined>;
 
+  /** The same without its content, so that no value of a Secret is sent. From the API server's cache, which may lag. */
+  getMetadata(
+    kind: Kind,
+    namespace: string,
+    name: string,
+    signal: AbortSignal,
+  ): Promise<Live['metadata'] | undefined>;
+
   /** All objects of a namespace that carry every one of `labels`. */
   list<K extends Kind>(
     kind: K,

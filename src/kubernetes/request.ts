@@ -15,6 +15,7 @@ export interface Request {
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: unknown;
   readonly contentType?: string;
+  readonly accept?: string;
 }
 
 /** Sends one request and gives the parsed body; throws Retryable or Permanent. */
@@ -82,7 +83,7 @@ async function exchange(
 class StaleConnection extends Error {}
 
 async function once(
-  { method, path, query, body, contentType = 'application/json' }: Request,
+  { method, path, query, body, contentType = 'application/json', accept = 'application/json' }: Request,
   { server, options }: Credentials,
   agent: http.Agent,
   signal: AbortSignal,
@@ -102,7 +103,7 @@ async function once(
         path: `${server.pathname.replace(/\/$/, '')}${path}${query ? `?${new URLSearchParams(query)}` : ''}`,
         headers: {
           ...headers,
-          accept: 'application/json',
+          accept,
           'user-agent': 'mysql-operator',
           ...(payload ? { 'content-type': contentType, 'content-length': payload.length } : {}),
         },

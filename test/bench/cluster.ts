@@ -15,6 +15,7 @@ import { commitOf, RELEASED } from '../support/release.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
 import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
+import { costOfChanges } from './changes.ts';
 import { costOfKill } from './kill.ts';
 import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
@@ -43,6 +44,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only pooler-sleep only whether idle pools behind it let a Mysql sleep; needs Java on CLUSTER_NODE, and test/env/apps.sh hikari
   --pooler-image NAME for these (the operator's default)
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
+  --only changes      only how soon an edited object is repaired, and a Secret among 500 MysqlDatabases is acted on
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
   --from REF          for that (${RELEASED})
   --only workload     only these five under an application's workload, on one Mysql; or name some, with commas:
@@ -96,6 +98,7 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
   ['wake', costOfWake],
   ['kill', costOfKill],
   ['databases', costOfDatabases],
+  ['changes', costOfChanges],
   ...Object.entries(POOLER_PARTS),
 ]);
 const PARTS = ['rest', 'backup', ...WAITS.keys(), 'agent', 'pairs', 'workload', ...WORKLOAD_PARTS];

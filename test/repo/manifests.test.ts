@@ -6,6 +6,7 @@ import { describe, test } from 'node:test';
 import { parse, parseAllDocuments } from 'yaml';
 import { ARCHIVE_TIMING } from '../../src/agent/tasks/storage/archive.ts';
 import { readArchiveConfig, readConfig, readResyncConfig } from '../../src/runtime/config.ts';
+import { WATCHED } from '../../src/runtime/event/watched.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: manifests of many kinds, looked into by assertions only
 type Manifest = any;
@@ -67,6 +68,14 @@ describe('the source, the resync and the members', () => {
       ['Service', service.metadata.name, service.metadata.namespace],
     );
   });
+});
+
+test('the source watches the owned kinds whose events the function understands', () => {
+  const named = ({ apiVersion, kind }: Manifest) => `${apiVersion} ${kind}`;
+  const ours = source.spec.resources.filter(
+    ({ selector }: Manifest) => selector?.matchLabels['app.kubernetes.io/managed-by'],
+  );
+  assert.deepEqual(ours.map(named), ['batch/v1 Job', ...WATCHED.map(named)]);
 });
 
 describe('each function', () => {

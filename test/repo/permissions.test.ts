@@ -18,7 +18,13 @@ import { EmbeddedCluster } from '../../src/dev/fakes/cluster.ts';
 import { type ApiServer, type JsonObject, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
 import { modelledTenants } from '../../src/dev/fakes/mysql/index.ts';
 import { KubernetesClient } from '../../src/kubernetes/client.ts';
-import { type Request, type Send, sender } from '../../src/kubernetes/request.ts';
+import { type Request, type Send, sender, toFailure } from '../../src/kubernetes/request.ts';
+import {
+  COMPARED_KINDS,
+  compareVersions,
+  mergeVersions,
+  versionEntry,
+} from '../../src/kubernetes/versions.ts';
 import { mysqlYaml } from '../integration/function/world.ts';
 import { ArchiveBench } from '../support/archive-bench.ts';
 import { aDatabase, aNamespace } from '../support/databases.ts';
@@ -249,6 +255,23 @@ describe('the role of the resync', () => {
   });
 });
 
+test('the role for versions allows a get of each compared kind, which asks only for metadata', async () => {
+  const sent: Request[] = [];
+  const send: Send = async (request) => {
+    sent.push(request);
+    throw toFailure('GET', 404, '');
+  };
+  const missing = mergeVersions(COMPARED_KINDS.map((kind) => versionEntry(kind, 'a', undefined)));
+  await compareVersions(
+    'default',
+    missing,
+    new KubernetesClient({ send, clock, instance: 'test' }),
+    signal(),
+  );
+  assert.deepEqual(sent.flatMap(needed).sort(), allowed('versions-rbac.yaml'));
+  assert.ok(sent.every(({ accept }) => accept?.includes('as=PartialObjectMetadata')));
+});
+
 describe('the role of the source', () => {
   test('allows a watch on the kinds that it forwards, and nothing else', () => {
     const [source] = manifests('source.yaml');
@@ -256,7 +279,7 @@ describe('the role of the source', () => {
     const kinds = source?.spec?.resources ?? assert.fail();
     const wanted = kinds.flatMap(({ apiVersion, kind }) => {
       const group = apiVersion.includes('/') ? apiVersion.split('/')[0] : '';
-      return verbs.map((verb) => `${group}/${kind.toLowerCase()}s ${verb}`);
+      return verbs.map((verb) => `${group}/${kind.toLowerCase().replace(/y$/, 'ie')}s ${verb}`);
     });
     assert.deepEqual(allowed('source-rbac.yaml'), [...new Set(wanted)].sort());
   });
@@ -275,6 +298,7 @@ test('docs/security.md tells every right, and no other', () => {
     '-list': 'list',
     '-archive': 'archive',
     '-resync': 'resync',
+    '-versions': 'versions',
     '-source': 'source',
   };
   const granted = Object.entries(files).flatMap(([suffix, file]) =>

@@ -13,7 +13,7 @@ subjects:
     name: mysql-operator
     namespace: mysql-operator
 ---
-# These two are for the namespace web. Copy them for each namespace in which Mysqls may live
+# These three are for the namespace web. Copy them for each namespace in which Mysqls may live
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
@@ -40,4 +40,18 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: mysql-operator-archive
+    namespace: mysql-operator
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: mysql-operator-versions
+  namespace: web
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: ClusterRole
+  name: mysql-operator-versions
+subjects:
+  - kind: ServiceAccount
+    name: mysql-operator-resync
     namespace: mysql-operator

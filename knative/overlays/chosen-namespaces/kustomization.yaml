@@ -19,6 +19,12 @@ patches:
       kind: ClusterRoleBinding
       metadata:
         name: mysql-operator-archive
+  - patch: |
+      $patch: delete
+      apiVersion: rbac.authorization.k8s.io/v1
+      kind: ClusterRoleBinding
+      metadata:
+        name: mysql-operator-versions
 images:
   - name: dev.local/mysql-operator
     newName: registry.example.com/mysql-operator

@@ -129,3 +129,15 @@ test('the access is tried once for each token, and less and less often while it 
   await run.ticks(5, SECONDARY);
   assert.equal(run.publisher.published('routing'), 'has no token yet');
 });
+
+test('a good token is tried again each hour, which is news only if it has died', async () => {
+  const { run, world } = aMember();
+  await run.ticks(60, SECONDARY);
+  const { news } = run.publisher;
+  await run.ticks(3_600, SECONDARY);
+  assert.deepEqual([world.requests, run.publisher.news], [2, news]);
+  world.refusal = 401;
+  await run.ticks(3_600, SECONDARY);
+  assert.match(run.publisher.published('routing') ?? '', /HTTP 401/);
+  assert.equal(run.publisher.news, news + 1);
+});

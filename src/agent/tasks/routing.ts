@@ -3,6 +3,7 @@
  * access and publishes `routing`.
  */
 import { dialectFor } from '../../mysql/dialect.ts';
+import { refusedWith } from '../../mysql/protocol/routing.ts';
 import { messageOf } from '../../util/message-of.ts';
 import { Background, type Result } from './background.ts';
 import {
@@ -29,6 +30,8 @@ export interface RoutingPort {
 
 /** Milliseconds. */
 const FIRST_BACKOFF = 1_000;
+/** A token dies unchanged when the cluster's signing key is retired. */
+const RECHECK_MS = 3_600_000;
 
 export function routing(context: Context, port: RoutingPort): Task {
   const { clock, log, publish } = context;
@@ -40,6 +43,7 @@ export function routing(context: Context, port: RoutingPort): Task {
   let secondaryOn: number | undefined;
   let isClaiming = false;
   let checkedToken = '';
+  let recheckAt = 0;
   let [claimAt, checkAt, backoff] = [0, 0, FIRST_BACKOFF];
   const stamp = (): string =>
     `${pod}/${Math.floor(clock.date() / 1_000)}/${Math.floor(Math.random() * 2 ** 30)}`;
@@ -96,8 +100,9 @@ export function routing(context: Context, port: RoutingPort): Task {
           claimLabels(api, { cluster, pod, group, stamp, provenView: () => port.provenView(signal) }),
         ),
       );
-    } else if (token !== checkedToken && tick.now >= checkAt) {
+    } else if ((token !== checkedToken || tick.now >= recheckAt) && tick.now >= checkAt) {
       checkedToken = token;
+      recheckAt = tick.now + RECHECK_MS;
       request.start(async (signal) => {
         await port.withApi(signal, (api) => checkAccess(api, pod, stamp()));
         return 'checked';
@@ -117,5 +122,5 @@ function whyFailed(error: unknown): string {
   if (!(error instanceof ApiError)) return 'has failed: see its log';
   return error.status === undefined
     ? 'cannot reach the API server: a NetworkPolicy may block it'
-    : `gets HTTP ${error.status} from the API server: see its log`;
+    : refusedWith(error.status);
 }

@@ -32,6 +32,7 @@ import { stuckPodOf } from '../facts/pending-jobs.ts';
 import { isRequestServed } from '../facts/rebuilds.ts';
 import { isStuckApplying, mustWait } from '../facts/refusals.ts';
 import { runningPods } from '../facts/runs.ts';
+import { renewToken } from '../features/agent/decide-token.ts';
 import { backupDueNow, backupNow, isPremature } from '../features/backup/desired-now.ts';
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
 import { noteFollow } from '../features/follow/decide.ts';
@@ -298,6 +299,7 @@ const steps: readonly Step[] = [
   route,
   dropNote,
   applyOwned,
+  renewToken,
   remove,
   bind,
   keepMetadata,
@@ -317,7 +319,15 @@ const steps: readonly Step[] = [
 ];
 
 /** Those that write objects. */
-const OBJECTS: ReadonlySet<Step> = new Set([applyOwned, remove, bind, keepMetadata, backUp, verifyAgain]);
+const OBJECTS: ReadonlySet<Step> = new Set([
+  applyOwned,
+  renewToken,
+  remove,
+  bind,
+  keepMetadata,
+  backUp,
+  verifyAgain,
+]);
 
 /** `allowed`: the non-disruptive steps that go on in this state. */
 export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedWork): readonly Action[] =>

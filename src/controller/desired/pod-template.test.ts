@@ -17,6 +17,7 @@ const labels = {
 const annotations = {
   'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
   'kubectl.kubernetes.io/default-container': 'mysqld',
+  'mysql.example.com/agent-image': 'operator:1',
 };
 
 const env = [

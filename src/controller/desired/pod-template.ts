@@ -66,6 +66,7 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     'kubectl.kubernetes.io/default-container': SERVER_CONTAINER,
     ...withoutOwn(user.annotations),
+    [ANNOTATION.agentImage]: agentImage,
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),
   };
   const pod = withAdditions(ownPod(mysql, agentImage, defaults), mysql.spec);

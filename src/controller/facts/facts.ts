@@ -109,11 +109,13 @@ export interface Facts {
   readonly mayHavePolicies: boolean;
   /** For the status. controller/sharing brings it up to date after the decision. */
   readonly sharing: MysqlStatus['sharing'];
+  /** For the status. The reconcile brings it up to date once it has nothing left to do. */
+  readonly observedVersions: MysqlStatus['observedVersions'];
   readonly initSql: InitSqlProgress | undefined;
   readonly follow: Follow | undefined;
   /** The primary is to refuse writes: by spec.readOnly, or until a follower is promoted. */
   readonly readOnly: boolean;
-  /** The StatefulSet was changed and its controller has not looked at it yet: no event will tell when it has. */
+  /** The StatefulSet was changed and its controller has not looked at it yet. */
   readonly awaitsController: boolean;
   /** Name of the member that the user wants cloned anew. */
   readonly rebuildRequest: string | undefined;
@@ -212,6 +214,7 @@ export function factsOf(observed: Observed): Facts {
     restore: restoreOf(observed, pendingJobs),
     pendingJobs,
     sharing: status?.sharing,
+    observedVersions: status?.observedVersions,
     mayHavePolicies: mayHavePolicies(mysql, children),
     pooler: poolerOf(observed, primary),
     users: usersOf(observed, primary),

@@ -4,7 +4,8 @@ import { SECRET_KEY, textIn } from '../../api/secrets.ts';
 import type { GivenPassword, User } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import type { Cluster } from '../../kubernetes/cluster.ts';
-import { eachAtOnce } from './at-once.ts';
+import { versionEntry } from '../../kubernetes/versions.ts';
+import { eachAtOnce } from '../../util/at-once.ts';
 
 /** The limit of caching_sha2_password. */
 const MAX_PASSWORD_BYTES = 256;
@@ -26,7 +27,9 @@ export async function readPasswords<U extends Pick<User, 'passwordSecret'>>(
       if (error instanceof Permanent) return 'forbidden' as const;
       throw error;
     });
-    for (const { user, key = 'password' } of same) found.set(user, passwordIn(secret, name, key));
+    const versions = secret === 'forbidden' ? {} : versionEntry('Secret', name, secret?.metadata);
+    for (const { user, key = 'password' } of same)
+      found.set(user, { ...passwordIn(secret, name, key), versions });
   });
   // in the order of the users, or a message that lists their faults would change with the order of the answers
   return new Map(asking.map(({ user }) => [user, found.get(user) ?? {}]));

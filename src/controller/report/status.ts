@@ -36,6 +36,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
       .map(([key, value]) => `${key}=${value}`)
       .join(','),
     observedGeneration: mysql.metadata.generation,
+    ...(facts.observedVersions ? { observedVersions: facts.observedVersions } : {}),
     ...(bootstrap ? { bootstrap } : {}),
     ...(isPlannedStart(facts) && decision.state !== 'FullOutage' ? { starting: true } : {}),
     ...(decision.shutdown ? { shutdown: decision.shutdown } : {}),

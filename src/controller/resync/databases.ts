@@ -60,6 +60,11 @@ export class DatabaseSurvey {
     return reasons.has('PasswordMissing') || reasons.has('SecretFailed') ? 'waiting' : undefined;
   }
 
+  /** Once this Mysql is checked. */
+  servedBy(mysql: Mysql): readonly MysqlDatabase[] {
+    return (this.#asking.get(refKey(refOf(mysql))) ?? []).filter((one) => this.#admitted.has(one));
+  }
+
   /** Once all Mysqls are checked: those that none has admitted, and that do not say so yet. */
   get unanswered(): readonly MysqlDatabase[] {
     return [...this.#asking.values()]

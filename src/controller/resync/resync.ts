@@ -15,6 +15,7 @@ import { doubtAbout } from './converged.ts';
 import { DatabaseSurvey } from './databases.ts';
 import { hasTurn } from './schedule.ts';
 import { Summaries } from './summary.ts';
+import { VersionSurvey } from './versions.ts';
 
 export interface ResyncOptions {
   readonly cluster: Cluster;
@@ -41,6 +42,8 @@ export interface ResyncResult {
   readonly undelivered: number;
   /** Mysqls whose binary log is archived late. */
   readonly late: number;
+  /** Mysqls and MysqlDatabases whose Secrets were not compared, if any. */
+  readonly uncompared?: number;
   /** What the run had to leave out, and why. */
   readonly failure?: string;
 }
@@ -81,6 +84,7 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
     underWay.add(one);
     if (underWay.size >= concurrency) await Promise.race(underWay);
   };
+  const versions = new VersionSurvey();
   const late: MysqlRef[] = [];
   for await (const page of cluster.pages('Mysql', { limit: PAGE }, signal)) {
     for (const mysql of page) {
@@ -90,12 +94,17 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
       if (mysql.status?.backup?.behindSince && !isDown(mysql)) late.push(refOf(mysql));
       if (!(await survey?.check(mysql, signal)) && !needsReconcile(mysql)) {
         tally.settled += 1;
+        versions.add(mysql, survey?.servedBy(mysql));
         continue;
       }
       await begin(deliver(refOf(mysql)));
     }
   }
   if (survey?.unanswered.length) await begin(deliver(DATABASES));
+  // after the other events, which must not wait for so many requests
+  const { changed, uncompared, failure: unread } = await versions.compare(cluster, signal);
+  tally.settled -= changed.size;
+  for (const ref of changed) await begin(deliver(ref));
   // last, because the archive function answers when it has done its work. Whether it could do it says nothing about this run
   if (postToArchive) for (const ref of late) await begin(postToArchive(ref, signal));
   await Promise.all(underWay);
@@ -103,6 +112,8 @@ export async function resync(options: ResyncOptions, signal: AbortSignal): Promi
   return {
     ...tally,
     late: late.length,
+    ...(uncompared > 0 && { uncompared }),
+    ...(unread && { failure: `Secrets were not compared: ${unread.message}` }),
     ...(failure && { failure: `MysqlDatabases were not checked: ${failure.message}` }),
   };
 }

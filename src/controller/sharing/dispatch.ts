@@ -2,7 +2,7 @@
 import type { Mysql } from '../../api/mysql.ts';
 import { asFailure } from '../../errors.ts';
 import type { ReconcileResult } from '../../runtime/server/result.ts';
-import { eachAtOnce } from '../observe/at-once.ts';
+import { eachAtOnce } from '../../util/at-once.ts';
 import type { Sources } from '../observe/observe.ts';
 import { DatabaseSurvey } from '../resync/databases.ts';
 import { PAGE } from '../resync/missed.ts';

@@ -1,13 +1,16 @@
 /** Gives the MysqlDatabases of a Mysql their Secrets and their status. */
-import { type MysqlDatabase, readyOf } from '../../api/database.ts';
+import { type DatabaseUser, type MysqlDatabase, readyOf } from '../../api/database.ts';
 import { bindingName } from '../../api/names.ts';
+import type { GivenPassword } from '../../api/users.ts';
 import { Permanent, Retryable } from '../../errors.ts';
+import { mergeVersions, type Versions, versionEntry } from '../../kubernetes/versions.ts';
 import type { TenantOutcome, TenantProblem } from '../../mysql/tenants/port.ts';
+import { eachAtOnce } from '../../util/at-once.ts';
 import { shorten } from '../../util/shorten.ts';
 import { keyedDigest } from '../desired/digest.ts';
-import { eachAtOnce } from '../observe/at-once.ts';
 import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
+import { liveVersions, recordedVersions } from './changed-secrets.ts';
 import { IN_THE_WAY, secretOf, writeSecrets } from './secrets.ts';
 import { notShared, type Report, writeStatus } from './status.ts';
 import { DROPPED, type Tenant } from './wanted.ts';
@@ -18,17 +21,21 @@ export interface Publication {
   /** Without an outcome, an object stays as it is. */
   readonly tenants: readonly (readonly [Tenant, TenantOutcome | undefined])[];
   readonly refused: readonly MysqlDatabase[];
+  readonly passwords: ReadonlyMap<DatabaseUser, GivenPassword>;
+  /** Their Secrets are read although the same ones are wanted as before. */
+  readonly stale: ReadonlySet<MysqlDatabase>;
 }
 
 /** Milliseconds after which the rest is left to the next reconcile. */
 const BUDGET = 3_000;
-/** Objects whose Secrets are read although nothing has changed: others in each hour. The function may not list Secrets. */
-const SAMPLE = 20;
 
 const READY: TenantProblem = { reason: 'Ready', message: 'Each user has logged in to the database.' };
 
+const unlessEmpty = (observedVersions: Versions) =>
+  Object.keys(observedVersions).length > 0 && { observedVersions };
+
 export async function publish(
-  { observed, key, tenants, refused }: Publication,
+  { observed, key, tenants, refused, passwords, stale }: Publication,
   sources: Pick<Sources, 'cluster' | 'clock'>,
   signal: AbortSignal,
 ): Promise<{ readonly writes: number; readonly isComplete: boolean }> {
@@ -37,11 +44,7 @@ export async function publish(
     if (hasWritten) result.writes += 1;
   };
 
-  async function reportOn(
-    { object, request, trouble }: Tenant,
-    outcome: TenantOutcome,
-    isSampled: boolean,
-  ): Promise<Report> {
+  async function reportOn({ object, request, trouble }: Tenant, outcome: TenantOutcome): Promise<Report> {
     const verdict = outcome.trouble ?? trouble ?? (request?.absent ? DROPPED : READY);
     const users = request?.users.filter(({ name }) => outcome.users.includes(name)) ?? [];
     const first = object.spec.users.find(({ ensure }) => ensure !== 'absent')?.name ?? '';
@@ -51,15 +54,26 @@ export async function publish(
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
     const message = [verdict.message, ...(outcome.notes ?? [])].join(' ');
     const report = { ...verdict, message, ...(isBound && { binding: { name } }) };
-    if (users.length === 0) return report;
+    const given = mergeVersions(object.spec.users.map((user) => passwords.get(user)?.versions));
+    if (users.length === 0) return { ...report, ...unlessEmpty(given) };
     const secretsDigest = keyedDigest(key, [
       users.map((user) => secretOf(observed, object, user)),
       object.metadata.annotations,
     ]);
+    const names = users.map((user) => bindingName(object.metadata.name, user.name));
+    const recorded = recordedVersions(object, names);
+    if (recorded && !stale.has(object) && secretsDigest === object.status?.secretsDigest)
+      return { ...report, secretsDigest, observedVersions: { ...recorded, ...given } };
     try {
-      if (isSampled || secretsDigest !== object.status?.secretsDigest)
-        await writeSecrets(observed, object, users, { ...sources, onWrite: () => count(true) }, signal);
-      return { ...report, secretsDigest };
+      const secrets = await writeSecrets(
+        observed,
+        object,
+        users,
+        { ...sources, onWrite: () => count(true) },
+        signal,
+      );
+      const written = secrets.map(({ metadata }) => versionEntry('Secret', metadata.name, metadata));
+      return { ...report, secretsDigest, observedVersions: mergeVersions([...written, given]) };
     } catch (error) {
       // a webhook that is down causes a 500
       const mayLast =
@@ -73,19 +87,14 @@ export async function publish(
       return {
         reason: 'SecretFailed',
         message: isRepeated ? before.message : shorten(error.message, 1_000),
+        ...unlessEmpty({ ...(await liveVersions(object, names, sources.cluster, signal)), ...given }),
       };
     }
   }
 
-  const turn = Math.floor(observed.at.getTime() / 3_600_000) % Math.ceil(tenants.length / SAMPLE);
   const work = [
-    ...tenants.flatMap(([tenant, outcome], index) =>
-      outcome
-        ? {
-            object: tenant.object,
-            report: () => reportOn(tenant, outcome, Math.floor(index / SAMPLE) === turn),
-          }
-        : [],
+    ...tenants.flatMap(([tenant, outcome]) =>
+      outcome ? { object: tenant.object, report: () => reportOn(tenant, outcome) } : [],
     ),
     ...refused.map((object) => ({ object, report: async () => notShared(object) })),
   ];

@@ -19,6 +19,7 @@ import type { Facts } from '../facts/facts.ts';
 import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/passwords.ts';
+import { withChangedSecrets } from './changed-secrets.ts';
 import { afterFailure, onServer } from './on-server.ts';
 import { publish } from './publish.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './wanted.ts';
@@ -27,12 +28,16 @@ export interface SharingPorts extends Sources {
   readonly settings: DesiredSettings;
   /** Without it, MysqlDatabases are left alone. */
   readonly tenants?: Tenants | undefined;
+  /** The connection Secrets take a request each, so only a reconcile for the resync looks for changes. */
+  readonly comparesSecrets?: boolean;
 }
 
 export interface Shared {
   readonly status: MysqlStatus['sharing'];
   readonly writes: number;
   readonly again: boolean;
+  /** No changed Secret that it has found is left for the next reconcile. */
+  readonly hasCompared?: boolean;
   readonly failures: readonly Failure[];
 }
 
@@ -114,7 +119,11 @@ async function share(
       .filter((user) => isPresent(one, user))
       .map((user) => [one.metadata.namespace, user] as const),
   );
-  const tenants = tenantsOf(mysql, admitted, await readPasswords(users, ports.cluster, signal), key);
+  const [passwords, stale] = await Promise.all([
+    readPasswords(users, ports.cluster, signal),
+    withChangedSecrets(ports.comparesSecrets ? admitted : [], ports, signal),
+  ]);
+  const tenants = tenantsOf(mysql, admitted, passwords, key);
   const wanted = wantedTenants(mysql, tenants);
   const digest = keyedDigest(key, wanted);
   const fingerprint = fingerprintOf(admitted);
@@ -123,7 +132,9 @@ async function share(
     return (
       request !== undefined &&
       status !== 'True' &&
-      (reason === 'NotShared' || fingerprint !== before?.observed)
+      (reason === 'NotShared' ||
+        fingerprint !== before?.observed ||
+        (stale.has(object) && !seen.facts.readOnly))
     );
   };
   const { outcomeOf, progress, hasWritten, failure } = await onServer(
@@ -138,7 +149,11 @@ async function share(
   const outcomes = tenants.map(
     (tenant) => [tenant, tenant.request ? outcomeOf(tenant) : { users: [] }] as const,
   );
-  const published = await publish({ observed, key, tenants: outcomes, refused }, ports, signal);
+  const published = await publish(
+    { observed, key, tenants: outcomes, refused, passwords, stale },
+    ports,
+    signal,
+  );
   const isSettled = published.isComplete && (progress === 'applied' || progress === 'blocked');
   return {
     status: {
@@ -147,6 +162,7 @@ async function share(
       ...(isSettled && { observed: fingerprint }),
     },
     writes: Number(hasWritten ?? false) + woken.writes + published.writes,
+    hasCompared: isSettled || stale.size === 0,
     again: !isSettled || tenants.some((tenant) => awaitsPassword(tenant, at) || awaitsLock(tenant, at)),
     failures: failure ? [toRetry(failure)] : woken.failures,
   };

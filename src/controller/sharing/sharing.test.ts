@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { aDatabase, aNamespace } from '../../../test/support/databases.ts';
 import { deleteObject, editObject } from '../../../test/support/hands.ts';
 import { condition } from '../../../test/support/protected.ts';
+import { assertResyncedOnce, resyncOn } from '../../../test/support/resync.ts';
 import { aStage, isWrite, REF, signal } from '../../../test/support/stage.ts';
 import { databaseName, fitsGrant, type MysqlDatabase, readyOf } from '../../api/database.ts';
 import type { MysqlSpec } from '../../api/mysql.ts';
@@ -376,10 +377,7 @@ test('a reconcile at rest writes nothing, and reads as much for 60 objects as fo
   const secrets = ['a/d0-d0', 'a/d20-d20', 'a/d59-d59'];
   const lose = () => secrets.map((path) => deleteObject(site.cluster, 'v1', 'Secret', refAt(path)));
   lose();
-  for (let hour = 0; hour < 3; hour += 1) {
-    site.advance(3_600_000);
-    await site.converged();
-  }
+  await assertResyncedOnce(site);
   assert.ok(secrets.every((path) => site.secret(path)));
   lose();
   for (const name of ['d0', 'd20', 'd59'])
@@ -419,6 +417,41 @@ test('a Secret that cannot be written lets it sleep, and an annotation tries aga
   });
   await site.dispatch();
   assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], ['Ready', 'Asleep']);
+});
+
+test('one resync acts on each changed Secret of a sleeping Mysql, which sleeps on', async () => {
+  await using site = await asleep(1);
+  await site.put(
+    aSecret('a/vault', 'first'),
+    aDatabase('a/one', { users: [{ name: 'one', passwordSecret: { name: 'vault' } }] }),
+    aDatabase('a/partly', { users: [{ name: 'partly' }, { name: 'one' }] }),
+  );
+  assert.deepEqual([site.reason('a/partly'), (await resyncOn(site)).delivered], ['NameTaken', 0]);
+  const { generation } = site.live('StatefulSet').metadata;
+  editObject(site.cluster, 'v1', 'Secret', refAt('a/one-one'), { data: { password: null } });
+  editObject(site.cluster, 'v1', 'Secret', refAt('a/vault'), { metadata: { labels: { any: 'thing' } } });
+  await assertResyncedOnce(site);
+  assert.deepEqual(
+    [site.secret('a/one-one'), site.live('StatefulSet').metadata.generation],
+    ['first', generation],
+  );
+
+  site.create(aSecret('a/vault', 'second'));
+  await assertResyncedOnce(site);
+  assert.equal(site.secret('a/one-one'), 'second');
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/partly-partly'));
+  await assertResyncedOnce(site);
+  assert.ok(site.secret('a/partly-partly'));
+
+  await site.put(aSecret('a/clash-clash', 'theirs'), aDatabase('a/clash'));
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/clash-clash'));
+  await assertResyncedOnce(site);
+  deleteObject(site.cluster, 'v1', 'Secret', refAt('a/vault'));
+  await resyncOn(site);
+  assert.deepEqual(
+    [site.reason('a/clash'), site.reason('a/one'), condition(site, 'Ready')?.reason],
+    ['Ready', 'PasswordMissing', 'Asleep'],
+  );
 });
 
 test('a client that comes during such a wake is served, and keeps it awake', async () => {

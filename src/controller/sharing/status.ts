@@ -12,7 +12,8 @@ import { timestamp } from '../../api/timestamp.ts';
 import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { TenantProblem } from '../../mysql/tenants/port.ts';
 
-export type Report = TenantProblem & Pick<MysqlDatabaseStatus, 'binding' | 'secretsDigest'>;
+export type Report = TenantProblem &
+  Pick<MysqlDatabaseStatus, 'binding' | 'secretsDigest' | 'observedVersions'>;
 
 /** From the object alone, so it tells nothing about the Mysql. */
 export const notShared = (object: MysqlDatabase): Report => ({

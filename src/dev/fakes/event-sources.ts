@@ -1,11 +1,12 @@
 /**
- * On a real cluster, two sources post events to the function all the time: Knative's ApiServerSource for changes of Mysqls, their pods, Jobs and Services
+ * On a real cluster, two sources post events to the function all the time: Knative's ApiServerSource for changes of Mysqls and their objects
  * (knative/base/source.yaml), and the watch in each member's pod. The third source, the resync, is a process of its own (resync-job.ts).
  */
 import { randomUUID } from 'node:crypto';
 import { API_VERSION, DATABASE_KIND, KIND, type MysqlRef } from '../../api/names.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
+import { WATCHED } from '../../runtime/event/watched.ts';
 import type { ModelledAgents } from './agent/index.ts';
 import type { EmbeddedCluster } from './cluster.ts';
 import { Forwarder, type ForwarderOptions } from './knative/index.ts';
@@ -28,8 +29,8 @@ export class EventSources {
   ) {
     const mysqls = [KIND, DATABASE_KIND].map((kind) => ({ kind: api.kindOf(API_VERSION, kind) }));
     const pods = { kind: api.kindOf('v1', 'Pod'), labelSelector: 'app=mysql' };
-    const ours = [api.kindOf('batch/v1', 'Job'), api.kindOf('v1', 'Service')].map((kind) => ({
-      kind,
+    const ours = [{ apiVersion: 'batch/v1', kind: 'Job' }, ...WATCHED].map(({ apiVersion, kind }) => ({
+      kind: api.kindOf(apiVersion, kind),
       labelSelector: 'app.kubernetes.io/managed-by=mysql-operator',
     }));
     this.#forwarder = new Forwarder({ ...options, api, resources: [...mysqls, pods, ...ours] });

@@ -6,7 +6,6 @@ import {
   API_VERSION,
   clusterOfDeployed,
   clusterOfJob,
-  clusterOfService,
   DATABASE_KIND,
   DATABASE_PLURAL,
   GROUP,
@@ -16,6 +15,7 @@ import {
   type MysqlRef,
   parsePodName,
 } from '../../api/names.ts';
+import { WATCHED } from './watched.ts';
 
 /** The attributes of a CloudEvent that matter here. Their values come from the sender and may be anything. */
 export interface ReceivedEvent {
@@ -52,7 +52,7 @@ const KINDS: ReadonlyMap<string, string> = new Map([
   [DATABASE_PLURAL, DATABASE_KIND],
   ['pods', 'Pod'],
   ['jobs', 'Job'],
-  ['services', 'Service'],
+  ...WATCHED.map(({ plural, kind }) => [plural, kind] as const),
 ]);
 const ADAPTER = /^dev\.knative\.apiserver\.(ref|resource)\.(add|update|delete)$/;
 
@@ -104,13 +104,14 @@ function fromAdapter(event: ReceivedEvent, ownNamespace: string | undefined): Co
     };
   const trigger = `${event.type} ${kind}`;
   if (kind === DATABASE_KIND && apiVersion === API_VERSION) return { is: 'mysql', ref: DATABASES, trigger };
-  if (kind === 'Service' && apiVersion === 'v1') {
-    const owner = clusterOfService(name);
+  const watched = WATCHED.find((one) => one.kind === kind && one.apiVersion === apiVersion);
+  if (watched) {
+    const owner = watched.suffix ? name.replace(watched.suffix, '') : name;
     return {
       is: 'mysql',
       ref: { namespace, name: owner },
       trigger,
-      ...(owner !== name && { also: { namespace, name } }),
+      ...(watched.isSuffixOptional && owner !== name && { also: { namespace, name } }),
     };
   }
   const isPod = kind === 'Pod' && apiVersion === 'v1';

@@ -3,7 +3,7 @@ import express, { type ErrorRequestHandler, type Express, type Request, type Res
 import type { Logger } from 'pino';
 import type { MysqlRef } from '../../api/names.ts';
 import { messageOf } from '../../util/message-of.ts';
-import { type Concern, concernOf, DATABASES } from '../event/concern.ts';
+import { type Concern, concernOf, DATABASES, RESYNC } from '../event/concern.ts';
 import { Malformed, parseEvent } from '../event/parse.ts';
 import { type Outcome, RETRY_AFTER, STATUS } from './outcome.ts';
 import type { Queue } from './queue.ts';
@@ -25,6 +25,8 @@ export interface AppOptions {
   readonly jobOwner?: (job: MysqlRef) => Promise<MysqlRef | undefined>;
   /** Where the adapter runs. An event about its pods is queued under the name MISSED. */
   readonly adapterNamespace?: string;
+  /** Called before an event of the resync is queued, where it may merge with others. */
+  readonly onResync?: (ref: MysqlRef) => void;
   readonly later?: Later;
 }
 
@@ -70,6 +72,7 @@ export function createApp(options: AppOptions): Express {
       log.debug({ why: concern.why }, 'event ignored');
       return 'done';
     }
+    if (event.type === RESYNC) options.onResync?.(concern.ref);
     // its failure is in the log
     if (concern.also) queue.enqueue(concern.also, concern.trigger).catch(() => undefined);
     const outcome = queue

@@ -14,7 +14,7 @@ import type { WorkerLimits } from './workers.ts';
 export interface ServerOptions
   extends RequeuePolicy,
     WorkerLimits,
-    Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace'> {
+    Pick<AppOptions, 'promise' | 'jobOwner' | 'adapterNamespace' | 'onResync'> {
   readonly reconcile: Reconcile;
   readonly log: Logger;
   /** TCP port; 0 lets the kernel choose. */

@@ -11,8 +11,8 @@ import { install, resyncNow } from '../support/operator.ts';
 import { lightMysql } from '../support/samples.ts';
 
 const OVERLAY = 'knative/overlays/chosen-namespaces';
-/** Without these two, the function has rights in chosen namespaces only. */
-const EVERYWHERE = ['mysql-operator', 'mysql-operator-archive'];
+/** Without these, the operator has rights in chosen namespaces only. */
+const EVERYWHERE = ['mysql-operator', 'mysql-operator-archive', 'mysql-operator-versions'];
 
 /** A copy of the overlay, as somebody makes it who has another image and another namespace. */
 function overlayFor(namespace: string): string {

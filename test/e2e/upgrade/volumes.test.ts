@@ -36,8 +36,6 @@ e2eTest(
 
     const uids = pods.map((pod) => pod.split(' ')[1]);
     await at.kubectl('rollout', 'restart', 'statefulset', 'm');
-    // a StatefulSet causes no event, and the suite suspends the resync
-    await at.kubectl('annotate', 'mysql', 'm', 'test/restarted=true');
     await eventually('each member has a new pod', 600, async () => {
       const now = await at.list('pod', 'app=mysql');
       return now.length === uids.length && now.every(({ metadata }) => !uids.includes(metadata.uid));

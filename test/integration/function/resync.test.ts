@@ -10,6 +10,9 @@ import { clientOf } from '../../../src/dev/fakes/client.ts';
 import { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { serveApi } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { Retryable } from '../../../src/errors.ts';
+import { RESYNC } from '../../../src/runtime/event/concern.ts';
+import { aDatabase } from '../../support/databases.ts';
+import { eventually } from '../../support/eventually.ts';
 import { addConverged } from '../../support/many.ts';
 import { runFunction } from './child.ts';
 import { notify } from './server.ts';
@@ -69,7 +72,7 @@ async function run(world: World, options: Partial<ResyncOptions> = {}) {
   return { asked: asked.sort(), result };
 }
 
-test('the resync proves from its lists alone that Healthy Mysqls are converged, and posts no event', async () => {
+test('the resync proves from the API alone that Healthy Mysqls are converged, and posts no event', async () => {
   await using world = await aWorldWith('a', 'b');
   const { asked, result } = await run(world);
   assert.deepEqual(asked, []);
@@ -98,6 +101,23 @@ test('the resync posts an event for every Mysql with --all, and without it once 
     turns.push(...asked);
   }
   assert.deepEqual(turns.sort(), ['default/a', 'default/b']);
+});
+
+test('an event of the resync brings back the Secret of a MysqlDatabase, also when it merges with others', async () => {
+  await using world = await aWorldWith('db');
+  const { api } = world.cluster;
+  const secrets = api.kindOf('v1', 'Secret');
+  const nudge = notify('default/db');
+  const isSettled = async () => (await run(world)).asked.length === 0;
+  world.cluster.applyAll([aDatabase('default/shop')]);
+  await world.post(nudge);
+  await eventually('it is served', 30, isSettled);
+  api.delete(secrets, 'default', 'shop-shop');
+  assert.deepEqual((await run(world)).asked, ['default/db']);
+  const ofResync = { ...nudge, headers: { ...nudge.headers, 'ce-type': RESYNC } };
+  await Promise.all([nudge, nudge, ofResync].map(world.post));
+  await eventually('it is repaired', 30, isSettled);
+  assert.ok(api.find(secrets, 'default', 'shop-shop'));
 });
 
 test('the resync posts no event for a Mysql that is being deleted', async () => {

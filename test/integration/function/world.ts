@@ -4,6 +4,7 @@ import { refKey } from '../../../src/api/names.ts';
 import { startFunction } from '../../../src/controller/function.ts';
 import type { ReconcileResult } from '../../../src/controller/result.ts';
 import type { ServerOptions } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
 import { type ServedCluster, serveCluster } from '../../../src/dev/fakes/served.ts';
 import { readConfig } from '../../../src/runtime/config.ts';
 import { createLog } from '../../../src/runtime/log.ts';
@@ -41,6 +42,7 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
     config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20', OPERATOR_IMAGE: 'mysql-operator' }, undefined),
     cluster: client,
     members: cluster.members,
+    tenants: modelledTenants(),
     log: createLog('silent'),
     host: '127.0.0.1',
     onReconcile: (ref, result) => {

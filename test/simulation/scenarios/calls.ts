@@ -32,6 +32,10 @@ export function interceptCluster(cluster: Cluster, around: Around): Cluster {
       around(call('get', false, kind, namespace, name), (on = cluster) =>
         on.get(kind, namespace, name, signal),
       ),
+    getMetadata: (kind, namespace, name, signal) =>
+      around(call('getMetadata', false, kind, namespace, name), (on = cluster) =>
+        on.getMetadata(kind, namespace, name, signal),
+      ),
     list: (kind, namespace, labels, signal) =>
       around(call('list', false, kind, namespace, ''), (on = cluster) =>
         on.list(kind, namespace, labels, signal),

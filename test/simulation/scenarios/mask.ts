@@ -23,6 +23,7 @@ const LEFT_OUT: ReadonlySet<string> = new Set(['Event', 'Namespace', 'CustomReso
 const COUNTERS: ReadonlySet<string> = new Set([
   'uid',
   'resourceVersion',
+  'observedVersions',
   'creationTimestamp',
   'generation',
   'lastTransitionTime',

@@ -1,9 +1,10 @@
 /** Prints one line for everything that happens: text for a person, or JSON. */
 import { styleText } from 'node:util';
 import type { Condition } from '../../../api/mysql.ts';
-import { clusterOfService, type MysqlRef, refKey } from '../../../api/names.ts';
+import { type MysqlRef, refKey } from '../../../api/names.ts';
 import type { ReconcileResult } from '../../../controller/result.ts';
 import { DATABASES } from '../../../runtime/event/concern.ts';
+import { WATCHED } from '../../../runtime/event/watched.ts';
 import { createLog } from '../../../runtime/log.ts';
 import type { ForwardedEvent } from '../../fakes/knative/index.ts';
 import type { StepEnd } from './runs.ts';
@@ -83,7 +84,7 @@ export class Show {
 
   reconcile(ref: MysqlRef, { state, message, writes, failure }: ReconcileResult): void {
     // the event of a Service also asks for a Mysql of the Service's own name
-    if (state === 'Gone' && clusterOfService(ref.name) !== ref.name) return;
+    if (state === 'Gone' && WATCHED.some((one) => one.isSuffixOptional && one.suffix?.test(ref.name))) return;
     const key = refKey(ref);
     const isDispatch = key === refKey(DATABASES);
     // each object gets a line of its own

@@ -27,6 +27,14 @@ export const routing: readonly Guard[] = [
     killers: ['src/agent/tasks/routing.test.ts'],
   },
   {
+    name: 'token-renewed-again',
+    against: 'a new token is removed before the members have tried it',
+    file: 'src/controller/features/agent/decide-token.ts',
+    find: 'if (at.getTime() - renewedAt < RENEWAL_PAUSE_MS) return [];',
+    replace: '',
+    killers: ['src/controller/reconcile.routing.test.ts'],
+  },
+  {
     name: 'writable-keeps-sessions',
     against: 'a server that takes writes closes its sessions',
     file: 'src/agent/adapters/sessions.ts',

@@ -1,4 +1,4 @@
-/** Requests of one reconcile. */
+/** Requests of one reconcile or resync. */
 const AT_ONCE = 8;
 
 export async function eachAtOnce<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {

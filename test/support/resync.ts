@@ -1,0 +1,22 @@
+import assert from 'node:assert/strict';
+import { resync } from '../../src/controller/resync/resync.ts';
+import { hasTurn } from '../../src/controller/resync/schedule.ts';
+import { type Stage, signal } from './stage.ts';
+
+/** One run of the resync outside the Mysql's hourly turn, and the reconciles that it causes. */
+export async function resyncOn(stage: Stage) {
+  if (hasTurn(stage.live('Mysql').metadata.uid, stage.ports.clock(), 1)) stage.advance(60_000);
+  const options = { period: 1, concurrency: 1, all: false, onUndelivered: () => assert.fail() };
+  const result = await resync({ ...stage.ports, ...options, post: async () => undefined }, signal());
+  if (result.delivered > 0) {
+    Object.assign(stage.ports, { comparesSecrets: true });
+    await stage.converged();
+    Object.assign(stage.ports, { comparesSecrets: false });
+  }
+  return result;
+}
+
+/** The next run posts an event, and the one after it lets the function rest. */
+export async function assertResyncedOnce(stage: Stage, what?: string): Promise<void> {
+  assert.deepEqual([(await resyncOn(stage)).delivered, (await resyncOn(stage)).delivered], [1, 0], what);
+}
