@@ -206,7 +206,7 @@ export interface WantedUsers {
   readonly users: readonly WantedUser[];
   /** The ids of the requests to drop, by field. Without one, nothing is dropped. */
   readonly drops?: Readonly<Record<string, string>>;
-  /** Of all the above, keyed. */
+  /** Of the databases and users and, after a space, of any drops. Keyed. */
   readonly digest: string;
   /** Tells this Mysql's credentials from those of its source. */
   readonly keyId?: string;

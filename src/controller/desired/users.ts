@@ -59,10 +59,14 @@ export function requestedUsers(
     wantedUsers.push({ name, password, grants, ...(maxConnections && { maxConnections }), digest });
   }
   const drops = dropsOf(mysql);
-  const wanted = { databases: wantedDatabases, users: wantedUsers, ...(drops && { drops }) };
+  const entries = { databases: wantedDatabases, users: wantedUsers };
+  const digest = drops ? `${digestOf(entries)} ${digestOf(drops)}` : digestOf(entries);
   const isCopy = Boolean(mysql.spec.restore ?? mysql.spec.follow);
   const givenOnCopy = present.flatMap(({ name, passwordSecret }) => (isCopy && passwordSecret ? name : []));
-  return { wanted: { ...wanted, digest: digestOf(wanted), keyId: digestOf('key'), givenOnCopy }, refused };
+  return {
+    wanted: { ...entries, ...(drops && { drops }), digest, keyId: digestOf('key'), givenOnCopy },
+    refused,
+  };
 }
 
 const READ = ['SELECT', 'SHOW VIEW'];

@@ -76,8 +76,10 @@ export async function onServer(
   } = facts;
   const blocker = primary?.blocker;
   const mayWrite = takesChanges(facts, decision) && (!blocker || (DESPITE[blocker] ?? false));
+  // while it falls asleep, a step that has failed would pass for one that is still due, and wake it again
+  if (!isNew && (decision.state === 'Asleep' || decision.state === 'FallingAsleep'))
+    return { outcomeOf: asBefore, progress: 'applied' };
   if (decision.state === 'Asleep') {
-    if (!isNew) return { outcomeOf: asBefore, progress: 'applied' };
     if (mayWrite) return { outcomeOf: () => undefined, progress: 'needsWake' };
     return { outcomeOf: ({ object }) => (readyOf(object) ? undefined : NO_CHANGES), progress: 'blocked' };
   }

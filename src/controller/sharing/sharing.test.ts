@@ -10,7 +10,7 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { API_VERSION, DATABASE_KIND, KIND } from '../../api/names.ts';
 import { textIn } from '../../api/secrets.ts';
 import { modelledTenants } from '../../dev/fakes/mysql/index.ts';
-import type { ServerState } from '../../mysql/tenants/model.ts';
+import type { ServerState, Step } from '../../mysql/tenants/model.ts';
 import { resync } from '../resync/resync.ts';
 import { dispatchDatabases } from './dispatch.ts';
 
@@ -26,10 +26,16 @@ async function shared(spec: Partial<MysqlSpec> | 'none' = {}) {
   const stage = await aStage();
   const { cluster } = stage;
   const states = new Map<string, ServerState>();
-  Object.assign(stage.ports, { tenants: modelledTenants(states) });
+  const errors = new Map<Step['do'], number>();
+  const fail = (step: Step) => {
+    if (errors.has(step.do)) throw Object.assign(new Error('refused'), { errno: errors.get(step.do) });
+  };
+  Object.assign(stage.ports, { tenants: modelledTenants(states, fail) });
   const find = (version: string, kind: string, path: string) =>
     cluster.api.find(cluster.api.kindOf(version, kind), refAt(path).namespace, refAt(path).name) as never;
   const site = Object.assign(stage, {
+    /** The server's error for each kind of step that fails. */
+    errors,
     /** As the event of a MysqlDatabase does. Resolves with whether the Mysql was reconciled. */
     async dispatch() {
       cluster.settle();
@@ -453,6 +459,19 @@ test('one resync acts on each changed Secret of a sleeping Mysql, which sleeps o
     ['Ready', 'PasswordMissing', 'Asleep'],
   );
 });
+
+for (const [step, errno, spec, reason] of [
+  ['dropDatabase', 1205, { ensure: 'absent' }, 'Pending'],
+  ['setUser', 1819, { users: [{ name: 'weak' }] }, 'Refused'],
+] as const)
+  test(`a ${step} that keeps failing lets it sleep`, async () => {
+    await using site = await asleep(1);
+    await site.put(aDatabase('a/one'));
+    site.errors.set(step, errno);
+    await site.put(aDatabase('a/one', spec));
+    assert.deepEqual([site.reason('a/one'), condition(site, 'Ready')?.reason], [reason, 'Asleep']);
+    assert.equal((await site.reconcile()).writes, 0);
+  });
 
 test('a client that comes during such a wake is served, and keeps it awake', async () => {
   await using site = await asleep(1);

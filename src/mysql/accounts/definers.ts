@@ -25,15 +25,17 @@ const KINDS = {
   event: { table: 'EVENTS', prefix: 'EVENT', security: "'DEFINER'", needs: 'EVENT' },
 } as const;
 
+/** In another character set than the column's, the server would scan all accounts for each definer. */
+const IS_DEFINER =
+  'User = LEFT(o.definer, CHAR_LENGTH(o.definer) - CHAR_LENGTH(o.at) - 1) AND Host = CONVERT(o.at USING ascii)';
+
 export async function readStoredObjects({ server }: MemberSession): Promise<StoredObjects[]> {
   const found: StoredObjects[] = [];
   for (const [kind, { table, prefix, security, needs }] of Object.entries(KINDS)) {
-    const isDefiner =
-      'User = LEFT(o.definer, CHAR_LENGTH(o.definer) - CHAR_LENGTH(o.at) - 1) AND Host = o.at';
     const rows = await server.rows(`SELECT o.*, CASE
-        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${isDefiner}) THEN 'account'
-        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${isDefiner} AND ${needs}_priv = 'Y')
-          AND NOT EXISTS (SELECT 1 FROM mysql.db d WHERE ${isDefiner} AND ${needs}_priv = 'Y' AND CAST(o.db AS BINARY) LIKE d.Db) THEN 'privilege' END AS lacks
+        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER}) THEN 'account'
+        WHEN NOT EXISTS (SELECT 1 FROM mysql.user WHERE ${IS_DEFINER} AND ${needs}_priv = 'Y')
+          AND NOT EXISTS (SELECT 1 FROM mysql.db d FORCE INDEX (User) WHERE ${IS_DEFINER} AND ${needs}_priv = 'Y' AND CAST(o.db AS BINARY) LIKE d.Db) THEN 'privilege' END AS lacks
       FROM (SELECT ${prefix}_SCHEMA AS db, DEFINER AS definer, ${security} AS security, SUBSTRING_INDEX(DEFINER, '@', -1) AS at,
           MIN(${prefix}_NAME) AS name, COUNT(*) AS count
         FROM information_schema.${table} WHERE DEFINER NOT LIKE 'mysql.%' GROUP BY 1, 2, 3, 4) o ORDER BY db, name`);

@@ -28,6 +28,8 @@ export interface Claim {
 interface DatabaseAccess {
   readonly database: string;
   readonly grants: readonly Grant[];
+  /** Of the WantedUser that was last set. */
+  readonly digest?: string | undefined;
   /** Of the WantedUser with which a login has worked, unless the account has changed since. */
   readonly provenDigest?: string | undefined;
 }
@@ -180,6 +182,7 @@ export async function readAccounts(session: MemberSession, user?: string): Promi
       databases: record?.databases.map(({ database, grants, digest, hasLoggedIn }) => ({
         database,
         grants,
+        digest,
         provenDigest: hasLoggedIn && record.fingerprint === fingerprint ? digest : undefined,
       })),
       limit: Number(most),

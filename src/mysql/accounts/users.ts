@@ -6,7 +6,7 @@ import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
-import type { Grant, SetUsers, WantedDatabase, WantedUser, WantedUsers } from '../members.ts';
+import type { Grant, WantedDatabase, WantedUser, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
@@ -22,6 +22,7 @@ import {
 import { type Account, grantsWith, schemaPattern, setGrants, setLimit } from './grants.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
 import { setPassword } from './password.ts';
+import { parseSetUsers, storedDigests } from './users-record.ts';
 
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
@@ -55,7 +56,10 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   }
   const refused: Record<string, string> = {};
   const [last] = await server.rows(dialect.users);
-  const before = jsonIn<SetUsers>(last?.users);
+  const before = parseSetUsers(last?.users);
+  const digests = storedDigests(wanted);
+  // an earlier release left no ids in the status, so any edit during the upgrade makes its entries look new
+  const isAnsweredWithoutIds = before?.digest === digests.digest;
   const guard = await guardOfTenants(session, wanted);
   const record = (users: object) => note(session, quoteText(OPERATOR_USER), { users });
   const set = async (kind: Kind, name: string, work: Work) => {
@@ -65,11 +69,12 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   const drop = async (kind: Kind, name: string, exists: boolean, work: Work) => {
     const field = fieldOf(`${kind}s`, { name });
     const id = wanted.drops?.[field];
-    if (id && id !== before?.drops?.[field]) {
+    const isNew = id && id !== before?.drops?.[field];
+    if (isNew && !isAnsweredWithoutIds) {
       const why = await guard(kind, name, true, work).catch(asRefusal);
       if (why) refused[field] = `${why}. ${ASK_AGAIN}`;
-      await record({ drops: { [field]: id } });
     } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;
+    if (isNew) await record({ drops: { [field]: id } });
   };
   for (const database of wanted.databases) {
     const { name, absent } = database;
@@ -85,9 +90,10 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const given = accounts.get(name);
     const account = { session, name: quoteText(name), given, admits, grantSchema };
     const defined = definedBy(name, stored);
-    if (password === undefined)
+    if (password === undefined) {
+      await guard('user', name, false, () => lockIfDeclared(account));
       await drop('user', name, given !== undefined, () => dropUser(account, defined));
-    else if (given?.digest !== digest) {
+    } else if (given?.digest !== digest) {
       const { allowed, why } = keepingDefiner(user, given, defined);
       // not under the user's own field, which would keep a new password from its Secret
       if (why) refused[`${fieldOf('users', user)}.grants`] = why;
@@ -95,7 +101,7 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     }
   }
   await record({
-    digest: wanted.digest,
+    ...digests,
     refused: { ...removed(before?.refused), ...refused },
     ...(before?.drops && { drops: removed(before.drops, wanted.drops) }),
   });
@@ -171,15 +177,25 @@ interface DeclaredAccount extends Account {
   readonly admits: Admits;
 }
 
-/** A definer is locked instead: its objects go on working. */
-async function dropUser(
-  { session: { server }, name, given }: DeclaredAccount,
-  defined: readonly StoredObjects[],
-): Promise<string | undefined> {
-  if (!given || defined.length === 0) return void (await server.query(`DROP USER IF EXISTS ${name}@'%'`));
+async function lock({ session: { server }, name }: Account): Promise<void> {
   await server.query(
     `ALTER USER ${name}@'%' ACCOUNT LOCK ATTRIBUTE '{"given": {"digest": null, "locked": true}}'`,
   );
+}
+
+/** Also without a fresh request: a restore or a standby may have an account that its source has dropped since. */
+async function lockIfDeclared(account: DeclaredAccount): Promise<undefined> {
+  if (account.given?.digest !== undefined) await lock(account);
+}
+
+/** A definer is locked instead: its objects go on working. */
+async function dropUser(
+  account: DeclaredAccount,
+  defined: readonly StoredObjects[],
+): Promise<string | undefined> {
+  if (!account.given || defined.length === 0)
+    return void (await account.session.server.query(`DROP USER IF EXISTS ${account.name}@'%'`));
+  await lock(account);
   return `it is locked but not dropped, as it is the definer of ${inWords(defined)}: ${REDEFINE}`;
 }
 

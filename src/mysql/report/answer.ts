@@ -1,5 +1,6 @@
 /** Reads over one session what a member says about itself and its group. */
 
+import { parseSetUsers } from '../accounts/users-record.ts';
 import { settingsDigest } from '../config/replay-settings.ts';
 import { readSettings } from '../config/settings.ts';
 import { applierReport } from '../group/applier-error.ts';
@@ -9,10 +10,10 @@ import { isFenced } from '../group/fence.ts';
 import { asGroupOfOne, IS_STANDALONE } from '../group/standalone.ts';
 import { JOIN_OR_LEAVE, START } from '../group/start-stop.ts';
 import { startTrouble } from '../group/start-trouble.ts';
-import type { MemberReport, MemberRole, MemberState, Peer, Refusals, SetUsers } from '../members.ts';
+import type { MemberReport, MemberRole, MemberState, Peer, Refusals } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
-import { jsonIn, type Row } from '../sql/queryable.ts';
+import type { Row } from '../sql/queryable.ts';
 import { readPublished } from './agent.ts';
 import { readBlocker } from './blocker.ts';
 import { CONNECTION_COLUMNS, readConnections } from './connections.ts';
@@ -92,7 +93,7 @@ export async function readAnswer(
     ...connections,
     ...(blocker ? { blocker } : {}),
     ...(replaySettings && { replaySettings }),
-    users: jsonIn<SetUsers>(attribute?.users),
+    users: parseSetUsers(attribute?.users),
     ...(Number(attribute?.tenants) === 1 && { hasTenants: true }),
     trouble: start && !clone.half ? start.trouble : clone.failure && `clone failed: ${clone.failure}`,
     ...stopped,

@@ -50,7 +50,10 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
           mayWrite &&
           !(isShort && (await hasStuckCommit(session))) &&
           Number(await value(session, takeLock(access))) === 1;
-        const plan = planTenants(wanted, await readState(session, access.groupName));
+        const state = await readState(session, access.groupName);
+        const plan = planTenants(wanted, state);
+        // awaitRoom needs the table, which comes with the first tenant
+        const lacksTable = isShort && state.owners.length === 0;
         const end = performance.now() + BUDGET;
         const result = await runPlan(
           mayWrite === true ? plan : withoutClaims(plan),
@@ -58,7 +61,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
             if (isShort) await awaitRoom(session);
             await carryOut(step, { session, target, group: access.groupName });
           },
-          () => writes && performance.now() < end,
+          () => writes && !lacksTable && performance.now() < end,
         );
         const executed = await value(session, 'SELECT @@global.gtid_executed AS value, RELEASE_ALL_LOCKS()');
         return { ...result, executed: String(executed) };

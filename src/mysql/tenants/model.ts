@@ -28,6 +28,8 @@ export type Step =
       readonly namespace: string;
       readonly database: string;
       readonly retainsOld: boolean;
+      /** The same was set before, so most likely only its login is left. */
+      readonly isRetry: boolean;
     };
 
 export const each = (act: OnName, all: readonly { readonly name: string }[]): Step[] =>

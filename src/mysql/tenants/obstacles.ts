@@ -7,12 +7,12 @@ import { quoteText } from '../sql/quote.ts';
 /** A drop cannot go on until somebody else acts. */
 export class InUse extends Error {}
 
-/** The locks of a prepared XA transaction outlive its session. */
+/** The locks of a prepared XA transaction outlive its session. After a restart, the main thread has them. */
 export async function refuseIfInUse({ server }: MemberSession, database: string): Promise<void> {
   const [holder] = await server.rows(`SELECT t.PROCESSLIST_ID AS id, t.PROCESSLIST_USER AS user
     FROM performance_schema.metadata_locks l LEFT JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
     WHERE l.OBJECT_SCHEMA IN (${[database, database.toLowerCase()].map(quoteText)}) AND l.LOCK_STATUS = 'GRANTED'
-      AND (t.THREAD_ID IS NULL OR t.PROCESSLIST_USER IS NOT NULL AND t.PROCESSLIST_TIME > 0) ORDER BY id LIMIT 1`);
+      AND (t.THREAD_ID IS NULL OR t.NAME = 'thread/sql/main' OR t.PROCESSLIST_USER IS NOT NULL AND t.PROCESSLIST_TIME > 0) ORDER BY id LIMIT 1`);
   if (!holder) return;
   throw new InUse(
     holder.id

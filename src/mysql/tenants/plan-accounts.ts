@@ -1,13 +1,5 @@
 /** The steps for tenants' accounts. Several objects of a namespace may list one user. No I/O. */
-import {
-  definedBy,
-  endangered,
-  inWords,
-  isIn,
-  mayRun,
-  REDEFINE,
-  type StoredObjects,
-} from '../accounts/definers.ts';
+import { endangered, inWords, isIn, mayRun, REDEFINE, type StoredObjects } from '../accounts/definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
 import type { Grant, WantedUser } from '../members.ts';
 import { each, type PlannedAccount, type RequestPlan, type ServerState, type Step } from './model.ts';
@@ -28,17 +20,21 @@ export class AccountPlanner {
   readonly #names: Names;
   readonly #tenants: readonly PlannedAccount[];
   readonly #accounts: ReadonlyMap<string, readonly PlannedAccount[]>;
-  readonly #stored: readonly StoredObjects[];
+  readonly #byDefiner: ReadonlyMap<string, readonly StoredObjects[]>;
+  readonly #byDatabase: ReadonlyMap<string, readonly StoredObjects[]>;
   /** By the users that may log in: the requests that list each, oldest first. */
   readonly #listing = new Map<string, readonly TenantRequest[]>();
   /** Access that no object lists any more, and that stored objects need. */
   readonly #kept: { name: string; database: string; objects: readonly StoredObjects[] }[] = [];
   readonly #revoked: Step[] = [];
+  /** By user. Each of its requests has the same step, as any may fail: an account without a row is nobody's. */
+  readonly #owning = new Map<string, readonly Step[]>();
 
   /** `served`: the requests that have their database, oldest first. */
   constructor(served: readonly TenantRequest[], { accounts, stored = [] }: ServerState, names: Names) {
     this.#names = names;
-    this.#stored = stored;
+    this.#byDefiner = Map.groupBy(stored, ({ definer }) => definer);
+    this.#byDatabase = Map.groupBy(stored, ({ database }) => ownerKey('database', database));
     this.#tenants = accounts.filter(({ namespace }) => namespace);
     this.#accounts = Map.groupBy(accounts, ({ name }) => ownerKey('user', name));
     for (const request of served) {
@@ -84,6 +80,10 @@ export class AccountPlanner {
     return this.#listing.get(name) ?? [];
   }
 
+  #definedBy(name: string): readonly StoredObjects[] {
+    return this.#byDefiner.get(`${name}@%`) ?? [];
+  }
+
   #accountOf(name: string): PlannedAccount | undefined {
     return this.#accounts.get(ownerKey('user', name))?.find(({ namespace }) => namespace);
   }
@@ -102,7 +102,7 @@ export class AccountPlanner {
     const isAvailable = holder
       ? holder.namespace === namespace
       : !this.#names.isReserved('user', name) &&
-        definedBy(name, this.#stored).every((one) => this.#owns(namespace, one));
+        this.#definedBy(name).every((one) => this.#owns(namespace, one));
     const isOthers = this.#accounts
       .get(ownerKey('user', name))
       ?.some((one) => (one.namespace !== namespace && one.namespace !== FORMER_OWNER) || one.name !== name);
@@ -111,7 +111,7 @@ export class AccountPlanner {
 
   #endangered(name: string, database: string, after: readonly Grant[]): StoredObjects[] {
     const before = accessTo(database, this.#accountOf(name))?.grants ?? [];
-    return endangered(definedBy(name, this.#stored), before, after);
+    return endangered(this.#definedBy(name), before, after);
   }
 
   #dropUnlistedAccess({ name, namespace, databases = [] }: PlannedAccount): void {
@@ -152,9 +152,18 @@ export class AccountPlanner {
     // the password of a restored account may have been rotated away since
     const before = this.#names.ownerOf('user', name)?.claim;
     const retainsOld = before ? before.mysql === claim.mysql : !account?.copy;
-    const steps = this.#names.own(owner);
+    const owning = this.#owning.get(name) ?? this.#names.own(owner);
+    this.#owning.set(name, owning);
+    const steps = [...owning];
     if (access?.provenDigest !== user.digest || account?.isLocked)
-      steps.push({ do: 'setUser', user, namespace, database, retainsOld });
+      steps.push({
+        do: 'setUser',
+        user,
+        namespace,
+        database,
+        retainsOld,
+        isRetry: access?.digest === user.digest,
+      });
     steps.push(...this.#names.claim(owner));
     return { steps, users: [name], trouble: isKept ? keptFor(objects, name) : undefined };
   }
@@ -168,7 +177,7 @@ export class AccountPlanner {
       const note = `${stays} this object did not have it on this Mysql: to drop it, set ensure to present, wait for Ready, and set it to absent.`;
       return account ? { notes: [note] } : {};
     }
-    const defined = definedBy(name, this.#stored).filter((one) => !(absent && isIn(database, one)));
+    const defined = this.#definedBy(name).filter((one) => !(absent && isIn(database, one)));
     if (defined.length === 0)
       return { steps: [...each('dropUser', account ? [account] : []), ...this.#names.release('user', name)] };
     const own = defined.filter((one) => this.#owns(namespace, one));
@@ -190,7 +199,7 @@ export class AccountPlanner {
       const coming = asked ? asked.grants : account?.copy === 'outdated' ? recorded?.grants : [];
       return objects.lacks !== undefined && !mayRun(objects, coming ?? []);
     };
-    const broken = this.#stored.filter(
+    const broken = (this.#byDatabase.get(ownerKey('database', request.database)) ?? []).filter(
       (one) => isIn(request.database, one) && one.runsAsDefiner && isBroken(one),
     );
     const [first] = broken;

@@ -12,57 +12,67 @@ export function withoutClaims({ first, requests }: Plan): Plan {
   return { first: without(first), requests: requests.map((one) => ({ ...one, steps: without(one.steps) })) };
 }
 
+/** These come last. Logins that fail for lack of connections would leave no time for the limit that frees some. */
+const canWait = ({ steps }: RequestPlan): boolean =>
+  steps.every((step) => step.do === 'claim' || (step.do === 'setUser' && step.isRetry));
+
 /** `mayGoOn` is asked before each piece of work. */
 export async function runPlan(
   { first, requests }: Plan,
   carryOut: (step: Step) => Promise<void>,
   mayGoOn: () => boolean,
 ): Promise<Omit<TenantsResult, 'executed'>> {
-  let done = 0;
+  const done = new Set<Step>();
   const run = async (step: Step): Promise<void> => {
-    await carryOut(step);
-    done += 1;
+    if (!done.has(step)) await carryOut(step);
+    done.add(step);
   };
   for (const step of first) if (mayGoOn()) await run(step);
-  const isSafe = done === first.length;
-  const unwanted = first.slice(done).flatMap((step) => (step.do === 'lock' ? step.name : []));
+  const isSafe = done.size === first.length;
+  const unwanted = first.slice(done.size).flatMap((step) => (step.do === 'lock' ? step.name : []));
   const outcomes = new Map<string, Outcome>();
-  for (const request of requests)
+  for (const request of requests.toSorted((a, b) => Number(canWait(a)) - Number(canWait(b))))
     if (request.steps.length === 0 || (isSafe && mayGoOn()))
       outcomes.set(request.id, await runRequest(request, run));
   const isWaiting = [...outcomes.values()].some(
-    ({ trouble, mayLast }) => trouble?.reason === 'Pending' && !mayLast,
+    ({ trouble, mayLast, lacksClaim }) => lacksClaim || (trouble?.reason === 'Pending' && !mayLast),
   );
   return {
     outcomes,
     unwanted,
-    hasWritten: done > 0,
+    hasWritten: done.size > 0,
     isComplete: isSafe && !isWaiting && outcomes.size === requests.length,
   };
 }
 
 /** `mayLast`: it must keep neither the function nor a sleeping Mysql awake. */
-type Outcome = TenantOutcome & { readonly mayLast?: boolean };
+type Outcome = TenantOutcome & { readonly mayLast?: boolean; readonly lacksClaim?: boolean };
 
 async function runRequest(plan: RequestPlan, run: (step: Step) => Promise<void>): Promise<Outcome> {
   let { users, trouble } = plan;
+  let lacksClaim = false;
   for (const step of plan.steps) {
+    // with the claim, the next try would take a copy's password for this Mysql's own, and retain it
+    if (step.do === 'claim' && step.owner.kind === 'user' && !users.includes(step.owner.name)) continue;
     try {
       await run(step);
     } catch (error) {
-      if (step.do !== 'setUser')
-        return { users: [], trouble: verdictOn('spec', error), mayLast: step.do === 'dropDatabase' };
-      users = users.filter((name) => name !== step.user.name);
-      trouble = verdictOn(`spec.users[${step.user.name}]`, error);
+      const verdict = verdictOn(step, error);
+      if (step.do === 'setUser') {
+        users = users.filter((name) => name !== step.user.name);
+        trouble = verdict;
+      } else if (step.do === 'claim' && verdict.reason === 'Pending') lacksClaim = true;
+      else return { users: [], trouble: verdict, mayLast: step.do === 'dropDatabase' };
     }
   }
-  return { users, trouble, notes: plan.notes ?? [] };
+  return { users, trouble, lacksClaim, notes: plan.notes ?? [] };
 }
 
-function verdictOn(field: string, error: unknown): TenantProblem {
+function verdictOn(step: Step, error: unknown): TenantProblem {
   if (error instanceof InUse) return { reason: 'Pending', message: error.message };
   const code = serverError(error);
   if (code === undefined) throw error;
+  const field = step.do === 'setUser' ? `spec.users[${step.user.name}]` : 'spec';
   const reason = TRANSIENT_ERRORS.has(code) ? 'Pending' : 'Refused';
   return { reason, message: `${field}: ${shorten((error as Error).message, 500)}` };
 }

@@ -20,6 +20,11 @@ describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
     appendFileSync(join(volume.path, 'filler'), Buffer.alloc(volume.freeBytes - bytes));
   const short = { mayWrite: 'ifRoom' } as const;
 
+  test('the first one waits for room, and is not refused', async () => {
+    const { text, isComplete } = await apply([live('a/first')], {}, short);
+    assert.deepEqual([text, isComplete], ['', false]);
+  });
+
   test('are locked and dropped while commits pass', async () => {
     const { logins } = await apply([live('a/banned'), live('a/filler')]);
     await pod.sql("CREATE TABLE filler.t SELECT REPEAT('x', 1e6) AS v");

@@ -1,6 +1,8 @@
 /** What keeps old requests, changed accounts and greedy tenants from doing harm, on a real server. */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { keyedDigest } from '../../../src/controller/desired/digest.ts';
+import { readStoredObjects } from '../../../src/mysql/accounts/definers.ts';
 import { matchesHash } from '../../../src/mysql/accounts/password-hash.ts';
 import { eventually } from '../../support/eventually.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
@@ -16,7 +18,7 @@ const define = (database: string) => [
 
 describe('the guards of accounts and databases', { skip: noTenants }, () => {
   let pod: Pod;
-  const { apply, connect, refusedOfSpec } = withTenants((its) => {
+  const { apply, connect, refusedOfSpec, restart } = withTenants((its) => {
     pod = its;
   });
   const exists = async (name: string) => (await pod.sql(`SHOW DATABASES LIKE '${name}'`)).length > 0;
@@ -72,6 +74,39 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     await create();
     for (const other of ['y', 'z'])
       assert.deepEqual([await refusedOfSpec(spec(other)), await exists('once')], [both, true]);
+  });
+
+  test('an earlier release and this one take over an entry without dropping again', async () => {
+    const spec = { databases: [{ name: 'again', ...absent }] };
+    await refusedOfSpec(spec);
+    // the digest that it compares, or else it drops
+    assert.deepEqual(
+      await pod.sql(
+        "SELECT ATTRIBUTE->>'$.users.digest' AS digest FROM information_schema.USER_ATTRIBUTES WHERE USER = 'mysql_operator' AND HOST = '%'",
+      ),
+      [{ digest: keyedDigest('made', { databases: [{ name: 'again', absent: true }], users: [] }) }],
+    );
+    await pod.sql(
+      'CREATE DATABASE again',
+      `ALTER USER mysql_operator ATTRIBUTE '{"users": {"drops": null, "dropsDigest": null}}'`,
+    );
+    for (const users of [[], [{ name: 'x' }]])
+      assert.deepEqual(
+        [await refusedOfSpec({ ...spec, users }), await exists('again')],
+        [['spec.databases[again]'], true],
+      );
+  });
+
+  test('a declared user that an old request does not drop is locked, and one made by SQL is not', async () => {
+    await refusedOfSpec({ users: [{ name: 'former' }] });
+    await pod.sql("CREATE USER by_sql IDENTIFIED BY 'made'");
+    await refusedOfSpec(
+      { users: ['former', 'by_sql'].map((name) => ({ name, ...absent })) },
+      { isNew: true },
+    );
+    await assert.rejects(sqlAs('former', 'made', pod.port, []), { errno: 3118 });
+    await refusedOfSpec({ users: [{ name: 'former' }] });
+    for (const name of ['former', 'by_sql']) await sqlAs(name, 'made', pod.port, []);
   });
 
   test("the server's hashes are recognised", async () => {
@@ -165,6 +200,26 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     assert.match(text, /the trigger gift\.b, the view gift\.w, the routine gift\.p/);
   });
 
+  test('the definers are read without a scan of the accounts', async () => {
+    const crowd = Array.from({ length: 200 }, (_, index) => `crowd${index}`);
+    const rowsRead = async () => {
+      let sum = 0;
+      const rows = async (query: string) => {
+        for (const { Value } of await pod.sql(query, "SHOW SESSION STATUS LIKE 'Handler_read%next'"))
+          sum += Number(Value);
+        return [];
+      };
+      await readStoredObjects({ server: { rows } } as never);
+      return sum;
+    };
+    await run(await loginOf([live('a/lone')]), ...define('lone'));
+    const before = await rowsRead();
+    await pod.sql(`CREATE USER ${crowd}`, `GRANT SELECT ON crowd.* TO ${crowd}`);
+    const more = (await rowsRead()) - before;
+    await pod.sql(`DROP USER ${crowd}`);
+    assert.ok(more < crowd.length, `${more} more rows`);
+  });
+
   test('a user has each database as its object says, and loses only that one', async () => {
     const of = (name: string, access = 'owner', more = {}) =>
       live(`a/${name}`, { users: [{ name: 'many', access }], ...more });
@@ -194,6 +249,8 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     const { reasons, text, isComplete } = await apply(objects);
     assert.deepEqual([reasons, isComplete], [['Pending'], true]);
     assert.match(text, /prepared XA transaction/);
+    await restart();
+    assert.match((await apply(objects)).text, /prepared XA transaction/);
     await pod.sql("XA ROLLBACK 'x'");
     await apply(objects);
     assert.equal(await exists('xa'), false);

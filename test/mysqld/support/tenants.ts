@@ -40,14 +40,23 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
   let pod: Pod;
   let real: Tenants;
   const open: Connection[] = [];
+  async function start() {
+    pod.start();
+    await answers(pod);
+    const [{ expected } = {}] = await pod.sql('SELECT @@global.gtid_executed AS expected');
+    await membersOf(pod).bootstrap(
+      pod.member,
+      ACCESS,
+      { expected: String(expected), standalone: true },
+      signal(),
+    );
+    await eventually('it takes writes', 60, async () => !(await answerOf(pod)).superReadOnly);
+  }
   before(async () => {
     machine = await Machine.create();
     pod = await machine.prepared(0);
     beforeStart(pod);
-    pod.start();
-    await answers(pod);
-    await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '', standalone: true }, signal());
-    await eventually('it takes writes', 60, async () => !(await answerOf(pod)).superReadOnly);
+    await start();
     real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
   });
   afterEach(() => {
@@ -74,7 +83,7 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
         signal(),
       );
       await port.endSessions(pod.member, ACCESS, '', signal(), { unwanted, surplus });
-      if (hasWritten || outcomes.size < objects.length) continue;
+      if (hasWritten || (mayWrite === true && outcomes.size < objects.length)) continue;
       const logins = wanted.requests.flatMap(({ id, namespace, database, users }) =>
         users
           .filter(({ name }) => outcomes.get(id)?.users.includes(name))
@@ -86,7 +95,9 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
         text: [...outcomes.values()]
           .flatMap(({ trouble, notes = [] }) => [trouble?.message, ...notes])
           .join(' '),
-        reasons: wanted.requests.map(({ id }) => outcomes.get(id)?.trouble?.reason ?? 'Ready'),
+        reasons: wanted.requests.map(({ id }) =>
+          outcomes.has(id) ? (outcomes.get(id)?.trouble?.reason ?? 'Ready') : 'Unavailable',
+        ),
       };
     }
     return assert.fail('it keeps writing');
@@ -119,5 +130,5 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
     });
   };
 
-  return { apply, connect, refusedOfSpec };
+  return { apply, connect, refusedOfSpec, restart: () => pod.kill().then(start) };
 }

@@ -5,12 +5,18 @@ import { planTenants } from '../../../mysql/tenants/plan.ts';
 import type { Tenants } from '../../../mysql/tenants/port.ts';
 import { runPlan, withoutClaims } from '../../../mysql/tenants/run.ts';
 
-export function modelledTenants(states: Map<string, ServerState> = new Map()): Tenants {
+/** `before` may throw, as a server does that refuses the step. */
+export function modelledTenants(
+  states: Map<string, ServerState> = new Map(),
+  before?: (step: Step) => void,
+): Tenants {
   return {
     async apply(_, { groupName }, wanted, mayWrite) {
       const state = () => states.get(groupName) ?? { owners: [], databases: [], accounts: [] };
-      const carryOut = async (step: Step) =>
-        void states.set(groupName, { ...state(), ...effectOf(step, state()) });
+      const carryOut = async (step: Step) => {
+        before?.(step);
+        states.set(groupName, { ...state(), ...effectOf(step, state()) });
+      };
       const plan = planTenants(wanted, state());
       const result = await runPlan(
         mayWrite === true ? plan : withoutClaims(plan),
@@ -47,7 +53,7 @@ function effectOf(step: Step, { owners, databases, accounts }: ServerState): Par
       return { accounts: without(step.name) };
     case 'setUser': {
       const { user, namespace, database } = step;
-      const access = { database, grants: user.grants, provenDigest: user.digest };
+      const access = { database, grants: user.grants, digest: user.digest, provenDigest: user.digest };
       return {
         accounts: [
           ...without(user.name),

@@ -104,6 +104,14 @@ export const tenants: readonly Guard[] = [
     killers: GUARDS,
   },
   {
+    name: 'spec-drops-at-upgrade',
+    against: 'an entry that an earlier release has carried out drops again',
+    file: 'src/mysql/accounts/users.ts',
+    find: 'isNew && !isAnsweredWithoutIds',
+    replace: 'isNew',
+    killers: GUARDS,
+  },
+  {
     name: 'spec-old-manifest',
     against: 'a Mysql that is created anew, restored or promoted drops a database',
     file: 'src/controller/desired/drops.ts',
