@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { aConvergedStage, aStage, isWrite, REF, type Stage } from '../../test/support/stage.ts';
+import { dropsOf } from '../api/drops.ts';
 import type { Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import type { WantedUsers } from '../mysql/members.ts';
-import { dropsOf } from './desired/drops.ts';
 
 const app = { name: 'app', owner: ['shop'] };
 

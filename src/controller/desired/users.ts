@@ -1,12 +1,12 @@
 /** spec.databases and spec.users, as the primary is told to make them. */
 import type { Secret } from 'kubernetes-types/core/v1.d.ts';
+import { dropsOf } from '../../api/drops.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { bindingName } from '../../api/names.ts';
 import { passwordKey, SECRET_KEY, valueIn } from '../../api/secrets.ts';
 import { databasesOf, fieldOf, presentUsers, type User } from '../../api/users.ts';
 import type { Grant, Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
 import { keyedDigest } from './digest.ts';
-import { dropsOf } from './drops.ts';
 
 export interface Requested {
   readonly wanted: WantedUsers;

@@ -1,6 +1,7 @@
 /** Facts and decision → status. Pure, and the same for the same facts, so that an unchanged cluster gives an unchanged status. */
 
 import { isDeepStrictEqual } from 'node:util';
+import { dropsOf } from '../../api/drops.ts';
 import type { MemberStatus, MysqlStatus } from '../../api/mysql.ts';
 import { bindingName, selectorLabels } from '../../api/names.ts';
 import { presentUsers } from '../../api/users.ts';
@@ -8,7 +9,6 @@ import type { Failure } from '../../errors.ts';
 import { readValue } from '../../mysql/protocol/values.ts';
 import { shorten } from '../../util/shorten.ts';
 import type { Decision } from '../decide/decision.ts';
-import { dropsOf } from '../desired/drops.ts';
 import type { Facts } from '../facts/facts.ts';
 import { initSqlStatus } from '../facts/init-sql.ts';
 import type { MemberView } from '../facts/member-view.ts';

@@ -114,7 +114,7 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-old-manifest',
     against: 'a Mysql that is created anew, restored or promoted drops a database',
-    file: 'src/controller/desired/drops.ts',
+    file: 'src/api/drops.ts',
     find: 'const isEdit = hasOwnData &&',
     replace: 'const isEdit =',
     killers: ['src/controller/users.test.ts'],

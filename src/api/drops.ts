@@ -1,6 +1,6 @@
 /** Which `ensure: absent` of a Mysql's spec is a request for the data that it has (docs/design/failure-model.md). */
-import { isPromoted, type Mysql } from '../../api/mysql.ts';
-import { fieldOf } from '../../api/users.ts';
+import { isPromoted, type Mysql } from './mysql.ts';
+import { fieldOf } from './users.ts';
 
 /** By field: an id of the request, or '' for an entry that came before the data or with a new object. The server carries out each id once. */
 export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefined {
