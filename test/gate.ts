@@ -23,7 +23,7 @@ export function gate(parts: Parts): readonly Step[] {
     onSeries(parts, ['9.7', '8.4'], 'test:mysqld', files(ON_9_7)),
     onImageOf(parts, '8.4', 'test:upgrade', '--keep', only('compatibility')),
     onImageOf(parts, '9', 'test:mysql', '--keep', only('kill-primary', 'kill-all')),
-    onImageOf(parts, '8.4', 'test:mysql', '--keep', only('token', 'tenant', 'burst', 'node-power')),
+    onImageOf(parts, '8.4', 'test:mysql', '--keep', only('token', 'tenant', 'velero', 'burst', 'node-power')),
     onImageOf(parts, '8.4', 'test:cluster', '--keep', only('contract')),
   ];
 }

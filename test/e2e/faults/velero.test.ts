@@ -66,7 +66,10 @@ e2eTest(
     try {
       for (const [round, order] of ORDERS.entries()) {
         const { items } = JSON.parse(await at.kubectl('get', KINDS, '--show-managed-fields', '-o', 'json'));
-        await at.kubectl('delete', KINDS, '--all', '--ignore-not-found');
+        // the Secrets go later, or a reconcile that is under way would make new ones
+        for (const kinds of ['mysql,statefulset,pod', KINDS])
+          await at.kubectl('delete', kinds, '--all', '--ignore-not-found');
+        const begun = performance.now();
         await patchVolumes({ claimRef: { uid: null, resourceVersion: null } });
         for (const item of inOrder(items.filter(isBackedUp), order)) {
           await create(at, item);
@@ -80,6 +83,7 @@ e2eTest(
             );
         }
         assert.deepEqual(await ready(at), secrets, order);
+        console.log(`order ${order}: Ready after ${Math.round((performance.now() - begun) / 1_000)} s`);
         assert.equal(
           await sql(`SELECT COUNT(*) FROM t; INSERT INTO t VALUES (${round + 1})`),
           `${round + 1}\n`,
