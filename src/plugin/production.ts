@@ -65,6 +65,8 @@ const CHECKS: Readonly<Record<string, Judge>> = {
   backup: onceApplied(backup),
   restore: onceApplied(restore),
   'scratch-class': onceApplied(scratchClass),
+  'sharing-limits': (facts, typed) =>
+ isShared(facts.mysql.spec) ? onceApplied(sharingLimits)(facts, typed) : ok('no other namespace is admitted'),
   restart,
   alerts,
   'admission-policy': admissionPolicy,
@@ -228,6 +230,19 @@ function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
   return classes
     .filter(({ metadata }) => keys.some((key) => metadata?.annotations?.[key] === 'true'))
     .sort((one, other) => created(other).localeCompare(created(one)))[0];
+}
+
+const isShared = ({ sharing }: MysqlSpec): boolean => Boolean(sharing?.namespaces?.length || sharing?.namespaceSelector);
+
+function sharingLimits({ mysql: { spec } }: ProductionFacts): Verdict {
+  const limits = spec.sharing?.perNamespace ?? {};
+  const missing = (['maxConnections', 'maxDatabases'] as const).filter((key) => limits[key] === undefined);
+  if (missing.length === 0)
+    return ok(`${limits.maxConnections} connections and ${limits.maxDatabases} databases for each namespace`);
+  return no(
+    `one namespace can take ${limits.maxConnections ? 'any number of databases' : 'all connections'}`,
+    `Set ${missing.map((key) => `spec.sharing.perNamespace.${key}`).join(' and ')}`,
+  );
 }
 
 const AWAITED: Readonly<Record<string, string>> = {
