@@ -1,5 +1,6 @@
 /** Gives another member the time zones of this image, and the setting for functions. */
 import { IS_PRIMARY } from '../../mysql/group/fence.ts';
+import { getLock } from '../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { inSession } from '../../mysql/sql/session.ts';
 import type { Peer, PeersPort } from '../tasks/peers.ts';
@@ -13,6 +14,7 @@ const [TIMEOUT, LOCK_TIMEOUT] = [10_000, 90_000];
 /** Bytes. All zones have 1.6 MB, and a string of that size would grow the heap for good. */
 const BATCH = 32 * 1024;
 
+const ZONES_LOCK = "'mysql_operator.time_zones'";
 const TRUSTS = '@@global.log_bin_trust_function_creators';
 const onSecondary = (statement: string): string => onlyIf(`NOT ${IS_PRIMARY}`, statement);
 const PROTECT = onSecondary('SET GLOBAL super_read_only = ON');
@@ -52,7 +54,7 @@ export function peersPort({ server, tools, folders }: Pod): PeersPort {
       await on(peer, signal, async (sql) => {
         // the agents of other members do the same at the same time
         await sql.results(
-          "SET wait_timeout = 30; DO GET_LOCK('mysql_operator.time_zones', 60)",
+          `SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`,
           LOCK_TIMEOUT,
         );
         await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT);

@@ -1,7 +1,8 @@
 /**
  * The operator asks a member's agent whether it reaches another member's administrative port (docs/adr/0043).
  * The request is a user variable of the operator's session, and ends with that. A user lock announces it, as
- * reading the variables of all sessions is too dear for each tick.
+ * reading the variables of all sessions is too dear for each tick. A client that takes the lock only makes the
+ * agent look.
  */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { quoteText } from '../sql/quote.ts';

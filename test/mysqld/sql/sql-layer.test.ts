@@ -4,6 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { Server } from '../../../src/agent/adapters/server.ts';
+import { getLock, RELEASE_LOCKS } from '../../../src/mysql/sql/named-lock.ts';
 import { killsSettled, Session, type SessionOptions } from '../../../src/mysql/sql/session.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ACCESS, Machine, membersOf, stateOf } from '../support/group.ts';
@@ -84,6 +85,22 @@ describe('our sessions', { skip: noMysqld }, () => {
   test('list all members, whatever the global settings', async () => {
     await using _ = await withGlobals(UNKIND);
     assert.deepEqual(await countMembers(), { reconciler: 2, agent: 2 });
+  });
+
+  test('exclude each other and earlier releases by a named lock, which no client can hold up', async () => {
+    using client = await open();
+    using operator = await open(ACCESS.operator);
+    const [ours, plain] = [`SELECT ${getLock("'shared'", 0)}`, "SELECT GET_LOCK('shared', 0)"];
+    async function inTurn(...turns: readonly (readonly [Session, string])[]): Promise<string> {
+      let results = '';
+      for (const [session, query] of turns) results += await session.value(query);
+      for (const [session] of turns) await session.results(RELEASE_LOCKS);
+      return results;
+    }
+    assert.equal(await inTurn([client, plain], [admin, ours], [operator, ours]), '110');
+    assert.equal(await inTurn([operator, plain], [admin, ours]), '10');
+    assert.equal(await inTurn([admin, plain], [operator, ours]), '10');
+    assert.equal(await inTurn([operator, ours], [admin, plain]), '10');
   });
 
   test('read and commit the same, whatever the global settings', async () => {

@@ -9,6 +9,7 @@ import {
 } from '../../../mysql/group/channel.ts';
 import { parseGtidSet } from '../../../mysql/gtid.ts';
 import { serverError } from '../../../mysql/sql/failure.ts';
+import { getLock, RELEASE_LOCKS } from '../../../mysql/sql/named-lock.ts';
 import type { Sql } from '../../../mysql/sql/queryable.ts';
 import { quoteText } from '../../../mysql/sql/quote.ts';
 import type { ChannelPort, ChannelStatus, Login, Start } from '../../tasks/follow/port.ts';
@@ -26,7 +27,7 @@ const FILTER = `CHANGE REPLICATION FILTER REPLICATE_WILD_IGNORE_TABLE = ('${IGNO
 
 /** Until the session ends. Whoever hands the primary over holds it meanwhile. */
 export const takeLock = async (sql: Sql): Promise<boolean> =>
-  (await sql.value(`SELECT GET_LOCK(${CHANNEL_LOCK}, 0) AND ${IS_PRIMARY}`)) === '1';
+  (await sql.value(`SELECT ${getLock(CHANNEL_LOCK, 0)} AND ${IS_PRIMARY}`)) === '1';
 
 const failedTransaction = (sql: Sql) =>
   sql.rows(
@@ -86,7 +87,7 @@ export function channelPort({ server, folders }: Pod): ChannelPort {
         return { error: number };
       } finally {
         // the end of the session would free it too late for the next start
-        await sql.results(`DO RELEASE_LOCK(${CHANNEL_LOCK})`);
+        await sql.results(RELEASE_LOCKS);
       }
     });
 
