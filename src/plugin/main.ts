@@ -13,6 +13,7 @@ Options:
   -n, --namespace NAME   as in kubectl, and so are --context and --kubeconfig
   -A, --all-namespaces   with status: the Mysqls of all namespaces
   --table NAME           with export --database: only this table; can be repeated
+  --keep-definers        with import: keep each DEFINER that exists here, even root
   --writers-stopped N    with promote, of a source without read_only: go on after N seconds without a write
   -o json                for a program instead of a person
   --version              that of this program
@@ -43,6 +44,7 @@ async function main(args: readonly string[]): Promise<number> {
   if (values.database && !verb.usage.includes('--database'))
     throw new CommandError(`${name} takes no --database`);
   if (values.table && name !== 'export') throw new CommandError(`${name} takes no --table`);
+  if (values['keep-definers'] && name !== 'import') throw new CommandError(`${name} takes no --keep-definers`);
   for (const flag of ['accept', 'writers-stopped'] as const)
     if (values[flag] !== undefined && name !== 'promote')
       throw new CommandError(`${name} takes no --${flag}`);
@@ -56,6 +58,7 @@ async function main(args: readonly string[]): Promise<number> {
     read: values.read ?? false,
     at: values.at,
     database: values.database?.[0],
+    keepsDefiners: values['keep-definers'] ?? false,
     tables: values.table ?? [],
     promotion: { accept: values.accept, writersStopped: values['writers-stopped'] },
   });
@@ -76,6 +79,7 @@ function parse(args: readonly string[]) {
         at: { type: 'string' },
         database: { type: 'string', multiple: true },
         table: { type: 'string', multiple: true },
+        'keep-definers': { type: 'boolean' },
         accept: { type: 'string' },
         'writers-stopped': { type: 'string' },
         version: { type: 'boolean' },

@@ -37,6 +37,7 @@ export interface Order {
   /** The moment for a restore. */
   readonly at: string | undefined;
   readonly database: string | undefined;
+  readonly keepsDefiners: boolean;
   readonly tables: readonly string[];
   readonly promotion: PromoteOptions;
 }
@@ -232,10 +233,10 @@ function refuseMore([extra]: readonly string[]): void {
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
   awake(kubectl, required(name, 'the name of the Mysql'));
 
-async function importFile({ kubectl, args: [name, file, ...more], rest, database }: Order): Promise<number> {
+async function importFile({ kubectl, args: [name, file, ...more], rest, database, keepsDefiners }: Order): Promise<number> {
   refuseMore([...more, ...rest]);
   const path = required(file, 'the file (- for standard input)');
-  return say(await importDump(kubectl, await mysqlCalled(kubectl, name), path, database));
+  return say(await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, keepsDefiners));
 }
 
 async function exportFile({

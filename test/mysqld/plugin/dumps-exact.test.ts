@@ -46,6 +46,32 @@ describe('exact dumps', { skip: noMysqld || requiresKubectl() }, () => {
     return said;
   }
 
+  test("what is imported into a team's database runs as its owner, unless root is asked for", async (context) => {
+    await server.sql(
+      'CREATE DATABASE mysql_operator',
+      'CREATE TABLE mysql_operator.owners (kind TEXT, name TEXT, namespace TEXT)',
+      `INSERT INTO mysql_operator.owners VALUES ('database', 'team_a', 'a'), ('user', 'former', 'a'),
+        ('user', 'guest', 'a'), ('user', 'keeper', 'a'), ('user', 'another', 'b')`,
+      'CREATE USER former ACCOUNT LOCK',
+      'CREATE USER guest, keeper, another',
+      'GRANT ALL ON `team\\_a`.* TO former, keeper, another',
+      'GRANT SELECT ON `team\\_a`.* TO guest',
+    );
+    context.after(() => server.sql('DROP DATABASE mysql_operator', 'DROP DATABASE IF EXISTS team_a'));
+    const dump = `CREATE TABLE t (id INT PRIMARY KEY, who TEXT);
+      CREATE DEFINER = root@localhost FUNCTION who() RETURNS TEXT NO SQL RETURN CURRENT_USER();
+      CREATE DEFINER = another TRIGGER b BEFORE INSERT ON t FOR EACH ROW SET NEW.who = CURRENT_USER();
+      CREATE VIEW v AS SELECT who, who() AS called FROM t;
+      INSERT INTO t (id) VALUES (1);`;
+    await exits(0, load('team_a', dump), /changed the DEFINER root@localhost to keeper@%/);
+    assert.deepEqual(await values('SELECT * FROM team_a.v'), [['keeper@%', 'keeper@%']]);
+
+    const wide = 'CREATE DEFINER = root@localhost VIEW wide AS SELECT COUNT(*) FROM mysql_operator.owners;';
+    await exits(1, load('team_a', wide), /no rights on mysql_operator\.owners.*Nothing was imported/s);
+    await exits(0, plugin(['import', 'db', '-', '--database=team_a', '--keep-definers'], wide));
+    assert.deepEqual(await values('SELECT * FROM team_a.wide'), [[5]]);
+  });
+
   test('an export under sql_select_limit has all rows, or is refused', withDump, async (context) => {
     await server.sql(
       'CREATE DATABASE limited',

@@ -108,6 +108,8 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     const file = join(group.folder, 'shop.sql.gz');
     await exits(0, group.plugin(['export', 'db', file, '--database', 'shop']));
     await exits(1, group.plugin(['export', 'db', file]), /exists/);
+    await exits(1, load('copy', await readFile(file)), /app@% lacks rights on copy.*Nothing was imported/s);
+    await group.primary.sql('GRANT ALL ON copy.* TO app');
     await exits(0, load('copy', gunzipSync(await readFile(file))));
     await assertShop('copy');
     const all = await exits(0, group.plugin(['export', 'db', '-']));

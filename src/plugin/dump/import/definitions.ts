@@ -1,8 +1,7 @@
 /** Rewrites what MySQL, or a group, refuses in the definitions of tables and stored programs. */
 
 import { unquoted } from '../../../mysql/sql/lexer.ts';
-import { quoteName } from '../../../mysql/sql/quote.ts';
-import { ACCOUNT, columnsAt } from '../parse/read.ts';
+import { columnsAt } from '../parse/read.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { COLUMN, columnOf } from '../parse/table.ts';
 
@@ -98,31 +97,3 @@ export const withMysqlCollations = (sql: Sql, note: Note): Sql =>
     note(`changed the collation ${name} to ${name.replace(...rule)}${padding}`);
     return `${keyword} ${name.replace(...rule)}`;
   });
-
-const BEFORE_DEFINER = String.raw`^(\s*CREATE (?:OR REPLACE )?(?:ALGORITHM\s*=\s*\w+ )?)`;
-const DEFINER = pattern`${BEFORE_DEFINER}DEFINER\s*=\s*${ACCOUNT}(?:\(\))?`;
-const NO_DEFINER = pattern`${BEFORE_DEFINER}(?=(?:SQL SECURITY|VIEW|TRIGGER|PROCEDURE|FUNCTION|EVENT)\b)(?![^(]*\bSONAME\b)`;
-
-export const accountName = (user: string, host: string): string =>
-  `${unquoted(user)}@${unquoted(host).toLowerCase() || '%'}`;
-
-/** An object whose definer does not exist fails when it is used. One without a definer would run as the operator's own account. */
-export function withExistingDefiner(
-  sql: Sql,
-  accounts: ReadonlySet<string>,
-  owner: string | undefined,
-  note: Note,
-): Sql {
-  // mysqldump's placeholder, which it replaces by the real view
-  if (sql.text.startsWith('/*!50001 CREATE VIEW')) return sql;
-  return sql.replace(sql.is(DEFINER) ? DEFINER : NO_DEFINER, ([all = '', start, user = '', host = '']) => {
-    if (accounts.has(accountName(user, host))) return all;
-    const chosen = [unquoted(user), owner].find((name) => name && accounts.has(`${name}@%`)) ?? 'root';
-    const change =
-      user && !/^CURRENT_USER$/i.test(user)
-        ? `changed the unknown DEFINER ${accountName(user, host)}`
-        : 'set a missing DEFINER';
-    note(`${change} to ${chosen}@%${chosen === 'root' ? ', who has all privileges' : ''}`);
-    return `${start}DEFINER=${quoteName(chosen)}@\`%\` `;
-  });
-}

@@ -25,6 +25,8 @@ const mayBeUnlogged = ({ kind, sql }: Statement): boolean =>
   (kind === 'other' || kind === 'alter table') &&
   sql.is(/^\s*(CALL|EXECUTE)\b|\bIMPORT\b[^;]*\bTABLESPACE\b/i);
 
+type Wanted = Pick<Destination, 'users' | 'keepsDefiners'>;
+
 class Import {
   readonly notes = new Notes();
   bytes = 0;
@@ -64,14 +66,14 @@ class Import {
     source: Source,
     session: SqlSession,
     target: Target,
-    users: Destination['users'],
+    wanted: Wanted,
   ): Promise<void> {
     const database = this.#database;
     const obstacles = new Notes();
     for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
       obstacles.add(`there are rows but no primary key in ${table}. ${KEY_ADVICE}`, line);
     await session.run(SETTINGS);
-    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, new Notes());
+    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, new Notes());
     await new Check({ ...target, database }, rewriter, new Probe(session), obstacles).run(
       new DumpReader(database).statements(this.#counting(source)),
     );
@@ -86,11 +88,11 @@ class Import {
     source: Source,
     session: SqlSession,
     target: Target,
-    users: Destination['users'],
+    wanted: Wanted,
   ): Promise<void> {
     const database = this.#database;
     await session.run(SETTINGS);
-    const rewriter = new Rewriter({ ...target, database, users }, this.#keys, this.notes);
+    const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.notes);
     const loader = new Loader(session, this.notes);
     this.loader = loader;
     const statements = new DumpReader(database).statements(this.#counting(source), (comment) =>
@@ -130,6 +132,7 @@ export async function importDump(
   mysql: Mysql,
   path: string,
   database?: string,
+  keepsDefiners = false,
 ): Promise<string> {
   if (database && isSystemSchema(database))
     throw new CommandError(`--database: ${database} is a system schema, choose another`);
@@ -149,14 +152,14 @@ export async function importDump(
           : await SqlSession.outOfDigests(kubectl, pod, options);
         const own = new SqlSession(kubectl, pod);
         const target = await describeTarget(own).finally(() => own.close());
-        const users = mysql.spec.users ?? [];
+        const wanted = { users: mysql.spec.users ?? [], keepsDefiners };
         const probing = await SqlSession.outOfDigests(kubectl, pod, [
           FOR_USERS_SQL,
           '--force',
           '--database=performance_schema',
         ]);
-        await run.check(source, probing, target, users).finally(() => probing.close());
-        await run.load(source, session, target, users);
+        await run.check(source, probing, target, wanted).finally(() => probing.close());
+        await run.load(source, session, target, wanted);
       },
     );
   } catch (cause) {

@@ -11,10 +11,8 @@ import { atLine, type Piece, TOOL_WARNING } from '../parse/split.ts';
 import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
-import {
-  accountName,
-  type Note,
-  withExistingDefiner,
+import { type Accounts, accountName, Definers } from './definers.ts';
+import {  type Note,
   withInnoDb,
   withMysqlCollations,
   withMysqlColumns,
@@ -27,16 +25,12 @@ import { refusalsOf } from './refusals.ts';
 import { withSafeSettings } from './settings.ts';
 import { HIDDEN, targetsOf } from './targets.ts';
 
-export interface Destination {
+export interface Destination extends Accounts {
   /** Of --database. */
   readonly database: string | undefined;
-  /** As user@host. */
-  readonly accounts: readonly string[];
   /** Those that the server has. */
   readonly constraints?: readonly Constraint[];
   readonly transactionLimitBytes: number;
-  /** Of the spec. */
-  readonly users: readonly { readonly name: string; readonly owner?: readonly string[] }[];
 }
 
 const RESERVED_USER = new RegExp(
@@ -100,7 +94,7 @@ export class Rewriter {
   readonly #destination: Destination;
   readonly #keys: LateKeys;
   readonly #notes: Notes;
-  readonly #accounts: Set<string>;
+  readonly #definers: Definers;
   readonly #withoutEnum = new Set<string>();
   readonly #constraints: ConstraintNames;
   readonly #generated = new GeneratedColumns();
@@ -112,7 +106,7 @@ export class Rewriter {
     this.#destination = destination;
     this.#keys = keys;
     this.#notes = notes;
-    this.#accounts = new Set(destination.accounts);
+    this.#definers = new Definers(destination);
     this.#constraints = new ConstraintNames(destination.constraints ?? []);
   }
 
@@ -160,10 +154,8 @@ export class Rewriter {
     }
     if (kind === 'alter table')
       return this.#constraints.withUniqueNames(withInnoDb(sql, note), statement, note);
-    if (kind !== 'create table') {
-      const owner = this.#destination.users.find((user) => user.owner?.includes(database));
-      return withExistingDefiner(withMysqlProgram(sql, note), this.#accounts, owner?.name, note);
-    }
+    if (kind !== 'create table') return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, note) }, note);
+    this.#definers.seeTable(statement);
     if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
     else this.#withoutEnum.add(tableOf(statement));
     const create = withMysqlColumns(withInnoDb(sql, note), note);
@@ -221,8 +213,8 @@ export class Rewriter {
         return [];
       }
     }
-    if (sql.is(/^\s*CREATE\b/i))
-      for (const [, user = '', host = ''] of named) this.#accounts.add(accountName(user, host));
+    if (sql.is(/^\s*(CREATE|GRANT)\b/i))
+      for (const [, user = '', host = ''] of named) this.#definers.seeAccount(accountName(user, host));
     return [sql.text];
   }
 }

@@ -3,10 +3,12 @@
 import type { SqlSession } from '../../client/sql-session.ts';
 import type { Server } from './check.ts';
 import type { Constraint } from './constraints.ts';
+import { type Rights, readRights } from './rights.ts';
 
 export interface Target extends Server {
   /** As user@host. */
   readonly accounts: readonly string[];
+  readonly rights: Rights;
   readonly constraints: readonly Constraint[];
   /** It is in a group, and adds no keys itself. */
   readonly needsKeys: boolean;
@@ -51,6 +53,7 @@ export async function describeTarget(session: SqlSession): Promise<Target> {
   ]);
   return {
     accounts: accounts.map((row) => row.join('@')),
+    rights: await readRights(session),
     collations: [['', collation], ...schemas.map(([name = '', its = '']) => [name, its] as const)],
     tables: tables.map((row) => row.join('.')),
     functions: functions.map((row) => row.join('.')),

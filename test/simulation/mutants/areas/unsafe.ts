@@ -75,4 +75,6 @@ export const unsafe: readonly Guard[] = [
     replace: 'return;',
     killers: ['src/plugin/dump/import/check.test.ts'],
   },
+{
+name: "import-not-as-root", against: "an import lets a team's view run as root", file: "src/plugin/dump/import/definers.ts", find: "works && !team && !rights?.isAdministrator(known)", replace: "works", killers: ["src/plugin/dump/import/definers.test.ts"] },
 ];

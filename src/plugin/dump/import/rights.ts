@@ -1,0 +1,70 @@
+/** Who owns a database on the server, and who may do what in it. The plugin's user may see no MysqlDatabase. */
+import { OWNERS_SCHEMA, OWNERS_TABLE } from '../../../api/accounts.ts';
+import type { SqlSession } from '../../client/sql-session.ts';
+
+/** Accounts are user@host. */
+export interface Rights {
+  /** Undefined: it is no MysqlDatabase's. Owners that are not locked come first. */
+  tenantOwners(database: string): readonly string[] | undefined;
+  /** Also true where a role, or a grant on a single object, may give it. */
+  mayHave(account: string, database: string, privilege?: Privilege): boolean;
+  isAdministrator(account: string): boolean;
+}
+
+/** As the grant tables name them. Of a tenant's users, only an owner has Trigger. */
+const PRIVILEGES = ['Select', 'Execute', 'Trigger', 'Event'] as const;
+export type Privilege = (typeof PRIVILEGES)[number];
+
+const held = (names: readonly string[]): string =>
+  `CONCAT_WS(',', ${names.map((name) => `IF(${name}_priv = 'Y', '${name}', NULL)`)})`;
+
+/** User, host, database or '' for all, and privileges or '?'. */
+const GRANTS = [
+  `SELECT User, Host, Db, ${held(PRIVILEGES)} FROM mysql.db JOIN (SELECT User, Host, account_locked FROM mysql.user) u
+    USING (User, Host) ORDER BY account_locked, User`,
+  `SELECT User, Host, '', ${held([...PRIVILEGES, 'Super', 'Create_user'])} AS held FROM mysql.user HAVING held <> ''`,
+  "SELECT DISTINCT User, Host, Db, '?' FROM mysql.tables_priv",
+  "SELECT DISTINCT User, Host, Db, '?' FROM mysql.procs_priv",
+  "SELECT DISTINCT TO_USER, TO_HOST, '', '?' FROM mysql.role_edges",
+];
+
+/** In a grant, `_` and `%` are wildcards unless they are escaped. */
+const asRegExp = (pattern: string): string =>
+  pattern.replace(/\\?./gs, (part) =>
+    part === '%' ? '.*' : part === '_' ? '.' : part.slice(-1).replace(/\W/, '\\$&'),
+  );
+
+export async function readRights(session: Pick<SqlSession, 'rows'>): Promise<Rights> {
+  const [[ignoresCase, isLiteral, hasTenants] = []] = await session.rows(
+    `SELECT @@lower_case_table_names > 0, 0 /*!80016 OR @@partial_revokes */, COUNT(*) FROM information_schema.TABLES
+      WHERE TABLE_SCHEMA = '${OWNERS_SCHEMA}' AND TABLE_NAME = '${OWNERS_TABLE}'`,
+  );
+  const owned = `SELECT kind, name, namespace FROM ${OWNERS_SCHEMA}.${OWNERS_TABLE} WHERE namespace <> ''`;
+  const owners = hasTenants === '1' ? await session.rows(owned) : [];
+  const namespaces = new Map(owners.map(([kind, name = '', its]) => [`${kind} ${name.toLowerCase()}`, its]));
+  const rows = await Promise.all(GRANTS.map((query) => session.rows(query)));
+  const grants = rows.flat().map(([user, host, on = '', privileges = '']) => ({
+    account: `${user}@${host}`,
+    namespace: host === '%' ? namespaces.get(`user ${user}`) : undefined,
+    on: new RegExp(
+      `^${asRegExp((isLiteral === '1' ? on.replace(/[\\_%]/g, '\\$&') : on) || '%')}$`,
+      ignoresCase === '1' ? 'si' : 's',
+    ),
+    privileges,
+  }));
+  const grantsOf = (account: string) => grants.filter((grant) => grant.account === account);
+  return {
+    tenantOwners(database) {
+      const team = namespaces.get(`database ${database.toLowerCase()}`);
+      if (!team) return undefined;
+      return grants
+        .filter(({ namespace, on, privileges }) => namespace === team && on.test(database) && privileges.includes('Trigger'))
+        .map(({ account }) => account);
+    },
+    mayHave: (account, database, privilege) =>
+      grantsOf(account).some(
+        ({ on, privileges }) => on.test(database) && (!privilege || privileges === '?' || privileges.includes(privilege)),
+      ),
+    isAdministrator: (account) => grantsOf(account).some(({ privileges }) => /Super|Create_user/.test(privileges)),
+  };
+}
