@@ -1323,6 +1323,7 @@ spec:
                         gtidExecuted: { type: string, description: The transactions in it. Absent if the set is very long. }
                         place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
                         settings: { type: string, description: A digest of the time zone and the settings with which the binary log after it is replayed. }
+                        tablesLeftOut: { type: integer, format: int32, description: How many tables it has without their rows. }
                         warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
                     settings:
                       type: object

@@ -1894,6 +1894,10 @@ place?: string
  */
 settings?: string
 /**
+ * How many tables it has without their rows.
+ */
+tablesLeftOut?: number
+/**
  * A non-fatal error such as a failure to delete old backups.
  */
 warning?: string

@@ -39,9 +39,11 @@ export const scratchClassOf = ({ backup, storage }: MysqlSpec): string | undefin
 export const conditionOf = (status: MysqlStatus | undefined, type: string): Condition | undefined =>
   status?.conditions?.find((condition) => condition.type === type);
 
-/** The status knows of nothing that a restore would lack. Unknown counts too: that can last, and must not hide the next trouble. */
-export const mayBeProtected = (status: MysqlStatus | undefined): boolean =>
-  (conditionOf(status, 'Protected')?.status ?? 'False') !== 'False';
+/** Backups and archive work, for all that the status knows. Unknown and TablesLeftOut can last, and must not hide the next trouble. */
+export function mayBeProtected(status: MysqlStatus | undefined): boolean {
+  const found = conditionOf(status, 'Protected');
+  return found !== undefined && (found.status !== 'False' || found.reason === 'TablesLeftOut');
+}
 
 /** Members that `spec.size` leaves out count until they are gone. */
 export const hasSeveralMembers = ({ spec, status }: Mysql): boolean =>

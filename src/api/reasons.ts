@@ -107,6 +107,7 @@ export const CONDITIONS = {
       VersionChanged: 'the last backup is of another MySQL series than the members or `spec.image`',
       VolumeTooSmall: 'the last backup and the binary log since exceed `spec.storage.size`',
       RestoreDiffers: 'a verification has restored other rows than the live data have',
+      TablesLeftOut: 'the last backup is good, but lacks the rows of tables that are not InnoDB',
       VerifyFailed: 'verification of the newest backup failed',
       Removing: '`spec.backup` was removed just now',
     },

@@ -10,6 +10,7 @@ import { ANNOTATION, API_VERSION, KIND, LABEL } from '../api/names.ts';
 import { archive } from '../backup/archiver/run.ts';
 import { archiverStatusOn } from '../backup/status/archiver-status.ts';
 import { archiveOn } from '../dev/fakes/archive.ts';
+import { identityOf } from '../kubernetes/cluster.ts';
 import { formatGtidSet } from '../mysql/gtid.ts';
 import { issue } from './issuer.ts';
 
@@ -326,4 +327,24 @@ test('a sign of unlogged writes calls the sleep off until the members agree', as
   stage.cluster.model.writeUnlogged(stage.server(0), 'app.t')();
   await until(stage, () => ['TablesDiffer', 'Asleep'].includes(stateOf(stage) ?? ''), 3_000);
   assert.deepEqual([stateOf(stage), replicas(stage)], ['TablesDiffer', 3]);
+});
+
+test('a table that backups lack does not keep it awake', async () => {
+  await using stage = await aStage();
+  const stringData = { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' };
+  stage.cluster.applyYaml(
+    JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 's3' }, stringData }),
+  );
+  stage.apply({
+    sleep,
+    backup: { store: { bucket: 'backups', credentialsSecret: 's3' }, continuous: false },
+  });
+  await until(stage, () => condition(stage, 'Protected')?.status === 'True');
+  const { status, ...mysql } = structuredClone(stage.live('Mysql'));
+  status.backup.lastSuccessfulBackup.tablesLeftOut = 1;
+  // later than the Job's own report
+  status.backup.seenUntil = new Date(Date.parse(status.backup.seenUntil) + 1_000).toISOString();
+  await stage.ports.cluster.applyStatus(identityOf('Mysql', mysql), status, signal());
+  assert.equal(await rest(stage), 'Asleep');
+  assert.deepEqual([condition(stage, 'Protected')?.reason, doubtOf(stage)], ['TablesLeftOut', undefined]);
 });

@@ -44,7 +44,8 @@ async function main(args: readonly string[]): Promise<number> {
   if (values.database && !verb.usage.includes('--database'))
     throw new CommandError(`${name} takes no --database`);
   if (values.table && name !== 'export') throw new CommandError(`${name} takes no --table`);
-  if (values['keep-definers'] && name !== 'import') throw new CommandError(`${name} takes no --keep-definers`);
+  if (values['keep-definers'] && name !== 'import')
+    throw new CommandError(`${name} takes no --keep-definers`);
   for (const flag of ['accept', 'writers-stopped'] as const)
     if (values[flag] !== undefined && name !== 'promote')
       throw new CommandError(`${name} takes no --${flag}`);

@@ -141,8 +141,16 @@ const CASES: readonly (readonly [string, Change, string])[] = [
     '',
   ],
   ['sharing without limits', shop({ sharing: { namespaceSelector: {} } }), 'no sharing-limits'],
-  ['sharing with one limit', shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 1 } } }), 'no sharing-limits'],
-  ['sharing with both', shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 0, maxConnections: 9 } } }), ''],
+  [
+    'sharing with one limit',
+    shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 1 } } }),
+    'no sharing-limits',
+  ],
+  [
+    'sharing with both',
+    shop({ sharing: { namespaces: ['a'], perNamespace: { maxDatabases: 0, maxConnections: 9 } } }),
+    '',
+  ],
   ['no class', { classes: [] }, 'no scratch-class'],
   ['other rules', { rules: [{ spec: { groups: [{ rules: [{ alert: 'Other' }] }] } }] }, 'no alerts'],
   ['no policy', { policies: [] }, 'no admission-policy'],

@@ -66,7 +66,9 @@ const CHECKS: Readonly<Record<string, Judge>> = {
   restore: onceApplied(restore),
   'scratch-class': onceApplied(scratchClass),
   'sharing-limits': (facts, typed) =>
- isShared(facts.mysql.spec) ? onceApplied(sharingLimits)(facts, typed) : ok('no other namespace is admitted'),
+    isShared(facts.mysql.spec)
+      ? onceApplied(sharingLimits)(facts, typed)
+      : ok('no other namespace is admitted'),
   restart,
   alerts,
   'admission-policy': admissionPolicy,
@@ -232,7 +234,8 @@ function defaultOf(classes: readonly StorageClass[]): StorageClass | undefined {
     .sort((one, other) => created(other).localeCompare(created(one)))[0];
 }
 
-const isShared = ({ sharing }: MysqlSpec): boolean => Boolean(sharing?.namespaces?.length || sharing?.namespaceSelector);
+const isShared = ({ sharing }: MysqlSpec): boolean =>
+  Boolean(sharing?.namespaces?.length || sharing?.namespaceSelector);
 
 function sharingLimits({ mysql: { spec } }: ProductionFacts): Verdict {
   const limits = spec.sharing?.perNamespace ?? {};

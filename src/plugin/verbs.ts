@@ -150,7 +150,8 @@ async function backups({ kubectl, args, json }: Order): Promise<number> {
   const protection = conditionOf(live, 'Protected');
   const store = spec.backup?.store;
   // the status of an archive that keeps up follows only every ten minutes
-  const isFollowing = isArchived({ spec }) && protection?.status === 'True';
+  const isFollowing =
+    isArchived({ spec }) && (protection?.status === 'True' || protection?.reason === 'TablesLeftOut');
   return say(
     [
       protection?.message ?? 'There are no backups.',
@@ -233,7 +234,13 @@ function refuseMore([extra]: readonly string[]): void {
 const mysqlCalled = (kubectl: Kubectl, name: string | undefined): Promise<Mysql> =>
   awake(kubectl, required(name, 'the name of the Mysql'));
 
-async function importFile({ kubectl, args: [name, file, ...more], rest, database, keepsDefiners }: Order): Promise<number> {
+async function importFile({
+  kubectl,
+  args: [name, file, ...more],
+  rest,
+  database,
+  keepsDefiners,
+}: Order): Promise<number> {
   refuseMore([...more, ...rest]);
   const path = required(file, 'the file (- for standard input)');
   return say(await importDump(kubectl, await mysqlCalled(kubectl, name), path, database, keepsDefiners));

@@ -53,10 +53,7 @@ export function peersPort({ server, tools, folders }: Pod): PeersPort {
       if (exitCode !== 0) return false;
       await on(peer, signal, async (sql) => {
         // the agents of other members do the same at the same time
-        await sql.results(
-          `SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`,
-          LOCK_TIMEOUT,
-        );
+        await sql.results(`SET wait_timeout = 30; DO ${getLock(ZONES_LOCK, 60)}`, LOCK_TIMEOUT);
         await sql.results(onSecondary('SET GLOBAL super_read_only = OFF'), LOCK_TIMEOUT);
         for (const batch of batchesOf(output, BATCH)) await sql.results(batch, LOCK_TIMEOUT);
         await sql.results(PROTECT, LOCK_TIMEOUT);

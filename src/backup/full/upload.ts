@@ -3,6 +3,8 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { ReplaySettings } from '../../mysql/config/replay-settings.ts';
+import { fromHex } from '../../mysql/protocol/hex.ts';
+import { isLeftOut, leftOutInWords, type TableWithEngine } from '../../mysql/report/left-out.ts';
 import { type Facts, factOf, fixedIn, readFacts } from '../job/facts.ts';
 import { type Job, SHARED } from '../job/job.ts';
 import { duration, Progress, size } from '../job/progress.ts';
@@ -31,6 +33,8 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
   const { settings, store, clock, say, signal } = job;
   const facts = await readFacts(join(settings.volume, SHARED.facts));
   const recorded = await recordedOn(settings.volume);
+  const leftOut = leftOutIn(facts);
+  const lacks = leftOut.length > 0 && { tablesLeftOut: leftOut.length };
   const started = new Date(factOf(facts, 'STARTED'));
   const catalogue = new Catalogue(store, settings.cluster);
   const name = newName(started);
@@ -48,6 +52,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
       gtidExecuted: factOf(facts, 'GTID_EXECUTED'),
       fixed: fixedIn(facts),
       ...(recorded && { settings: recorded }),
+      ...lacks,
       ...data,
     };
     await catalogue.complete(manifest, signal);
@@ -60,7 +65,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
   const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
   say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
   const { first = time, warnings: ofPruning } = await pruneAll(job, catalogue, signal);
-  const warnings = [...warningsIn(facts), ...ofPruning];
+  const warnings = [...(lacks ? [leftOutInWords(leftOut)] : []), ...warningsIn(facts), ...ofPruning];
   for (const warning of warnings) say(warning);
   return {
     backup: {
@@ -72,6 +77,7 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
       dataBytes,
       ...(gtidExecuted.length <= LONGEST_SET && { gtidExecuted }),
       ...(recorded && { settings: recorded.digest }),
+      ...lacks,
     },
     first,
     ...(warnings.length > 0 && { warning: warnings.join('. ') }),
@@ -83,6 +89,13 @@ async function recordedOn(volume: string): Promise<ReplaySettings | undefined> {
   const file = join(volume, SHARED.recorded);
   return existsSync(file) ? JSON.parse(await readFile(file, 'utf8')) : undefined;
 }
+
+/** The tables whose rows the copy lacks. */
+const leftOutIn = (facts: Facts): readonly TableWithEngine[] =>
+  Array.from(
+    (facts.get('OTHER_ENGINES') ?? '').matchAll(/(\w+)\.(\w+):(\w+)/g),
+    ([, schema = '', name = '', engine = '']) => ({ schema: fromHex(schema), name: fromHex(name), engine }),
+  ).filter(isLeftOut);
 
 function warningsIn(facts: Facts): readonly string[] {
   const discarded = Number(facts.get('DISCARDED'));

@@ -25,6 +25,8 @@ export const SHARED = {
   /** Of the live data, for a verification that compares. */
   checksums: 'job/checksums.json',
   promised: 'job/promised',
+  /** Exists if the replay is to pass over changes of rows that are missing. */
+  missingRows: 'job/missing-rows',
   outcome: 'job/outcome',
   /** When spec.restore.targetTime was first asked for. */
   asked: 'job/asked',

@@ -38,6 +38,8 @@ export interface Manifest {
   readonly fixed: Readonly<Record<string, string>>;
   /** With which the log after it is to be replayed. Absent from backups of earlier releases, whose readers pass over it. */
   readonly settings?: ReplaySettings;
+  /** How many tables it has without their rows. Not their names: a manifest is not encrypted. */
+  readonly tablesLeftOut?: number;
   /** Length of all files together. */
   readonly dataBytes: number;
   /** Length of all objects together. */
@@ -81,6 +83,7 @@ export const parseManifest = parserOf<Manifest>('manifest', 'backup', {
   gtidExecuted: isText,
   fixed: isTexts,
   settings: isSettings,
+  tablesLeftOut: (value) => value === undefined || isLength(value),
   dataBytes: isLength,
   bytes: isLength,
   encryption: isEncryption,

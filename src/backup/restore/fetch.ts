@@ -1,6 +1,6 @@
 /** Brings a backup and the log after it from the bucket to the volume, after whatever could stop a restore was looked at. */
 import { existsSync, statSync } from 'node:fs';
-import { readFile, statfs, writeFile } from 'node:fs/promises';
+import { readFile, rm, statfs, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Permanent } from '../../errors.ts';
 import { formatGtidSet, parseGtidSet, sameGtids, union } from '../../mysql/gtid.ts';
@@ -86,15 +86,20 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
   using progress = new Progress(total, say);
   await using _server = await serveProgress(progress, settings.progress, say);
   // first what is smaller, and may show that another backup is needed
-  const { selection, warning } = await safeLog(
+  const { selection, warning, hasMissingRows } = await safeLog(
     choice,
     (one, onUnsafe) => layLog(one, log, at(SHARED.log), progress, onUnsafe),
     at(SHARED.log),
     job,
   );
+  await rm(at(SHARED.missingRows), { force: true });
+  if (hasMissingRows) await writeFile(at(SHARED.missingRows), '');
   await laySettings(backup.settings, at(SHARED.settings));
   await bringData(backup, copy, progress, job);
-  const message = inWords(choice, selection) + warning;
+  const leftOut = backup.tablesLeftOut
+    ? ` The backup lacks the rows of tables that are not InnoDB (${backup.tablesLeftOut}).`
+    : '';
+  const message = inWords(choice, selection) + leftOut + warning;
   const outcome: TerminationMessage = settings.verify
     ? { verified: { name, time } }
     : { restored: { message } };

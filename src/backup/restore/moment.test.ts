@@ -438,6 +438,9 @@ describe('a restore past a transaction that is unsafe to replay', () => {
     const { log, message } = await fetched(bench, { ALLOW_MISSING_ROWS: 'true' });
     assert.deepEqual(log, [10, 11, 12, 13]);
     assert.match(message, /Rows are missing: .*changed the engine of app\.t/);
+    assert.ok(existsSync(bench.path('job/missing-rows')));
+    await fetched(bench, { ALLOW_MISSING_ROWS: 'true', ...before(11) });
+    assert.ok(!existsSync(bench.path('job/missing-rows')));
   });
 
   test('is refused when the backup ended later, but had copied the data before', async () => {

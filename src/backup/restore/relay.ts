@@ -54,7 +54,7 @@ export async function layLog(
       );
     if (selection.isBaseLate && mayBeLate(backup.time, cutoff)) throw tooLate(cutoff, backup);
   }
-  // only these can change which tables are MEMORY tables
+  // only these can change which tables are InnoDB tables
   await writeFile(join(dirname(folder), 'statements'), formatGtidSet(statements.set));
   return selection;
 }

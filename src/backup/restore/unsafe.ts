@@ -10,6 +10,8 @@ export interface SafeLog {
   readonly selection: Selection;
   /** To follow the words of what was restored. Empty: all of it is safe to replay. */
   readonly warning: string;
+  /** The user has allowed it. */
+  readonly hasMissingRows?: true;
 }
 
 /**
@@ -29,7 +31,11 @@ export async function safeLog(
   const { lacking, doubtful } = first;
   if (!lacking) return { selection, warning: doubtful ? warningOf(doubtful) : '' };
   if (settings.allowMissingRows)
-    return { selection, warning: ` Rows are missing: transaction ${whatItDid(lacking)}.` };
+    return {
+      selection,
+      hasMissingRows: true,
+      warning: ` Rows are missing: transaction ${whatItDid(lacking)}. Changes that need a missing row are left out.`,
+    };
   if (!settings.verify) throw notInLog(choice.cutoff, choice.backup, lacking);
   say(`transaction ${whatItDid(lacking)}: the binary log is verified up to there`);
   await removeFolder(folder);

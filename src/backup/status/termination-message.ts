@@ -17,6 +17,8 @@ export interface BackupDone {
   readonly gtidExecuted?: string;
   /** Digest of the settings with which its log is replayed. Absent from Jobs of earlier releases. */
   readonly settings?: string;
+  /** How many tables it has without their rows. The warning names the first. */
+  readonly tablesLeftOut?: number;
 }
 
 export interface Verified {

@@ -2,7 +2,7 @@
  * Can the resync prove, without asking any member, that a Mysql is converged? Pure. A needless doubt costs one event and a reconcile that writes
  * nothing. After a wrong proof, the Mysql would wait for up to an hour, until it has its turn anyway (schedule.ts).
  */
-import type { Mysql, MysqlStatus } from '../../api/mysql.ts';
+import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
 import { poolerReplicas } from '../../api/pooler.ts';
 import { isAsleep } from '../../api/sleep.ts';
@@ -64,7 +64,7 @@ export function doubtAbout(
   const { backup } = status;
   if (summary.runEndedAt > millisOf(backup?.seenUntil)) return 'a backup Job has ended';
   // silence must be told, and no event comes of it
-  if (condition(status, 'Protected')?.status !== 'False') {
+  if (!showsBackupTrouble(status)) {
     if (backup?.due && now > new Date(backup.due)) return 'its backup is late';
     if (backup?.behindSince) return 'its archive lacked something';
   }
@@ -81,6 +81,8 @@ const EXPANSION_MS = 1_800_000;
 const STUCK_POD_MS = 1_800_000;
 
 const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
+
+const showsBackupTrouble = (status: MysqlStatus): boolean => condition(status, 'Protected') !== undefined && !mayBeProtected(status);
 
 const lastChange = ({ conditions = [] }: MysqlStatus): number =>
   Math.max(0, ...conditions.map(({ lastTransitionTime }) => Date.parse(lastTransitionTime) || 0));

@@ -19,7 +19,10 @@ e2eTest('dump: imported rows survive a failover, and an import that it interrupt
   const plugin = (args: readonly string[], input = '') => runPlugin(['-n', at.namespace, ...args], input);
   const load = (sql: string) => plugin(['import', 'm', '-', '--database=shop'], sql);
   await at.apply(
-    realMysql('m', { databases: [{ name: 'shop' }, { name: 'copy' }], users: [{ name: 'app', owner: ['shop', 'copy'] }] }),
+    realMysql('m', {
+      databases: [{ name: 'shop' }, { name: 'copy' }],
+      users: [{ name: 'app', owner: ['shop', 'copy'] }],
+    }),
   );
   await at.until('m', 'Healthy', 240);
 

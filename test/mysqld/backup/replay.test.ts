@@ -137,7 +137,7 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
       await pod.sql('SELECT id, hits FROM app.`ca``che` JOIN (SELECT hits FROM app.counter) c'),
       [{ id: 7, hits: 4000 }],
     );
-    assert.ok((pod.log.match(/MEMORY table/g)?.length ?? 0) <= 3, pod.log);
+    assert.ok((pod.log.match(/without the rows/g)?.length ?? Infinity) <= 3, pod.log);
     await pod.kill();
   });
 

@@ -59,6 +59,18 @@ describe('a Mysql is protected', () => {
 });
 
 describe('a Mysql is not protected', () => {
+  test('by a backup that lacks the rows of a table, which hides no other trouble', () => {
+    const time = secondsAgo(HOUR);
+    const backup = { name: 'a', time, bytes: 1, seconds: 1, tablesLeftOut: 1 };
+    const outcome = { backup, first: time, warning: 'Backups lack the rows of a.b' };
+    const { holds, reason, message, status } = protection(NIGHTLY, [{ job: 'backup', ended: HOUR, outcome }]);
+    assert.deepEqual([holds, reason], [false, 'TablesLeftOut']);
+    assert.match(message, /last good backup.*a\.b/);
+    const next = (outcome: TerminationMessage) =>
+      protection(NIGHTLY, [{ job: 'backup', ended: 1, outcome }], status).reason;
+    assert.deepEqual([next(refused), next(aBackup(1, 'b'))], ['StoreRefused', 'Fresh']);
+  });
+
   test('without spec.backup, and the CronJobs are asked for until they are gone', () => {
     const { holds, reason } = protection(undefined);
     assert.deepEqual([holds, reason], [false, 'NotConfigured']);

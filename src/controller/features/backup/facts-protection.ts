@@ -12,7 +12,7 @@ import { sentence } from '../../facts/sentence.ts';
 import { troubleWithSettings } from '../../facts/settings.ts';
 import type { Written } from '../../facts/written.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { despiteSleep, dueBy } from './desired-due.ts';
+import { despiteSleep, dueBy, type Good } from './desired-due.ts';
 import { isOfThisPlace } from './desired-now.ts';
 import type { BackupStatus } from './desired-restore-differs.ts';
 import { type Archive, archiveStatus, troubleWith } from './facts-archive.ts';
@@ -117,19 +117,20 @@ function judged(
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (shortfall) return shortfall;
-  if (good) {
-    const warning = good.warning ? ` ${sentence(good.warning)}` : '';
-    const message = `${last}${laterWritesInWords(status, due, archive)}${warning}`;
-    const doubt = notComparedIn(observed.mysql, status);
-    if (doubt) return { holds: undefined, reason: 'NotCompared', message: `${doubt} ${message}` };
-    return { holds: true, reason: 'Fresh', message };
-  }
+  if (good) return ofGoodBackup(good, last + laterWritesInWords(status, due, archive), notComparedIn(observed.mysql, status));
   return fails(
     'FirstBackup',
     children.backupJob || jobs.image
       ? 'The first backup has not finished. It starts once all members are ONLINE.'
       : 'The operator does not know its own image, which the Jobs run: set OPERATOR_IMAGE on it.',
   );
+}
+
+function ofGoodBackup(good: NonNullable<Good>, words: string, doubt: string | undefined): Assessment {
+  const message = [doubt, words, good.warning && sentence(good.warning)].filter(Boolean).join(' ');
+  if (good.tablesLeftOut) return { holds: false, reason: 'TablesLeftOut', message };
+  if (doubt) return { holds: undefined, reason: 'NotCompared', message };
+  return { holds: true, reason: 'Fresh', message };
 }
 
 function laterWritesInWords(
@@ -152,7 +153,8 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
   const time = timestamp(new Date(endedAt));
   const seen = { ...status, seenUntil: time };
   if ('backup' in outcome) {
-    const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings } = outcome.backup;
+    const { name, bytes, seconds, version, dataBytes, gtidExecuted, settings, tablesLeftOut } =
+      outcome.backup;
     const warning = outcome.warning?.slice(0, MAX_MESSAGE_CHARS);
     return {
       ...seen,
@@ -166,6 +168,7 @@ function withRun(status: BackupStatus, { outcome, endedAt, place }: Run): Backup
         ...(dataBytes && { dataBytes }),
         ...(gtidExecuted && { gtidExecuted }),
         ...(settings && { settings }),
+        ...(tablesLeftOut && { tablesLeftOut }),
         ...(place && { place }),
         ...(warning && { warning }),
       },

@@ -48,6 +48,7 @@ const UNTOLD: ReadonlySet<ProtectionReason> = new Set([
   'BackupMissing',
   'BackupOutdated',
   'VolumeTooSmall',
+  'TablesLeftOut',
 ]);
 
 /**

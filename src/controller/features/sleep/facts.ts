@@ -96,7 +96,11 @@ export function keptAwakeBy(facts: Facts): readonly string[] {
 
 /** These say that nothing may come by itself, so waiting would not help. */
 const isProtectionAwaited = ({ holds, reason }: Facts['protection']): boolean =>
-  !holds && reason !== 'WritesMissing' && reason !== 'NotCompared' && reason !== 'RestoreDiffers';
+  !holds &&
+  reason !== 'WritesMissing' &&
+  reason !== 'NotCompared' &&
+  reason !== 'RestoreDiffers' &&
+  reason !== 'TablesLeftOut';
 
 /** Until the checksums of the live data are taken. A verification never wakes a Mysql. */
 const isComparisonAwaited = ({ observed: { mysql, jobs }, protection }: Facts): boolean =>

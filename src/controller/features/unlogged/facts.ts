@@ -127,7 +127,7 @@ export function protectionDespite(
   { status, isSuspected, openOn, deferredUntil }: Unlogged,
   protection: Protection,
 ): Protection {
-  if (protection.holds === false) return protection;
+  if (protection.holds === false && protection.reason !== 'TablesLeftOut') return protection;
   if (isSuspected || openOn.length > 0 || deferredUntil)
     return {
       ...protection,

@@ -61,12 +61,12 @@ fits() { # CLONE compares these variables too late, or not at all
   ask "$bad_table" || return # among those that this user may see
   trouble=$answer; [ -z "$trouble" ] || return "$UNFIT"
 }
-# The first table that would be a bad surprise. CLONE leaves the tables of other engines empty. A group takes no writes to a table without a
-# primary key, or another unique one without NULLs; its own tables may be like that all the same
+# The first table that stops a migration. CLONE leaves the tables of other engines empty. A group takes no writes to a table without a
+# primary key, or another unique one without NULLs
 bad_table="SELECT CONCAT(TABLE_SCHEMA, '.', TABLE_NAME, IF(ENGINE = 'InnoDB', ' has no primary key: give it one',
 CONCAT(' is a table of ', ENGINE, ', whose rows cannot be copied: ALTER TABLE ', TABLE_SCHEMA, '.', TABLE_NAME, ' ENGINE = InnoDB')))
-FROM information_schema.TABLES WHERE TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema', 'performance_schema')
-AND (ENGINE NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE') OR ENGINE = 'InnoDB' AND '${CLONE_USER:+elsewhere}' <> ''
+$TABLES AND TABLE_SCHEMA NOT IN ('mysql', 'sys', 'information_schema')
+AND (ENGINE NOT IN ('InnoDB', 'MEMORY', 'BLACKHOLE') OR ENGINE = 'InnoDB'
 AND (TABLE_SCHEMA, TABLE_NAME) NOT IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
 WHERE NON_UNIQUE = 0 GROUP BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME HAVING MAX(NULLABLE) <> 'YES')) LIMIT 1"
 copy() {
@@ -152,16 +152,18 @@ rm -rf "$RECIPIENT"
 # --- the copy
 say 'starting a server on the copy'
 start_private "$COPY"
-own "$bad_table"; [ -z "$answer" ] || give_up "$answer"
 if is_foreign; then
+  own "$bad_table"; [ -z "$answer" ] || give_up "$answer"
   # A source may have counted no transactions. Without any, the other members would take this one for empty, and not clone it
-  own "SELECT IF(@@global.gtid_executed = '', CONCAT('SET GTID_NEXT = ''', IFNULL(NULLIF('${FOLLOW_GROUP:-}', ''), UUID()), ':1''; BEGIN; COMMIT'), 'DO 0')"
+  own "SELECT IF(@@gtid_executed = '', CONCAT('SET GTID_NEXT = ''', IFNULL(NULLIF('${FOLLOW_GROUP:-}', ''), UUID()), ':1''; BEGIN; COMMIT'), 'DO 0')"
   own "$answer"
 else
   check_copy # in a migration, adopt.sh is next
+  give_merge_files
+  own "SELECT CONCAT(HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), ':', ENGINE) $OTHER_TABLES ORDER BY 1"; others=${answer//$'\n'/,}
 fi
-own "SELECT REPLACE(@@global.gtid_executed, '\n', '')"; executed=$answer
+own "SELECT REPLACE(@@gtid_executed, '\n', '')"; executed=$answer
 stop_private
 ! is_foreign || lines "$executed" >"$JOB/promised"
-write_facts "$fixed" "GTID_EXECUTED=$executed" "TIME=$moment" "STARTED=$started" "DISCARDED=${discarded:-0}"
+write_facts "$fixed" "GTID_EXECUTED=$executed" "TIME=$moment" "STARTED=$started" "DISCARDED=${discarded:-0}" "OTHER_ENGINES=${others:-}"
 say 'the copy is complete'

@@ -6,6 +6,7 @@
 JOB=$VOLUME/job   # where the containers of a Job leave each other what they found out
 COPY=$VOLUME/copy # the data, until it is whole
 LOG=$RUN/mysqld.log
+UNFINISHED='#clone/#status_fix' # in a clone, until its first start
 . "$SCRIPTS/replay.sh"
 . "$SCRIPTS/checks.sh"
 # What a statement does depends on these, and the binary log does not carry them (src/mysql/config/replay-settings.ts)
@@ -71,6 +72,7 @@ private_config() {
   if can_clone; then echo 'plugin_load_add = mysql_clone.so'; fi
   # the data may bring the component, whose defaults would refuse passwords that the members take
   while read -r line; do [[ ${line%%=*} != *validate_password* ]] || echo "loose_${line#loose_}"; done <"$CONFIG/my.cnf"
+  [ ! -e "$DATA/$UNFINISHED" ] || echo 'log_error_verbosity = 3' # for finish_clone
   private_memory_options
   lines "${EXTRA_CONFIG:-}"
 }
@@ -80,10 +82,17 @@ start_private() { # start_private FOLDER: returns when the server on this data d
   : >"$LOG"
   start_server >>"$LOG" 2>&1 || broken
   until sql -e 'DO 0' 2>/dev/null; do
-    is_running || broken
+    is_running || { finish_clone; return; }
     pause 0.2
   done
   rm -f "$RUN/accounts.sql"
+}
+# At a clone's first start, mysqld makes the folders of the databases, and then the files of CSV and MyISAM tables
+# by TRUNCATE. It does not escape their names, and ends at one with a backtick
+finish_clone() {
+  if [[ $(<"$LOG") != *'Clone: Failed to TRUNCATE'* ]] || ! rm "$DATA/$UNFINISHED"; then broken; fi
+  start_private "$DATA"
+  empty_tables "<> 'InnoDB'"
 }
 own() { # own STATEMENTS [OPTION…]: the private server carries them out. Sets `answer`
   answer=$(sql --raw "${@:2}" 2>&1 < <(lines "$1")) && return

@@ -14,6 +14,8 @@ replay_options() {
   # where a member made an InnoDB table in place of a disabled engine, the log still names that engine
   while read -r line; do [[ $line != disabled_storage_engines* ]] || echo "$line"; done <"$CONFIG/my.cnf"
   [ ! -d "$RECORDED" ] || lines "$(<"$RECORDED/static.cnf")"
+  # spec.restore.allowMissingRows: the log may change those rows. Each would get a warning
+  [ ! -e "$JOB/missing-rows" ] || lines loose_{slave,replica}_exec_mode=IDEMPOTENT log_error_verbosity=1
 }
 
 load_zones() { # the log names the time zone of each session, and the backup may be older than the zones
@@ -22,14 +24,17 @@ load_zones() { # the log names the time zone of each session, and the backup may
   [ "$answer" = 0 ] && statements=$(zone_statements) || return 0
   own "SET GLOBAL super_read_only = OFF; $statements SET GLOBAL super_read_only = ON;"
 }
-# A MEMORY table is empty in a backup and after a restart, so the log may change rows that it lacks, or add rows that it has
-stopped_at_memory_table() { # sets `table`, as SQL
-  local pattern="Could not execute [A-Za-z_]+ event on table ([^;]+); (Can't find record|Duplicate entry)"
-  [[ $(<"$LOG") =~ $pattern ]] || return
-  own "SELECT MIN(CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')) FROM information_schema.TABLES
-WHERE CONCAT(TABLE_SCHEMA, '.', TABLE_NAME) = $(quoted "${BASH_REMATCH[1]}") HAVING MIN(ENGINE <=> 'MEMORY')"
-  table=$answer
-  [ -n "$table" ]
+# A backup has only InnoDB's rows, and a restart empties MEMORY tables, so the log may not fit the other tables.
+# The server's error does not spell every name. So they are all left out, those of MEMORY first, and an error that
+# stays is another table's
+leave_out() { # sets `ignored`. Fails when that cannot help
+  own "SELECT 1, @@gtid_executed $OTHER_TABLES LIMIT 1"
+  [ "$answer" = "$stuck_at" ] || tries=0
+  stuck_at=$answer tries=$((tries + 1))
+  [ -n "$answer" ] && [ "$tries" -lt 5 ] || return
+  [ "$tries" -lt 3 ] || engines="<> 'InnoDB'"
+  empty_tables "$engines" # or rows would stay that the log deletes
+  ignored=$emptied
 }
 open_channel() { # on the files that are there. Sets `files`
   files=("$JOB"/log/relay-restore.[0-9]*)
@@ -50,10 +55,11 @@ rewind() {
 resume() { # with `ignored`. Sets `statements`: the GTIDs before which the server stops by itself
   statements=''
   if [ -n "$ignored" ]; then
-    own "SELECT GTID_SUBTRACT($(quoted "$(<"$JOB/statements")"), @@global.gtid_executed)"; statements=$answer
+    own "SELECT GTID_SUBTRACT($(quoted "$(<"$JOB/statements")"), @@gtid_executed)"; statements=${answer//$'\n'}
   fi
   : >"$LOG"
-  own "$(resume_replay "$ignored")${statements:+ UNTIL SQL_BEFORE_GTIDS = $(quoted "$statements")} FOR CHANNEL 'restore'"
+  # shellcheck disable=SC2016 # the quotes are SQL
+  verbatim "$(resume_replay "$ignored")${statements:+ UNTIL SQL_BEFORE_GTIDS = '$statements'} FOR CHANNEL 'restore'"
 }
 
 # How many threads have something to do. The others say what they wait for
@@ -76,7 +82,8 @@ look() { # sets `running`, `error_number`, `source_position`, and how many bytes
   for size in "${sizes[@]:0:file-1}"; do reached=$((reached + size)); done
 }
 replay() { # replay GTID_SET (a literal): returns when the server has these transactions, or when the log has no more
-  local running reached files sizes=() total=0 size was_busy=yes error_number source_position table ignored='' statements='' wait=$LOOK told=$SECONDS
+  local running reached files sizes=() total=0 size was_busy=yes error_number source_position ignored='' statements='' wait=$LOOK told=$SECONDS
+  local stuck_at='' tries=0 engines="= 'MEMORY'"
   has_log || return 0
   open_channel
   # a month has more files than one command takes
@@ -90,9 +97,9 @@ replay() { # replay GTID_SET (a literal): returns when the server has these tran
     look
     if [ "$running" != Yes ]; then
       if [ "$error_number" = 0 ] && [ -n "$statements" ]; then ignored=''
-      elif [ -e "$JOB/statements" ] && stopped_at_memory_table && [[ ,$ignored, != *",$table,"* ]]; then
-        say "the log does not fit the rows of the MEMORY table $table: they are left out"
-        ignored+=${ignored:+,}$table wait=0.05 # more stops will follow
+      elif [ -e "$JOB/statements" ] && leave_out; then
+        say "trying again without the rows of tables with ENGINE $engines"
+        wait=0.05 # more stops will follow
         [ "$source_position" != 4 ] || rewind # 4: at the start of a file
       else broken 'the log cannot be replayed' "channel 'restore'"; fi
       resume

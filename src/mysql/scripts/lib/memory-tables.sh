@@ -1,12 +1,15 @@
 # shellcheck shell=bash
+# SQL for the quoted name of a row of information_schema.TABLES
+FULL_NAME="CONCAT('\`', REPLACE(TABLE_SCHEMA, '\`', '\`\`'), '\`.\`', REPLACE(TABLE_NAME, '\`', '\`\`'), '\`')"
+
 # When a MEMORY table is first opened after a start, mysqld logs a TRUNCATE, even with super_read_only or without sql_log_bin. Outside the group that
 # is an errant transaction. A table that the init_file has truncated logs nothing.
 memory_table_statements() {
   local body
-  read -r -d '' body <<'SQL' || :
+  read -r -d '' body <<SQL || :
 BEGIN
   DECLARE name TEXT CHARACTER SET utf8mb4;
-  DECLARE found CURSOR FOR SELECT CONCAT('`', REPLACE(TABLE_SCHEMA, '`', '``'), '`.`', REPLACE(TABLE_NAME, '`', '``'), '`')
+  DECLARE found CURSOR FOR SELECT $FULL_NAME
     FROM information_schema.TABLES WHERE ENGINE = 'MEMORY' AND TABLE_TYPE = 'BASE TABLE';
   DECLARE EXIT HANDLER FOR NOT FOUND, SQLEXCEPTION BEGIN END;
   OPEN found;

@@ -18,7 +18,7 @@ const SERVER = {
 };
 
 async function definersOf(database: string, sql: string, keepsDefiners = false): Promise<string> {
-  const dump = Buffer.from(`DELIMITER //\n${sql}//\n`);
+  const dump = Buffer.from(`DELIMITER //\n${sql} //\n`);
   const [statement = assert.fail()] = await Array.fromAsync(new DumpReader(database).statements([dump]));
   const { text } = new Definers({ ...SERVER, keepsDefiners }).rewrite(statement, () => undefined);
   return [...text.matchAll(/DEFINER=`?(\w+)/g)].map(([, user]) => user).join();

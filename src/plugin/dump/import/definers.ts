@@ -43,6 +43,11 @@ export const accountName = (user: string, host: string): string =>
 const isPlaceholder = (sql: Sql): boolean =>
   sql.text.startsWith('/*!50001 CREATE VIEW') && !sql.is(/\b(FROM|TABLE)\b|[(;]/i);
 
+function changeInWords(named: string | undefined, exists: boolean, chosen: string): string {
+  const change = named ? `changed the ${exists ? '' : 'unknown '}DEFINER ${named}` : 'set a missing DEFINER';
+  return `${change} to ${chosen}${chosen === ROOT ? ', who has all privileges' : ''}`;
+}
+
 interface Program {
   readonly sql: Sql;
   readonly line: number;
@@ -86,10 +91,7 @@ export class Definers {
       const known = named && [named, accountName(user, '')].find((one) => this.#accounts.has(one));
       const chosen = this.#choose(known, { sql, line, kind, database: unquoted(qualifier) || current });
       if (chosen === named) return all;
-      const change = named
-        ? `changed the ${named === known ? '' : 'unknown '}DEFINER ${named}`
-        : 'set a missing DEFINER';
-      note(`${change} to ${chosen}${chosen === ROOT ? ', who has all privileges' : ''}`);
+      note(changeInWords(named, named === known, chosen));
       return `${start}DEFINER=${quoteName(chosen.replace(/@%$/, ''))}@\`%\` `;
     });
   }
@@ -97,7 +99,7 @@ export class Definers {
   /** `known`: the dump's definer, if it exists here. */
   #choose(known: string | undefined, program: Program): string {
     const { users, rights, keepsDefiners } = this.#server;
-    const { sql, line, kind, database } = program;
+    const { line, kind, database } = program;
     const refusal = (why: string) => atLine(line, `${why}, or pass --keep-definers`);
     const team = rights?.tenantOwners(database);
     const declared = users.filter(({ owner }) => owner?.includes(database)).map(({ name }) => `${name}@%`);
@@ -105,21 +107,24 @@ export class Definers {
     const [owner] = owners;
     if (keepsDefiners) return known ?? owner ?? ROOT;
     if (known && owners.includes(known)) return known;
-    const works =
-      known && (sql.is(AS_INVOKER) || this.#mayHave(known, database, NEEDED[kind] ?? 'Execute'));
-    if (!owner) {
-      if (team) throw refusal(`the MysqlDatabase of ${database} has no owner to be the DEFINER: add one`);
-      if (known && !works)
-        throw refusal(`the DEFINER ${known} lacks rights on ${database}: declare an owner of ${database} first`);
-      return known ?? ROOT;
-    }
-    if (works && !team && !rights?.isAdministrator(known)) return known;
+    if (!owner && team)
+      throw refusal(`the MysqlDatabase of ${database} has no owner to be the DEFINER: add one`);
+    if (!owner && known && !this.#canRun(known, program))
+      throw refusal(
+        `the DEFINER ${known} lacks rights on ${database}: declare an owner of ${database} first`,
+      );
+    if (!owner) return known ?? ROOT;
+    if (known && !team && !rights?.isAdministrator(known) && this.#canRun(known, program)) return known;
     const other = this.#outOfReach(owner, program);
     if (other)
       throw refusal(
         `this ${kind} would run as the owner ${owner}, who has no rights on ${other}: change the dump, grant them`,
       );
     return owner;
+  }
+
+  #canRun(account: string, { sql, kind, database }: Program): boolean {
+    return sql.is(AS_INVOKER) || this.#mayHave(account, database, NEEDED[kind] ?? 'Execute');
   }
 
   #mayHave(account: string, database: string, privilege?: Privilege): boolean {
@@ -131,8 +136,14 @@ export class Definers {
     if (sql.is(AS_INVOKER)) return undefined;
     return sql
       .matches(QUALIFIED)
-      .map(([, schema = '', name = '']) => ({ schema: unquoted(schema), object: `${unquoted(schema)}.${unquoted(name)}` }))
-      .filter(({ schema, object }) => schema !== database && this.#objects.has(object) && !PUBLIC_TABLE.test(object))
+      .map(([, schema = '', name = '']) => ({
+        schema: unquoted(schema),
+        object: `${unquoted(schema)}.${unquoted(name)}`,
+      }))
+      .filter(
+        ({ schema, object }) =>
+          schema !== database && this.#objects.has(object) && !PUBLIC_TABLE.test(object),
+      )
       .find(({ schema }) => !this.#mayHave(account, schema))?.object;
   }
 }

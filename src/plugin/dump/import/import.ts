@@ -62,12 +62,7 @@ class Import {
   }
 
   /** A dump drops tables before it fills them, so what can be known is found out first. `session` must outlive errors. */
-  async check(
-    source: Source,
-    session: SqlSession,
-    target: Target,
-    wanted: Wanted,
-  ): Promise<void> {
+  async check(source: Source, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
     const database = this.#database;
     const obstacles = new Notes();
     for (const { table, line } of target.needsKeys ? this.#keys.keyless.values() : [])
@@ -84,12 +79,7 @@ class Import {
       );
   }
 
-  async load(
-    source: Source,
-    session: SqlSession,
-    target: Target,
-    wanted: Wanted,
-  ): Promise<void> {
+  async load(source: Source, session: SqlSession, target: Target, wanted: Wanted): Promise<void> {
     const database = this.#database;
     await session.run(SETTINGS);
     const rewriter = new Rewriter({ ...target, ...wanted, database }, this.#keys, this.notes);

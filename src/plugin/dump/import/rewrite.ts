@@ -12,11 +12,7 @@ import { NAME, pattern, type Sql } from '../parse/sql.ts';
 import { withItems } from '../parse/table.ts';
 import { type Constraint, ConstraintNames, withMysqlConstraints } from './constraints.ts';
 import { type Accounts, accountName, Definers } from './definers.ts';
-import {  type Note,
-  withInnoDb,
-  withMysqlCollations,
-  withMysqlColumns,
-} from './definitions.ts';
+import { type Note, withInnoDb, withMysqlCollations, withMysqlColumns } from './definitions.ts';
 import { GeneratedColumns } from './generated.ts';
 import type { LateKeys } from './keys.ts';
 import type { Notes } from './notes.ts';
@@ -154,7 +150,8 @@ export class Rewriter {
     }
     if (kind === 'alter table')
       return this.#constraints.withUniqueNames(withInnoDb(sql, note), statement, note);
-    if (kind !== 'create table') return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, note) }, note);
+    if (kind !== 'create table')
+      return this.#definers.rewrite({ ...statement, sql: withMysqlProgram(sql, note) }, note);
     this.#definers.seeTable(statement);
     if (sql.is(/\bENUM\b/i)) this.#withoutEnum.delete(tableOf(statement));
     else this.#withoutEnum.add(tableOf(statement));

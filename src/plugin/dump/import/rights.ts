@@ -58,13 +58,18 @@ export async function readRights(session: Pick<SqlSession, 'rows'>): Promise<Rig
       const team = namespaces.get(`database ${database.toLowerCase()}`);
       if (!team) return undefined;
       return grants
-        .filter(({ namespace, on, privileges }) => namespace === team && on.test(database) && privileges.includes('Trigger'))
+        .filter(
+          ({ namespace, on, privileges }) =>
+            namespace === team && on.test(database) && privileges.includes('Trigger'),
+        )
         .map(({ account }) => account);
     },
     mayHave: (account, database, privilege) =>
       grantsOf(account).some(
-        ({ on, privileges }) => on.test(database) && (!privilege || privileges === '?' || privileges.includes(privilege)),
+        ({ on, privileges }) =>
+          on.test(database) && (!privilege || privileges === '?' || privileges.includes(privilege)),
       ),
-    isAdministrator: (account) => grantsOf(account).some(({ privileges }) => /Super|Create_user/.test(privileges)),
+    isAdministrator: (account) =>
+      grantsOf(account).some(({ privileges }) => /Super|Create_user/.test(privileges)),
   };
 }

@@ -105,9 +105,9 @@ export const pointInTime: readonly Guard[] = [
   {
     name: 'memory-tables-only',
     against: 'a replay leaves out the rows of an InnoDB table',
-    file: 'src/mysql/scripts/job/replay.sh',
-    find: " HAVING MIN(ENGINE <=> 'MEMORY')",
-    replace: '',
+    file: 'src/mysql/scripts/job/checks.sh',
+    find: 'HAVING MIN(ENGINE $1)',
+    replace: "HAVING MIN(TABLE_SCHEMA = 'app')",
     killers: ['test/mysqld/backup/replay.test.ts'],
   },
   {
@@ -117,5 +117,21 @@ export const pointInTime: readonly Guard[] = [
     find: 'isTaken && mayHaveStatement(first)',
     replace: 'false',
     killers: ['test/mysqld/backup/replay.test.ts'],
+  },
+  {
+    name: 'strict-replay',
+    against: 'a replay passes over missing rows that nobody has allowed',
+    file: 'src/backup/restore/fetch.ts',
+    find: 'if (hasMissingRows) ',
+    replace: '',
+    killers: ['src/backup/restore/moment.test.ts'],
+  },
+  {
+    name: 'left-out-told',
+    against: 'a Mysql is Protected by a backup that lacks the rows of a table',
+    file: 'src/controller/features/backup/facts-protection.ts',
+    find: 'if (good.tablesLeftOut)',
+    replace: 'if (false)',
+    killers: ['src/controller/features/backup/facts-protection.test.ts'],
   },
 ];

@@ -75,6 +75,12 @@ export const unsafe: readonly Guard[] = [
     replace: 'return;',
     killers: ['src/plugin/dump/import/check.test.ts'],
   },
-{
-name: "import-not-as-root", against: "an import lets a team's view run as root", file: "src/plugin/dump/import/definers.ts", find: "works && !team && !rights?.isAdministrator(known)", replace: "works", killers: ["src/plugin/dump/import/definers.test.ts"] },
+  {
+    name: 'import-not-as-root',
+    against: "an import lets a team's view run as root",
+    file: 'src/plugin/dump/import/definers.ts',
+    find: ' && !team && !rights?.isAdministrator(known)',
+    replace: '',
+    killers: ['src/plugin/dump/import/definers.test.ts'],
+  },
 ];
