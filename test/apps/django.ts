@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Application, Database } from './database.ts';
 import { fetched, notFetched, run } from './programs.ts';
 
-const manage = (database: Database, ...args: readonly string[]): Promise<Buffer> =>
+export const manage = (database: Database, ...args: readonly string[]): Promise<Buffer> =>
   run('python3', ['-B', '-m', 'django', ...args, '--settings=settings', '--verbosity=0'], {
     PYTHONPATH: `${fetched('django')}:${join(import.meta.dirname, 'django')}`,
     DATABASE: JSON.stringify(database),
