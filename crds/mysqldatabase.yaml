@@ -25,6 +25,7 @@ spec:
         - { name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether its users can log in }
         - { name: Reason, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].reason', description: Why }
         - { name: Secret, type: string, jsonPath: .status.binding.name, description: Connection Secret of the first user }
+        - { name: Size, type: string, jsonPath: .status.size, description: Estimated size of its tables and indexes }
         - { name: Age, type: date, jsonPath: .metadata.creationTimestamp }
       schema:
         openAPIV3Schema:
@@ -122,6 +123,7 @@ spec:
                   properties:
                     name: { type: string, description: The Secret of the first user. }
                 drop: { type: string, enum: [Dropped, DropRefused], description: 'How `ensure: absent` has ended. Each generation drops at most once.' }
+                size: { type: string, description: 'Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.' }
                 secretsDigest: { type: string, description: A keyed digest of the connection Secrets as they were last written. }
                 observedVersions:
                   type: object

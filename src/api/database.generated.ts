@@ -94,6 +94,10 @@ name: string
  */
 drop?: ("Dropped" | "DropRefused")
 /**
+ * Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.
+ */
+size?: string
+/**
  * A keyed digest of the connection Secrets as they were last written.
  */
 secretsDigest?: string

@@ -82,7 +82,8 @@ const STUCK_POD_MS = 1_800_000;
 
 const condition = (status: MysqlStatus, type: string) => status.conditions?.find((one) => one.type === type);
 
-const showsBackupTrouble = (status: MysqlStatus): boolean => condition(status, 'Protected') !== undefined && !mayBeProtected(status);
+const showsBackupTrouble = (status: MysqlStatus): boolean =>
+  condition(status, 'Protected') !== undefined && !mayBeProtected(status);
 
 const lastChange = ({ conditions = [] }: MysqlStatus): number =>
   Math.max(0, ...conditions.map(({ lastTransitionTime }) => Date.parse(lastTransitionTime) || 0));

@@ -12,6 +12,7 @@ import type { Sources } from '../observe/observe.ts';
 import type { Observed } from '../observe/observed.ts';
 import { liveVersions, recordedVersions } from './changed-secrets.ts';
 import { IN_THE_WAY, secretOf, writeSecrets } from './secrets.ts';
+import { sizeStatus } from './size.ts';
 import { notShared, type Report, writeStatus } from './status.ts';
 import { DROPPED, type Tenant } from './wanted.ts';
 
@@ -53,7 +54,8 @@ export async function publish(
     const isBound =
       outcome.users.includes(first) || (object.status?.binding?.name === name && !request?.absent);
     const message = [verdict.message, ...(outcome.notes ?? [])].join(' ');
-    const report = { ...verdict, message, ...(isBound && { binding: { name } }) };
+    const size = sizeStatus(outcome, object.status?.size);
+    const report = { ...verdict, message, ...size, ...(isBound && { binding: { name } }) };
     const given = mergeVersions(object.spec.users.map((user) => passwords.get(user)?.versions));
     if (users.length === 0) return { ...report, ...unlessEmpty(given) };
     const secretsDigest = keyedDigest(key, [

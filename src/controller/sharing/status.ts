@@ -13,7 +13,7 @@ import { type Cluster, identityOf } from '../../kubernetes/cluster.ts';
 import type { TenantProblem } from '../../mysql/tenants/port.ts';
 
 export type Report = TenantProblem &
-  Pick<MysqlDatabaseStatus, 'binding' | 'secretsDigest' | 'observedVersions'>;
+  Pick<MysqlDatabaseStatus, 'binding' | 'size' | 'secretsDigest' | 'observedVersions'>;
 
 /** From the object alone, so it tells nothing about the Mysql. */
 export const notShared = (object: MysqlDatabase): Report => ({

@@ -8,6 +8,7 @@ import { placeOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import { withContents } from './contents.ts';
 import { awaitRoom, hasStuckCommit } from './obstacles.ts';
 import { planTenants } from './plan.ts';
 import type { Tenants } from './port.ts';
@@ -64,7 +65,8 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
           () => writes && !lacksTable && performance.now() < end,
         );
         const executed = await value(session, 'SELECT @@global.gtid_executed AS value, RELEASE_ALL_LOCKS()');
-        return { ...result, executed: String(executed) };
+        const outcomes = await withContents(session.server, wanted.requests, result.outcomes);
+        return { ...result, outcomes, executed: String(executed) };
       }),
     endSessions: (member, access, after, signal, relief) =>
       on(member, access, signal, async (session) => {

@@ -39,6 +39,8 @@ export interface TenantOutcome {
   readonly trouble?: TenantProblem | undefined;
   /** Sentences for the status, about what does not keep it from being Ready. */
   readonly notes?: readonly string[];
+  /** Of its tables and indexes, by InnoDB's statistics. Absent: not measured. */
+  readonly bytes?: number;
 }
 
 export interface TenantsResult {

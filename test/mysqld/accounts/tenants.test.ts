@@ -4,6 +4,8 @@ import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
 import type { MysqlDatabase } from '../../../src/api/database.ts';
 import { modelledTenants } from '../../../src/dev/fakes/mysql/index.ts';
+import { mysqlTenants } from '../../../src/mysql/tenants/client.ts';
+import type { Tenants, TenantsResult } from '../../../src/mysql/tenants/port.ts';
 import { Random, SEED } from '../../support/random.ts';
 import { ACCESS } from '../support/group.ts';
 import { type Pod, sqlAs } from '../support/pod.ts';
@@ -203,6 +205,32 @@ describe('tenants of a real server', { skip: noTenants }, () => {
     await holder.query('COMMIT');
     await apply(objects);
     assert.deepEqual(await pod.sql("SHOW DATABASES LIKE 'busy'"), []);
+  });
+
+  test('a team learns its size and the tables that backups lack, and nothing of another', async () => {
+    const objects = [live('a/my-files'), live('b/my-files', {}, 1), live('b/plain')];
+    const client = await connect((await apply(objects)).logins.find(({ name }) => name === 'my-files'));
+    for (const statement of [
+      'USE `my-files`',
+      'CREATE TABLE export (n INT NOT NULL) ENGINE = CSV',
+      'CREATE TABLE cache (n INT) ENGINE = MEMORY',
+      "CREATE TABLE large SELECT REPEAT('x', 3000000) AS content",
+      'ANALYZE TABLE large',
+      'LOCK TABLES large WRITE',
+    ])
+      await client.query(statement);
+    const real = mysqlTenants(() => ({ host: pod.member.address, port: pod.port }));
+    let outcomes: TenantsResult['outcomes'] = new Map();
+    const observed: Tenants['apply'] = async (...args) => {
+      const result = await real.apply(...args);
+      ({ outcomes } = result);
+      return result;
+    };
+    const { text } = await apply(objects, {}, { port: { ...real, apply: observed } });
+    assert.deepEqual(text.match(/Backups lack.*?:/g), ['Backups lack the rows of `my-files`.export (CSV):']);
+    const [own = 0, ...others] = objects.map(({ metadata }) => outcomes.get(metadata.uid)?.bytes);
+    assert.ok(own > 3e6 && own < 6e6, `${own} bytes`);
+    assert.deepEqual(others, [undefined, 0]);
   });
 
   test('the spec takes nothing from a tenant, but drops what one has abandoned', async () => {

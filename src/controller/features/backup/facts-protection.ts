@@ -117,7 +117,12 @@ function judged(
   if (doubted && (!status.lastVerified || isLater(doubted.time, status.lastVerified.time)))
     return fails('VerifyFailed', `Backup verification failed: ${sentence(doubted.message)}`);
   if (shortfall) return shortfall;
-  if (good) return ofGoodBackup(good, last + laterWritesInWords(status, due, archive), notComparedIn(observed.mysql, status));
+  if (good)
+    return ofGoodBackup(
+      good,
+      last + laterWritesInWords(status, due, archive),
+      notComparedIn(observed.mysql, status),
+    );
   return fails(
     'FirstBackup',
     children.backupJob || jobs.image

@@ -119,4 +119,12 @@ export const tenants: readonly Guard[] = [
     replace: 'const isEdit =',
     killers: ['src/controller/users.test.ts'],
   },
+  {
+    name: 'contents-of-own-database',
+    against: "a team reads the size and table names of another's database",
+    file: 'src/mysql/tenants/contents.ts',
+    find: '!outcome?.users.length',
+    replace: '!outcome',
+    killers: ['test/mysqld/accounts/tenants.test.ts'],
+  },
 ];
