@@ -111,7 +111,7 @@ test('a Mysql neither sees nor prunes the objects of one whose prefix begins lik
   const ref = { namespace: 'shop', name: 'db' };
   const [backups, log] = [new Catalogue(store, ref), new LogCatalogue(store, ref)];
   assert.deepEqual([await backups.runs(signal), await log.timelines(signal)], [[], []]);
-  await prune(backups, log, '1d', new Date('2100-01-01'), signal);
+  await prune(backups, log, { keep: '1d', executed: '' }, new Date('2100-01-01'), signal);
   await log.prune(new Date('2100-01-01'), signal);
   assert.deepEqual(
     fake.requests.filter(({ method }) => method === 'DELETE'),

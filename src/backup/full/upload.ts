@@ -57,14 +57,14 @@ export async function upload(job: Job, chunkSize = CHUNK_SIZE): Promise<Terminat
     };
     await catalogue.complete(manifest, signal);
   } catch (error) {
-    if (!signal.aborted) await cleanUp(job, catalogue, name, error);
+    if (!signal.aborted) await cleanUp(job, catalogue, facts, name, error);
     throw error;
   }
   // After a failure here the backup stays, as other credentials or keys may restore it. So do the old ones
   await readBack(name, job);
   const { time, bytes, seconds, server, dataBytes, gtidExecuted } = manifest;
   say(`backup ${name} is complete: ${size(bytes)} in ${settings.place}, after ${duration(seconds)}`);
-  const { first = time, warnings: ofPruning } = await pruneAll(job, catalogue, signal);
+  const { first = time, warnings: ofPruning } = await pruneAll(job, catalogue, facts, signal);
   const warnings = [...(lacks ? [leftOutInWords(leftOut)] : []), ...warningsIn(facts), ...ofPruning];
   for (const warning of warnings) say(warning);
   return {
@@ -127,18 +127,32 @@ async function uploadData(
   return { dataBytes, bytes, ...(key && { encryption: { key: key.fingerprint } }), objects };
 }
 
-async function cleanUp(job: Job, catalogue: Catalogue, name: string, error: unknown): Promise<void> {
+async function cleanUp(
+  job: Job,
+  catalogue: Catalogue,
+  facts: Facts,
+  name: string,
+  error: unknown,
+): Promise<void> {
   const limit = AbortSignal.any([job.signal, AbortSignal.timeout(CLEAN_UP)]);
   // what stays now goes when it is a day old
   await catalogue.remove(name, limit).catch(() => undefined);
   // Old backups go only after a new one. But a store that is full would keep out the next one, too
   if (error instanceof StoreError && error.reason === 'refused') {
-    await pruneAll(job, catalogue, limit);
+    await pruneAll(job, catalogue, facts, limit);
   }
 }
 
 const pruneAll = (
   { settings: { cluster, keep }, store, clock }: Job,
   catalogue: Catalogue,
+  facts: Facts,
   signal: AbortSignal,
-): Promise<Pruned> => prune(catalogue, new LogCatalogue(store, cluster), keep, clock(), signal);
+): Promise<Pruned> =>
+  prune(
+    catalogue,
+    new LogCatalogue(store, cluster),
+    { keep, executed: factOf(facts, 'GTID_EXECUTED') },
+    clock(),
+    signal,
+  );

@@ -33,8 +33,13 @@ async function backups(bench: BackupBench): Promise<readonly Manifest[]> {
 }
 
 /** Makes a backup in the night of that day. */
-async function backupOf(bench: BackupBench, day: string, env: Env = {}): Promise<BackupOutcome> {
-  bench.tell({ STARTED: `${day}T03:00:00Z`, TIME: `${day}T03:00:41Z` });
+async function backupOf(
+  bench: BackupBench,
+  day: string,
+  env: Env = {},
+  facts: Env = {},
+): Promise<BackupOutcome> {
+  bench.tell({ ...facts, STARTED: `${day}T03:00:00Z`, TIME: `${day}T03:00:41Z` });
   bench.now = new Date(`${day}T03:01:01Z`);
   const outcome = await upload(bench.job(env), CHUNK_SIZE);
   assert.ok('backup' in outcome);
@@ -202,6 +207,30 @@ describe('old backups', () => {
     assert.deepEqual(await left(), segments);
     await backupOf(bench, '2026-12-13', { KEEP: '2d' });
     assert.deepEqual(await left(), segments.slice(1));
+  });
+
+  test('of an earlier Mysql stay with their log, unless this one was restored from them', async () => {
+    await using bench = await benchWithData();
+    const { store, settings, signal } = bench.job();
+    const log = new LogCatalogue(store, settings.cluster);
+    const later = 'ffffffff-0000-7000-8000-000000000000';
+    for (const history of [TIMELINE, later])
+      for (const name of ['20261202T040000000Z-ab12', '20261202T050000000Z-ab12'])
+        await log.complete(aSegment({ history, name }), signal);
+    const segments = async (timeline: string) =>
+      (await Array.fromAsync(log.segments(timeline, new Date(0), signal))).length;
+    const backUp = (day: string, executed: string) =>
+      backupOf(bench, `2026-12-${day}`, { KEEP: '2d' }, { GTID_EXECUTED: executed });
+    for (const day of ['01', '02']) await backUp(day, `${TIMELINE}:1`);
+    for (const day of ['10', '11']) await backUp(day, `${later}:1`);
+    const { first, warning } = await backUp('20', `${later}:1`);
+    assert.deepEqual(days(await backups(bench)), ['2026-12-01', '2026-12-02', '2026-12-11', '2026-12-20']);
+    assert.deepEqual([await segments(TIMELINE), await segments(later)], [2, 1]);
+    assert.equal(first, '2026-12-11T03:00:41Z');
+    assert.match(warning ?? '', /earlier Mysql's data do not expire \(2, the last is 20261202T/);
+    await backUp('21', `${TIMELINE}:1,${later}:1`);
+    assert.deepEqual(days(await backups(bench)), ['2026-12-11', '2026-12-20', '2026-12-21']);
+    assert.equal(await segments(TIMELINE), 0);
   });
 
   test('stay without a policy, or when the store refuses to delete them, which is a warning', async () => {

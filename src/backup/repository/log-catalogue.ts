@@ -73,11 +73,11 @@ export class LogCatalogue {
   }
 
   /**
-   * Removes what was begun before then, in all timelines, also what killed functions have left. The newest segment stays whatever its age: without it,
+   * Removes what was begun before then, in all timelines but the `spared`, also what killed functions have left. The newest segment stays whatever its age: without it,
    * nobody would know what is archived.
    */
-  async prune(before: Date, signal: AbortSignal): Promise<void> {
-    const { old, newest } = await this.#begunBefore(nameAt(before), signal);
+  async prune(before: Date, signal: AbortSignal, spared: readonly string[] = []): Promise<void> {
+    const { old, newest } = await this.#begunBefore(nameAt(before), spared, signal);
     const doomed = old.filter((key) => stemOf(key) !== newest);
     // the index goes first, because this may be cut short at any moment
     for (const keys of [doomed.filter(isIndex), doomed.filter((key) => !isIndex(key))])
@@ -87,7 +87,7 @@ export class LogCatalogue {
   }
 
   /** Their keys, and the newest segment of the newest timeline. Timelines sort by their age, and what is young in one need not be read. */
-  async #begunBefore(limit: string, signal: AbortSignal) {
+  async #begunBefore(limit: string, spared: readonly string[], signal: AbortSignal) {
     const old: string[] = [];
     let newest = '';
     let skipped = 0;
@@ -97,8 +97,9 @@ export class LogCatalogue {
       after = undefined;
       for await (const { key } of list) {
         const [timeline = '', name = ''] = key.slice(this.#folder.length).split('/');
-        if (isIndex(key)) newest = stemOf(key);
-        if (name < limit) {
+        const isSpared = spared.includes(timeline);
+        if (isIndex(key) && !isSpared) newest = stemOf(key);
+        if (name < limit && !isSpared) {
           // an index must not outlive its segment, which is listed just before it
           const isIndexOfLast = old.length === MOST_PRUNED && stemOf(key) === stemOf(old.at(-1) ?? '');
           if (old.length < MOST_PRUNED || isIndexOfLast) old.push(key);

@@ -1,8 +1,11 @@
 /** Deletes what need not be kept: backups that the policy gives up, the log of the time before them, and what killed runs have left. */
 
+import { descendsFrom, timelineOf } from '../../mysql/group/timeline.ts';
+import { parseGtidSet } from '../../mysql/gtid.ts';
 import { messageOf } from '../../util/message-of.ts';
 import type { Catalogue, Run } from './catalogue.ts';
 import type { LogCatalogue } from './log-catalogue.ts';
+import type { Manifest } from './manifest.ts';
 import { expired, windowStart } from './retention.ts';
 
 /** Milliseconds without a new object, after which a run without a manifest is dead. A living one writes an object every few minutes. */
@@ -11,17 +14,24 @@ const DEAD_AFTER = 24 * 3_600_000;
 export const OVERLAP = 24 * 3_600_000;
 
 export interface Pruned {
-  /** The time of the oldest backup that is there now. Undefined when nobody can tell. */
+  /** The time of the oldest backup that is there now, apart from those of other data. Undefined when nobody can tell. */
   readonly first: string | undefined;
   /** What somebody should know, in sentences without a full stop. */
   readonly warnings: readonly string[];
 }
 
-/** `keep`: the policy; undefined: all backups stay. Never throws: what fails is a warning, as the backups themselves are well. */
+export interface Retention {
+  /** The policy. Undefined: all backups stay. */
+  readonly keep: string | undefined;
+  /** The GTID set of the data that it is for. */
+  readonly executed: string;
+}
+
+/** Never throws: what fails is a warning, as the backups themselves are well. */
 export async function prune(
   catalogue: Catalogue,
   log: LogCatalogue,
-  keep: string | undefined,
+  { keep, executed }: Retention,
   now: Date,
   signal: AbortSignal,
 ): Promise<Pruned> {
@@ -36,14 +46,14 @@ export async function prune(
   };
   const runs = (await attempt('old backups cannot be listed', () => catalogue.runs(signal))) ?? [];
   const backups = runs.filter(({ complete }) => complete);
-  const times = new Map<Run, string | undefined>();
-  const timeOf = async (run: Run): Promise<string | undefined> => {
-    if (!times.has(run)) {
-      const manifest = await attempt('an old backup stays', () => catalogue.manifestOf(run, signal));
-      times.set(run, manifest?.time);
-    }
-    return times.get(run);
+  const manifests = new Map<Run, Manifest | undefined>();
+  const manifestOf = async (run: Run): Promise<Manifest | undefined> => {
+    if (!manifests.has(run))
+      manifests.set(run, await attempt('an old backup stays', () => catalogue.manifestOf(run, signal)));
+    return manifests.get(run);
   };
+  /** Old backups of other data, with their timelines. They may be all that is left of an earlier Mysql. */
+  const foreign = new Map<Run, string>();
 
   const doomed = runs.filter(({ complete, touched }) => !complete && +now - +touched > DEAD_AFTER);
   if (keep !== undefined) {
@@ -51,11 +61,21 @@ export async function prune(
     const old: { readonly run: Run; readonly time: Date }[] = [];
     // a backup's time comes after its start, so the manifests of the others need not be read
     for (const run of backups.filter(({ started }) => started <= start)) {
-      const time = await timeOf(run);
-      if (time) old.push({ run, time: new Date(time) });
+      const manifest = await manifestOf(run);
+      if (!manifest) continue;
+      await attempt('an old backup stays', async () => {
+        const timeline = timelineOf(parseGtidSet(manifest.gtidExecuted));
+        if (descendsFrom(parseGtidSet(executed), timeline)) old.push({ run, time: new Date(manifest.time) });
+        else foreign.set(run, timeline);
+      });
     }
     doomed.push(...expired(old, start).map(({ run }) => run));
   }
+  const lastForeign = [...foreign.keys()].at(-1);
+  if (lastForeign)
+    warnings.push(
+      `backups of an earlier Mysql's data do not expire (${foreign.size}, the last is ${lastForeign.name}): delete them from the bucket once nobody needs them`,
+    );
   // no warning: to see these parts is a right of its own, which many policies leave out, and the bucket's own rules may remove them, too
   await catalogue.sweep(new Date(+now - DEAD_AFTER), signal).catch(() => undefined);
   const removed = new Set<Run>();
@@ -65,10 +85,10 @@ export async function prune(
       removed.add(run);
     }
   });
-  const oldest = backups.find((run) => !removed.has(run));
+  const oldest = backups.find((run) => !removed.has(run) && !foreign.has(run));
   if (oldest) {
     const start = new Date(oldest.started.getTime() - OVERLAP);
-    await attempt('the old log cannot be deleted', () => log.prune(start, signal));
+    await attempt('the old log cannot be deleted', () => log.prune(start, signal, [...foreign.values()]));
   }
-  return { first: oldest && (await timeOf(oldest)), warnings };
+  return { first: oldest && (await manifestOf(oldest))?.time, warnings };
 }

@@ -23,6 +23,10 @@ export const timelineOf = (data: GtidSet): string =>
     .sort()
     .at(-1) ?? UNMARKED;
 
+/** Whether these data are on that timeline, or once were. Any data may have been UNMARKED. */
+export const descendsFrom = (data: GtidSet, timeline: string): boolean =>
+  timeline === UNMARKED || data.has(timeline);
+
 /** What clients have written. A server that has only markers holds no data. */
 export const withoutMarkers = (data: GtidSet): GtidSet => new Map([...data].filter((one) => !isMarker(one)));
 

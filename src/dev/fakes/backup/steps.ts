@@ -173,7 +173,7 @@ async function upload({ env, store, left, mark, now, say }: Desk): Promise<Termi
   const { first = time, warnings } = await prune(
     catalogue,
     new LogCatalogue(store, cluster),
-    keep,
+    { keep, executed: manifest.gtidExecuted },
     now,
     signal,
   );
