@@ -1001,6 +1001,26 @@ spec:
                       requested: { type: boolean, description: The present annotation `mysql.example.com/rebuild` has asked for it. }
                       uuid: { type: string, description: Its server_uuid. }
                       clonedAt: { type: integer, format: int64, description: 'Its clone before this one, in milliseconds since the epoch.' }
+                requests:
+                  type: object
+                  description: The annotations that consent to a loss. Each value holds once.
+                  required: [present, used]
+                  properties:
+                    present:
+                      type: array
+                      description: Those that the Mysql has now.
+                      items:
+                        type: object
+                        required: [annotation, id, state, since]
+                        properties:
+                          annotation: { type: string, description: Its key. }
+                          id: { type: string, description: A digest of its key and value. }
+                          state: { type: string, enum: [Open, Done, Ignored], description: 'Only Open has an effect. Done is about to be removed. Ignored was used before, or came with the object.' }
+                          since: { type: string, format: date-time, description: When it was first seen. }
+                    used:
+                      type: array
+                      description: The ids of the last 100. The volume claims keep a copy.
+                      items: { type: string }
                 rebuildCandidate:
                   type: string
                   description: In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.

@@ -1291,6 +1291,36 @@ uuid: string
 clonedAt?: number
 }[]
 /**
+ * The annotations that consent to a loss. Each value holds once.
+ */
+requests?: {
+/**
+ * Those that the Mysql has now.
+ */
+present: {
+/**
+ * Its key.
+ */
+annotation: string
+/**
+ * A digest of its key and value.
+ */
+id: string
+/**
+ * Only Open has an effect. Done is about to be removed. Ignored was used before, or came with the object.
+ */
+state: ("Open" | "Done" | "Ignored")
+/**
+ * When it was first seen.
+ */
+since: string
+}[]
+/**
+ * The ids of the last 100. The volume claims keep a copy.
+ */
+used: string[]
+}
+/**
  * In the states Errant and TablesDiffer, the member that the annotation `mysql.example.com/rebuild` would repair. A rebuild erases its data.
  */
 rebuildCandidate?: string

@@ -96,6 +96,8 @@ export const ANNOTATION = {
    * transactions to other transactions. So the member's GTIDs prove nothing until it is cloned.
    */
   givenUp: 'mysql.example.com/given-up',
+  /** On volume claims: a copy of status.requests.used, which outlives the Mysql. */
+  usedRequests: 'mysql.example.com/used-requests',
   /** On the claim of member 0 and on the Job that fills it: a digest of the spec.restore that is carried out. */
   restoring: 'mysql.example.com/restoring',
   /** On the claim: a digest of the spec.restore whose data the volume holds. */

@@ -3,17 +3,16 @@
 import { andMore } from '../util/and-more.ts';
 import type { Mysql, MysqlStatus } from './mysql.ts';
 import { ANNOTATION, LOST_SOURCE } from './names.ts';
+import { requested } from './requests.ts';
 
-export const isSourceDeclaredLost = ({ metadata }: Mysql): boolean =>
-  (metadata.annotations?.[ANNOTATION.acceptDataLoss] ?? '')
-    .split(',')
-    .some((one) => one.trim() === LOST_SOURCE);
+export const isSourceDeclaredLost = (mysql: Mysql): boolean =>
+  (requested(mysql, ANNOTATION.acceptDataLoss) ?? '').split(',').some((one) => one.trim() === LOST_SOURCE);
 
 export const isToBePromoted = (mysql: Mysql): boolean =>
   mysql.spec.follow?.promote === true || isSourceDeclaredLost(mysql);
 
-export const acceptedDifferences = ({ metadata }: Mysql): string =>
-  metadata.annotations?.[ANNOTATION.acceptDifferences]?.trim() ?? '';
+export const acceptedDifferences = (mysql: Mysql): string =>
+  requested(mysql, ANNOTATION.acceptDifferences)?.trim() ?? '';
 
 /** crds/mysql.yaml explains each. */
 export type ComparisonState =

@@ -6,7 +6,9 @@
 
 import type { MysqlRef } from '../api/names.ts';
 import type { Failure } from '../errors.ts';
-import { apply } from './apply/apply.ts';
+import { identityOf } from '../kubernetes/cluster.ts';
+import type { Action } from './actions/action.ts';
+import { type Applied, apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
@@ -48,7 +50,8 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     };
   }
   const { facts, decision } = seen;
-  const applying = apply(decision, facts.observed, ports, signal);
+  const actions = decision.actions.filter((action) => !isRemoval(action));
+  const applying = apply({ ...decision, actions }, facts.observed, ports, signal);
   const [applied, relabelled] = await Promise.all([
     applying,
     followNewPrimary(seen, applying, ports, signal),
@@ -68,32 +71,55 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     ports.cluster,
     signal,
   );
+  const removed = await removeAnnotations(seen, reported, ports, signal);
   remember(seen, reported, isUnderWay || reported.writes > 0, ports);
   // MysqlDatabases are not served from what is remembered
   const awaitsTenants = shared.again || facts.observed.sleepNote?.forTenants === true;
   if (awaitsTenants) ports.recent?.forget(facts.observed.mysql.metadata.uid);
   const { when, hasTimeout, awaitsOnlyMembers, isClientWaiting } = decision.requeue;
-  const canPeek = awaitsOnlyMembers && applied.writes === 0 && !awaitsTenants;
+  const canPeek = awaitsOnlyMembers && applied.writes + removed.writes === 0 && !awaitsTenants;
   return {
     state: decision.state,
     message: decision.message,
     uid: facts.observed.mysql.metadata.uid,
-    writes: applied.writes + relabelled + shared.writes + reported.writes,
+    writes: applied.writes + relabelled + shared.writes + reported.writes + removed.writes,
     again:
       when === 'always' ||
       shared.again ||
       (when === 'afterStatusWrite' && reported.writes > 0) ||
       // the effect of an action shows only in another reconcile
-      applied.writes > 0 ||
+      applied.writes + removed.writes > 0 ||
       // the last reconcile must have read everything
       facts.observed.isPartlyRemembered,
-    failure: worst([...applied.failures, ...unannounced, ...shared.failures, ...reported.failures]),
+    failure: worst([
+      ...applied.failures,
+      ...unannounced,
+      ...shared.failures,
+      ...reported.failures,
+      ...removed.failures,
+    ]),
     // while a pod is awaited, its event comes sooner than a reconcile
     ...(isClientWaiting && (canPeek || applied.writes + reported.writes > 0) ? { isUrgent: true } : {}),
     ...(ports.comparesSecrets && !shared.hasCompared ? { owesComparison: true } : {}),
     ...(hasTimeout ? { hasTimeout } : {}),
     ...(canPeek ? { hasNews: newsSince(facts.observed, ports.members) } : {}),
   };
+}
+
+const isRemoval = (action: Action): action is Extract<Action, { do: 'annotate' }> =>
+  action.do === 'annotate' && action.target.kind === 'Mysql';
+
+/** Only once the status says that a request is done: Git may put its annotation back at once. */
+async function removeAnnotations(
+  { facts, decision }: Seen,
+  { mysql, failures }: ReportResult,
+  ports: Ports,
+  signal: AbortSignal,
+): Promise<Applied> {
+  const target = identityOf('Mysql', mysql);
+  const removals = failures.length > 0 ? [] : decision.actions.filter(isRemoval);
+  const actions = removals.map((action) => ({ ...action, target }));
+  return apply({ ...decision, actions }, facts.observed, ports, signal);
 }
 
 /** Clients cannot write until the labels have moved, so that does not wait for the status and the next reconcile. That reconcile repeats what fails here. */

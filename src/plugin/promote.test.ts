@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { beforeEach, mock, test } from 'node:test';
 import type { Mysql } from '../api/mysql.ts';
 import { ANNOTATION } from '../api/names.ts';
+import { requestId } from '../api/requests.ts';
 import { promote } from './promote.ts';
 import { obstacleInComparison, obstacleInState } from './promote-obstacles.ts';
 
@@ -62,6 +63,19 @@ test('--accept annotates with the id that the status has, and refuses any other'
       spec: { follow: { promote: true } },
     },
   ]);
+});
+
+test('--accept replaces an ignored annotation by an unused value', async () => {
+  const annotation = ANNOTATION.acceptDifferences;
+  const held = aMysql('Promoting', { comparison: HELD }, { annotations: { [annotation]: ID } });
+  const id = requestId(annotation, ID);
+  const requests = { present: [{ annotation, id, state: 'Ignored' as const, since: '' }], used: [id] };
+  const cluster = aCluster(
+    { ...held, status: { ...held.status, requests } },
+    aMysql('Healthy', { promotedAt: 'now' }),
+  );
+  await promote(cluster, 'db', { accept: ID });
+  assert.match(JSON.stringify(cluster.patches), new RegExp(`"${ID}@2"`));
 });
 
 test('--writers-stopped takes seconds', async () => {

@@ -2,6 +2,7 @@
 import { conditionOf, isPromoted, type Mysql } from '../api/mysql.ts';
 import { ANNOTATION, NOT_COMPARED } from '../api/names.ts';
 import { acceptedDifferences, isToBePromoted, remarksAfterPromotion } from '../api/promotion.ts';
+import { recordedRequest, unusedValue } from '../api/requests.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { isCurrent, obstacleInComparison, obstacleInSpec, obstacleInState } from './promote-obstacles.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
@@ -85,8 +86,12 @@ function requestOf(mysql: Mysql, { accept, writersStopped }: PromoteOptions): Re
     refuse(`--writers-stopped takes seconds from 1 to ${LONGEST_QUIET}, not ${writersStopped}`);
   // what was said for a promotion that was called off does not hold for the next one: the writers may be back
   const withdrawn = (earlier: unknown) => (earlier && !spec.follow?.promote ? null : undefined);
+  // to set the value of an ignored annotation again would change nothing
+  const key = ANNOTATION.acceptDifferences;
+  const isIgnored = recordedRequest(mysql, key)?.state === 'Ignored';
+  const value = accept && isIgnored ? unusedValue(key, accept, status?.requests?.used) : accept;
   return {
-    accept: accept ?? withdrawn(acceptedDifferences(mysql)),
+    accept: value ?? withdrawn(acceptedDifferences(mysql)),
     writersStoppedSeconds: writersStopped ? seconds : withdrawn(spec.follow?.writersStoppedSeconds),
   };
 }

@@ -254,8 +254,12 @@ export class ClusterBuilder {
     });
   }
 
+  /** As by kubectl annotate. */
   annotated(annotations: Readonly<Record<string, string>>): this {
-    this.#mysql = { ...this.#mysql, metadata: { ...this.#mysql.metadata, annotations } };
+    const owned = Object.fromEntries(Object.keys(annotations).map((key) => [`f:${key}`, {}]));
+    const fieldsV1 = { 'f:metadata': { 'f:annotations': owned } };
+    const managedFields = [{ manager: 'kubectl-annotate', time: NOW.toISOString(), fieldsV1 }];
+    this.#mysql = { ...this.#mysql, metadata: { ...this.#mysql.metadata, annotations, managedFields } };
     return this;
   }
 
@@ -313,6 +317,7 @@ export class ClusterBuilder {
 
   /** Converged objects are what the operator itself would have applied. */
   observed(): Observed {
+    const used = this.#mysql.status?.requests?.used.join();
     const mysql = this.#mysql;
     const replicas = this.#replicas ?? 0;
     const sizeBeforeStop = this.#sizeBeforeStop === undefined ? {} : { sizeBeforeStop: this.#sizeBeforeStop };
@@ -347,9 +352,12 @@ export class ClusterBuilder {
           resourceVersion: '2',
           creationTimestamp: claims.made,
           labels: selectorLabels(NAME),
-          annotations: this.#declaredLost.has(ordinal)
-            ? { [ANNOTATION.givenUp]: this.#declaredLost.get(ordinal) ?? '' }
-            : {},
+          annotations: {
+            ...(this.#declaredLost.has(ordinal) && {
+              [ANNOTATION.givenUp]: this.#declaredLost.get(ordinal) ?? '',
+            }),
+            ...(used && { [ANNOTATION.usedRequests]: used }),
+          },
         },
         spec: { resources: { requests: { storage: '10Gi' } } },
         status: { phase: 'Bound' },

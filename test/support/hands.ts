@@ -48,6 +48,17 @@ export function editObject(
     api.patch(served, namespace, name, 'merge', patch, { manager: 'kubectl' });
 }
 
+/** As `kubectl annotate --overwrite` does. Does nothing when there is no such Mysql. */
+export function annotateMysql(
+  { api }: EmbeddedCluster,
+  { namespace, name }: MysqlRef,
+  annotations: JsonObject,
+): void {
+  const kind = api.kindOf(API_VERSION, KIND);
+  if (api.find(kind, namespace, name))
+    api.patch(kind, namespace, name, 'merge', { metadata: { annotations } }, { manager: 'kubectl-annotate' });
+}
+
 /** Runs the Job of a CronJob now, as `kubectl create job NAME --from=cronjob/…` does. */
 export function runNow({ api }: EmbeddedCluster, { namespace, name }: MysqlRef, job: string): void {
   const cronJob = api.get(api.kindOf('batch/v1', 'CronJob'), namespace, name);

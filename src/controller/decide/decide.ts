@@ -15,6 +15,7 @@ import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
 import { rebuildNotes, rebuildsAfter } from './rebuilding.ts';
+import { copyUsedRequests, requestNotes, requestsAfter } from './requests.ts';
 import { requeueOf } from './requeue.ts';
 import { rootWarnings } from './root-warnings.ts';
 import { rules } from './rules.ts';
@@ -66,8 +67,11 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
     ...actions,
   ]);
   const rebuilds = rebuildsAfter(facts, conclusion);
+  const requests = requestsAfter(facts);
+  const copies = allowedWork === 'all' ? copyUsedRequests(facts, sessions.actions) : [];
   // a rule may repeat the message of the status
   const notes = [
+    ...requestNotes(facts),
     ...rebuildNotes(facts, conclusion),
     ...sessions.notes,
     ...notesOn(state, facts),
@@ -84,12 +88,13 @@ export function decide(facts: Facts, settings: DesiredSettings): Decision {
       sessions.awaits,
     ),
     unsure,
-    actions: sessions.actions,
+    actions: [...sessions.actions, ...copies],
     ...(sessions.since ? { awaitingSessionsSince: sessions.since } : {}),
     ...(agentProgress ? { agentProgress } : {}),
     ...(bootstrap ? { bootstrap } : {}),
     ...(shutdown ? { shutdown } : {}),
     ...(rebuildCandidate ? { rebuildCandidate } : {}),
     ...(rebuilds.length > 0 ? { rebuilds } : {}),
+    ...(requests.used.length > 0 ? { requests } : {}),
   };
 }

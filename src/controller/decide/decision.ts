@@ -2,6 +2,7 @@
 
 import type { BootstrapRecord, ShutdownRecord } from '../../api/mysql.ts';
 import type { State } from '../../api/reasons.ts';
+import type { Requests } from '../../api/requests.ts';
 import type { Action } from '../actions/action.ts';
 import type { Rebuild } from '../facts/rebuilds.ts';
 
@@ -38,4 +39,5 @@ export interface Decision {
   /** The member that the message advises to rebuild. */
   readonly rebuildCandidate?: string;
   readonly rebuilds?: Rebuild[];
+  readonly requests?: Requests;
 }

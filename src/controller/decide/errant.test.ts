@@ -58,7 +58,7 @@ describe('an errant member', () => {
     assert.deepEqual(steps(clean), ['join db-2 to db-0, db-1']);
     const back = aCluster().online().annotated(request);
     const reported = (...nodes: string[]) => steps(back.status({ primary: 'db-0', nodes }).decide().decision);
-    assert.deepEqual(reported('db-0', 'db-1'), [], 'the status is written first: it would conflict');
+    assert.equal(back.decide().decision.requests?.present[0]?.state, 'Done');
     assert.deepEqual(reported('db-0', 'db-1', 'db-2'), [`remove ${ANNOTATION.rebuild} of db`]);
   });
 

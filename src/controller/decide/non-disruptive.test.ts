@@ -142,7 +142,8 @@ describe('an annotation that has done its work', () => {
     const annotations = { [ANNOTATION.rebuild]: 'db-2', [ANNOTATION.acceptDataLoss]: 'db-1', other: 'stays' };
     const done = aCluster().online().annotated(annotations);
     const { decision } = done.decide();
-    assert.deepEqual([steps(decision), decision.transitional], [[], true], 'the status is written first');
+    const states = decision.requests?.present.map(({ state }) => state);
+    assert.deepEqual([states, decision.transitional], [['Done', 'Done'], true]);
     assert.deepEqual(
       steps(done.status({ primary: 'db-0', nodes: ['db-0', 'db-1', 'db-2'] }).decide().decision),
       [`remove ${ANNOTATION.acceptDataLoss} of db, remove ${ANNOTATION.rebuild} of db`],

@@ -6,9 +6,7 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
 import { endOf } from '../../api/ended.ts';
-import { isPromoted } from '../../api/mysql.ts';
 import { ANNOTATION, bindingName, LABEL } from '../../api/names.ts';
-import { acceptedDifferences, isSourceDeclaredLost } from '../../api/promotion.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import { fieldOf, presentUsers } from '../../api/users.ts';
 import { identityOf, type Live } from '../../kubernetes/cluster.ts';
@@ -29,14 +27,12 @@ import type { Facts } from '../facts/facts.ts';
 import { holdsBackPods } from '../facts/leftovers.ts';
 import { isErrant, type MemberView } from '../facts/member-view.ts';
 import { stuckPodOf } from '../facts/pending-jobs.ts';
-import { isRequestServed } from '../facts/rebuilds.ts';
 import { isStuckApplying, mustWait } from '../facts/refusals.ts';
 import { runningPods } from '../facts/runs.ts';
 import { renewToken } from '../features/agent/decide-token.ts';
 import { backupDueNow, backupNow, isPremature } from '../features/backup/desired-now.ts';
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
 import { noteFollow } from '../features/follow/decide.ts';
-import { followKeys } from '../features/follow/desired.ts';
 import { readersOf } from '../features/lag/decide.ts';
 import { dropNote, isHeldBack } from '../features/sleep/decide-note.ts';
 import { route } from '../features/sleep/decide-routes.ts';
@@ -46,7 +42,7 @@ import { revokeRouting, unmarkRebuilt } from './declared-lost.ts';
 import { setFence } from './fencing.ts';
 import { keepMetadata } from './metadata.ts';
 import { endOfRequest, memberToRebuild } from './rebuilding.ts';
-import { dropAcceptance } from './unsafe.ts';
+import { requestsAfter } from './requests.ts';
 import { removeRestoredRuns } from './waiting-for-velero.ts';
 
 interface Plan {
@@ -260,35 +256,23 @@ const bind: Step = ({ observed: { mysql, children, bindings }, users }) =>
     return change ? [change] : [];
   });
 
-/** The user's annotations that have done their work: an accepted loss once there is a group again or a follower is promoted, accepted differences then too, a rebuild once its member is ONLINE with the primary's tables, a wake once it serves. */
-function completedAnnotations(facts: Facts): readonly string[] {
-  const { group, online, acceptance, rebuildRequest, differing, size, observed } = facts;
-  const rebuilt =
-    isRequestServed(facts) || online.some((one) => one.name === rebuildRequest && !differing.includes(one));
-  const isWoken = !observed.sleepNote && (group !== undefined || size === 0);
-  const awaitsPromotion = isSourceDeclaredLost(observed.mysql) && followKeys(observed.mysql) !== undefined;
-  return [
-    ...(group && acceptance && !awaitsPromotion ? [ANNOTATION.acceptDataLoss] : []),
-    ...(isPromoted(observed.mysql) && acceptedDifferences(observed.mysql)
-      ? [ANNOTATION.acceptDifferences]
-      : []),
-    ...(rebuilt ? [ANNOTATION.rebuild] : []),
-    ...(isWoken && ANNOTATION.wake in (observed.mysql.metadata.annotations ?? {}) ? [ANNOTATION.wake] : []),
-  ];
-}
+const doneRequests = (facts: Facts): readonly string[] =>
+  requestsAfter(facts).present.flatMap(({ annotation, state }) => (state === 'Done' ? annotation : []));
 
-/**
- * Annotations that have done their work are removed. On the Mysql itself only once its status tells who serves: the removal changes the
- * resourceVersion, and a status write in the same reconcile would conflict.
- */
+const isWoken = ({ observed, group, size, annotations }: Facts): boolean =>
+  ANNOTATION.wake in annotations && !observed.sleepNote && (group !== undefined || size === 0);
+
+/** Annotations that have done their work are removed; that of a wake once the status tells who serves. */
 const cleanUp: Step = (facts) => {
-  const { observed, primary, online } = facts;
+  const { observed, primary, online, rebuildRequest } = facts;
   const { status } = observed.mysql;
   const isReported = status?.primary === primary?.name && status?.nodes?.length === online.length;
-  const completed = isReported && !isWakeUnrecorded(facts) ? completedAnnotations(facts) : [];
+  const endsWake = isWoken(facts) && isReported && !isWakeUnrecorded(facts);
+  const completed = [...doneRequests(facts), ...(endsWake ? [ANNOTATION.wake] : [])];
   if (completed.length === 0) return [];
   const annotations = Object.fromEntries(completed.map((key) => [key, null]));
-  const announcement = ANNOTATION.rebuild in annotations && endOfRequest(facts);
+  const announcement =
+    ANNOTATION.rebuild in annotations && rebuildRequest !== undefined && endOfRequest(facts);
   const target = identityOf('Mysql', observed.mysql);
   return [{ do: 'annotate', target, annotations, ...(announcement && { announcement }) }];
 };
@@ -315,7 +299,6 @@ const steps: readonly Step[] = [
   noteConfig,
   noteFollow,
   cleanUp,
-  dropAcceptance,
 ];
 
 /** Those that write objects. */
@@ -337,4 +320,4 @@ export const nonDisruptiveActions = (facts: Facts, plan: Plan, allowed: AllowedW
 
 /** Whether annotations wait to be removed in a later reconcile. */
 export const hasCompletedAnnotations = (facts: Facts, allowed: AllowedWork): boolean =>
-  allowed !== 'none' && completedAnnotations(facts).length > 0;
+  allowed !== 'none' && (isWoken(facts) || doneRequests(facts).length > 0);

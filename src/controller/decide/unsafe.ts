@@ -1,9 +1,7 @@
 /** A member has a setting that can lose writes. It keeps serving: only the user knows which rows are right, and what the setting was for. */
 import type { Mysql } from '../../api/mysql.ts';
 import { ANNOTATION } from '../../api/names.ts';
-import { identityOf } from '../../kubernetes/cluster.ts';
 import { unsafeByName } from '../../mysql/config/unsafe.ts';
-import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import { type Finding, harmOf, isSame } from '../facts/settings.ts';
 import { following } from '../features/follow/decide.ts';
@@ -43,19 +41,11 @@ const isSettled = ({ isSuspected, unread, status }: Unlogged, mysql: Mysql): boo
   status?.signs?.length === mysql.status?.unloggedWrites?.signs?.length;
 
 /** Not before the status has let go of the difference, or it would hold the primary again. */
-export const dropAcceptance = ({ settings, unlogged, observed: { mysql } }: Facts): readonly Action[] =>
+export const isAcceptanceOver = ({ settings, unlogged, observed: { mysql } }: Facts): boolean =>
   settings.isAccepted &&
   !settings.membersMayDiffer &&
   !mysql.status?.settings?.membersMayDiffer &&
-  isSettled(unlogged, mysql)
-    ? [
-        {
-          do: 'annotate',
-          target: identityOf('Mysql', mysql),
-          annotations: { [ANNOTATION.acceptUnloggedWrites]: null },
-        },
-      ]
-    : [];
+  isSettled(unlogged, mysql);
 
 /** What keeps clients from their data comes first. */
 function concluding(facts: Facts, ...more: readonly string[]): Conclusion {

@@ -14,6 +14,8 @@ export interface Claim {
   readonly name: string;
   /** Uid of the claim: a claim that was made anew is another volume. */
   readonly volume: string;
+  /** In milliseconds since 1970. */
+  readonly createdAt: number;
   /** Restored, or older than this Mysql: it may hold transactions of an earlier one of the same name. */
   readonly hasHistory: boolean;
   /** When the user gave up the data on it, in milliseconds since 1970. */
@@ -30,6 +32,7 @@ export function claimFrom(mysql: Mysql, live: Live<PersistentVolumeClaim>): Clai
     ordinal,
     name: podName(mysql.metadata.name, ordinal),
     volume: uid,
+    createdAt: createdAt(live),
     // also when a time cannot be read
     hasHistory: !(createdAt(live) >= createdAt(mysql)) || isFromVelero(live),
     declaredLostAt: declaredLost === undefined ? undefined : Date.parse(declaredLost),

@@ -3,6 +3,7 @@
 import type { StatefulSet } from 'kubernetes-types/apps/v1.d.ts';
 import type { BootstrapRecord, MysqlSpec, MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, LOST_SOURCE, parsePodName } from '../../api/names.ts';
+import { type Requests, requested } from '../../api/requests.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import type { Live } from '../../kubernetes/cluster.ts';
 import { compareVersions } from '../../mysql/dialect.ts';
@@ -26,11 +27,13 @@ import { certificateOf } from './certificate.ts';
 import { type Claim, claimFrom, lostMembers, withoutLostGroups } from './claims.ts';
 import { type Foreign, foreignObjects } from './foreign.ts';
 import { initSqlOf } from './init-sql.ts';
+import { lapsedRequests } from './lapsed-requests.ts';
 import { type MemberView, memberViewOf, transactionsOf } from './member-view.ts';
 import { membershipOf, sizeBeforeStopOn } from './membership.ts';
 import { isLongOutage } from './outage.ts';
 import { type PendingJob, pendingJobsOf } from './pending-jobs.ts';
 import { withEndNoted } from './preferred-starter.ts';
+import { requestsOf, withDone, withOpenRequests } from './requests.ts';
 import { type SettingsFacts, settingsOf } from './settings.ts';
 import { storageOf } from './storage.ts';
 import { type Tables, tablesOf } from './tables.ts';
@@ -117,6 +120,9 @@ export interface Facts {
   readonly readOnly: boolean;
   /** The StatefulSet was changed and its controller has not looked at it yet. */
   readonly awaitsController: boolean;
+  readonly requests: Requests;
+  /** All of the Mysql's. `observed` lacks the requests that do not hold. */
+  readonly annotations: Readonly<Record<string, string>>;
   /** Name of the member that the user wants cloned anew. */
   readonly rebuildRequest: string | undefined;
   /** Names of members in the user's annotation that accepts the loss of their transactions; undefined without the annotation. */
@@ -126,6 +132,13 @@ export interface Facts {
 }
 
 export function factsOf(observed: Observed): Facts {
+  const facts = factsWith(observed, requestsOf(observed));
+  const lapsed = lapsedRequests(facts);
+  return lapsed.length > 0 ? factsWith(observed, withDone(facts.requests, lapsed)) : facts;
+}
+
+function factsWith(live: Observed, requests: Requests): Facts {
+  const observed = withOpenRequests(live, requests);
   const { mysql, children, pods } = observed;
   const { metadata, spec, status } = mysql;
   const { size } = spec;
@@ -156,7 +169,7 @@ export function factsOf(observed: Observed): Facts {
   const differing = [...tables.differing, ...unlogged.differing];
   const pendingJobs = pendingJobsOf(observed);
   const donors = online.filter((view) => view.steady && !differing.includes(view));
-  const acceptance = namesIn(metadata.annotations?.[ANNOTATION.acceptDataLoss]);
+  const acceptance = namesIn(requested(mysql, ANNOTATION.acceptDataLoss));
   const acceptedLosses = new Set([
     ...(acceptance ?? []).filter((name) => name !== LOST_SOURCE),
     ...memberViews.filter((view) => view.declaredLost).map((view) => view.name),
@@ -222,7 +235,9 @@ export function factsOf(observed: Observed): Facts {
     follow,
     readOnly,
     awaitsController: isUnseen(children.statefulSet),
-    rebuildRequest: metadata.annotations?.[ANNOTATION.rebuild],
+    requests,
+    annotations: { ...live.mysql.metadata.annotations },
+    rebuildRequest: requested(mysql, ANNOTATION.rebuild),
     acceptance,
     acceptedLosses,
   };

@@ -5,6 +5,7 @@
 import type { MysqlStatus } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
 import type { ProtectionReason } from '../../api/reasons.ts';
+import { requested } from '../../api/requests.ts';
 import { timestamp } from '../../api/timestamp.ts';
 import { type Entry, unsafeEntries } from '../../mysql/config/options.ts';
 import { BINLOG_OPTIONS } from '../../mysql/config/settings.ts';
@@ -69,7 +70,7 @@ export function settingsOf(observed: Observed): SettingsFacts {
     ...members.flatMap(({ said, findings }) => findings.filter((finding) => isBypassing(finding, said))),
     ...unseen,
   ].find((one) => harmOf(one) === 'unlogged');
-  const isAccepted = mysql.metadata.annotations?.[ANNOTATION.acceptUnloggedWrites] === 'true';
+  const isAccepted = requested(mysql, ANNOTATION.acceptUnloggedWrites) === 'true';
   const isOver = isAccepted && ![...findings, ...entries].some((one) => harmOf(one) === 'unlogged');
   const membersMayDiffer = isOver ? undefined : (before.membersMayDiffer ?? bypassing?.name);
   // a backup comes from one member

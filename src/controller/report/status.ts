@@ -43,6 +43,7 @@ export function statusOf(facts: Facts, decision: Decision, failures: readonly Fa
     ...(decision.awaitingSessionsSince ? { awaitingSessionsSince: decision.awaitingSessionsSince } : {}),
     ...(decision.rebuildCandidate ? { rebuildCandidate: decision.rebuildCandidate } : {}),
     ...(decision.rebuilds ? { rebuilds: decision.rebuilds } : {}),
+    ...(decision.requests ? { requests: decision.requests } : {}),
     ...(volumes ? { volumes } : {}),
     ...(bound ? { binding: { name: bindingName(facts.name, bound.name) } } : {}),
     ...(drops ? { drops } : {}),

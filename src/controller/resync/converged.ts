@@ -5,17 +5,19 @@
 import { type Mysql, type MysqlStatus, mayBeProtected } from '../../api/mysql.ts';
 import { ANNOTATION, podName } from '../../api/names.ts';
 import { poolerReplicas } from '../../api/pooler.ts';
+import { recordedRequest } from '../../api/requests.ts';
 import { isAsleep } from '../../api/sleep.ts';
 import { millisOf } from '../../api/timestamp.ts';
 import type { Summary } from './summary.ts';
 
 /** What the user has asked for and the function has not answered yet. */
-export function unanswered({
-  metadata: { generation, annotations = {} },
-  status,
-}: Mysql): string | undefined {
+export function unanswered(mysql: Mysql): string | undefined {
+  const { metadata, status } = mysql;
+  const { generation, annotations = {} } = metadata;
   if (status?.observedGeneration !== generation) return 'its spec has not been reconciled';
-  return [ANNOTATION.rebuild, ANNOTATION.acceptDataLoss, ANNOTATION.wake].some((key) => key in annotations)
+  return [ANNOTATION.rebuild, ANNOTATION.acceptDataLoss, ANNOTATION.wake].some(
+    (key) => key in annotations && recordedRequest(mysql, key)?.state !== 'Ignored',
+  )
     ? 'an annotation waits'
     : undefined;
 }

@@ -24,6 +24,7 @@ import { pointInTime } from './areas/point-in-time.ts';
 import { preflight } from './areas/preflight.ts';
 import { promotionProof } from './areas/promotion-proof.ts';
 import { purge } from './areas/purge.ts';
+import { requests } from './areas/requests.ts';
 import { routing } from './areas/routing.ts';
 import { sessions } from './areas/sessions.ts';
 import { settings } from './areas/settings.ts';
@@ -74,6 +75,7 @@ export const guards: readonly Guard[] = [
   ...unsafe,
   ...unlogged,
   ...healing,
+  ...requests,
   ...crashes,
   ...users,
   ...tenants,

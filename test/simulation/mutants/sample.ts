@@ -17,6 +17,7 @@ export const SAMPLE: readonly string[] = [
   // what is deleted or overwritten
   'volumes-of-the-set',
   'volumes-stay',
+  'request-once',
   'secret-values-stay',
   'scale-beside-group',
   'rebuild-only-differing',

@@ -45,10 +45,11 @@ export class Migration {
 
   acceptLoss(): void {
     this.#isLossAccepted = true;
-    // the annotation goes with a Mysql that is deleted
+    // the annotation goes with a Mysql that is deleted, and its successor takes a used value only once it has a status
     this.#run.reactions.add(() => {
       const mysql = mysqlIn(this.#run.world);
-      if (mysql?.spec.follow && !this.#isPromoted && !mysql.metadata.annotations?.[ANNOTATION.acceptDataLoss])
+      if (!mysql?.status?.conditions) return;
+      if (mysql.spec.follow && !this.#isPromoted && !mysql.metadata.annotations?.[ANNOTATION.acceptDataLoss])
         this.#run.annotate(ANNOTATION.acceptDataLoss, LOST_SOURCE);
     });
   }

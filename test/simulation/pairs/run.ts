@@ -1,6 +1,7 @@
 /** One scenario under way: the user's manifest, the client, the clock, and the oracles at every step. */
 import { API_VERSION, KIND } from '../../../src/api/names.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
+import { annotateMysql } from '../../support/hands.ts';
 import { DB, KEYS } from '../scenarios/workloads.ts';
 import { World } from '../scenarios/world.ts';
 import { Client } from './client.ts';
@@ -86,7 +87,7 @@ export class Run {
 
   annotate(key: string, value: string): void {
     this.world.trace(`==    annotate ${key}=${value}`);
-    this.world.edit(API_VERSION, KIND, DB, { metadata: { annotations: { [key]: value } } });
+    annotateMysql(this.world.cluster, DB, { [key]: value });
   }
 
   delete(): void {

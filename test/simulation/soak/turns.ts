@@ -5,7 +5,7 @@ import { groupName } from '../../../src/controller/desired/secret.ts';
 import type { EmbeddedCluster } from '../../../src/dev/fakes/cluster.ts';
 import { at, type JsonObject, textAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Server } from '../../../src/dev/fakes/mysql/index.ts';
-import { applyMysql, deleteObject, editObject, primaryOf } from '../../support/hands.ts';
+import { annotateMysql, applyMysql, deleteObject, editObject, primaryOf } from '../../support/hands.ts';
 import type { Random } from '../../support/random.ts';
 
 export interface Scene {
@@ -202,7 +202,7 @@ export const TURNS: readonly Turn[] = [
     name: 'a member with transactions of its own, rebuilt',
     weight: 1,
     act: async (scene) => {
-      const { cluster, ref, spec, random, eventually } = scene;
+      const { cluster, ref, random, eventually } = scene;
       const secondaries = membersOf(scene).filter((server) => server.role === 'SECONDARY');
       // With two members, the killed one may start the group again. Its transactions then belong to the group and are not errant.
       if (secondaries.length < 2) return;
@@ -212,7 +212,7 @@ export const TURNS: readonly Turn[] = [
       const mysql = cluster.api.kindOf(API_VERSION, KIND);
       const reported = () => stateOf(cluster.api.find(mysql, ref.namespace, ref.name)) === 'Errant';
       if (!(await eventually(reported))) return () => false;
-      applyMysql(cluster, ref, spec, { [ANNOTATION.rebuild]: errant.pod });
+      annotateMysql(cluster, ref, { [ANNOTATION.rebuild]: errant.pod });
     },
   },
 ];

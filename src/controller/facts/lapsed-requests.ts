@@ -1,0 +1,61 @@
+/** A request that has had to wait lapses when it would destroy something else than it was made for. */
+
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { ANNOTATION, LOST_SOURCE } from '../../api/names.ts';
+import { REQUESTS, type RequestKey, recordedRequest } from '../../api/requests.ts';
+import { millisOf } from '../../api/timestamp.ts';
+import type { Group } from '../../mysql/group/group.ts';
+import type { Follow } from '../features/follow/facts.ts';
+import type { Observed } from '../observe/observed.ts';
+import type { Claim } from './claims.ts';
+import { isErrant, type MemberView } from './member-view.ts';
+
+interface Known {
+  readonly observed: Observed;
+  readonly spec: MysqlSpec;
+  readonly group: Group | undefined;
+  readonly members: readonly MemberView[];
+  readonly claims: readonly Claim[];
+  readonly follow: Follow | undefined;
+  readonly acceptance: readonly string[] | undefined;
+  readonly rebuildRequest: string | undefined;
+}
+
+type Lapse = (facts: Known, sinceMs: number) => boolean;
+
+/** Members that are named beside the source stay named until the promotion, also while a group runs. */
+const isAnotherOutage: Lapse = ({ group, acceptance = [], observed }) =>
+  !group &&
+  observed.mysql.status?.primary !== undefined &&
+  acceptance.length > 1 &&
+  acceptance.includes(LOST_SOURCE);
+
+/** Only a promotion that the spec holds back lasts long enough for that. */
+const isSourceBack: Lapse = ({ spec, follow, observed }) =>
+  Boolean(spec.readOnly || spec.paused) &&
+  follow?.channel?.state === 'running' &&
+  observed.mysql.status?.follow?.channel !== 'Running';
+
+const isCalledOff: Lapse = ({ spec, observed }) =>
+  !spec.follow?.promote && observed.mysql.status?.follow?.comparison !== undefined;
+
+const isAnotherVolume: Lapse = ({ claims, rebuildRequest }, sinceMs) =>
+  claims.some(({ name, createdAt }) => name === rebuildRequest && createdAt > sinceMs);
+
+const isErrantAgain: Lapse = ({ members, rebuildRequest }, sinceMs) =>
+  members.some(
+    (view) => view.name === rebuildRequest && isErrant(view) && (view.answer?.clonedAt ?? 0) > sinceMs,
+  );
+
+const LAPSES: Readonly<Record<RequestKey, readonly Lapse[]>> = {
+  [ANNOTATION.acceptDataLoss]: [isAnotherOutage, isSourceBack],
+  [ANNOTATION.acceptDifferences]: [isCalledOff],
+  [ANNOTATION.acceptUnloggedWrites]: [],
+  [ANNOTATION.rebuild]: [isAnotherVolume, isErrantAgain],
+};
+
+export const lapsedRequests = (facts: Known): readonly RequestKey[] =>
+  REQUESTS.filter((key) => {
+    const record = recordedRequest(facts.observed.mysql, key);
+    return record && LAPSES[key].some((hasLapsed) => hasLapsed(facts, millisOf(record.since)));
+  });
