@@ -78,9 +78,9 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   };
   for (const database of wanted.databases) {
     const { name, absent } = database;
-    const work = async () => void (await setDatabase(session, database));
-    if (absent) await drop('database', name, await hasDatabase(session, name), work);
-    else await set('database', name, work);
+    if (absent)
+      await drop('database', name, await hasDatabase(session, name), () => dropDatabase(session, name));
+    else await set('database', name, async () => void (await setDatabase(session, database)));
   }
   const accounts = await accountsOf(session, wanted.users);
   const grantSchema = await schemaPattern(session);
@@ -147,6 +147,20 @@ export async function setDatabase(
   ].join(' ');
   await server.query(`CREATE DATABASE IF NOT EXISTS ${database} ${options}`);
   if (options) await server.query(`ALTER DATABASE ${database} ${options}`);
+}
+
+const DROP_WAIT_SECONDS = 5;
+const ER_LOCK_WAIT_TIMEOUT = 1205;
+
+/** A drop that waited on would hold up each command to the primary, and outlast the removal of its entry. */
+async function dropDatabase(session: MemberSession, name: string): Promise<string | undefined> {
+  await session.server.query(`SET SESSION lock_wait_timeout = ${DROP_WAIT_SECONDS}`);
+  try {
+    return void (await setDatabase(session, { name, absent: true }));
+  } catch (error) {
+    if (serverError(error) !== ER_LOCK_WAIT_TIMEOUT) throw error;
+    return 'it is not dropped, as a session or a prepared XA transaction holds a lock: find it in performance_schema.metadata_locks or with XA RECOVER, and end it';
+  }
 }
 
 async function accountsOf(

@@ -251,7 +251,10 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     assert.match(text, /prepared XA transaction/);
     await restart();
     assert.match((await apply(objects)).text, /prepared XA transaction/);
+    // nor does a drop of the spec wait for it
+    assert.deepEqual(await refusedOfSpec({ databases: [{ name: 'xa', ...absent }] }), ['spec.databases[xa]']);
     await pod.sql("XA ROLLBACK 'x'");
+    assert.ok(await exists('xa'));
     await apply(objects);
     assert.equal(await exists('xa'), false);
   });
