@@ -173,11 +173,11 @@ export class AccountPlanner {
     if (this.#listing.has(name) || this.#names.ownerOf('user', name)?.namespace !== namespace) return {};
     const account = this.#accountOf(name);
     const stays = `The user ${name} is locked but not dropped, as`;
-    if (!this.#names.mayDrop('user', name, request)) {
+    const defined = this.#definedBy(name).filter((one) => !(absent && isIn(database, one)));
+    if (defined.length === 0 && !this.#names.mayDrop('user', name, request)) {
       const note = `${stays} this object did not have it on this Mysql: to drop it, set ensure to present, wait for Ready, and set it to absent.`;
       return account ? { notes: [note] } : {};
     }
-    const defined = this.#definedBy(name).filter((one) => !(absent && isIn(database, one)));
     if (defined.length === 0)
       return { steps: [...each('dropUser', account ? [account] : []), ...this.#names.release('user', name)] };
     const own = defined.filter((one) => this.#owns(namespace, one));
