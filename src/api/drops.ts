@@ -1,5 +1,5 @@
 /** Which `ensure: absent` of a Mysql's spec is a request for the data that it has (docs/design/failure-model.md). */
-import { isPromoted, type Mysql } from './mysql.ts';
+import { conditionOf, isPromoted, type Mysql } from './mysql.ts';
 import { fieldOf } from './users.ts';
 
 /** By field: an id of the request, or '' for an entry that came before the data or with a new object. The server carries out each id once. */
@@ -14,7 +14,10 @@ export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefi
   );
   if (fields.length === 0) return undefined;
   const hasOwnData = status.bootstrap !== undefined && (!status.follow || isPromoted(mysql));
-  const isEdit = hasOwnData && (status.observedGeneration ?? generation) < generation;
+  // its manifest may still be shared with its source, for whose data the entry is meant
+  const isReadOnlyCopy =
+    spec.restore !== undefined && (spec.readOnly || conditionOf(status, 'Available')?.reason === 'ReadOnly');
+  const isEdit = hasOwnData && !isReadOnlyCopy && (status.observedGeneration ?? generation) < generation;
   const idOf = (field: string): string => {
     const id = status.drops?.[field] ?? (isEdit ? `${uid} ${generation}` : '');
     return id.startsWith(`${uid} `) ? id : '';

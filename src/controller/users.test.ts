@@ -185,6 +185,7 @@ test('ensure: absent is a request only as an edit of a Mysql that has served, an
     { status: {} },
     { metadata: { ...mysql.metadata, uid: 'restored' } },
     { status: { ...edited, follow: {} } },
+    { status: edited, spec: { ...mysql.spec, restore: {}, readOnly: true } },
     { status: { ...edited, bootstrap: undefined } },
   ])
     assert.deepEqual(Object.values(dropsOf({ ...mysql, ...change }) ?? {}), ['', '']);

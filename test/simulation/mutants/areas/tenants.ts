@@ -127,4 +127,12 @@ export const tenants: readonly Guard[] = [
     replace: '!outcome',
     killers: ['test/mysqld/accounts/tenants.test.ts'],
   },
+  {
+    name: 'drop-on-read-only-restore',
+    against: 'a restore that becomes writable carries out a drop that was meant for its source',
+    file: 'src/api/drops.ts',
+    find: '!isReadOnlyCopy &&',
+    replace: '',
+    killers: ['src/controller/users.test.ts'],
+  },
 ];
