@@ -7,7 +7,8 @@ const ON_8_4 = `workload members moment mixed data applier follow-source mysql-5
   follow-workers follow-tenants unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
   crowded firewall dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
   other-engines shutdown follow-login member-memory`;
-const ON_9_7 = `jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
+const ON_9_7 = `tenants-history
+  jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
   planned query-logs tenants tenants-guards tenants-full
   unsafe defaults config settings own-scripts accounts options-review`;
 

@@ -1,0 +1,159 @@
+/** All of `npm start` in this process, with real servers. A test sees only the Kubernetes API and SQL. */
+import assert from 'node:assert/strict';
+import { dirname } from 'node:path';
+import type { Pod, Secret } from 'kubernetes-types/core/v1.d.ts';
+import type { Connection } from 'mysql2/promise';
+import { type MysqlDatabase, readyOf } from '../../../../src/api/database.ts';
+import type { Mysql } from '../../../../src/api/mysql.ts';
+import { API_VERSION, type MysqlRef } from '../../../../src/api/names.ts';
+import { textIn } from '../../../../src/api/secrets.ts';
+import type { ReconcileResult } from '../../../../src/controller/result.ts';
+import type { JsonObject } from '../../../../src/dev/fakes/kubernetes/index.ts';
+import { type Embedded, startEmbedded } from '../../../../src/dev/local/embedded.ts';
+import { parseOptions } from '../../../../src/dev/local/options.ts';
+import { Show } from '../../../../src/dev/local/show/show.ts';
+import { NOTIFICATION } from '../../../../src/runtime/event/concern.ts';
+import { type Post, poster } from '../../../../src/runtime/event/post.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { INSTALLED } from '../installation.ts';
+import { connectAs } from '../pod.ts';
+import type { Rows } from '../site.ts';
+
+interface Kinds {
+  readonly Mysql: Mysql;
+  readonly MysqlDatabase: MysqlDatabase;
+  readonly Secret: Secret;
+  readonly Pod: Pod;
+}
+
+/** Keeps what `npm start` would print, by the name of the Mysql. */
+class Recorder extends Show {
+  readonly reconciles = new Map<string, ReconcileResult[]>();
+  readonly ports = new Map<string, number>();
+
+  override reconcile({ name }: MysqlRef, result: ReconcileResult): void {
+    this.reconciles.get(name)?.push(result);
+  }
+
+  override client(key: string, _program: string, port: number): void {
+    this.ports.set(key.replace('default/', ''), port);
+  }
+}
+
+/** Each Mysql is in the namespace `default`, and has one member. */
+export class Platform implements AsyncDisposable {
+  readonly #embedded: Embedded;
+  readonly #recorder: Recorder;
+  readonly #post: Post;
+  readonly #roots = new Map<string, Connection>();
+
+  private constructor(embedded: Embedded, recorder: Recorder) {
+    [this.#embedded, this.#recorder] = [embedded, recorder];
+    const sink = new URL(embedded.sink);
+    this.#post = poster({ sink, type: NOTIFICATION, from: 'test', clock: () => new Date(), tries: 1 });
+  }
+
+  static async create(): Promise<Platform> {
+    const recorder = new Recorder(true, () => undefined);
+    const options = [
+      '--no-sample',
+      '--port=0',
+      '--page-port=0',
+      `--mysqld=${dirname(INSTALLED?.mysqld ?? '')}`,
+    ];
+    return new Platform(await startEmbedded(parseOptions(options), recorder), recorder);
+  }
+
+  apply(manifest: object): void {
+    this.#embedded.cluster.applyYaml(JSON.stringify(manifest));
+  }
+
+  setSecret(name: string, stringData: object): void {
+    this.apply({ apiVersion: 'v1', kind: 'Secret', metadata: { namespace: 'default', name }, stringData });
+  }
+
+  find<K extends keyof Kinds>(kind: K, name: string, namespace = 'default'): Kinds[K] | undefined {
+    return this.#api.find(this.#kindOf(kind), namespace, name) as Kinds[K] | undefined;
+  }
+
+  list<K extends keyof Kinds>(kind: K): readonly Kinds[K][] {
+    return this.#api.list(this.#kindOf(kind)) as unknown as Kinds[K][];
+  }
+
+  patch(name: string, patch: JsonObject): void {
+    this.#api.patch(this.#kindOf('Mysql'), 'default', name, 'merge', patch, { manager: 'kubectl-patch' });
+  }
+
+  delete({ kind, metadata: { namespace, name } }: Mysql | MysqlDatabase): void {
+    this.#api.delete(this.#kindOf(kind), namespace, name);
+    if (kind !== 'Mysql') return;
+    this.#roots.get(name)?.destroy();
+    this.#roots.delete(name);
+  }
+
+  loseStatus({ kind, metadata: { namespace, name } }: Mysql | MysqlDatabase): void {
+    const options = { manager: 'kubectl-patch', subresource: 'status' } as const;
+    this.#api.patch(
+      this.#kindOf(kind),
+      namespace,
+      name,
+      'json',
+      [{ op: 'replace', path: '/status', value: {} }],
+      options,
+    );
+    assert.equal(this.find(kind, name, namespace)?.status?.conditions, undefined);
+  }
+
+  /** Waits for a reconcile that begins after this call, and leaves nothing to do. */
+  async settle(name: string): Promise<void> {
+    const results: ReconcileResult[] = [];
+    this.#recorder.reconciles.set(name, results);
+    await eventually(`${name} settles`, 180, async () => {
+      // the first one may have been running already
+      for (let round = 0; round < 3; round += 1) {
+        const { state, message, again, writes, failure } = results.at(-1) ?? {};
+        if (results.length > 1) {
+          assert.match(`${state}: ${message}`, /^(Healthy|Following|ReadOnly):/);
+          if (!again && writes === 0 && failure?.name !== 'Retryable' && this.#hasAnswered(name)) return true;
+        }
+        await this.#post({ namespace: 'default', name }, AbortSignal.timeout(20_000));
+      }
+      return assert.fail(`${name} does not settle: ${JSON.stringify(results.at(-1))}`);
+    });
+  }
+
+  port(name: string): Promise<number> {
+    return eventually(`the port of ${name}`, 30, async () => this.#recorder.ports.get(name) ?? false);
+  }
+
+  async connect(name: string, user: string, password: string): Promise<Connection> {
+    return connectAs(user, password, await this.port(name), 30_000);
+  }
+
+  /** As root. */
+  async sql(name: string, statement: string): Promise<Rows> {
+    const password = textIn(this.find('Secret', `${name}-credentials`), 'root-password');
+    const root =
+      this.#roots.get(name) ??
+      (await eventually('the Service has an endpoint', 30, () => this.connect(name, 'root', password)));
+    this.#roots.set(name, root);
+    return (await root.query(statement))[0] as Rows;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const root of this.#roots.values()) root.destroy();
+    await this.#embedded[Symbol.asyncDispose]();
+  }
+
+  #hasAnswered(name: string): boolean {
+    return this.list('MysqlDatabase').every((one) => one.spec.mysql.name !== name || readyOf(one));
+  }
+
+  get #api() {
+    return this.#embedded.cluster.api;
+  }
+
+  #kindOf(kind: keyof Kinds) {
+    return this.#api.kindOf(kind.startsWith('Mysql') ? API_VERSION : 'v1', kind);
+  }
+}
