@@ -111,7 +111,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
   const databases = record.databases.map(
     (one): RecordedAccess => (one.database === step.database ? { ...one, hasLoggedIn: true } : one),
   );
-  await writeRecord(session, name, { ...record, databases });
+  await writeRecord(session, name, { ...record, group: primary.group, databases });
 }
 
 async function setAccount(
