@@ -17,7 +17,13 @@ export function dropsOf(mysql: Mysql): Readonly<Record<string, string>> | undefi
   // its manifest may still be shared with its source, for whose data the entry is meant
   const isReadOnlyCopy =
     spec.restore !== undefined && (spec.readOnly || conditionOf(status, 'Available')?.reason === 'ReadOnly');
-  const isEdit = hasOwnData && !isReadOnlyCopy && (status.observedGeneration ?? generation) < generation;
+  // releases without this field record no entries either, so all would look new after an upgrade
+  const listsEarlierEntries = status.observedVersions !== undefined;
+  const isEdit =
+    hasOwnData &&
+    listsEarlierEntries &&
+    !isReadOnlyCopy &&
+    (status.observedGeneration ?? generation) < generation;
   const idOf = (field: string): string => {
     const id = status.drops?.[field] ?? (isEdit ? `${uid} ${generation}` : '');
     return id.startsWith(`${uid} `) ? id : '';

@@ -183,6 +183,7 @@ test('ensure: absent is a request only as an edit of a Mysql that has served, an
   const edited = { ...mysql.status, observedGeneration: 3, drops: {} };
   for (const change of [
     { status: {} },
+    { status: { ...edited, observedVersions: undefined } },
     { metadata: { ...mysql.metadata, uid: 'restored' } },
     { status: { ...edited, follow: {} } },
     { status: edited, spec: { ...mysql.spec, restore: {}, readOnly: true } },

@@ -58,8 +58,6 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   const [last] = await server.rows(dialect.users);
   const before = parseSetUsers(last?.users);
   const digests = storedDigests(wanted);
-  // an earlier release left no ids in the status, so any edit during the upgrade makes its entries look new
-  const isAnsweredWithoutIds = before?.digest === digests.digest;
   const guard = await guardOfTenants(session, wanted);
   const record = (users: object) => note(session, quoteText(OPERATOR_USER), { users });
   const set = async (kind: Kind, name: string, work: Work) => {
@@ -70,7 +68,7 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
     const field = fieldOf(`${kind}s`, { name });
     const id = wanted.drops?.[field];
     const isNew = id && id !== before?.drops?.[field];
-    if (isNew && !isAnsweredWithoutIds) {
+    if (isNew) {
       const why = await guard(kind, name, true, work).catch(asRefusal);
       if (why) refused[field] = `${why}. ${ASK_AGAIN}`;
     } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;

@@ -92,7 +92,7 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     );
     for (const users of [[], [{ name: 'x' }]])
       assert.deepEqual(
-        [await refusedOfSpec({ ...spec, users }), await exists('again')],
+        [await refusedOfSpec({ ...spec, users }, { isUpgraded: users.length === 0 }), await exists('again')],
         [['spec.databases[again]'], true],
       );
   });

@@ -37,7 +37,10 @@ describe('databases and users of the spec', {
     passwords: Readonly<Record<string, string>> = {},
   ): Promise<Refused> {
     // an edit of a Mysql that has served
-    const mysql = { ...aMysql(spec), status: { bootstrap: {}, observedGeneration: 0 } } as never;
+    const mysql = {
+      ...aMysql(spec),
+      status: { bootstrap: {}, observedVersions: {}, observedGeneration: 0 },
+    } as never;
     const secret = newSecret(mysql, () => 'made');
     const own = Object.entries(passwords).map(([user, password]) => [
       passwordKey(user),

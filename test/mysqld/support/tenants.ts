@@ -112,11 +112,12 @@ export function withTenants(beforeStart: (pod: Pod) => void) {
   /** Each call is an edit of a Mysql that has served, unless `isNew`. */
   const refusedOfSpec = async (
     spec: Partial<MysqlSpec>,
-    { isNew = false, password = 'made', inUse = [] as string[] } = {},
+    { isNew = false, isUpgraded = false, password = 'made', inUse = [] as string[] } = {},
   ) => {
+    if (isUpgraded) status = { bootstrap: {}, observedGeneration: generation };
     const metadata = { ...aMysql().metadata, generation: ++generation };
     const mysql = { ...aMysql(spec), metadata, status: isNew ? {} : status };
-    status = { bootstrap: {}, observedGeneration: generation, drops: dropsOf(mysql) };
+    status = { bootstrap: {}, observedVersions: {}, observedGeneration: generation, drops: dropsOf(mysql) };
     const { wanted } =
       requestedUsers(
         mysql,

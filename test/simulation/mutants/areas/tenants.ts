@@ -106,17 +106,17 @@ export const tenants: readonly Guard[] = [
   {
     name: 'spec-drops-at-upgrade',
     against: 'an entry that an earlier release has carried out drops again',
-    file: 'src/mysql/accounts/users.ts',
-    find: 'isNew && !isAnsweredWithoutIds',
-    replace: 'isNew',
-    killers: GUARDS,
+    file: 'src/api/drops.ts',
+    find: 'status.observedVersions !== undefined',
+    replace: 'true',
+    killers: ['src/controller/users.test.ts'],
   },
   {
     name: 'spec-old-manifest',
     against: 'a Mysql that is created anew, restored or promoted drops a database',
     file: 'src/api/drops.ts',
-    find: 'const isEdit = hasOwnData &&',
-    replace: 'const isEdit =',
+    find: 'hasOwnData &&',
+    replace: '',
     killers: ['src/controller/users.test.ts'],
   },
   {
