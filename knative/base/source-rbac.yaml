@@ -14,7 +14,7 @@ rules:
     resources: [mysqls, mysqldatabases]
     verbs: [get, list, watch]
   - apiGroups: ['']
-    resources: [pods, services, configmaps]
+    resources: [pods, services]
     verbs: [get, list, watch]
   - apiGroups: [apps]
     resources: [statefulsets]

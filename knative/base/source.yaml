@@ -13,7 +13,7 @@ spec:
   # the adapter's pod is replaced
   namespaceSelector: {}
   # each entry costs Knative three access reviews for each namespace, so the less urgent kinds are left to the resync. So are CronJobs,
-  # which the archiver keeps annotating
+  # which the archiver keeps annotating, and ConfigMaps, whose scripts the adapter would list at each start
   resources:
     - apiVersion: example.com/v1alpha1
       kind: Mysql
@@ -38,11 +38,6 @@ spec:
           app.kubernetes.io/managed-by: mysql-operator
     - apiVersion: apps/v1
       kind: StatefulSet
-      selector:
-        matchLabels:
-          app.kubernetes.io/managed-by: mysql-operator
-    - apiVersion: v1
-      kind: ConfigMap
       selector:
         matchLabels:
           app.kubernetes.io/managed-by: mysql-operator

@@ -6,7 +6,7 @@ metadata:
   name: mysql-operator-versions
 rules:
   - apiGroups: ['']
-    resources: [secrets]
+    resources: [secrets, configmaps]
     verbs: [get]
   - apiGroups: [batch]
     resources: [cronjobs]

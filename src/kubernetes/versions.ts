@@ -9,7 +9,7 @@ import type { Cluster, Kind, Live } from './cluster.ts';
 export type Versions = Readonly<Record<string, string>>;
 
 /** A Deployment's change shows in its pods, and a ServiceAccount's deletion takes its token Secret along. */
-export const COMPARED_KINDS: readonly Kind[] = ['Secret', 'CronJob', 'Role', 'RoleBinding'];
+export const COMPARED_KINDS: readonly Kind[] = ['Secret', 'ConfigMap', 'CronJob', 'Role', 'RoleBinding'];
 
 type Metadata = Live['metadata'];
 

@@ -12,10 +12,9 @@ import { realMysql } from '../e2e/support/samples.ts';
 import { aDatabase } from '../support/databases.ts';
 
 const DATABASES = 500;
-/** Those of Services are timed by test/e2e/operator/missed.test.ts. */
 const EDITS: readonly (readonly [Kind, name: string, patch: object])[] = [
   ['StatefulSet', 'm', { spec: { revisionHistoryLimit: 9 } }],
-  ['ConfigMap', 'm-config', { metadata: { labels: { 'app.kubernetes.io/name': 'edited' } } }],
+  ['Service', 'm-read', { metadata: { labels: { 'app.kubernetes.io/name': 'edited' } } }],
   ['NetworkPolicy', 'm.members', { spec: { ingress: [{}] } }],
   ['PodDisruptionBudget', 'm', { spec: { selector: { matchLabels: { app: 'edited' } } } }],
 ];

@@ -42,6 +42,7 @@ for (const state of ['Healthy', 'Asleep'])
     for (const [version, kind, name] of [
       ['v1', 'Secret', 'db-app'],
       ['v1', 'Secret', 'db.mysql-agent'],
+      ['v1', 'ConfigMap', 'db-config'],
       [RBAC, 'Role', 'db.mysql-agent'],
       [RBAC, 'RoleBinding', 'db.mysql-agent'],
     ] as const) {

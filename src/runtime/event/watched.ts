@@ -18,7 +18,6 @@ export const WATCHED: readonly Watched[] = [
     isSuffixOptional: true,
   },
   { apiVersion: 'apps/v1', kind: 'StatefulSet', plural: 'statefulsets' },
-  { apiVersion: 'v1', kind: 'ConfigMap', plural: 'configmaps', suffix: /-config$/ },
   {
     apiVersion: 'networking.k8s.io/v1',
     kind: 'NetworkPolicy',
