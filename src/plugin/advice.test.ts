@@ -43,6 +43,22 @@ test('a rebuild is advised only for the candidate that the status names', () => 
   }
 });
 
+test('the advised rebuild replaces an annotation that was left from an earlier one', () => {
+  const mysql = aMysql();
+  const metadata = { ...mysql.metadata, annotations: { 'mysql.example.com/rebuild': 'db-2' } };
+  const ready = {
+    type: 'Ready',
+    status: 'False' as const,
+    reason: 'Errant',
+    message: '',
+    lastTransitionTime: '',
+  };
+  assert.match(
+    adviceFor({ ...mysql, metadata, status: { rebuildCandidate: 'db-2', conditions: [ready] } }),
+    / --overwrite \S+\/rebuild=db-2@2 /,
+  );
+});
+
 test('the log is advised for a member that has crashed, and the description of its pod otherwise', () => {
   const member = { name: 'db-1', state: 'NotReady', message: 'does not start: no room' };
   assert.equal(

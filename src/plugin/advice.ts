@@ -3,6 +3,7 @@
 import type { MemberStatus, Mysql } from '../api/mysql.ts';
 import { conditionOf } from '../api/mysql.ts';
 import { ANNOTATION, LABEL, restoreName } from '../api/names.ts';
+import { unusedValue } from '../api/requests.ts';
 
 type Advice = (mysql: Mysql, name: string) => string | undefined;
 
@@ -22,11 +23,19 @@ const inspectMember: Advice = ({ status }, name) => {
   return away && whyAway(away, name);
 };
 
+/** An ignored annotation stays. kubectl refuses to replace it unasked, and the same value would ask nothing. */
+function rebuildArguments({ metadata, status }: Mysql, member: string): string {
+  const key = ANNOTATION.rebuild;
+  if (metadata.annotations?.[key] === undefined) return `${key}=${member}`;
+  return `--overwrite ${key}=${unusedValue(key, member, status?.requests?.used)}`;
+}
+
 /** There is no candidate while a rebuild runs, where a clone is no way out, and from an earlier operator. The message then says what to do. */
-const rebuild: Advice = ({ status }, name) => {
+const rebuild: Advice = (mysql, name) => {
+  const { status } = mysql;
   const member = status?.rebuildCandidate;
   if (member)
-    return `kubectl annotate mysql ${name} ${ANNOTATION.rebuild}=${member}    # first save what only ${member} has: this erases it`;
+    return `kubectl annotate mysql ${name} ${rebuildArguments(mysql, member)}    # first save what only ${member} has: this erases it`;
   return conditionOf(status, 'Progressing')?.status === 'True' ? undefined : `kubectl describe mysql ${name}`;
 };
 
