@@ -28,7 +28,7 @@ const failed = (reason: TenantProblem['reason'], message: string): TenantOutcome
   trouble: { reason, message },
 });
 const blocked = (outcome: TenantOutcome): OnServer => ({ outcomeOf: () => outcome, progress: 'blocked' });
-const NO_CHANGES = failed(
+export const NO_CHANGES = failed(
   'Unavailable',
   'The Mysql takes no changes now: it is read-only, full, paused or not initialized.',
 );

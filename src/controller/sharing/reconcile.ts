@@ -20,7 +20,7 @@ import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/passwords.ts';
 import { withChangedSecrets } from './changed-secrets.ts';
-import { afterFailure, onServer } from './on-server.ts';
+import { afterFailure, NO_CHANGES, onServer } from './on-server.ts';
 import { publish } from './publish.ts';
 import { isPresent, type Tenant, tenantsOf, wantedTenants } from './wanted.ts';
 
@@ -146,8 +146,11 @@ async function share(
   ).catch(afterFailure);
   const actions = progress === 'needsWake' ? wakeForTenants(seen.facts) : [];
   const woken = await apply({ ...seen.decision, actions }, observed, ports, signal);
+  // no wake will answer a changed Secret, and without a new status each resync would find it again
+  const staysAsleep = seen.decision.state === 'Asleep' && progress !== 'needsWake';
+  const otherwise = ({ object }: Tenant) => (staysAsleep && stale.has(object) ? NO_CHANGES : undefined);
   const outcomes = tenants.map(
-    (tenant) => [tenant, tenant.request ? outcomeOf(tenant) : { users: [] }] as const,
+    (tenant) => [tenant, tenant.request ? (outcomeOf(tenant) ?? otherwise(tenant)) : { users: [] }] as const,
   );
   const published = await publish(
     { observed, key, tenants: outcomes, refused, passwords, stale },

@@ -473,6 +473,23 @@ for (const [step, errno, spec, reason] of [
     assert.equal((await site.reconcile()).writes, 0);
   });
 
+test('a password that a read-only, sleeping Mysql cannot take is reported, and the resync rests', async () => {
+  await using site = await shared();
+  const users = [{ name: 'one', passwordSecret: { name: 'vault' } }];
+  await site.put(aSecret('a/vault', 'first'), aDatabase('a/one', { users }), aDatabase('a/other'));
+  await site.change({ readOnly: true, sleep: { afterIdle: '1h' } });
+  site.advance(3_600_000);
+  await site.converged();
+  site.create(aSecret('a/vault', 'second'));
+  await assertResyncedOnce(site);
+  assert.deepEqual(
+    [site.reason('a/one'), site.reason('a/other'), condition(site, 'Ready')?.reason],
+    ['Unavailable', 'Ready', 'Asleep'],
+  );
+  await site.change();
+  assert.deepEqual([site.reason('a/one'), site.secret('a/one-one')], ['Ready', 'second']);
+});
+
 test('a client that comes during such a wake is served, and keeps it awake', async () => {
   await using site = await asleep(1);
   site.create(aDatabase('a/one'));
