@@ -233,6 +233,20 @@ describe('old backups', () => {
     assert.equal(await segments(TIMELINE), 0);
   });
 
+  test('leave the last one with all tables, until there is another', async () => {
+    await using bench = await benchWithData();
+    const backUp = (day: string, others: string) =>
+      backupOf(bench, `2026-12-${day}`, { KEEP: '2d' }, { OTHER_ENGINES: others });
+    for (const day of ['01', '02']) await backUp(day, '');
+    for (const day of ['10', '11']) await backUp(day, '61.62:CSV');
+    const { first, warning } = await backUp('20', '61.62:CSV');
+    assert.deepEqual(days(await backups(bench)), ['2026-12-02', '2026-12-11', '2026-12-20']);
+    assert.equal(first, '2026-12-11T03:00:41Z');
+    assert.match(warning ?? '', /backup 20261202T\S+ does not expire/);
+    await backUp('21', '');
+    assert.deepEqual(days(await backups(bench)), ['2026-12-11', '2026-12-20', '2026-12-21']);
+  });
+
   test('stay without a policy, or when the store refuses to delete them, which is a warning', async () => {
     await using bench = await benchWithData();
     await backupOf(bench, '2026-12-10');

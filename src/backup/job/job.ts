@@ -28,6 +28,8 @@ export const SHARED = {
   /** Exists if the replay is to pass over changes of rows that are missing. */
   missingRows: 'job/missing-rows',
   outcome: 'job/outcome',
+  /** Takes the place of `outcome` when the replay empties more than MEMORY tables. */
+  emptied: 'job/emptied',
   /** When spec.restore.targetTime was first asked for. */
   asked: 'job/asked',
   /** The log that adopt.sh replays. */

@@ -14,7 +14,7 @@ const DEAD_AFTER = 24 * 3_600_000;
 export const OVERLAP = 24 * 3_600_000;
 
 export interface Pruned {
-  /** The time of the oldest backup that is there now, apart from those of other data. Undefined when nobody can tell. */
+  /** The time of the oldest backup that is there now, apart from those that outlive the policy. Undefined when nobody can tell. */
   readonly first: string | undefined;
   /** What somebody should know, in sentences without a full stop. */
   readonly warnings: readonly string[];
@@ -54,6 +54,7 @@ export async function prune(
   };
   /** Old backups of other data, with their timelines. They may be all that is left of an earlier Mysql. */
   const foreign = new Map<Run, string>();
+  let lastWhole: Run | undefined;
 
   const doomed = runs.filter(({ complete, touched }) => !complete && +now - +touched > DEAD_AFTER);
   if (keep !== undefined) {
@@ -69,8 +70,12 @@ export async function prune(
         else foreign.set(run, timeline);
       });
     }
-    doomed.push(...expired(old, start).map(({ run }) => run));
+    const due = expired(old, start).map(({ run }) => run);
+    const staying = backups.filter((run) => !due.includes(run) && !foreign.has(run));
+    lastWhole = await lastWithAllTables(due, staying, manifestOf);
+    doomed.push(...due.filter((run) => run !== lastWhole));
   }
+  if (lastWhole) warnings.push(`backup ${lastWhole.name} does not expire until a later one has all tables`);
   const lastForeign = [...foreign.keys()].at(-1);
   if (lastForeign)
     warnings.push(
@@ -85,10 +90,27 @@ export async function prune(
       removed.add(run);
     }
   });
-  const oldest = backups.find((run) => !removed.has(run) && !foreign.has(run));
+  const oldest = backups.find((run) => !removed.has(run) && !foreign.has(run) && run !== lastWhole);
   if (oldest) {
     const start = new Date(oldest.started.getTime() - OVERLAP);
     await attempt('the old log cannot be deleted', () => log.prune(start, signal, [...foreign.values()]));
   }
   return { first: oldest && (await manifestOf(oldest))?.time, warnings };
+}
+
+/**
+ * A table may have left InnoDB since, and then no later backup has its rows. Only one backup stays for that,
+ * without its log, or a tenant's table would fill the bucket.
+ */
+async function lastWithAllTables(
+  due: readonly Run[],
+  staying: readonly Run[],
+  manifestOf: (run: Run) => Promise<Manifest | undefined>,
+): Promise<Run | undefined> {
+  if (due.length === 0) return undefined;
+  for (const run of [...staying, ...due.toReversed()]) {
+    const manifest = await manifestOf(run);
+    if (manifest && !manifest.tablesLeftOut) return due.includes(run) ? run : undefined;
+  }
+  return undefined;
 }

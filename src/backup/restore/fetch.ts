@@ -26,6 +26,8 @@ import { serveProgress } from './serve-progress.ts';
 import { safeLog } from './unsafe.ts';
 import { orUnusable, Unusable } from './unusable.ts';
 
+const EMPTIED = ' The log did not fit a table that is not InnoDB, so the replay emptied all such tables.';
+
 /** Leaves the data in copy/, the log that is to be replayed in job/log/, and in job/ what adopt.sh compares and tells at its end. */
 export async function fetchBackup(job: Job): Promise<undefined> {
   const { settings, say } = job;
@@ -100,9 +102,8 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
     ? ` The backup lacks the rows of tables that are not InnoDB (${backup.tablesLeftOut}).`
     : '';
   const message = inWords(choice, selection) + leftOut + warning;
-  const outcome: TerminationMessage = settings.verify
-    ? { verified: { name, time } }
-    : { restored: { message } };
+  const outcome = (more = ''): TerminationMessage =>
+    settings.verify ? { verified: { name, time } } : { restored: { message: message + more } };
   const promised = union(parseGtidSet(gtidExecuted), selection.taken);
   if (found.only && !sameGtids(promised, found.only))
     await giveUpComparison(
@@ -112,7 +113,8 @@ async function bring(found: RestorePlan, job: Job): Promise<void> {
         : 'the binary log lacks the rows of a change since the backup: verify again after the next backup',
     );
   await writeFile(at(SHARED.promised), `${formatGtidSet(promised)}\n`);
-  await writeFile(at(SHARED.outcome), formatTerminationMessage(outcome));
+  await writeFile(at(SHARED.outcome), formatTerminationMessage(outcome()));
+  await writeFile(at(SHARED.emptied), formatTerminationMessage(outcome(EMPTIED)));
   say(message);
 }
 

@@ -80,6 +80,7 @@ describe('tables of other engines', { skip: noMysqld || without('clone', '8.0.17
     const { message, numbers } = await restored({});
     assert.deepEqual(numbers, [4]);
     assert.match(message, /lacks the rows of tables that are not InnoDB \(3\)/);
+    assert.match(message, /the replay emptied all such tables/);
   });
 
   test('do not stop it after a conversion either, if missing rows are allowed', async () => {

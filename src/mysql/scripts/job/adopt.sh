@@ -32,14 +32,14 @@ start_private "$COPY"
 promised=$(quoted "$(<"$JOB/promised")")
 keep_full_text_in_order
 replay "$promised"
-own "SELECT GTID_SUBTRACT($promised, @@global.gtid_executed)"; lacks=$answer
-own "SELECT GTID_SUBTRACT(@@global.gtid_executed, $promised)"; more=$answer
+own "SELECT GTID_SUBTRACT($promised, @@gtid_executed)"; lacks=$answer
+own "SELECT GTID_SUBTRACT(@@gtid_executed, $promised)"; more=$answer
 [ -z "$lacks$more" ] || give_up "these are not the promised transactions: '$lacks' are missing, and '$more' were not expected"
 # the channel of the log, and those through which the source got its own data. Those of Group Replication do no harm
 own "$(forget_sources)"
 check_copy
 # Without a mark of their own, the log of these data would go on in the archive of the old ones, where the same GTIDs stand for other transactions
-own "SELECT REPLACE(@@global.gtid_executed, '\n', '')"; new_mark "$answer"
+own "SELECT REPLACE(@@gtid_executed, '\n', '')"; new_mark "$answer"
 own "SET GLOBAL super_read_only = OFF; SET GTID_NEXT = '$mark'; BEGIN; COMMIT"
 # Tenants are locked until the reconciler has set their accounts (src/mysql/source/tenants.ts). Their records
 # lose the group, because a restore under the name of its source has that group's name too

@@ -31,8 +31,8 @@ leave_out() { # sets `ignored`. Fails when that cannot help
   own "SELECT 1, @@gtid_executed $OTHER_TABLES LIMIT 1"
   [ "$answer" = "$stuck_at" ] || tries=0
   stuck_at=$answer tries=$((tries + 1))
-  [ -n "$answer" ] && [ "$tries" -lt 5 ] || return
-  [ "$tries" -lt 3 ] || engines="<> 'InnoDB'"
+  [ -n "$answer" ] && ((tries < 5)) || return
+  ((tries < 3)) || { engines="<> 'InnoDB'"; cp "$JOB"/{emptied,outcome}; }
   empty_tables "$engines" # or rows would stay that the log deletes
   ignored=$emptied
 }

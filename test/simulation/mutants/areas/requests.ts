@@ -118,6 +118,14 @@ export const requests: readonly Guard[] = [
     killers: BUCKET,
   },
   {
+    name: 'request-whole-backup',
+    against: 'backups that lack a table expire the last one with its rows',
+    file: 'src/backup/repository/prune.ts',
+    find: 'manifest && !manifest.tablesLeftOut',
+    replace: 'manifest',
+    killers: BUCKET,
+  },
+  {
     name: 'request-own-log',
     against: 'an empty Mysql expires the log of its predecessor',
     file: 'src/backup/repository/prune.ts',
