@@ -426,7 +426,11 @@ export const WORKLOADS: readonly Workload[] = [
       },
       {
         say: 'the StatefulSet gets four replicas',
-        act: (world) => world.edit('apps/v1', 'StatefulSet', DB, { spec: { replicas: 4 } }),
+        act: (world) => {
+          world.edit('apps/v1', 'StatefulSet', DB, { spec: { replicas: 4 } });
+          // its controller comes first, or whether a fourth claim stays would depend on the event's delay
+          world.cluster.settle();
+        },
       },
     ],
   },
