@@ -40,6 +40,8 @@ const COUNTERS: ReadonlySet<string> = new Set([
   'at',
   'volumes',
   'rebuilds',
+  'used',
+  'mysql.example.com/used-requests',
   'mysql.example.com/applied',
   'mysql.example.com/archived',
   'mysql.example.com/generation',
