@@ -8,6 +8,9 @@ import type { TenantProblem, TenantRequest } from './port.ts';
 
 type Part = Partial<RequestPlan>;
 
+/** Root, and the account of the plugin's sessions. */
+const ADMINISTRATOR = /^(root|mysql)@/;
+
 const fieldOf = (name: string): string => `spec.users[${name}]`;
 const accessTo = (database: string, account: PlannedAccount | undefined) =>
   account?.databases?.find((one) => one.database === database);
@@ -66,7 +69,12 @@ export class AccountPlanner {
     const parts = request.users.map((user) =>
       user.password === undefined ? this.#drop(user.name, request) : this.#set(user, request),
     );
-    if (!request.absent) parts.push(...this.#keptAccess(request), { trouble: this.#brokenObjects(request) });
+    if (!request.absent)
+      parts.push(
+        ...this.#keptAccess(request),
+        { trouble: this.#brokenObjects(request) },
+        this.#runAsRoot(request),
+      );
     return {
       id: request.id,
       steps: parts.flatMap(({ steps = [] }) => steps),
@@ -186,6 +194,23 @@ export class AccountPlanner {
     return absent ? { notes: [message] } : { trouble: { reason: 'Refused', message } };
   }
 
+  #runAsDefiner({ database }: TenantRequest): readonly StoredObjects[] {
+    const all = this.#byDatabase.get(ownerKey('database', database)) ?? [];
+    return all.filter((one) => isIn(database, one) && one.runsAsDefiner);
+  }
+
+  /** An import cannot change the definer of what a script creates indirectly, and earlier releases chose root. */
+  #runAsRoot(request: TenantRequest): Part {
+    const objects = this.#runAsDefiner(request).filter(({ definer }) => ADMINISTRATOR.test(definer));
+    return objects.length > 0
+      ? {
+          notes: [
+            `The definer of ${inWords(objects)} has all privileges: unless that is intended, have the Mysql's owner drop these.`,
+          ],
+        }
+      : {};
+  }
+
   /** After a hand-over, or a drop by SQL. Tenants' accounts are judged as the plan leaves them. */
   #brokenObjects(request: TenantRequest): TenantProblem | undefined {
     const isBroken = (objects: StoredObjects): boolean => {
@@ -199,9 +224,7 @@ export class AccountPlanner {
       const coming = asked ? asked.grants : account?.copy === 'outdated' ? recorded?.grants : [];
       return objects.lacks !== undefined && !mayRun(objects, coming ?? []);
     };
-    const broken = (this.#byDatabase.get(ownerKey('database', request.database)) ?? []).filter(
-      (one) => isIn(request.database, one) && one.runsAsDefiner && isBroken(one),
-    );
+    const broken = this.#runAsDefiner(request).filter(isBroken);
     const [first] = broken;
     return (
       first && {

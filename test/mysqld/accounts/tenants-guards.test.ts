@@ -220,6 +220,15 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     assert.ok(more < crowd.length, `${more} more rows`);
   });
 
+  test("what runs as root in a team's database is named", async () => {
+    const objects = [live('a/rooted')];
+    await apply(objects);
+    await pod.sql('CREATE DEFINER = root VIEW rooted.w AS SELECT 1');
+    const { reasons, text } = await apply(objects);
+    assert.deepEqual(reasons, ['Ready']);
+    assert.match(text, /the view rooted\.w has all privileges/);
+  });
+
   test('a user has each database as its object says, and loses only that one', async () => {
     const of = (name: string, access = 'owner', more = {}) =>
       live(`a/${name}`, { users: [{ name: 'many', access }], ...more });
