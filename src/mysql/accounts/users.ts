@@ -1,51 +1,32 @@
-/**
- * Databases and users of the spec, as statements to the primary. Each account carries as an attribute what it was given here. So a privilege that is
- * no longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
- */
+/** Brings the databases and users of the spec to the primary, and records what was refused or dropped. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { fieldOf } from '../../api/users.ts';
 import { Permanent } from '../../errors.ts';
 import { messageOf } from '../../util/message-of.ts';
-import type { Grant, WantedDatabase, WantedUser, WantedUsers } from '../members.ts';
+import type { WantedDatabase, WantedUsers } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
-import { jsonIn } from '../sql/queryable.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
 import {
-  definedBy,
-  endangered,
-  inWords,
-  REDEFINE,
-  readStoredObjects,
-  type StoredObjects,
-} from './definers.ts';
-import { type Account, grantsWith, schemaPattern, setGrants, setLimit } from './grants.ts';
+  type Admits,
+  ASK_AGAIN,
+  accountsOf,
+  dropUser,
+  keepingDefiner,
+  lockIfDeclared,
+  note,
+  setUser,
+} from './declared.ts';
+import { definedBy, readStoredObjects } from './definers.ts';
+import { schemaPattern } from './grants.ts';
 import { type Guard, guardOfTenants } from './owners-guard.ts';
-import { setPassword } from './password.ts';
 import { parseSetUsers, storedDigests } from './users-record.ts';
 
 /** Bytes of replies while users are set: the server lists all accounts, with their grants. */
 export const ACCOUNTS_LIMIT: number = 8 * 1024 * 1024;
 
-/** Whether the server lets a user in with this password. */
-type Admits = (user: string, password: string) => Promise<boolean>;
-
-/** The attribute of an account. */
-interface Given {
-  /** Of the WantedUser, once all of it is there. */
-  readonly digest?: string | undefined;
-  readonly grants: readonly Grant[];
-  /** Its limit of connections is ours to lift. */
-  readonly limited?: true;
-  /** So is its lock. */
-  readonly locked?: true;
-  /** Of the WantedUsers that have set its password. */
-  readonly keyId?: string;
-}
-
 const OLD_REQUEST =
   'it is not dropped, as this request was answered before, or came with the object or before its data';
-const ASK_AGAIN = 'To ask again, remove the entry, wait for the status to change, and add it again';
 
 export async function setUsers(session: MemberSession, wanted: WantedUsers, admits: Admits): Promise<void> {
   const { server, dialect } = session;
@@ -159,110 +140,4 @@ async function dropDatabase(session: MemberSession, name: string): Promise<strin
     if (serverError(error) !== ER_LOCK_WAIT_TIMEOUT) throw error;
     return 'it is not dropped, as a session or a prepared XA transaction holds a lock: find it in performance_schema.metadata_locks or with XA RECOVER, and end it';
   }
-}
-
-async function accountsOf(
-  { server }: MemberSession,
-  users: readonly WantedUser[],
-): Promise<ReadonlyMap<string, Given>> {
-  const found = await server.rows(
-    "SELECT USER AS name, ATTRIBUTE->'$.given' AS given FROM information_schema.USER_ATTRIBUTES" +
-      ` WHERE HOST = '%' AND USER IN (${['', ...users.map(({ name }) => name)].map(quoteText)})`,
-  );
-  return new Map(
-    found.map(({ name, given }) => {
-      const { grants, ...rest } = jsonIn<Partial<Given>>(given) ?? {};
-      return [String(name), { ...rest, grants: Array.isArray(grants) ? grants.filter(isGrant) : [] }];
-    }),
-  );
-}
-
-/** A user can set its own attribute together with its password, and these words go into a REVOKE. */
-const isGrant = (grant: Partial<Grant> | null): boolean =>
-  typeof grant?.on === 'string' &&
-  Array.isArray(grant.privileges) &&
-  grant.privileges.every((one) => typeof one === 'string' && /^[A-Z_ ]+$/.test(one));
-
-interface DeclaredAccount extends Account {
-  /** Undefined: there is no such account yet. */
-  readonly given: Given | undefined;
-  readonly admits: Admits;
-}
-
-async function lock({ session: { server }, name }: Account): Promise<void> {
-  await server.query(
-    `ALTER USER ${name}@'%' ACCOUNT LOCK ATTRIBUTE '{"given": {"digest": null, "locked": true}}'`,
-  );
-}
-
-/** Also without a fresh request: a restore or a standby may have an account that its source has dropped since. */
-async function lockIfDeclared(account: DeclaredAccount): Promise<undefined> {
-  if (account.given?.digest !== undefined) await lock(account);
-}
-
-/** A definer is locked instead: its objects go on working. */
-async function dropUser(
-  account: DeclaredAccount,
-  defined: readonly StoredObjects[],
-): Promise<string | undefined> {
-  if (!account.given || defined.length === 0)
-    return void (await account.session.server.query(`DROP USER IF EXISTS ${account.name}@'%'`));
-  await lock(account);
-  return `it is locked but not dropped, as it is the definer of ${inWords(defined)}: ${REDEFINE}`;
-}
-
-/** Keeps the grants that its stored objects may need. Without its digest, the next order looks at it again. */
-function keepingDefiner(
-  user: WantedUser,
-  given: Given | undefined,
-  defined: readonly StoredObjects[],
-): { readonly allowed: AllowedUser; readonly why?: string } {
-  const kept = given?.grants.filter((grant) => endangered(defined, [grant], user.grants).length > 0) ?? [];
-  if (kept.length === 0) return { allowed: user };
-  return {
-    allowed: { ...user, digest: '', kept },
-    why: `it keeps its privileges, as it is the definer of ${inWords(endangered(defined, kept, user.grants))}: ${REDEFINE}. ${ASK_AGAIN}`,
-  };
-}
-
-/** `kept`: neither revoked nor granted. A user can write anything into its own attribute. */
-type AllowedUser = WantedUser & { readonly kept?: readonly Grant[] };
-
-async function setUser(
-  { name: user, password = '', grants, kept = [], maxConnections, digest }: AllowedUser,
-  account: DeclaredAccount,
-  { keyId, givenOnCopy = [] }: WantedUsers,
-): Promise<undefined> {
-  const { session, given, admits } = account;
-  const { server } = session;
-  const retainsOld = !givenOnCopy.includes(user) || (given?.keyId ?? keyId) === keyId;
-  if (given) await setPassword(session, { user, password, retainsOld, admits: () => admits(user, password) });
-  else
-    await server.query(`CREATE USER IF NOT EXISTS ${account.name}@'%' IDENTIFIED BY ${quoteText(password)}`);
-  if (given?.locked) await server.query(`ALTER USER ${account.name}@'%' ACCOUNT UNLOCK`);
-  const before = given?.grants ?? [];
-  // Noted before they are granted: after a crash in between, nobody could tell where they came from. The digest no longer holds
-  await note(session, account.name, {
-    given: { digest: null, grants: grantsWith(before, grants), ...(maxConnections && { limited: true }) },
-  });
-  if (maxConnections || given?.limited) await setLimit(account, maxConnections);
-  await setGrants(
-    account,
-    grants,
-    before.filter((grant) => !kept.includes(grant)),
-  );
-  await note(session, account.name, {
-    given: {
-      digest,
-      keyId,
-      locked: null,
-      grants: grantsWith(kept, grants),
-      ...(given?.limited && !maxConnections && { limited: null }),
-    },
-  });
-}
-
-/** Sets these keys of an account's attribute and leaves the others. `name` is a string literal. */
-async function note({ server }: MemberSession, name: string, attribute: object): Promise<void> {
-  await server.query(`ALTER USER ${name}@'%' ATTRIBUTE ${quoteText(JSON.stringify(attribute))}`);
 }
