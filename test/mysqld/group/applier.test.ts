@@ -135,6 +135,7 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
   /** Leaves a slow clone of `first` in the stage for which DDL waits. */
   async function slowClone(letter: string) {
     const { user, password } = ACCESS.replication;
+    await isApplied('TRUNCATE app.big');
     const backup = await session(
       primary,
       `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${first.port}', GLOBAL clone_max_concurrency = 1`,
@@ -147,7 +148,9 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
       )
       .catch(String);
     await finds(primary, "clone_progress WHERE STAGE = 'FILE COPY' AND STATE = 'In Progress'");
-    await isApplied(`UPDATE app.big SET b = REPEAT('${letter}', 12000000)`);
+    // more than the sockets buffer, up to 36 MiB, or the donor could be past that stage already
+    for (const id of [1, 2, 3, 4, 5])
+      await isApplied(`INSERT INTO app.big VALUES (${id}, REPEAT('${letter}', 11000000))`);
     await first.sql('FLUSH TABLES app.big FOR EXPORT');
     await primary.sql('CALL app.hurry_until_page_copy()');
     return { copy };
@@ -155,7 +158,6 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
 
   test('gets past the clone of a backup', async () => {
     await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)', HURRY_UNTIL_PAGE_COPY);
-    await isApplied("INSERT INTO app.big VALUES (1, REPEAT('x', 12000000))");
     const { copy } = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
@@ -166,7 +168,11 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
   test('waits for the next clone', async () => {
     const { copy } = await slowClone('z');
     await primary.sql('ALTER TABLE app.other FORCE');
-    await finds(first, `user_variables_by_thread WHERE VARIABLE_VALUE LIKE '%"seconds":5,%for a clone%'`);
+    await finds(
+      first,
+      "threads WHERE NAME LIKE '%worker' AND PROCESSLIST_INFO LIKE 'ALTER%' AND PROCESSLIST_TIME >= 5",
+    );
+    await finds(first, `user_variables_by_thread WHERE VARIABLE_VALUE LIKE '%"seconds":%for a clone%'`);
     await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
     assert.doesNotMatch(String(await copy), /^Error/);
     await isApplied('DO 0');
