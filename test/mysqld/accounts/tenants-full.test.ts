@@ -1,11 +1,11 @@
 /** Tenants on a volume that is full. */
 import assert from 'node:assert/strict';
-import { appendFileSync } from 'node:fs';
+import { appendFile, readdir, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import type { Pod } from '../support/pod.ts';
-import { noTmpfs, SmallVolume } from '../support/small-volume.ts';
+import { MIB, noTmpfs, SmallVolume } from '../support/small-volume.ts';
 import { live, noTenants, withTenants } from '../support/tenants.ts';
 
 describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
@@ -16,8 +16,17 @@ describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
     pod = its;
     volume = new SmallVolume(join(pod.folder, 'volume'), 400);
   });
-  const leaveFree = (bytes: number) =>
-    appendFileSync(join(volume.path, 'filler'), Buffer.alloc(volume.freeBytes - bytes));
+  /** Not before InnoDB has made its spare redo files, which it does in the background. */
+  async function leaveFree(bytes: number) {
+    await eventually(
+      'the redo log is whole',
+      60,
+      async () => (await readdir(join(pod.data, '#innodb_redo'))).length === 32,
+    );
+    const filler = join(volume.path, 'filler');
+    await assert.rejects(appendFile(filler, Buffer.alloc(volume.freeBytes + 16 * MIB)), { code: 'ENOSPC' });
+    await truncate(filler, (await stat(filler)).size - bytes);
+  }
   const short = { mayWrite: 'ifRoom' } as const;
 
   test('the first one waits for room, and is not refused', async () => {
@@ -28,7 +37,7 @@ describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
   test('are locked and dropped while commits pass', async () => {
     const { logins } = await apply([live('a/banned'), live('a/filler')]);
     await pod.sql("CREATE TABLE filler.t SELECT REPEAT('x', 1e6) AS v");
-    leaveFree(2 ** 20);
+    await leaveFree(3 * MIB);
     await apply([live('a/filler', { ensure: 'absent' })], {}, short);
     await assert.rejects(connect(logins[0]), { errno: 3118 });
     assert.deepEqual(await pod.sql("SHOW DATABASES LIKE 'filler'"), []);
@@ -38,7 +47,7 @@ describe('tenants on a full volume', { skip: noTenants || noTmpfs }, () => {
     const staying = live('b/reader');
     const { logins } = await apply([live('a/unwanted'), staying]);
     const client = await connect(logins[0]);
-    leaveFree(0);
+    await leaveFree(0);
     await eventually(
       'the wait for room is noticed',
       40,
