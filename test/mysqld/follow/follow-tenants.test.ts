@@ -1,6 +1,8 @@
 /** The accounts of MysqlDatabases on a standby. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, before, describe, test } from 'node:test';
+import { tenantsPort } from '../../../src/agent/adapters/follow/tenants.ts';
 import { OWN_LOG_OFF } from '../../../src/mysql/report/unlogged.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -77,5 +79,11 @@ describe('the tenants of a standby', { skip: noSite }, () => {
       await eventually('the agent is back', 30, async () => (await sql(port, AGENT)).length > 0);
     await exits(0, site.plugin('checksum', 'standby'));
     for (const port of members) (await logIn(port)).destroy();
+    // the logins alone prove little: the reconciler would undo an agent's lock
+    const session = { query: async (text: string) => (await site.sql('standby', [text])).map(Object.values) };
+    const server = { inSession: (_: unknown, work: (sql: object) => unknown) => work(session) };
+    const { unlocked } = tenantsPort({ server } as never);
+    const group = await site.secret('standby-credentials', 'group-name');
+    assert.deepEqual([await unlocked(group), await unlocked(randomUUID())], [[], ['shop']]);
   });
 });
