@@ -11,6 +11,7 @@ import { finds } from '../support/group-of-two.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { type Operator, operatorOf } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
+import { slowLink } from '../support/slow-link.ts';
 
 const IDLE_READER = ['SET autocommit = 0', 'SELECT * FROM app.t'];
 const [ALTER, UPDATE] = ['ALTER TABLE app.t FORCE', 'UPDATE app.t SET n = n + 1'];
@@ -21,15 +22,7 @@ const isOpen = (session: Connection) =>
   );
 const value = async (pod: Pod, expression: string) => (await pod.sql(`SELECT ${expression} AS v`))[0]?.v;
 
-/** In the server, as the stage could pass between two queries of a test on a busy machine. */
-const HURRY_UNTIL_PAGE_COPY = `CREATE PROCEDURE app.hurry_until_page_copy() BEGIN
-  DECLARE deadline DATETIME DEFAULT SYSDATE() + INTERVAL 90 SECOND;
-  SET GLOBAL clone_max_data_bandwidth = 8;
-  WHILE SYSDATE() < deadline AND EXISTS (
-    SELECT 1 FROM performance_schema.clone_progress WHERE STAGE = 'PAGE COPY' AND STATE = 'Not Started'
-  ) DO DO SLEEP(0.01); END WHILE;
-  SET GLOBAL clone_max_data_bandwidth = 1;
-END`;
+const [SLOW_BYTES_PER_SECOND, FAST_BYTES_PER_SECOND] = [300e3, 10e6];
 
 describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', '8.0.27') }, () => {
   let machine: Machine;
@@ -136,14 +129,14 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
   async function slowClone(letter: string) {
     const { user, password } = ACCESS.replication;
     await isApplied('TRUNCATE app.big');
+    const link = await slowLink(first.port, SLOW_BYTES_PER_SECOND);
     const backup = await session(
       primary,
-      `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${first.port}', GLOBAL clone_max_concurrency = 1`,
-      'SET GLOBAL clone_max_data_bandwidth = 1',
+      `SET GLOBAL clone_valid_donor_list = '127.0.0.1:${link.port}', GLOBAL clone_max_concurrency = 1`,
     );
     const copy = backup
       .query(
-        `CLONE INSTANCE FROM ${user}@'127.0.0.1':${first.port} IDENTIFIED BY ? DATA DIRECTORY ? REQUIRE SSL`,
+        `CLONE INSTANCE FROM ${user}@'127.0.0.1':${link.port} IDENTIFIED BY ? DATA DIRECTORY ? REQUIRE SSL`,
         [password, join(primary.folder, `copy-${letter}`)],
       )
       .catch(String);
@@ -152,29 +145,31 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     for (const id of [1, 2, 3, 4, 5])
       await isApplied(`INSERT INTO app.big VALUES (${id}, REPEAT('${letter}', 11000000))`);
     await first.sql('FLUSH TABLES app.big FOR EXPORT');
-    await primary.sql('CALL app.hurry_until_page_copy()');
-    return { copy };
+    link.bytesPerSecond = FAST_BYTES_PER_SECOND;
+    await finds(primary, "clone_progress WHERE STAGE = 'PAGE COPY' AND STATE = 'In Progress'");
+    link.bytesPerSecond = SLOW_BYTES_PER_SECOND;
+    return function finish() {
+      link.bytesPerSecond = Number.POSITIVE_INFINITY;
+      return copy.finally(link.close);
+    };
   }
 
   test('gets past the clone of a backup', async () => {
-    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)', HURRY_UNTIL_PAGE_COPY);
-    const { copy } = await slowClone('y');
+    await primary.sql('CREATE TABLE app.big (id INT PRIMARY KEY, b LONGBLOB)');
+    const finish = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
-    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
-    assert.match(String(await copy), /^Error/);
+    assert.match(String(await finish()), /^Error/);
     assert.match(first.log, /for a clone/);
   });
 
   test('waits for the next clone', async () => {
-    const { copy } = await slowClone('z');
+    const finish = await slowClone('z');
     await primary.sql('ALTER TABLE app.other FORCE');
     await finds(
       first,
-      "threads WHERE NAME LIKE '%worker' AND PROCESSLIST_INFO LIKE 'ALTER%' AND PROCESSLIST_TIME >= 5",
+      `user_variables_by_thread WHERE CAST(VARIABLE_VALUE AS CHAR) RLIKE '"seconds":[1-9].*for a clone'`,
     );
-    await finds(first, `user_variables_by_thread WHERE VARIABLE_VALUE LIKE '%"seconds":%for a clone%'`);
-    await primary.sql('SET GLOBAL clone_max_data_bandwidth = 0');
-    assert.doesNotMatch(String(await copy), /^Error/);
+    assert.doesNotMatch(String(await finish()), /^Error/);
     await isApplied('DO 0');
   });
 
