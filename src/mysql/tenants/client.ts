@@ -1,12 +1,12 @@
 /** The adapter of the `Tenants` port for real servers. */
 
-import { hash } from 'node:crypto';
 import { SQL_PORT } from '../../api/names.ts';
 import { ACCOUNTS_LIMIT } from '../accounts/users.ts';
 import type { Access, Member } from '../members.ts';
 import { placeOf, type Target } from '../sql/connect.ts';
 import { toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
+import { getLock } from '../sql/named-lock.ts';
 import { quoteText } from '../sql/quote.ts';
 import { withContents } from './contents.ts';
 import { awaitRoom, hasStuckCommit } from './obstacles.ts';
@@ -19,9 +19,8 @@ import { carryOut } from './steps.ts';
 
 /** Milliseconds after which no further request is begun, and after which the session is given up. A failover may be waiting for the reconcile. */
 const [BUDGET, TIMEOUT] = [3_000, 8_000];
-/** Two functions must not give away the same name. Any account can take a named lock, so its name is a secret. */
-const takeLock = ({ operator: { password } }: Access): string =>
-  `SELECT NOT @@global.read_only AND GET_LOCK('mysql_operator.tenants.${hash('sha256', password).slice(0, 24)}', 0) AS value`;
+/** Two functions must not give away the same name. */
+const MAY_WRITE = `SELECT NOT @@global.read_only AND ${getLock("'mysql_operator.tenants'", 0)} AS value`;
 
 const value = async ({ server }: MemberSession, query: string): Promise<unknown> =>
   (await server.rows(query))[0]?.value;
@@ -50,7 +49,7 @@ export function mysqlTenants(reach?: (member: Member) => Pick<Target, 'host' | '
         const writes =
           mayWrite &&
           !(isShort && (await hasStuckCommit(session))) &&
-          Number(await value(session, takeLock(access))) === 1;
+          Number(await value(session, MAY_WRITE)) === 1;
         const state = await readState(session, access.groupName);
         const plan = planTenants(wanted, state);
         // awaitRoom needs the table, which comes with the first tenant
