@@ -26,8 +26,10 @@ export async function guardOfTenants(
   session: MemberSession,
   { users, inUse = [] }: WantedUsers,
 ): Promise<Guard> {
-  const owners = ownersByKey(await readOwners(session));
-  const accounts = owners.size > 0 ? (await readAccounts(session)).filter(({ namespace }) => namespace) : [];
+  const rows = await readOwners(session);
+  const owners = ownersByKey(rows);
+  const accounts =
+    owners.size > 0 ? (await readAccounts(session, rows)).filter(({ namespace }) => namespace) : [];
   for (const { name, namespace } of accounts)
     if (namespace === FORMER_OWNER && users.some((user) => user.name === name))
       await session.server.query(`DROP USER IF EXISTS ${quoteText(name)}@'%'`);

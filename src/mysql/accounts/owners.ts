@@ -57,11 +57,10 @@ const noneIfMissing = (error: unknown): Row[] => {
   throw error;
 };
 
+type OwnerRow = Owner & { readonly record: AccountRecord | undefined };
+
 /** All, or the row of one user. */
-export async function readOwners(
-  { server }: MemberSession,
-  user?: string,
-): Promise<(Owner & { readonly record: AccountRecord | undefined })[]> {
+export async function readOwners({ server }: MemberSession, user?: string): Promise<OwnerRow[]> {
   const only = user ? `WHERE kind = 'user' AND name = ${quoteText(user)}` : '';
   const found = await server.rows(`SELECT * FROM ${OWNERS} ${only} ORDER BY kind, name`).catch(noneIfMissing);
   return found.map(({ kind, name, namespace, claim, account }) => ({
@@ -165,9 +164,13 @@ export interface LiveAccount extends ServerAccount {
 export const FORMER_OWNER = '(none)';
 
 /** All, or that of one tenant's user. */
-export async function readAccounts(session: MemberSession, user?: string): Promise<LiveAccount[]> {
+export async function readAccounts(
+  session: MemberSession,
+  rows: readonly OwnerRow[],
+  user?: string,
+): Promise<LiveAccount[]> {
   const only = user && quoteText(user);
-  const owners = (await readOwners(session, user)).filter(({ kind }) => kind === 'user');
+  const owners = rows.filter(({ kind }) => kind === 'user');
   const byName = new Map(owners.map((owner) => [owner.name, owner]));
   const found =
     await session.server.rows(`SELECT User AS name, Host AS host, account_locked AS locked, User_attributes->'$.metadata.mysqlDatabase' IS NOT NULL AS marked,
@@ -191,3 +194,6 @@ export async function readAccounts(session: MemberSession, user?: string): Promi
     };
   });
 }
+
+export const readAccount = async (session: MemberSession, user: string): Promise<LiveAccount | undefined> =>
+  (await readAccounts(session, await readOwners(session, user), user))[0];

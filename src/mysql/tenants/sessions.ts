@@ -27,8 +27,9 @@ export async function endStaleSessions(
   const ask = (query: string) => session.server.rows(query);
   // first, so that no session is newer than what it is judged by
   const sessions = await ask(`${SESSIONS} ${IDLE_LAST}`);
-  const owners = ownersByKey(await readOwners(session));
-  const accounts = Map.groupBy(await readAccounts(session), ({ name }) => name);
+  const rows = await readOwners(session);
+  const owners = ownersByKey(rows);
+  const accounts = Map.groupBy(await readAccounts(session, rows), ({ name }) => name);
   const granted = new Set((await ask(GRANTS)).map(({ user, db }) => `${user} ${db}`.replaceAll('\\', '')));
   const isStale = (user: string, database: string, position: number): boolean => {
     const account = accounts.get(user)?.find(({ namespace }) => namespace);

@@ -6,7 +6,7 @@ import type { PlannedAccount, ServerState } from './model.ts';
 
 export async function readState(session: MemberSession, group: string): Promise<ServerState> {
   const owners = await readOwners(session);
-  const live = await readAccounts(session);
+  const live = await readAccounts(session, owners);
   const accounts = live.map((one): PlannedAccount => {
     if (!one.record || one.record.group === group) return one;
     return { ...one, copy: one.record.fingerprint === one.fingerprint ? 'exact' : 'outdated' };

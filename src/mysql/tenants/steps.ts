@@ -7,7 +7,7 @@ import {
   type LiveAccount,
   MARK,
   type RecordedAccess,
-  readAccounts,
+  readAccount,
   readOwners,
   writeClaim,
   writeOwner,
@@ -100,7 +100,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
   const { session, target } = primary;
   const { name, password = '', digest } = step.user;
   const login = { ...target, user: name, password };
-  const [live] = await readAccounts(session, name);
+  const live = await readAccount(session, name);
   // so a login that keeps failing causes no writes
   const record =
     live?.record && isAsRecorded(live) && accessTo(step.database, live.record)?.digest === digest
@@ -143,7 +143,7 @@ async function setAccount(
   const grants = grantsWith(before?.grants ?? [], user.grants);
   await writeRecord(session, user.name, { group, databases: [...others, { ...access, grants }] });
   await setGrants(account, user.grants, before?.grants ?? []);
-  const [after] = await readAccounts(session, user.name);
+  const after = await readAccount(session, user.name);
   const databases = [...others, { ...access, digest: user.digest }];
   const record = { group, databases, fingerprint: after?.fingerprint };
   await writeRecord(session, user.name, record);
