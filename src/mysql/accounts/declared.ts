@@ -1,3 +1,7 @@
+/**
+ * The account of a user of the spec. It carries as an attribute what it was given here. So a privilege that is no
+ * longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
+ */
 import type { Grant, WantedUser, WantedUsers } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';

@@ -1,4 +1,6 @@
 /** Triggers, views, routines and events run with their definer's privileges, and fail once it lacks them. */
+
+import { andMore } from '../../util/and-more.ts';
 import type { Grant } from '../members.ts';
 import type { MemberSession } from '../sql/member.ts';
 
@@ -94,8 +96,8 @@ const MOST_NAMED = 4;
 
 export function inWords(all: readonly StoredObjects[]): string {
   const named = all.slice(0, MOST_NAMED).map(({ kind, database, name }) => `the ${kind} ${database}.${name}`);
-  const more = all.reduce((sum, { count }) => sum + count, -named.length);
-  return `${named.join(', ')}${more > 0 ? ` and ${more} more` : ''}`;
+  const total = all.reduce((sum, { count }) => sum + count, 0);
+  return andMore(named, total);
 }
 
 export const REDEFINE = 'drop these, or create them again as another user';

@@ -48,12 +48,11 @@ export async function setUsers(session: MemberSession, wanted: WantedUsers, admi
   const drop = async (kind: Kind, name: string, exists: boolean, work: Work) => {
     const field = fieldOf(`${kind}s`, { name });
     const id = wanted.drops?.[field];
-    const isNew = id && id !== before?.drops?.[field];
-    if (isNew) {
+    if (id && id !== before?.drops?.[field]) {
       const why = await guard(kind, name, true, work).catch(asRefusal);
       if (why) refused[field] = `${why}. ${ASK_AGAIN}`;
+      await record({ drops: { [field]: id } });
     } else if (exists) refused[field] = `${OLD_REQUEST}. ${ASK_AGAIN}`;
-    if (isNew) await record({ drops: { [field]: id } });
   };
   for (const database of wanted.databases) {
     const { name, absent } = database;

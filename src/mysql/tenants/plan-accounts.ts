@@ -1,4 +1,5 @@
 /** The steps for tenants' accounts. Several objects of a namespace may list one user. No I/O. */
+import { fieldOf } from '../../api/users.ts';
 import { endangered, inWords, isIn, mayRun, REDEFINE, type StoredObjects } from '../accounts/definers.ts';
 import { FORMER_OWNER, type Owner, ownerKey } from '../accounts/owners.ts';
 import type { Grant, WantedUser } from '../members.ts';
@@ -11,7 +12,6 @@ type Part = Partial<RequestPlan>;
 /** Root, and the account of the plugin's sessions. */
 const ADMINISTRATOR = /^(root|mysql)@/;
 
-const fieldOf = (name: string): string => `spec.users[${name}]`;
 const accessTo = (database: string, account: PlannedAccount | undefined) =>
   account?.databases?.find((one) => one.database === database);
 const keptFor = (objects: readonly StoredObjects[], name: string): TenantProblem => ({
@@ -144,11 +144,11 @@ export class AccountPlanner {
     const { name } = asked;
     const { namespace, database } = request;
     const requests = this.#requestsFor(name);
-    if (!requests.includes(request)) return { trouble: taken(fieldOf(name), name) };
+    if (!requests.includes(request)) return { trouble: taken(fieldOf('users', asked), name) };
     const account = this.#accountOf(name);
     const leader = requests.find((one) => accessTo(one.database, account)) ?? requests[0] ?? request;
     if (leader.users.find((one) => one.name === name)?.password !== asked.password) {
-      const message = `${fieldOf(name)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
+      const message = `${fieldOf('users', asked)}: the object of the database ${leader.database} has this user with another password: give both the same passwordSecret and passwordVersion, or choose another name.`;
       return { trouble: { reason: 'NameTaken', message } };
     }
     const access = accessTo(database, account);
