@@ -29,6 +29,8 @@ export const MOST_MEMBERS = 9;
 export const PROGRESS_PORT = 8_081;
 /** Where a doorbell tells whether it rings. */
 export const DOORBELL_PORT = 8_081;
+/** Where a pooler's pod has its report and its metrics. */
+export const POOLER_STATUS_PORT = 8_081;
 /** Of mysqld_exporter, with spec.metrics. */
 export const METRICS_PORT = 9_104;
 

@@ -12,11 +12,14 @@ export const SECRET_KEY = {
 export const USER_ROOT_KEY = 'user-root-password';
 /** Only once spec.metrics has been set. */
 export const METRICS_KEY = 'metrics-password';
+/** Only once spec.pooler has been set. The pooler's own account has it. */
+export const POOLER_KEY = 'pooler-password';
 /** Only once there has been a MysqlDatabase. The passwords of its users are derived from it. */
 export const SHARING_KEY = 'sharing-key';
 export type SecretKey =
   | (typeof SECRET_KEY)[keyof typeof SECRET_KEY]
   | typeof METRICS_KEY
+  | typeof POOLER_KEY
   | typeof SHARING_KEY
   | `password.${string}`;
 

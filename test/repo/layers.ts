@@ -13,6 +13,11 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   doorbell: 'api runtime',
   'private-server': 'mysql',
 
+  'pooler/protocol': '',
+  'pooler/session': 'api mysql pooler/protocol',
+  'pooler/pool': 'api',
+  pooler: 'api mysql doorbell pooler/*',
+
   'agent/tasks': 'api mysql',
   'agent/adapters': 'api kubernetes mysql runtime agent/tasks',
   agent: 'agent/*',
@@ -43,7 +48,8 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
   controller: 'api kubernetes mysql runtime controller/*',
 
   plugin: 'api mysql backup/status',
-  '../functions': 'api kubernetes mysql runtime doorbell private-server seed/* agent/* backup/* controller/*',
+  '../functions':
+    'api kubernetes mysql runtime doorbell pooler/* private-server seed/* agent/* backup/* controller/*',
 
   // never in the image
   'dev/paths.ts': '',
@@ -58,6 +64,9 @@ export const MAY_IMPORT: Readonly<Record<string, string>> = {
 export const PURE = [
   'util',
   'agent/tasks',
+  'pooler/protocol',
+  'pooler/session',
+  'pooler/pool',
   'controller/desired',
   'controller/facts',
   'controller/decide',
