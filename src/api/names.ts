@@ -38,6 +38,8 @@ export const METRICS_PORT = 9_104;
 export const SERVER_CONTAINER = 'mysqld';
 /** That of its agent, unless a user's container has this name (agent-container.ts). The kubelet sorts statuses by name, so the server's stays first. */
 export const AGENT_CONTAINER = 'mysqld-agent';
+/** The container of a pooler's pod. */
+export const POOLER_CONTAINER = 'pooler';
 /** The volume with the agent's API token. */
 export const AGENT_TOKEN_VOLUME = 'agent-token';
 
@@ -83,7 +85,7 @@ export const ANNOTATION = {
   agentReplaced: 'mysql.example.com/agent-replaced',
   /** On a follower's pods: a digest of the last settings of spec.follow that they were to read. */
   followOffered: 'mysql.example.com/follow-offered',
-  /** On the pods of spec.pooler: a digest of the certificate that they were started for. */
+  /** On the pooler's pods of an earlier release: a digest of the certificate that they were started for. */
   certificate: 'mysql.example.com/certificate',
   /** On the StatefulSet: which revisions of its template have pods that need not be replaced (revisions.ts). */
   revisions: 'mysql.example.com/revisions',

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { aMysql, someSettings } from '../../test/support/settings.ts';
 import { aConvergedStage, aStage, isWrite, REF, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
-import { type PodKind, selectorLabels } from '../api/names.ts';
+import { POOLER_STATUS_PORT, type PodKind, SQL_PORT, selectorLabels } from '../api/names.ts';
 import { nameOf } from '../dev/fakes/kubernetes/index.ts';
 import { identityOf } from '../kubernetes/cluster.ts';
 import { networkPolicy } from './desired/network-policies.ts';
@@ -65,6 +65,20 @@ test('without clients, no rule admits everybody or all ports', () => {
     assert.ok([...ingress, ...egress].every(({ ports }) => ports?.length));
     assert.deepEqual(openPorts(kind, { size: 1 }, { memberRouting: true }), []);
   }
+});
+
+test('a pooler shows its report to the operator and to monitoring but not to clients, and may notify', () => {
+  const client = { podSelector: { matchLabels: { app: 'client' } } };
+  const prometheus = { podSelector: { matchLabels: { app: 'prometheus' } } };
+  const spec = { networkPolicy: { clients: [client], metrics: [prometheus] } };
+  const { ingress = [], egress } = rulesOf('pooler', spec);
+  const peersOf = (wanted: number) =>
+    ingress.flatMap(({ from = [], ports }) => (ports?.some(({ port }) => port === wanted) ? from : []));
+  const [operator] = peersOf(SQL_PORT);
+  assert.deepEqual(peersOf(SQL_PORT), [operator, client]);
+  assert.deepEqual(peersOf(POOLER_STATUS_PORT), [operator, prometheus]);
+  const toGateways = rulesOf('members', {}).egress?.find(({ to }) => to?.[0]?.namespaceSelector);
+  assert.deepEqual(egress?.at(-1), toGateways ?? assert.fail());
 });
 
 test('the ports to the outside are those of the store, its proxy, the source and the API server', () => {

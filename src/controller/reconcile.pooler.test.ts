@@ -1,15 +1,20 @@
 import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { test } from 'node:test';
+import type { PodSpec } from 'kubernetes-types/core/v1.d.ts';
 import { doubtOf } from '../../test/support/doubt.ts';
 import { applyMysql, editObject } from '../../test/support/hands.ts';
 import { condition } from '../../test/support/protected.ts';
+import { aMysql, someSettings } from '../../test/support/settings.ts';
 import { aStage, isWrite, REF, type Stage, signal } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { serverConnectionsOfPod } from '../api/pooler.ts';
 import { textIn } from '../api/secrets.ts';
 import type { PoolerLogin } from '../mysql/accounts/pooler-login.ts';
 import { details } from '../plugin/status.ts';
+import { settingsFrom } from '../pooler/settings.ts';
+import { poolerDeployment } from './features/pooler/desired.ts';
+import { nodeFlagsWithin, poolerResources } from './features/pooler/desired-resources.ts';
 import { issue } from './issuer.ts';
 import { reconcile } from './reconcile.ts';
 
@@ -67,14 +72,66 @@ test('a pooler comes and goes without a change of the members or of existing key
   assert.equal(poolerUri(), textIn({ data }, 'uri'));
 });
 
-test('its pods outlive a rolling update of the members, but not their certificate', async () => {
+test('its pods outlive a rolling update of the members, and their certificate', async () => {
   await using stage = await pooled();
-  const before = podsOf(stage);
+  const [before, { serialNumber }] = [podsOf(stage), certificateOf(stage)];
   await change(stage, { pooler: {}, podTemplate: { annotations: { restarted: 'now' } } });
-  assert.deepEqual(podsOf(stage), before);
   stage.advance(61 * 86_400_000);
   await stage.converged();
-  assert.equal(podsOf(stage).filter((pod) => !before.includes(pod)).length, 2);
+  assert.notEqual(certificateOf(stage).serialNumber, serialNumber);
+  assert.deepEqual(podsOf(stage), before);
+});
+
+test("its pod runs the operator's image with the settings that the program needs, and sees no other secret", async () => {
+  await using stage = await pooled({
+    pooler: { replicas: 3, podTemplate: { terminationGracePeriodSeconds: 45 } },
+  });
+  const { containers, volumes } = stage.live('Deployment', 'db-pooler').spec.template.spec as PodSpec;
+  assert.deepEqual(
+    containers.map(({ image }) => image),
+    ['operator:1'],
+  );
+  const env = Object.fromEntries(containers[0]?.env?.map(({ name, value }) => [name, value]) ?? []);
+  const settings = settingsFrom(env);
+  assert.partialDeepStrictEqual(settings, {
+    mysql: 'default/db',
+    primary: { host: 'db.default.svc', port: 3_306 },
+    serverConnections: 20,
+    pods: 3,
+    graceSeconds: 45,
+    notifyUrl: stage.ports.settings.notifyUrl,
+  });
+  const files = volumes?.flatMap(({ name, secret }) => {
+    const mount = containers[0]?.volumeMounts?.find((one) => one.name === name);
+    return secret?.items?.map(({ path }) => `${mount?.mountPath}/${path}`);
+  });
+  const pair = ['tls.crt', 'tls.key', 'ca.crt'].map((file) => `${settings.tlsFolder}/${file}`);
+  assert.deepEqual(new Set(files), new Set([...pair, settings.passwordFile]));
+});
+
+test('require_secure_transport replaces no pod', () => {
+  const templateWith = (requireSecureTransport: boolean) => {
+    const status = { pooler: { maxConnections: 100, requireSecureTransport } };
+    return poolerDeployment({ ...aMysql({ pooler: {} }), status }, 'operator:1', someSettings())?.spec
+      ?.template;
+  };
+  assert.deepEqual(templateWith(true), templateWith(false) ?? assert.fail());
+});
+
+test('a memory limit that is too small for Node is raised, within the QoS class', () => {
+  const of = (resources: object) => poolerResources({ size: 1, image: '', pooler: { resources } });
+  const memory = (requests: string, limits: string) => ({
+    requests: { cpu: '1', memory: requests },
+    limits: { cpu: '1', memory: limits },
+  });
+  assert.deepEqual([memory('32Mi', '64Mi'), memory('64Mi', '64Mi'), memory('32Mi', '1Gi'), {}].map(of), [
+    memory('32Mi', '128Mi'),
+    memory('128Mi', '128Mi'),
+    memory('32Mi', '1Gi'),
+    {},
+  ]);
+  const heapOf = (resources: object) => /old-space-size=(\d+)/.exec(`${nodeFlagsWithin(of(resources))}`)?.[1];
+  assert.deepEqual([memory('32Mi', '64Mi'), memory('32Mi', '1Gi'), {}].map(heapOf), ['64', '512', undefined]);
 });
 
 test('a pooler that cannot start leaves the database Ready and Available', async () => {

@@ -10,7 +10,7 @@ export const CRD: string = join(ROOT, 'crds/mysql.yaml');
 export const DATABASE_CRD: string = join(ROOT, 'crds/mysqldatabase.yaml');
 
 /** The entry point of a program that runs as a process of its own. */
-export const programPath = (name: 'resync' | 'backup' | 'seed' | 'doorbell' | 'agent'): string =>
+export const programPath = (name: 'resync' | 'backup' | 'seed' | 'doorbell' | 'pooler' | 'agent'): string =>
   join(ROOT, IS_PACKAGED ? `dist/package/${name}.js` : `functions/${name}/main.ts`);
 
 /** Relative when it is below the working directory, because hints show it. */

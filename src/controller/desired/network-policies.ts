@@ -15,6 +15,7 @@ import {
   jobSelector,
   METRICS_PORT,
   networkPolicyName,
+  POOLER_STATUS_PORT,
   type PodKind,
   PROGRESS_PORT,
   poolerSelector,
@@ -142,8 +143,11 @@ export function networkPolicy(kind: PodKind, mysql: Mysql, settings: DesiredSett
     },
     pooler: {
       ...pooler,
-      ingress: from([operator, ...clients], SQL_PORT),
-      egress: [DNS, toMembers(SQL_PORT)],
+      ingress: [
+        ...from([operator, ...clients], SQL_PORT),
+        ...from([operator, ...metrics], POOLER_STATUS_PORT),
+      ],
+      egress: [DNS, toMembers(SQL_PORT), GATEWAY],
     },
   };
   return {

@@ -81,7 +81,6 @@ export interface BuildInput {
 interface ForPooler {
   readonly pooler: Live<Deployment> | undefined;
   readonly tls: Secret | undefined;
-  readonly primaryService: Service | undefined;
 }
 
 /**
@@ -272,10 +271,8 @@ const OWNED = {
   },
   pooler: {
     // not before a new certificate is in the Secret: its pods would start with the old one
-    ...ofPooler('Deployment', ({ mysql, pair, settings }, { tls, primaryService }) =>
-      tls && primaryService && !pair
-        ? poolerDeployment(mysql, tls, primaryService, settings.podDefaults)
-        : undefined,
+    ...ofPooler('Deployment', ({ mysql, image, pair, settings }, { tls }) =>
+      image && tls && !pair ? poolerDeployment(mysql, image, settings) : undefined,
     ),
     isWanted: ({ spec }: Mysql) => spec.pooler !== undefined,
   },

@@ -25,7 +25,7 @@ export interface IssueRequest {
   /** The CA that signs it. Undefined: a new one. */
   readonly authority: { readonly certificate: string; readonly key: string } | undefined;
   readonly now: Date;
-  /** MySQL Router has clients without TLS encrypt their password with its certificate's key. */
+  /** For the pooler of an earlier release, as after a rollback: its clients without TLS encrypt their password with this key. */
   readonly needsRsa?: true;
 }
 export type Issue = (request: IssueRequest) => Promise<Pair>;

@@ -30,6 +30,7 @@ export interface PodDefaults {
   /** Pods name no uid and gid. */
   readonly platformIds?: boolean | undefined;
   readonly exporterImage?: string | undefined;
+  /** Unused, and reported as such. */
   readonly poolerImage?: string | undefined;
   /** Names of Secrets for the operator's image. They are added to the Mysql's own. */
   readonly imagePullSecrets?: readonly string[] | undefined;

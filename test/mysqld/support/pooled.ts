@@ -1,10 +1,9 @@
 /** A Mysql `db` with spec.pooler under `npm start`, and its user `app`. */
 import { conditionOf, type MysqlSpec } from '../../../src/api/mysql.ts';
 import { eventually } from '../../support/eventually.ts';
-import { requires } from '../../support/requires.ts';
 import { noSite, type Site } from './site.ts';
 
-export const noPooler: string | false = noSite || requires('mysqlrouter', '--version');
+export const noPooler: string | false = noSite;
 
 export const poolerSays = (site: Site, expected: RegExp) =>
   eventually(`the pooler says ${expected}`, 90, async () => {

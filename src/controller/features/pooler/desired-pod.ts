@@ -1,53 +1,51 @@
-/** The pod of a pooler. */
-import type {
-  Affinity,
-  Container,
-  PodSpec,
-  PodTemplateSpec,
-  ResourceRequirements,
-} from 'kubernetes-types/core/v1.d.ts';
-import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
+/** The pod of a pooler (src/pooler). */
+import type { Affinity, Container, PodSpec, PodTemplateSpec, Volume } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../../../api/mysql.ts';
 import {
-  ANNOTATION,
   certificateName,
   DOMAIN,
   FIELD_MANAGER,
   LABEL,
+  POOLER_CONTAINER,
+  POOLER_STATUS_PORT,
   poolerSelector,
   primaryServiceName,
   SQL_PORT,
+  secretName,
 } from '../../../api/names.ts';
-import { PAIR_KEY } from '../../../api/secrets.ts';
+import { poolerReplicas } from '../../../api/pooler.ts';
+import { PAIR_KEY, POOLER_KEY } from '../../../api/secrets.ts';
 import { inheritedLabels } from '../../desired/job-placement.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { NODE, placement, withoutOwn } from '../../desired/pod-template.ts';
-import { quotaLimits } from '../../desired/quota-limits.ts';
 import type { PodDefaults } from '../../desired/settings.ts';
-import { DRAIN, LIMITER_LISTENS, limiterConfig, MOUNTS, routerConfig, START } from './desired-router.ts';
+import { nodeFlagsWithin, poolerResources } from './desired-resources.ts';
 
-const IMAGE = 'container-registry.oracle.com/mysql/community-router:9.7';
 const GRACE_SECONDS = 300;
 
-export interface PoolerSettings {
+export interface PodSettings {
+  /** The operator's own. */
+  readonly image: string;
+  readonly notifyUrl: string;
   /** For each pod. */
   readonly serverConnections: number;
-  readonly requiresTls: boolean;
-  readonly hasIpv6: boolean;
-  /** A digest. Router reads its certificate only when it starts. */
-  readonly certificate: string;
 }
 
-type Role = keyof typeof START;
-/** In an annotation and not a ConfigMap, so a pod keeps the configuration that it started with. */
-const configKey = (role: string): string => `${DOMAIN}/${role}-config`;
+const SHARE_VARIABLE = 'SERVER_CONNECTIONS';
+/** A pod of an earlier release runs MySQL Router, and has its share in this annotation. */
+const ROUTER_LIMITS = `${DOMAIN}/limiter-config`;
 
 /** The share that a pod has started with. */
-export const serverConnectionsOf = ({ metadata }: PodTemplateSpec): number =>
-  Number(
-    /^max_total_connections=(\d+)$/m.exec(metadata?.annotations?.[configKey('limiter')] ?? '')?.[1] ?? 0,
+export function serverConnectionsOf({ metadata, spec }: PodTemplateSpec): number {
+  const env = spec?.containers.find(({ name }) => name === POOLER_CONTAINER)?.env;
+  return Number(
+    env?.find(({ name }) => name === SHARE_VARIABLE)?.value ??
+      /^max_total_connections=(\d+)$/m.exec(metadata?.annotations?.[ROUTER_LIMITS] ?? '')?.[1] ??
+      0,
   );
+}
 
-export function poolerPod(mysql: Mysql, settings: PoolerSettings, defaults: PodDefaults): PodTemplateSpec {
+export function poolerPod(mysql: Mysql, settings: PodSettings, defaults: PodDefaults): PodTemplateSpec {
   const { labels, annotations } = mysql.spec.pooler?.podTemplate ?? {};
   return {
     metadata: {
@@ -56,57 +54,56 @@ export function poolerPod(mysql: Mysql, settings: PoolerSettings, defaults: PodD
         ...poolerSelector(mysql.metadata.name),
         [LABEL.managedBy]: FIELD_MANAGER,
       },
+      // not the members': a change of those is how people restart them
       annotations: {
-        // not the members': a change of those is how people restart them
         ...withoutOwn(annotations),
-        'kubectl.kubernetes.io/default-container': 'router',
-        [ANNOTATION.certificate]: settings.certificate,
-        [configKey('router')]: routerConfig(settings.serverConnections, settings.requiresTls),
-        [configKey('limiter')]: limiterConfig(settings.serverConnections),
+        'kubectl.kubernetes.io/default-container': POOLER_CONTAINER,
       },
     },
     spec: podSpec(mysql, settings, defaults),
   };
 }
 
-function podSpec(mysql: Mysql, settings: PoolerSettings, defaults: PodDefaults): PodSpec {
+function podSpec(mysql: Mysql, settings: PodSettings, defaults: PodDefaults): PodSpec {
   const { name } = mysql.metadata;
   const own = mysql.spec.pooler?.podTemplate ?? {};
   const spec = { ...mysql.spec, podTemplate: { ...mysql.spec.podTemplate, ...own } };
   const nodeAffinity = (mysql.spec.podTemplate?.affinity as Affinity | undefined)?.nodeAffinity;
   const affinity = own.affinity ?? (nodeAffinity && { nodeAffinity });
+  const graceSeconds = own.terminationGracePeriodSeconds ?? GRACE_SECONDS;
   return {
     automountServiceAccountToken: false,
     enableServiceLinks: false,
-    terminationGracePeriodSeconds: own.terminationGracePeriodSeconds ?? GRACE_SECONDS,
+    terminationGracePeriodSeconds: graceSeconds,
     securityContext: podSecurity(spec, defaults),
     ...placement({ ...mysql, spec }, defaults),
     ...(affinity && { affinity }),
     topologySpreadConstraints:
       (own.topologySpreadConstraints as PodSpec['topologySpreadConstraints']) ?? spread(name),
-    containers: containers(mysql, settings, defaults),
+    containers: [container(mysql, settings, graceSeconds)],
     volumes: [
-      {
-        name: 'config',
-        downwardAPI: {
-          defaultMode: 0o444,
-          items: Object.keys(START).map((path) => ({
-            path,
-            fieldRef: { apiVersion: 'v1', fieldPath: `metadata.annotations['${configKey(path)}']` },
-          })),
-        },
-      },
-      {
-        name: 'tls',
-        secret: {
-          secretName: certificateName(name),
-          items: Object.values(PAIR_KEY).map((key) => ({ key, path: key })),
-          defaultMode: 0o440,
-        },
-      },
+      secretVolume('tls', certificateName(name), Object.values(PAIR_KEY)),
+      // the pooler serves without its own account, and the kubelet adds a key that comes later
+      secretVolume('credentials', secretName(name), [POOLER_KEY], { optional: true }),
     ],
   };
 }
+
+/** Both Secrets have more than a pooler may know: the key of the CA, and root's password. */
+const secretVolume = (
+  name: string,
+  secret: string,
+  keys: readonly string[],
+  options: { readonly optional?: true } = {},
+): Volume => ({
+  name,
+  secret: {
+    secretName: secret,
+    items: keys.map((key) => ({ key, path: key })),
+    defaultMode: 0o440,
+    ...options,
+  },
+});
 
 /** By revision, or the pods that a rollout replaces would decide where the new ones go. Not by zone: nodes without that label would not be scored. */
 const spread = (cluster: string): NonNullable<PodSpec['topologySpreadConstraints']> => [
@@ -119,41 +116,42 @@ const spread = (cluster: string): NonNullable<PodSpec['topologySpreadConstraints
   },
 ];
 
-function containers(
+function container(
   { metadata: { name, namespace }, spec }: Mysql,
-  { hasIpv6 }: PoolerSettings,
-  { poolerImage = IMAGE }: PodDefaults,
-): Container[] {
-  const base = (role: Role, ...volumes: (keyof typeof MOUNTS)[]): Container => ({
-    name: role,
-    image: spec.pooler?.image ?? poolerImage,
-    command: START[role],
-    resources: (spec.pooler?.resources as ResourceRequirements | undefined) ?? resources(spec, role),
-    lifecycle: { preStop: { exec: { command: DRAIN } } },
+  { image, notifyUrl, serverConnections }: PodSettings,
+  graceSeconds: number,
+): Container {
+  const resources = poolerResources(spec);
+  const variables = {
+    DATABASE: `${namespace}/${name}`,
+    PRIMARY: `${primaryServiceName(name)}.${namespace}.svc:${SQL_PORT}`,
+    [SHARE_VARIABLE]: serverConnections,
+    // as when it is awake, so that hibernation leaves the template alone
+    PODS: poolerReplicas({ ...spec, size: 1 }),
+    GRACE_SECONDS: graceSeconds,
+    NUDGE_URL: notifyUrl,
+  };
+  // it reaches no server, so a probe wakes nothing
+  const report = { httpGet: { port: POOLER_STATUS_PORT }, timeoutSeconds: 5 };
+  return {
+    name: POOLER_CONTAINER,
+    image,
+    imagePullPolicy: 'IfNotPresent',
+    command: ['node', ...nodeFlagsWithin(resources), '/app/pooler.cjs'],
+    env: Object.entries(variables).map(([variable, value]) => ({ name: variable, value: `${value}` })),
+    // neither `mysql` nor `metrics`: PodMonitors take a pod with such a port for a member
+    ports: [
+      { name: 'sql', containerPort: SQL_PORT, protocol: 'TCP' },
+      { name: 'status', containerPort: POOLER_STATUS_PORT, protocol: 'TCP' },
+    ],
+    resources,
+    startupProbe: { ...report, periodSeconds: 1, failureThreshold: 120 },
+    readinessProbe: { ...report, periodSeconds: 10 },
     terminationMessagePolicy: 'FallbackToLogsOnError',
     securityContext: restricted,
-    volumeMounts: volumes.map((name) => ({ name, mountPath: MOUNTS[name], readOnly: true })),
-  });
-  const startup = { periodSeconds: 1, timeoutSeconds: 5, failureThreshold: 120 };
-  return [
-    {
-      ...base('router', 'config', 'tls'),
-      env: [{ name: 'LISTEN_HOST', value: hasIpv6 ? '::' : '0.0.0.0' }],
-      // not `mysql`: PodMonitors take a pod with that port for a member
-      ports: [{ name: 'sql', containerPort: SQL_PORT, protocol: 'TCP' }],
-      // it greets by itself, so these reach no server
-      startupProbe: { tcpSocket: { port: SQL_PORT }, ...startup },
-      readinessProbe: { tcpSocket: { port: SQL_PORT }, periodSeconds: 10, timeoutSeconds: 5 },
-    },
-    {
-      ...base('limiter', 'config'),
-      env: [{ name: 'PRIMARY', value: `${primaryServiceName(name)}.${namespace}.svc:${SQL_PORT}` }],
-      startupProbe: { exec: { command: LIMITER_LISTENS }, ...startup },
-    },
-  ];
+    volumeMounts: [
+      { name: 'tls', mountPath: '/etc/mysql-tls', readOnly: true },
+      { name: 'credentials', mountPath: '/etc/mysql-credentials', readOnly: true },
+    ],
+  };
 }
-
-const resources = (spec: MysqlSpec, role: Role): ResourceRequirements => ({
-  requests: { cpu: '50m', memory: role === 'router' ? '64Mi' : '32Mi' },
-  limits: { memory: role === 'router' ? '512Mi' : '128Mi', ...quotaLimits(spec, '1') },
-});

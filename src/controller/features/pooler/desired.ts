@@ -1,34 +1,26 @@
 /** The Deployment of spec.pooler, its Service and its disruption budget. */
 import type { Deployment } from 'kubernetes-types/apps/v1.d.ts';
-import type { Secret, Service } from 'kubernetes-types/core/v1.d.ts';
+import type { Service } from 'kubernetes-types/core/v1.d.ts';
 import type { PodDisruptionBudget } from 'kubernetes-types/policy/v1.d.ts';
 import type { Live, Named } from '../../../api/live.ts';
 import type { Mysql } from '../../../api/mysql.ts';
 import { poolerName, poolerSelector } from '../../../api/names.ts';
 import { poolerReplicas, serverConnectionsOfPod } from '../../../api/pooler.ts';
-import { PAIR_KEY, textIn } from '../../../api/secrets.ts';
-import { digest } from '../../desired/digest.ts';
 import { goingWith, ownedMetadata } from '../../desired/owner.ts';
 import { service } from '../../desired/services.ts';
-import type { PodDefaults } from '../../desired/settings.ts';
+import type { DesiredSettings, PodDefaults } from '../../desired/settings.ts';
 import { poolerPod } from './desired-pod.ts';
 
 /** Undefined until the status has the primary's settings. */
 export function poolerDeployment(
   mysql: Mysql,
-  tls: Secret,
-  primary: Service,
-  defaults: PodDefaults = {},
+  image: string,
+  { notifyUrl, podDefaults = {} }: DesiredSettings,
 ): Named<Deployment> | undefined {
   const { name } = mysql.metadata;
   const server = mysql.status?.pooler;
   if (!server) return undefined;
-  const settings = {
-    serverConnections: serverConnectionsOfPod(mysql.spec, server.maxConnections),
-    requiresTls: server.requireSecureTransport,
-    hasIpv6: primary.spec?.ipFamilies?.includes('IPv6') ?? false,
-    certificate: digest([textIn(tls, PAIR_KEY.certificate), textIn(tls, PAIR_KEY.authority)]),
-  };
+  const serverConnections = serverConnectionsOfPod(mysql.spec, server.maxConnections);
   return {
     apiVersion: 'apps/v1',
     kind: 'Deployment',
@@ -38,9 +30,19 @@ export function poolerDeployment(
       revisionHistoryLimit: 1,
       strategy: { type: 'RollingUpdate', rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } },
       selector: { matchLabels: poolerSelector(name) },
-      template: poolerPod(mysql, settings, defaults),
+      template: poolerPod(mysql, { image, notifyUrl, serverConnections }, podDefaults),
     },
   };
+}
+
+/** A sentence for the condition PoolerReady. Undefined: nobody names an image. */
+export function unusedImageNote({ spec }: Mysql, { poolerImage }: PodDefaults = {}): string | undefined {
+  const unused = [
+    ...(spec.pooler?.image ? ['spec.pooler.image'] : []),
+    ...(poolerImage ? ["the operator's poolerImage (POOLER_IMAGE)"] : []),
+  ];
+  if (unused.length === 0) return undefined;
+  return `The pooler runs in the operator's image: ${unused.join(' and ')} ${unused.length > 1 ? 'are' : 'is'} unused.`;
 }
 
 export function poolerService(mysql: Mysql, deployment: Live<Deployment>): Named<Service> {

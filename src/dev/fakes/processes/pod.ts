@@ -5,7 +5,6 @@ import { rmSync } from 'node:fs';
 import { mkdir, readFile, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { LABEL } from '../../../api/names.ts';
 import { programPath } from '../../paths.ts';
 import {
   at,
@@ -26,7 +25,7 @@ import {
 import { Container, killGroup, nextBackoff, spawnGuarded } from './container.ts';
 import { Mount } from './mount.ts';
 import type { ProcessesOptions } from './options.ts';
-import { HERE, isListening, type PortBook } from './ports.ts';
+import { HERE, type PortBook } from './ports.ts';
 import { Sidecar } from './sidecar.ts';
 
 export interface PodOptions
@@ -64,6 +63,7 @@ const PROGRAMS: Readonly<Record<string, string>> = {
   '/app/agent.cjs': programPath('agent'),
   '/app/backup.cjs': programPath('backup'),
   '/app/doorbell.cjs': programPath('doorbell'),
+  '/app/pooler.cjs': programPath('pooler'),
   '/app/seed.cjs': programPath('seed'),
 };
 /** The servers size themselves to it when the Mysql names no limit: three of them fit on a laptop. */
@@ -72,10 +72,6 @@ const MEMORY = 512 * 2 ** 20;
 const LOG = 1_000_000;
 /** Characters at the end of its log that stand for the termination message of a sidecar. */
 const LAST_WORDS = 2_048;
-
-/** Its containers run the mysqlrouter on the PATH. */
-export const isPooler = (pod: JsonObject): boolean =>
-  textAt(pod, 'metadata', 'labels', LABEL.poolerOf) !== undefined;
 
 export class PodProcesses implements Running {
   readonly volume: string;
@@ -126,8 +122,13 @@ export class PodProcesses implements Running {
     const isRunning = this.#sidecars.get(name ?? '')?.isRunning ?? this.#container?.running;
     if (!container || !isRunning) return undefined;
     // also as in --socket=/var/run/…
-    const whole = command.map((part) =>
-      part.replace(/^(--[\w-]+=)?(\/.*)$/s, (_, option = '', path) => option + this.#here(container, path)),
+    const whole = command.map((part, index) =>
+      index === 0 && part === 'node'
+        ? process.execPath
+        : part.replace(
+            /^(--[\w-]+=)?(\/.*)$/s,
+            (_, option = '', path) => option + this.#here(container, path),
+          ),
     );
     // as in an image, the server's programs are on the PATH
     const folder = dirname(this.#options.installation.mysqld);
@@ -152,8 +153,7 @@ export class PodProcesses implements Running {
     const { pod, changed } = this.#options;
     const container = objectsAt(pod, 'spec', 'containers').find((one) => one.name === name);
     const command = textsAt(container, 'command');
-    if (!container || !(isPooler(pod) || command.some((part) => Object.hasOwn(PROGRAMS, part))))
-      return undefined;
+    if (!container || !command.some((part) => Object.hasOwn(PROGRAMS, part))) return undefined;
     const sidecar =
       this.#sidecars.get(name) ??
       new Sidecar({
@@ -299,9 +299,7 @@ export class PodProcesses implements Running {
     const command = textsAt(container, 'readinessProbe', 'exec', 'command');
     for (let wasReady = false; running.running; ) {
       const isReady =
-        command.length > 0
-          ? (await this.#run(container, command).ended) === 0
-          : await this.#answers(container);
+        command.length > 0 ? (await this.#run(container, command).ended) === 0 : await this.#answers();
       if (isReady !== this.ready && running.running) {
         this.ready = isReady;
         this.#options.changed();
@@ -312,9 +310,8 @@ export class PodProcesses implements Running {
     }
   }
 
-  #answers(container: JsonObject): Promise<boolean> {
+  #answers(): Promise<boolean> {
     const { book, address } = this.#options;
-    if (at(container, 'readinessProbe', 'tcpSocket')) return isListening(book.of(address).sql);
     return fetch(`http://${HERE}:${book.of(address).progress}/`, {
       method: 'HEAD',
       signal: AbortSignal.timeout(5_000),
@@ -328,7 +325,7 @@ export class PodProcesses implements Running {
   async #prepare(): Promise<void> {
     const { folder, address, book, isFree, environments, reach } = this.#options;
     await isFree;
-    const [service, namespace] = (environments.doorbell ?? environments.limiter)?.PRIMARY?.split('.') ?? [];
+    const [service, namespace] = (environments.doorbell ?? environments.pooler)?.PRIMARY?.split('.') ?? [];
     if (service && namespace && reach) this.#primary = `${HERE}:${await reach(namespace, service)}`;
     if (!this.#container) await book.assign(address);
     for (const name of ['run', 'tmp']) await mkdir(join(folder, name), { recursive: true });
@@ -349,9 +346,7 @@ export class PodProcesses implements Running {
       command: [
         program === 'node' ? process.execPath : program,
         // Node needs WebAssembly to run TypeScript
-        ...args
-          .filter((arg) => arg !== '--jitless')
-          .map((arg) => PROGRAMS[arg] ?? this.#here(container, arg)),
+        ...args.filter((arg) => arg !== '--jitless').map((arg) => this.#here(container, arg)),
       ],
       env: this.#environment(container),
       cgroup: name === 'mysqld' ? this.#cgroup?.processes : undefined,
@@ -378,7 +373,6 @@ export class PodProcesses implements Running {
       HOST_NAME: HERE,
       SQL_PORT: `${ports.sql}`,
       XCOM_PORT: `${ports.group}`,
-      LIMITER_PORT: `${ports.group}`,
       PROGRESS_HOST: HERE,
       PROGRESS_PORT: `${ports.progress}`,
       ...(this.#primary && { PRIMARY: this.#primary, LISTEN_HOST: HERE, STATUS_PORT: `${ports.progress}` }),
@@ -398,7 +392,7 @@ export class PodProcesses implements Running {
       const within = textAt(one, 'mountPath') ?? '';
       return path === within || path.startsWith(`${within}/`);
     });
-    if (!mount) return path;
+    if (!mount) return PROGRAMS[path] ?? path;
     const volume = textAt(mount, 'name') ?? '';
     const folder = volume === 'data' ? this.#options.data : join(this.#options.folder, volume);
     return folder + path.slice((textAt(mount, 'mountPath') ?? '').length);

@@ -4,7 +4,7 @@
  */
 
 import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server } from 'node:net';
+import { type AddressInfo, createServer, type Server } from 'node:net';
 import { adminPortOf } from '../../../api/names.ts';
 
 export const HERE = '127.0.0.1';
@@ -53,16 +53,6 @@ export async function freePorts(count: number): Promise<number[]> {
     for (const one of [server, admin]) if (one) await once(one.close(), 'close');
   }
   return ports;
-}
-
-export function isListening(port: number): Promise<boolean> {
-  const socket = connect(port, HERE);
-  return once(socket, 'connect')
-    .then(
-      () => true,
-      () => false,
-    )
-    .finally(() => socket.destroy());
 }
 
 /** Nobody listens there. */

@@ -20,7 +20,7 @@ import {
   uidOf,
 } from '../kubernetes/index.ts';
 import type { ProcessesOptions } from './options.ts';
-import { isPooler, PodProcesses } from './pod.ts';
+import { PodProcesses } from './pod.ts';
 import { PortBook } from './ports.ts';
 
 /** Seconds. */
@@ -48,7 +48,7 @@ export class Processes implements Runtime, AsyncDisposable {
     environments: Environments,
     files: () => MountedFiles,
   ): Running | undefined {
-    if (!isOperators(pod) && !isPooler(pod)) return undefined;
+    if (!isOperators(pod)) return undefined;
     this.#started += 1;
     const volume = claim || uidOf(pod);
     const data = join(this.#options.volumes, volume);
