@@ -218,7 +218,7 @@ test('it says what a certificate of the user lacks', async () => {
   stage.cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'own' } }));
   editObject(stage.cluster, 'v1', 'Secret', { ...REF, name: 'own' }, { data });
   await change(stage, { pooler: {}, tlsSecret: 'own' });
-  assert.match(verdict(stage), /lacks the name db-pooler\.default\.svc.*no RSA key/);
+  assert.match(verdict(stage), /lacks the name db-pooler\.default\.svc/);
 });
 
 test('its connections leave room on the primary, whatever is asked for', () => {

@@ -9,6 +9,7 @@
 import type { Activity } from './activity/activity.ts';
 import type { Ending } from './activity/ending.ts';
 import type { Change, Wait } from './activity/grace-period.ts';
+import type { PoolerRequest, PoolerSetup } from './pooler/setup.ts';
 import type { Blocker } from './protocol/blocker.ts';
 import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
@@ -26,6 +27,8 @@ export interface Member {
   readonly skipCertificateCheck?: true;
   /** For a start: other members may not reach its administrative interface. */
   readonly isAdminPortClosed?: true;
+  /** For `setPrimary` and `leave`: the primary, whose poolers are told first (pooler/announce.ts). */
+  readonly announceOn?: Member;
 }
 
 /** The accounts of one cluster, from its Secrets. Never logged. */
@@ -126,6 +129,8 @@ export interface MemberAnswer {
   readonly busiestUser?: string;
   /** What a pooler has to keep to. */
   readonly clientSettings?: { readonly maxConnections: number; readonly requireSecureTransport: boolean };
+  /** Only of a primary, for `withPoolerSetup`. Undefined also if its server is too old, or that was not read in time. */
+  readonly poolerSetup?: PoolerSetup;
   /** Undefined: unknown. */
   readonly settings?: ServerSettings | undefined;
   /** Signs of writes that have bypassed its binary log. `late`: they were not read in time. Undefined: it is neither ONLINE nor has an applier error, or does not tell. */
@@ -238,6 +243,7 @@ export interface ReportOptions {
   readonly mayBeBrief?: boolean;
   /** Does not wait for the end of a bootstrap whose member is ONLINE already. No join may rest on such reports. */
   readonly duringBootstrap?: boolean;
+  readonly withPoolerSetup?: boolean;
 }
 
 /** The members that a command is about to change, a successor first. */
@@ -292,4 +298,7 @@ export interface Members {
    * tells of it.
    */
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void>;
+
+  /** Installs a pooler's routines, account and grants on the primary. The next report tells what the server has refused. */
+  setUpPooler(primary: Member, access: Access, request: PoolerRequest, signal: AbortSignal): Promise<void>;
 }

@@ -4,7 +4,7 @@
  */
 
 import { fromHex, toHex } from '../mysql/protocol/hex.ts';
-import { PASSWORD_PLUGINS, USER_ACCOUNTS } from '../mysql/source/providers.ts';
+import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from '../mysql/source/providers.ts';
 import { lockTenants, readTenants } from '../mysql/source/tenants.ts';
 import { QUERY_TIMEOUT, type Queryable } from '../mysql/sql/queryable.ts';
 import { type GrantRow, readRows, sharedTable, writeRows } from './grant-tables.ts';
@@ -24,8 +24,7 @@ const PLAIN_ROWS = {
   db: OF_COPIED,
   tables_priv: OF_COPIED,
   columns_priv: OF_COPIED,
-  // the routines in `mysql` are a provider's
-  procs_priv: `${OF_COPIED} AND Db <> 'mysql'`,
+  procs_priv: `${OF_COPIED} AND ${USER_ROUTINES}`,
   proxies_priv: OF_COPIED,
   role_edges: `${isCopied('TO_USER, TO_HOST')} AND ${isCopied('FROM_USER, FROM_HOST')}`,
   default_roles: `${OF_COPIED} AND ${isCopied('DEFAULT_ROLE_USER, DEFAULT_ROLE_HOST')}`,

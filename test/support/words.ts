@@ -55,7 +55,8 @@ function inWords(action: Action): string {
     case 'setReadOnly':
       return `${action.readOnly ? 'fence' : 'unfence'} ${action.primary.name}`;
     case 'setUsers':
-      return `setUsers on ${action.primary.name}`;
+    case 'setUpPooler':
+      return `${action.do} on ${action.primary.name}`;
     default:
       return action satisfies never;
   }

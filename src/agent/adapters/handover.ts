@@ -6,6 +6,7 @@ import { DEFAULT_GRACE_PERIOD, GRACE_PERIOD_KEY } from '../../mysql/activity/gra
 import { holdChannel } from '../../mysql/group/channel.ts';
 import { serverSessions } from '../../mysql/group/server-sessions.ts';
 import { STOP } from '../../mysql/group/start-stop.ts';
+import { announceChange } from '../../mysql/pooler/announce.ts';
 import type { Sql } from '../../mysql/sql/queryable.ts';
 import { quoteText } from '../../mysql/sql/quote.ts';
 import { inSession } from '../../mysql/sql/session.ts';
@@ -16,6 +17,8 @@ import type { Pod } from './pod.ts';
 
 /** Milliseconds. Waiting for a server that hangs must leave time for its shutdown. */
 const [TIMEOUT, SCHEDULER_TIMEOUT, SESSIONS_TIMEOUT] = [15_000, 2_000, 2_000];
+/** The server shuts down within this time after the hook, or something else has gone wrong. */
+const SHUTDOWN_SECONDS = 20;
 
 const MEMBERS =
   'SELECT MEMBER_ID AS id, MEMBER_ID = @@server_uuid AS own, MEMBER_HOST AS host, MEMBER_PORT AS port, MEMBER_STATE AS state, MEMBER_ROLE AS role' +
@@ -59,14 +62,22 @@ export function handoverPort({ server, folders, pod }: Pod): HandoverPort {
           })),
       };
     },
-    handOver: (successor) =>
-      within(TIMEOUT, async (sql) => {
+    async announceStop() {
+      const announcement = await announceChange(() => server.open());
+      // the shutdown interrupts the statement
+      const asleep = announcement?.results(`DO SLEEP(${SHUTDOWN_SECONDS})`, SHUTDOWN_SECONDS * 1_000);
+      return { ended: asleep?.catch(() => undefined).finally(() => announcement?.[Symbol.dispose]()) };
+    },
+    async handOver(successor) {
+      using _ = await announceChange(() => server.open());
+      return await within(TIMEOUT, async (sql) => {
         const { setPrimary } = server.dialect;
         if (!setPrimary) throw new Error(`MySQL ${server.version} cannot switch its primary`);
         if (readLine(folders.config, 'follow')) await holdChannel((statement) => sql.results(statement));
         return (
           (await endingLatecomers(sql.value(setPrimary(quoteText(successor))), 'demotion', sessions)) ?? ''
         );
-      }),
+      });
+    },
   };
 }

@@ -97,6 +97,13 @@ export class Server implements Sql, StatusPort, PublishPort {
     });
   }
 
+  /** For one that outlasts a piece of work. The caller closes it. */
+  async open(): Promise<Session> {
+    const session = await Session.open({ ...localLogin(this.#socket), timeout: TICK_TIMEOUT });
+    this.ownSets += 1;
+    return session;
+  }
+
   async results(statements: string, timeout?: number): Promise<Row[][]> {
     return this.#current.results(statements, timeout);
   }

@@ -56,6 +56,7 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
       },
       stopEventScheduler: does('events'),
       leaveGroup: does('leave'),
+      announceStop: async () => ({}),
       view: async () => ({ ...view, secondaries }),
       handOver: (to: string) => does(`to ${to}`)().then(() => 'done'),
     };

@@ -27,6 +27,8 @@ export interface HandoverPort {
   /** Seconds. */
   gracePeriod(): number;
   readonly self: Omit<Secondary, 'uuid'>;
+  /** Has the poolers hold their clients. That lasts until `ended`, when the server shuts down. */
+  announceStop(): Promise<{ readonly ended?: Promise<unknown> | undefined }>;
   /** Resolves with the server's answer. */
   handOver(successor: string): Promise<string>;
 }
@@ -64,6 +66,7 @@ export function handingOver(
   let status: Status | undefined;
   let stop: Promise<void> | undefined;
   let isStopping = false;
+  let announcement: Promise<unknown> | undefined;
 
   /**
    * A server that shuts down accepts connections and never answers, so it stays until the route has moved. The kubelet no longer tells this pod of
@@ -131,6 +134,11 @@ export function handingOver(
     while (status?.state !== 'OFFLINE' && clock.now() < until) await clock.sleep(HOOK_POLL);
   }
 
+  /** No member takes over, so the clients of a pooler wait until this one is back. */
+  async function announceStop(): Promise<void> {
+    announcement = (await port.announceStop()).ended;
+  }
+
   async function prepareStop(last: Status): Promise<void> {
     const { state, role, total, version } = last;
     if (state === 'ERROR' || lacksMajority(last)) return leaveLostGroup();
@@ -146,11 +154,11 @@ export function handingOver(
     const began = clock.now();
     // the commit of a scheduled event would hold up the shutdown for a minute
     await port.stopEventScheduler().catch(() => undefined);
-    if (total <= 1) return;
+    if (total <= 1) return announceStop();
     // A Mysql that is deleted or hibernates ends all its members at the same moment. A handover to a member that is leaving stalls the group, and
     // each member then waits 30 s for it. Clients are served meanwhile
     await clock.sleep(OTHERS_LEAVE);
-    if (await handOver(began)) await drain();
+    await ((await handOver(began)) ? drain() : announceStop());
   }
 
   function begin(): void {
@@ -178,6 +186,7 @@ export function handingOver(
       for (begin(); !stop && status?.state !== 'DOWN' && clock.now() < until; begin())
         await clock.sleep(HOOK_POLL);
       await stop;
+      await announcement;
     },
   };
 }

@@ -10,6 +10,7 @@ import type {
   SessionsToEnd,
   WantedUsers,
 } from '../../mysql/members.ts';
+import type { PoolerRequest } from '../../mysql/pooler/setup.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Commands {
@@ -24,6 +25,7 @@ interface Commands {
   readonly setPrimary: { readonly via: Member; readonly target: Member; readonly uuid: string };
   readonly setReadOnly: { readonly primary: Member; readonly readOnly: ReadOnly };
   readonly setUsers: { readonly primary: Member; readonly wanted: WantedUsers };
+  readonly setUpPooler: { readonly primary: Member; readonly request: PoolerRequest };
 }
 type CommandOf<D extends keyof Commands> = { [K in D]: { readonly do: K } & Commands[K] }[D];
 export type Command = CommandOf<keyof Commands> & {
@@ -98,6 +100,10 @@ const COMMANDS: { readonly [D in keyof Commands]: Definition<CommandOf<D>> } = {
         wanted.drops ? { ...wanted, inUse: await namesOfTenants() } : wanted,
         signal,
       ),
+  },
+  setUpPooler: {
+    carryOut: ({ primary, request }, { members, access }, signal) =>
+      members.setUpPooler(primary, access, request, signal),
   },
 };
 

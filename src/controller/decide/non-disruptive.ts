@@ -34,6 +34,7 @@ import { backupDueNow, backupNow, isPremature } from '../features/backup/desired
 import { verificationDue } from '../features/backup/desired-restore-differs.ts';
 import { noteFollow } from '../features/follow/decide.ts';
 import { readersOf } from '../features/lag/decide.ts';
+import { setUpPooler } from '../features/pooler/decide.ts';
 import { dropNote, isHeldBack } from '../features/sleep/decide-note.ts';
 import { route } from '../features/sleep/decide-routes.ts';
 import { isWakeUnrecorded } from '../features/sleep/facts.ts';
@@ -296,6 +297,7 @@ const steps: readonly Step[] = [
   join,
   setFence,
   setUsers,
+  setUpPooler,
   noteConfig,
   noteFollow,
   cleanUp,

@@ -1,5 +1,6 @@
 import type { MemberView } from '../facts/member-view.ts';
 import { freshestOf } from '../features/lag/decide.ts';
+import { announcing } from '../features/pooler/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { names, troubles } from './sentences.ts';
 import { canSwitchTo, switchTo } from './switching-over.ts';
@@ -23,11 +24,12 @@ export const scalingDown: Rule = (facts) => {
   }
   const listed = doomed.filter((view) => view.listed);
   const leaver = listed.findLast((view) => view.inGroup && view.answer);
+  const member = leaver?.member && leaver === primary ? announcing(facts, leaver.member) : leaver?.member;
   if (listed.length > 0) {
     return {
       ...base,
       message: `Waiting for ${names(listed)} to leave the group${wayOutOf(listed)}.`,
-      actions: leaver?.member ? [{ do: 'leave', member: leaver.member }] : [],
+      actions: member ? [{ do: 'leave', member }] : [],
     };
   }
   return { ...base, message: `Removing ${names(doomed)}; the volumes stay.`, membership: { replicas: size } };

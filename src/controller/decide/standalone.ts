@@ -8,6 +8,7 @@ import { hasOwnScripts } from '../desired/pod-template.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { Answering } from '../facts/member-view.ts';
 import { failingAgents } from '../features/agent/decide-failing.ts';
+import { announcing } from '../features/pooler/decide.ts';
 import { startingToSleep } from '../features/sleep/decide.ts';
 import type { Conclusion, Rule } from './conclusion.ts';
 import { backingOff, givingUpStop, hasAppliedAll, nextAttempt } from './growth.ts';
@@ -58,7 +59,12 @@ export const growingStandalone: Rule = (facts) => {
     transitional: true,
   } as const;
   if (standalone) return { ...starting, bootstrap: { ...rest, growth: nextAttempt(facts) } };
-  return givingUpStop(facts) ?? { ...starting, actions: [{ do: 'leave', member: primary.member }] };
+  return (
+    givingUpStop(facts) ?? {
+      ...starting,
+      actions: [{ do: 'leave', member: announcing(facts, primary.member) }],
+    }
+  );
 };
 
 function obstacle({ primary }: Facts): Conclusion | undefined {

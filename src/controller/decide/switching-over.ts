@@ -3,6 +3,7 @@ import { isOfDisk } from '../../mysql/protocol/blocker.ts';
 import type { Action } from '../actions/action.ts';
 import type { Facts } from '../facts/facts.ts';
 import type { MemberView } from '../facts/member-view.ts';
+import { announcing } from '../features/pooler/decide.ts';
 import type { Rule } from './conclusion.ts';
 import { names } from './sentences.ts';
 
@@ -49,6 +50,6 @@ export const canSwitchTo = (facts: Facts, target: MemberView): boolean =>
 export function switchTo(facts: Facts, target: MemberView): readonly Action[] {
   const via = facts.primary?.answer ? facts.primary.member : target.member;
   return target.answer && target.member && via
-    ? [{ do: 'setPrimary', via, target: target.member, uuid: target.answer.uuid }]
+    ? [{ do: 'setPrimary', via: announcing(facts, via), target: target.member, uuid: target.answer.uuid }]
     : [];
 }

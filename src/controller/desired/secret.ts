@@ -9,7 +9,15 @@ import type { Secret } from 'kubernetes-types/core/v1.d.ts';
 import type { Live, Named } from '../../api/live.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { ownedLabels, secretName } from '../../api/names.ts';
-import { METRICS_KEY, passwordKey, SECRET_KEY, type SecretKey, textIn, valueIn } from '../../api/secrets.ts';
+import {
+  METRICS_KEY,
+  POOLER_KEY,
+  passwordKey,
+  SECRET_KEY,
+  type SecretKey,
+  textIn,
+  valueIn,
+} from '../../api/secrets.ts';
 import { type GivenPassword, presentUsers } from '../../api/users.ts';
 import { identityOf } from '../../kubernetes/cluster.ts';
 import { followerGroupName } from '../../mysql/group/follower.ts';
@@ -39,6 +47,7 @@ export const givenValues = (passwords: Readonly<Record<string, GivenPassword>> =
 const keysFor = (mysql: Mysql): readonly SecretKey[] => [
   ...Object.values(SECRET_KEY),
   ...(mysql.spec.metrics ? ([METRICS_KEY] as const) : []),
+  ...(mysql.spec.pooler ? ([POOLER_KEY] as const) : []),
   ...presentUsers(mysql).map(({ name }) => passwordKey(name)),
 ];
 

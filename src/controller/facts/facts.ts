@@ -229,7 +229,7 @@ function factsWith(live: Observed, requests: Requests): Facts {
     sharing: status?.sharing,
     observedVersions: status?.observedVersions,
     mayHavePolicies: mayHavePolicies(mysql, children),
-    pooler: poolerOf(observed, primary),
+    pooler: poolerOf(observed, { primary, readOnly, mayDiffer: unlogged.isSuspected }),
     users: usersOf(observed, primary),
     initSql: initSqlOf(observed, primary, readOnly),
     follow,

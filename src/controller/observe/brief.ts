@@ -26,7 +26,8 @@ export async function withFullReports(
   const answering = pods
     .flatMap((pod) => memberOf(mysql, pod) ?? [])
     .filter(({ name }) => reports.some((report) => report.name === name && report.answered));
-  const full = access ? await members.report(answering, access, signal) : [];
+  const options = { withPoolerSetup: !!mysql.spec.pooler };
+  const full = access ? await members.report(answering, access, signal, options) : [];
   return {
     ...observed,
     reports: reports.map((report) => full.find(({ name }) => name === report.name) ?? report),

@@ -231,5 +231,8 @@ async function ask(
   }
   return reachable.length === 0
     ? []
-    : members.report(reachable, access, signal, { mayBeBrief: wasSteady(mysql) });
+    : members.report(reachable, access, signal, {
+        mayBeBrief: wasSteady(mysql),
+        withPoolerSetup: !!mysql.spec.pooler,
+      });
 }

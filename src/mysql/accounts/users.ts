@@ -92,7 +92,7 @@ type Work = Parameters<Guard>[3];
 const removed = (before: object = {}, kept: object = {}): object =>
   Object.fromEntries(Object.keys(before).flatMap((key) => (key in kept ? [] : [[key, null]])));
 
-function asRefusal(error: unknown): string {
+export function asRefusal(error: unknown): string {
   const code = serverError(error);
   if (code === undefined || TRANSIENT_ERRORS.has(code)) throw error;
   return messageOf(error);

@@ -30,13 +30,17 @@ import type {
   StartKind,
   WantedUsers,
 } from '../members.ts';
+import { type Announcement, announceChange } from '../pooler/announce.ts';
+import { setUpPooler } from '../pooler/install.ts';
+import { type PoolerRequest, readSetup } from '../pooler/setup.ts';
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
-import { placeOf, type Target } from '../sql/connect.ts';
+import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { loadDriver } from '../sql/driver.ts';
 import { serverError, silenceOf, toFailure } from '../sql/failure.ts';
 import { type MemberSession, onMember } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
+import { Session } from '../sql/session.ts';
 import { agentReaches } from './probe.ts';
 import { MOST_STRETCH, waitLimit } from './wait-limit.ts';
 
@@ -96,7 +100,7 @@ export class MysqlMembers implements Members {
     member: Member,
     access: Access,
     signal: AbortSignal,
-    { withoutSigns, mayBeBrief, duringBootstrap }: ReportOptions,
+    { withoutSigns, mayBeBrief, duringBootstrap, withPoolerSetup }: ReportOptions,
   ): Promise<MemberReport> {
     let answer: MemberAnswer | undefined;
     let login: { slow: true } | undefined;
@@ -111,6 +115,7 @@ export class MysqlMembers implements Members {
         const isBusy = answer.settings !== undefined && answer.settings.binlog === undefined;
         if (isBusy || answer.peers.some(({ state }) => state === 'UNREACHABLE'))
           return { ...answer, unlogged: 'late' };
+        answer = await withSetup(answer, session, withPoolerSetup);
         if (mayBeBrief && answer.agent?.unlogged) return { ...answer, isBrief: true };
         const ask = (query: string) => session.server.rows(query);
         answer = { ...answer, unlogged: (await readSigns(ask)).signs };
@@ -236,6 +241,7 @@ export class MysqlMembers implements Members {
 
   leave(member: Member, access: Access, signal: AbortSignal): Promise<void> {
     return this.#command('leave', member, access, signal, async (session) => {
+      using _ = await this.#announce(member, access);
       if (await isStandalone(session)) await stopStandalone(session);
       await session.server.query(STOP);
     });
@@ -271,6 +277,7 @@ export class MysqlMembers implements Members {
         );
       }
       if (isFollowerGroup(access.groupName)) await holdChannel((statement) => server.query(statement));
+      using _ = await this.#announce(via, access);
       // given through the successor, it must not end the readers there
       const isOnPrimary = await serverSessions((work) => work((query) => server.rows(query))).isPrimary();
       const election = server.query(dialect.setPrimary(quoteText(target)));
@@ -292,6 +299,16 @@ export class MysqlMembers implements Members {
         admits({ ...this.#target(primary, access), user, password }),
       ),
     );
+  }
+
+  setUpPooler(primary: Member, access: Access, request: PoolerRequest, signal: AbortSignal): Promise<void> {
+    return this.#command('setUpPooler', primary, access, signal, (session) => setUpPooler(session, request));
+  }
+
+  async #announce({ announceOn }: Member, access: Access): Promise<Announcement | undefined> {
+    if (!announceOn) return undefined;
+    const target = this.#target(announceOn, access);
+    return announceChange(() => Session.open({ ...sessionOptionsOf(target), timeout: this.#deadline }));
   }
 
   #sessionsOf(member: Member, access: Access, signal?: AbortSignal): ServerSessions {
@@ -402,7 +419,8 @@ export class MysqlMembers implements Members {
       ...this.#target(member, access),
       ...(command === 'setUsers' && { replyLimit: ACCOUNTS_LIMIT }),
     };
-    const key = `${target.host} ${target.port}`;
+    // a pooler's setup conflicts with no other command, and must not keep one away
+    const key = `${target.host} ${target.port} ${command === 'setUpPooler'}`;
     const earlier = this.#underWay.get(key);
     if (earlier === command) return;
     if (earlier) throw new Retryable(`${member.name} is still running an earlier command (${earlier})`);
@@ -423,6 +441,21 @@ export class MysqlMembers implements Members {
     } finally {
       clearTimeout(timer);
     }
+  }
+}
+
+async function withSetup(
+  answer: MemberAnswer,
+  { server, dialect }: MemberSession,
+  isAsked = false,
+): Promise<MemberAnswer> {
+  if (!isAsked || answer.role !== 'PRIMARY' || !dialect.users) return answer;
+  try {
+    return { ...answer, poolerSetup: await readSetup(server) };
+  } catch (error) {
+    // during an election the server refuses the query, and the signs matter more
+    if (serverError(error) === undefined) throw error;
+    return answer;
   }
 }
 

@@ -5,6 +5,7 @@ import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import { v84 } from '../dialects/v84.ts';
+import { POOLER_USER } from '../pooler/routines.ts';
 import { serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';
@@ -73,7 +74,7 @@ const AGE = 'MAX(TIMER_WAIT) / 1e12';
 const BEHIND = `IF(w.APPLYING_TRANSACTION LIKE CONCAT(@@global.group_replication_group_name, ':%'),
   UNIX_TIMESTAMP(NOW(6)) - NULLIF(UNIX_TIMESTAMP(w.APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP), 0), NULL)`;
 /** The agent shares the local account with `kubectl mysql connect`, but not its driver. */
-const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}')
+const IS_OWN = `(t.PROCESSLIST_USER IN ('${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}', '${POOLER_USER}')
   OR ${IS_LOCAL_ACCOUNT} AND t.PROCESSLIST_ID IN
     (SELECT PROCESSLIST_ID FROM performance_schema.session_connect_attrs WHERE ATTR_NAME = '_client_name' AND ATTR_VALUE LIKE 'Node-MySQL%'))`;
 

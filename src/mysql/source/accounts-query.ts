@@ -3,7 +3,7 @@
  * has, and no password hash.
  */
 import { fromHex } from '../protocol/hex.ts';
-import { PASSWORD_PLUGINS, USER_ACCOUNTS } from './providers.ts';
+import { PASSWORD_PLUGINS, USER_ACCOUNTS, USER_ROUTINES } from './providers.ts';
 
 const SCHEMA_PRIVILEGES =
   'Select Insert Update Delete Create Drop Grant References Index Alter Create_tmp_table Lock_tables Create_view Show_view Create_routine Alter_routine Execute Event Trigger';
@@ -63,11 +63,10 @@ const RIGHTS_ROWS = [
     ['Db', 'Table_name', 'LOWER(Column_name)', 'Column_priv'],
     "mysql.columns_priv WHERE Column_priv <> ''",
   ),
-  // the routines in `mysql` are a provider's
   rowsOf(
     'grants',
     ['Db', 'LOWER(Routine_name)', 'Routine_type', 'Proc_priv'],
-    "mysql.procs_priv WHERE Db <> 'mysql'",
+    `mysql.procs_priv WHERE ${USER_ROUTINES}`,
   ),
   rowsOf('grants', ['Proxied_user', 'Proxied_host', 'With_grant'], 'mysql.proxies_priv'),
   // the server stores these in no order

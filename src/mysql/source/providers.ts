@@ -2,7 +2,8 @@
  * What belongs to the provider of a managed service, and not to its customer. A name counts as a provider's only on a server that is recognised as
  * that provider's: elsewhere, `repluser` is somebody's own account.
  */
-import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { METRICS_USER, OPERATOR_USER, OWNERS_SCHEMA, REPLICATION_USER } from '../../api/accounts.ts';
+import { POOLER_USER } from '../pooler/routines.ts';
 import { SERVER_SCHEMAS } from '../sql/catalog.ts';
 
 export interface Provider {
@@ -78,8 +79,11 @@ export const PROVIDER_ACCOUNTS = `(${PROVIDERS.map(({ users, sign }) => `${userM
 
 /** An SQL condition on a column `user`, for the accounts that are copied and compared: not MySQL's, not ours, and not the provider's. */
 export const USER_ACCOUNTS =
-  `user NOT IN ('', 'root', 'mysql', '${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}')` +
+  `user NOT IN ('', 'root', 'mysql', '${OPERATOR_USER}', '${REPLICATION_USER}', '${METRICS_USER}', '${POOLER_USER}')` +
   ` AND NOT ${userMatches('^mysql[.]')} AND NOT ${PROVIDER_ACCOUNTS}`;
+
+/** An SQL condition on mysql.procs_priv. The routines in `mysql` are a provider's, and each Mysql grants a pooler's by itself. */
+export const USER_ROUTINES = `Db NOT IN ('mysql', '${OWNERS_SCHEMA}')`;
 
 /** An SQL list of the plugins whose password hashes work on a member. */
 export const PASSWORD_PLUGINS = "'caching_sha2_password', 'sha256_password', 'mysql_native_password'";

@@ -6,7 +6,10 @@
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { IS_LOCAL_ACCOUNT } from './local-account.ts';
 
-const SECRET = `(SELECT MIN(HEX(authentication_string)) FROM mysql.user WHERE User = '${OPERATOR_USER}')`;
+const SECRET = `(SELECT MIN(HEX(authentication_string)) FROM mysql.user WHERE Host = '%' AND User = '${OPERATOR_USER}')`;
+
+/** An expression. `name` is a literal. */
+export const secretLockName = (name: string): string => `SHA2(CONCAT_WS(' ', ${name}, ${SECRET}), 224)`;
 
 /** SQL that is 1 if the session has the lock. `name` is a literal. A part may be held after a 0, too. */
 export function getLock(name: string, waitSeconds: number): string {
@@ -14,7 +17,7 @@ export function getLock(name: string, waitSeconds: number): string {
     `EXISTS (SELECT 1 FROM performance_schema.threads t WHERE t.PROCESSLIST_ID = IS_USED_LOCK(${name})` +
     ` AND (t.PROCESSLIST_USER IN ('${OPERATOR_USER}', 'root') OR ${IS_LOCAL_ACCOUNT}))`;
   return (
-    `CASE WHEN NOT GET_LOCK(SHA2(CONCAT_WS(' ', ${name}, ${SECRET}), 224), ${waitSeconds}) THEN 0` +
+    `CASE WHEN NOT GET_LOCK(${secretLockName(name)}, ${waitSeconds}) THEN 0` +
     ` WHEN GET_LOCK(${name}, 0) THEN 1 WHEN ${counts} THEN GET_LOCK(${name}, ${waitSeconds}) ELSE 1 END`
   );
 }

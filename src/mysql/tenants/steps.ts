@@ -15,6 +15,7 @@ import {
 } from '../accounts/owners.ts';
 import { setPassword } from '../accounts/password.ts';
 import { setDatabase } from '../accounts/users.ts';
+import { grantProbeIfProven } from '../pooler/grant.ts';
 import type { Target } from '../sql/connect.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteName, quoteText } from '../sql/quote.ts';
@@ -107,6 +108,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
       ? live.record
       : await setAccount(step, live, login, primary);
   if (live?.isLocked) await session.server.query(`ALTER USER ${quoteText(name)}@'%' ACCOUNT UNLOCK`);
+  await grantProbeIfProven(session.server, name);
   await logIn(login, step.database);
   const databases = record.databases.map(
     (one): RecordedAccess => (one.database === step.database ? { ...one, hasLoggedIn: true } : one),

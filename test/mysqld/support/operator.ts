@@ -124,5 +124,6 @@ function onRealServers(pods: readonly Pod[], front: Front): Members {
       commands.setReadOnly(real(primary), ACCESS, readOnly, signal),
     // it also logs in as these users, as only clients from outside do
     setUsers: (primary, _, wanted, signal) => reports.setUsers(real(primary), ACCESS, wanted, signal),
+    setUpPooler: (primary, _, ...rest) => commands.setUpPooler(real(primary), ACCESS, ...rest),
   };
 }

@@ -108,5 +108,7 @@ export function interceptMembers(members: Members, around: Around): Members {
       around(call('setReadOnly', primary), () => members.setReadOnly(primary, access, readOnly, signal)),
     setUsers: (primary, access, wanted, signal) =>
       around(call('setUsers', primary), () => members.setUsers(primary, access, wanted, signal)),
+    setUpPooler: (primary, ...rest) =>
+      around(call('setUpPooler', primary), () => members.setUpPooler(primary, ...rest)),
   };
 }

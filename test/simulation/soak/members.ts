@@ -50,6 +50,7 @@ export class DistantMembers implements Members {
   setPrimary: Members['setPrimary'] = async (...args) => void (await this.#ask('setPrimary', args));
   setReadOnly: Members['setReadOnly'] = async (...args) => void (await this.#ask('setReadOnly', args));
   setUsers: Members['setUsers'] = async (...args) => void (await this.#ask('setUsers', args));
+  setUpPooler: Members['setUpPooler'] = async (...args) => void (await this.#ask('setUpPooler', args));
 
   /** The last argument of every verb is the signal. It stays here: a call that was sent is not called off. */
   #ask(verb: Verb, args: readonly unknown[]): Promise<unknown> {

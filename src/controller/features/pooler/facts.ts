@@ -6,12 +6,13 @@ import { isReady } from '../../../api/ready.ts';
 import type { PoolerReason } from '../../../api/reasons.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../../api/secrets.ts';
 import { millisOf } from '../../../api/timestamp.ts';
+import type { PoolerRequest } from '../../../mysql/pooler/setup.ts';
 import { foreignPoolerObject } from '../../desired/owned.ts';
 import { isOurs } from '../../desired/owner.ts';
-import type { MemberView } from '../../facts/member-view.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';
 import type { Observed } from '../../observe/observed.ts';
 import { serverConnectionsOf } from './desired-pod.ts';
+import { type PoolerServer, setupNeedOf } from './facts-setup.ts';
 
 interface Verdict {
   /** Undefined: unknown. */
@@ -26,12 +27,15 @@ export interface Pooler {
   readonly verdict?: Verdict;
   /** It may be about to serve, and no event would tell. */
   readonly isSettling?: boolean;
+  /** What the primary lacks and has not refused. */
+  readonly request?: PoolerRequest | undefined;
 }
 
 /** Milliseconds for kube-proxy and DNS to catch up, and for a Deployment to say why it has no pods. */
 const SETTLING = 30_000;
 
-export function poolerOf(observed: Observed, primary: MemberView | undefined): Pooler {
+export function poolerOf(observed: Observed, server: PoolerServer): Pooler {
+  const { primary } = server;
   const { mysql, children, poolers = [], at } = observed;
   const recorded = mysql.status?.pooler;
   if (!mysql.spec.pooler)
@@ -39,7 +43,9 @@ export function poolerOf(observed: Observed, primary: MemberView | undefined): P
   // only the agent knows whether it has raised max_connections, and a change replaces the pooler's pods
   const kept = primary?.agent?.isAway ? recorded : undefined;
   const status = kept ?? primary?.answer?.clientSettings ?? recorded;
-  const verdict = verdictOf(observed, status, primary !== undefined);
+  const { request, notes } = setupNeedOf(observed, server);
+  const found = verdictOf(observed, status, primary !== undefined);
+  const verdict = found.holds ? { ...found, message: [found.message, ...notes].join(' ') } : found;
   const before = conditionOf(mysql.status, 'PoolerReady');
   const changedAt = Math.max(
     before?.reason === verdict.reason ? millisOf(before.lastTransitionTime) : at.getTime(),
@@ -48,7 +54,7 @@ export function poolerOf(observed: Observed, primary: MemberView | undefined): P
     ),
   );
   const mayPass = primary !== undefined && !observed.sleepNote && verdict.holds !== true;
-  return { status, verdict, isSettling: mayPass && at.getTime() - changedAt < SETTLING };
+  return { status, verdict, request, isSettling: mayPass && at.getTime() - changedAt < SETTLING };
 }
 
 const no = (reason: PoolerReason, message: string): Verdict => ({ holds: false, reason, message });
@@ -111,12 +117,7 @@ function certificateFaults({ mysql: { metadata, spec }, children }: Observed): r
   const certificate = spec.tlsSecret && certificateIn(textIn(children.tls, PAIR_KEY.certificate));
   if (!certificate) return [];
   const host = `${poolerName(metadata.name)}.${metadata.namespace}.svc`;
-  return [
-    ...(certificate.checkHost(host)
-      ? []
-      : [`spec.tlsSecret lacks the name ${host}: clients cannot verify it.`]),
-    ...(certificate.publicKey.asymmetricKeyType === 'rsa'
-      ? []
-      : ['spec.tlsSecret has no RSA key: clients need TLS.']),
-  ];
+  return certificate.checkHost(host)
+    ? []
+    : [`spec.tlsSecret lacks the name ${host}: clients cannot verify it.`];
 }

@@ -1,12 +1,14 @@
 import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { durationOf } from '../../../api/timestamp.ts';
+import { POOLER_USER } from '../../../mysql/pooler/routines.ts';
 import { idleSettingsLine } from '../../../mysql/protocol/idle.ts';
 
 /** The line for the agent. '' without spec.sleep. */
-export function idleSettings({ sleep }: MysqlSpec): string {
+export function idleSettings({ sleep, pooler }: MysqlSpec): string {
   if (!sleep) return '';
-  const ignored = [OPERATOR_USER, REPLICATION_USER, METRICS_USER, ...(sleep.ignoreUsers ?? [])];
+  const own = [OPERATOR_USER, REPLICATION_USER, METRICS_USER, ...(pooler ? [POOLER_USER] : [])];
+  const ignored = [...own, ...(sleep.ignoreUsers ?? [])];
   const seconds = Math.max(60, durationOf(sleep.afterIdle) / 1_000);
   return idleSettingsLine.write({ seconds, ignoredUsers: ignored });
 }

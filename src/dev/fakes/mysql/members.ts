@@ -10,9 +10,11 @@ import type {
   MemberReport,
   Members,
   ReadOnly,
+  ReportOptions,
   SessionsToEnd,
   WantedUsers,
 } from '../../../mysql/members.ts';
+import type { PoolerRequest } from '../../../mysql/pooler/setup.ts';
 import { readValue, type Texts } from '../../../mysql/protocol/values.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';
@@ -25,8 +27,19 @@ export class ModelMembers implements Members {
     this.#model = model;
   }
 
-  async report(members: readonly Member[]): Promise<MemberReport[]> {
-    return members.map((member) => this.#reportOf(member));
+  async report(
+    members: readonly Member[],
+    _access?: Access,
+    _signal?: AbortSignal,
+    { withPoolerSetup }: ReportOptions = {},
+  ): Promise<MemberReport[]> {
+    return members.map((member) => {
+      const report = this.#reportOf(member);
+      const tells = report.answered && report.role === 'PRIMARY' && dialectFor(report.version).users;
+      return withPoolerSetup && tells
+        ? { ...report, poolerSetup: this.#model.poolerSetupOf(this.#connect(member)) }
+        : report;
+    });
   }
 
   /** The model has no firewall. */
@@ -126,6 +139,11 @@ export class ModelMembers implements Members {
     if (!this.#model.setUsers(server, groupName, digest)) {
       throw new Retryable(`${primary.name} takes no writes`);
     }
+  }
+
+  async setUpPooler(primary: Member, { groupName }: Access, { account }: PoolerRequest): Promise<void> {
+    if (account && !this.#model.setUpPooler(this.#connect(primary), groupName, account.digest))
+      throw new Retryable(`${primary.name} takes no writes`);
   }
 
   #reportOf(member: Member): MemberReport {

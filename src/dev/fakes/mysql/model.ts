@@ -8,6 +8,7 @@ import { applierTrouble } from '../../../mysql/group/applier-error.ts';
 import { newTimeline } from '../../../mysql/group/timeline.ts';
 import { contains, formatGtidSet, parseGtidSet, subtract, union } from '../../../mysql/gtid.ts';
 import type { SetUsers } from '../../../mysql/members.ts';
+import type { PoolerSetup } from '../../../mysql/pooler/setup.ts';
 import { canOpen } from '../../../mysql/upgrade.ts';
 import { VirtualTime } from '../time/virtual-time.ts';
 import { purgeBefore, rotate } from './binary-logs.ts';
@@ -443,8 +444,21 @@ export class GroupModel {
 
   /** Those that the server has executed last. */
   usersOf(server: Server): SetUsers | undefined {
-    const digest = this.#transactions.usersOf(server);
+    const digest = this.#transactions.digestOf('users', server);
     return digest === undefined ? undefined : { digest, refused: {} };
+  }
+
+  /** True: it was acknowledged. */
+  setUpPooler(server: Server, groupName: string, accountDigest: string): boolean {
+    return this.#commit(server, groupName, { pooler: accountDigest });
+  }
+
+  /** The model keeps no accounts, so none lacks a grant. */
+  poolerSetupOf(server: Server): PoolerSetup {
+    const accountDigest = this.#transactions.digestOf('pooler', server);
+    const isSetUp = accountDigest !== undefined;
+    const probe = isSetUp ? 'proven' : 'missing';
+    return { probe, hasGate: isSetUp, accountDigest, ungranted: [], hasGrants: isSetUp };
   }
 
   /** When a transaction was committed, in milliseconds since 1970. Undefined for one of an earlier model. */

@@ -14,6 +14,8 @@ import type { Server } from './server.ts';
 export interface Content {
   /** The digest of the databases and users that the transaction sets. */
   readonly users?: string;
+  /** The digest of the pooler's account, which it sets up with the routines. */
+  readonly pooler?: string;
   readonly row?: string | undefined;
 }
 
@@ -27,8 +29,8 @@ export class Transactions {
   /** By GTID: when it was committed, in milliseconds since 1970. */
   readonly #times = new Map<string, number>();
 
-  /** By GTID, in the order of the commits: the digest of the databases and users that the transaction set. */
-  readonly #users = new Map<string, string>();
+  /** By GTID, in the order of the commits: the digests that the transactions set. */
+  readonly #digests = { users: new Map<string, string>(), pooler: new Map<string, string>() };
 
   /** `executed`: what the servers have at the beginning. */
   constructor(executed: Iterable<GtidSet>) {
@@ -36,10 +38,11 @@ export class Transactions {
   }
 
   /** True: a majority has the transaction, so the client gets its acknowledgement. */
-  commit(primary: Server, groupName: string, now: number, { users, row }: Content = {}): boolean {
+  commit(primary: Server, groupName: string, now: number, { users, pooler, row }: Content = {}): boolean {
     const transaction = this.broadcast(primary, groupName, now, row);
     if (!transaction) return false;
-    if (users !== undefined) this.#users.set(formatGtidSet(transaction), users);
+    if (users !== undefined) this.#digests.users.set(formatGtidSet(transaction), users);
+    if (pooler !== undefined) this.#digests.pooler.set(formatGtidSet(transaction), pooler);
     this.#acknowledge(primary, transaction, row);
     return true;
   }
@@ -87,9 +90,9 @@ export class Transactions {
     this.#times.set(gtid, now);
   }
 
-  /** Undefined when it has executed none of the transactions that set them. */
-  usersOf({ volume: { executed } }: Server): string | undefined {
-    return [...this.#users].findLast(([gtid]) => contains(executed, parseGtidSet(gtid)))?.[1];
+  /** Undefined when it has executed none of the transactions that set it. */
+  digestOf(what: 'users' | 'pooler', { volume: { executed } }: Server): string | undefined {
+    return [...this.#digests[what]].findLast(([gtid]) => contains(executed, parseGtidSet(gtid)))?.[1];
   }
 
   /** Undefined for one that was in the data from the beginning. */

@@ -6,7 +6,8 @@ import { HERE, type PortBook, type Ports } from './ports.ts';
 export function membersHere(book: PortBook): Members {
   const ports = new WeakMap<Member, Ports>();
   const here = (member: Member): Member => {
-    const found = { ...member, address: HERE, host: HERE };
+    const announceOn = member.announceOn && { announceOn: here(member.announceOn) };
+    const found = { ...member, address: HERE, host: HERE, ...announceOn };
     ports.set(found, book.of(member.address));
     return found;
   };
@@ -43,6 +44,7 @@ export function membersHere(book: PortBook): Members {
     setPrimary: (via, ...rest) => members.setPrimary(here(via), ...rest),
     setReadOnly: (primary, ...rest) => members.setReadOnly(here(primary), ...rest),
     setUsers: (primary, ...rest) => members.setUsers(here(primary), ...rest),
+    setUpPooler: (primary, ...rest) => members.setUpPooler(here(primary), ...rest),
   };
 }
 

@@ -149,6 +149,7 @@ describe('changes', () => {
       '',
     ],
     ['DROP USER mysql_metrics@localhost; DROP USER mysql_replication', ''],
+    ['DROP USER mysql_pooler; GRANT EXECUTE ON PROCEDURE `mysql_operator`.`pooler_probe_1` TO `app`@`%`', ''],
   ] as const)
     test(JSON.stringify(from), async () => assert.equal(await rewritten(from), to));
 });

@@ -1,6 +1,7 @@
 /** Decides what is sent for each statement of a dump. Rows are sent byte for byte, but for the values of generated columns. */
 
-import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
+import { METRICS_USER, OPERATOR_USER, OWNERS_SCHEMA, REPLICATION_USER } from '../../../api/accounts.ts';
+import { POOLER_USER } from '../../../mysql/pooler/routines.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
@@ -30,10 +31,11 @@ export interface Destination extends Accounts {
 }
 
 const RESERVED_USER = new RegExp(
-  `^(root|mysql|${OPERATOR_USER}|${REPLICATION_USER}|${METRICS_USER}|(mysql|mariadb)\\..*)$`,
+  `^(root|mysql|${OPERATOR_USER}|${REPLICATION_USER}|${METRICS_USER}|${POOLER_USER}|(mysql|mariadb)\\..*)$`,
 );
 const ABOUT_ACCOUNTS = pattern`^\s*(?:(?:CREATE|ALTER|DROP|RENAME) (?:OR REPLACE )?(?:USER|ROLE)|SET (?:PASSWORD|DEFAULT ROLE)|(?:GRANT|REVOKE)\b[^]*?(?=\b(?:TO|FROM)\b))`;
 const LISTED_ACCOUNT = pattern`(?:^|,|\b(?:TO|FROM|FOR)\b)\s*(?:IF (?:NOT )?EXISTS )?(?!(?:TO|FROM|FOR)\b)${ACCOUNT}`;
+const ON_PROCEDURE = pattern`^\s*GRANT EXECUTE ON PROCEDURE (${NAME})\.`;
 const REPLICATION = pattern`^\s*(?:CHANGE|START|STOP|RESET) (?:MASTER|SLAVE|REPLICA|REPLICATION|BINARY LOGS|ALL SLAVES)\b`;
 const SESSION_CONTROL = /^\s*(UNLOCK|COMMIT|ROLLBACK|BEGIN|START|FLUSH)\b/i;
 const CHARACTER_SET = pattern`^\s*SET (?:NAMES|CHARACTER SET|CHARSET) (${NAME})`;
@@ -197,6 +199,11 @@ export class Rewriter {
   }
 
   #account(sql: Sql, note: Note): readonly string[] {
+    // only a Mysql with a pooler has the routine
+    if (unquoted(sql.match(ON_PROCEDURE)[1] ?? '') === OWNERS_SCHEMA) {
+      note("skipped a grant on the pooler's probe, which the operator manages");
+      return [];
+    }
     const named = sql.with(sql.text.slice(sql.match(ABOUT_ACCOUNTS)[0]?.length)).matches(LISTED_ACCOUNT);
     const declared = sql.is(/^\s*GRANT\b/i) ? [] : this.#destination.users.map(({ name }) => `${name}@%`);
     for (const [, user = '', host = ''] of named) {

@@ -34,6 +34,8 @@ export const handoverPort = (pod: Pod): HandoverPort => ({
       }));
     return { isPrimary: server.role === 'PRIMARY', secondaries };
   },
+  // no modelled pooler has clients
+  announceStop: async () => ({}),
   async handOver(successor) {
     pod.acted();
     if (!pod.model.setPrimary(connected(pod), successor)) throw new Error('the group refuses');

@@ -1,0 +1,60 @@
+/** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
+import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
+import { dialectFor } from '../../../mysql/dialect.ts';
+import type { PoolerRequest, PoolerSetup } from '../../../mysql/pooler/setup.ts';
+import { keyedDigest } from '../../desired/digest.ts';
+import type { MemberView } from '../../facts/member-view.ts';
+import type { Observed } from '../../observe/observed.ts';
+
+export interface PoolerServer {
+  readonly primary: MemberView | undefined;
+  /** By spec.readOnly, or as a follower. */
+  readonly readOnly: boolean;
+  /** The members may have different accounts. */
+  readonly mayDiffer: boolean;
+}
+
+export interface SetupNeed {
+  readonly request?: PoolerRequest;
+  /** Sentences. What a request is about to mend is not among them. */
+  readonly notes: readonly string[];
+}
+
+const OLD_SERVER =
+  'Nothing is shared and a switchover is not hidden, because that needs MySQL 8.0.21 or later.';
+
+export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }: PoolerServer): SetupNeed {
+  const { mysql, children } = observed;
+  const answer = primary?.answer;
+  if (answer && !dialectFor(answer.version).users) return { notes: [OLD_SERVER] };
+  const key = valueIn(children.secret, SECRET_KEY.operator);
+  const password = valueIn(children.secret, POOLER_KEY);
+  const setup = answer?.poolerSetup;
+  if (!setup || !key || !password) return { notes: [] };
+
+  const digest = keyedDigest(key, [POOLER_KEY, password]);
+  const account = setup.accountDigest === digest ? undefined : { password, digest };
+  const lacksGate = !setup.hasGate || account !== undefined;
+  const because = (cause: string): SetupNeed => ({ notes: effectsOf(setup, lacksGate, cause) });
+  if (readOnly) return because(mysql.spec.readOnly ? 'spec.readOnly is set' : 'a follower takes no writes');
+
+  // a GRANT to an account that only the primary has would stop the appliers of the others
+  const grantTo = mayDiffer ? [] : setup.ungranted;
+  if (setup.probe === 'proven' && !lacksGate && grantTo.length === 0)
+    return because('writes may have bypassed the binary log');
+  // after a refusal, only a change gives reason to ask again
+  const lacks = [setup.probe, setup.hasGate, account?.digest, grantTo];
+  const id = keyedDigest(key, [lacks, mysql.metadata.generation, answer.version, primary?.pod?.metadata.uid]);
+  if (setup.refusal?.requestId === id) return because(`the server refuses: ${setup.refusal.why}`);
+  return { request: { id, account, grantTo }, notes: [] };
+}
+
+function effectsOf(setup: PoolerSetup, lacksGate: boolean, cause: string): readonly string[] {
+  const effects = [...unshared(setup), ...(lacksGate ? ['a switchover is not hidden'] : [])].join(' and ');
+  return effects ? [`${effects.charAt(0).toUpperCase()}${effects.slice(1)}, because ${cause}.`] : [];
+}
+
+function unshared({ probe, ungranted, hasGrants }: PoolerSetup): readonly string[] {
+  if (probe === 'missing' || (ungranted.length > 0 && !hasGrants)) return ['nothing is shared'];
+  return ungranted.length > 0 ? ['nothing is shared for accounts that lack the probe'] : [];
+}

@@ -1,0 +1,102 @@
+/** Gives a primary what a pooler needs, through the binary log. Each step can be cut short and repeated. */
+import { OPERATOR_USER, OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { shorten } from '../../util/shorten.ts';
+import { note } from '../accounts/declared.ts';
+import { asRefusal } from '../accounts/users.ts';
+import { serverError } from '../sql/failure.ts';
+import type { MemberSession } from '../sql/member.ts';
+import { quoteText } from '../sql/quote.ts';
+import { CREATE_GATE } from './gate.ts';
+import { grantProbe } from './grant.ts';
+import { CREATE_PROBE } from './probe.ts';
+import { GATE, POOLER_USER, PROBE } from './routines.ts';
+import {
+  ACCOUNT_FINGERPRINT,
+  type AccountName,
+  type PoolerRecord,
+  type PoolerRequest,
+  readSetup,
+} from './setup.ts';
+
+/** ER_SP_ALREADY_EXISTS: another reconcile was faster. */
+const ALREADY_EXISTS = 1304;
+const MOST_REFUSAL_CHARS = 300;
+
+/** Resolves with why it was not done. */
+type Step = Promise<string | undefined>;
+
+export async function setUpPooler(session: MemberSession, { id, account, grantTo }: PoolerRequest) {
+  // logins wait behind a statement about accounts
+  await session.server.query('SET SESSION lock_wait_timeout = 1');
+  const { probe, hasGate, accountDigest, refusal } = await readSetup(session.server);
+  const attempt = (step: Step): Step => step.catch(asRefusal);
+
+  const noGate = hasGate ? undefined : await attempt(create(session, CREATE_GATE));
+  const isAccountDue = account && !noGate && account.digest !== accountDigest;
+  const noAccount = isAccountDue ? await attempt(createAccount(session, account)) : undefined;
+  const noProbe = probe === 'proven' ? undefined : await attempt(installProbe(session, probe));
+  const noGrant = noProbe ?? (await grantToEach(session, grantTo));
+
+  const why = noGrant ?? noGate ?? noAccount;
+  if (why) await record(session, { refusal: { requestId: id, why: shorten(why, MOST_REFUSAL_CHARS) } });
+  else if (refusal) await record(session, { refusal: null });
+}
+
+const record = (session: MemberSession, pooler: PoolerRecord): Promise<void> =>
+  note(session, quoteText(OPERATOR_USER), { pooler });
+
+async function create({ server }: MemberSession, routine: string): Step {
+  await server.query(`CREATE DATABASE IF NOT EXISTS ${OWNERS_SCHEMA}`);
+  return void (await server.query(routine).catch((error: unknown) => {
+    if (serverError(error) !== ALREADY_EXISTS) throw error;
+  }));
+}
+
+/** Anew, so that it has nothing but the gate. The rules are those of `account_rules` in scripts/lib/versions.sh. */
+async function createAccount(
+  session: MemberSession,
+  { password, digest }: NonNullable<PoolerRequest['account']>,
+): Step {
+  const { server } = session;
+  const name = `'${POOLER_USER}'@'%'`;
+  await server.query(`DROP USER IF EXISTS ${name}`);
+  await server.query(
+    `CREATE USER ${name} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY`,
+  );
+  await server.query(`GRANT EXECUTE ON PROCEDURE ${GATE} TO ${name}`);
+  const fingerprint = await server.value(`SELECT ${ACCOUNT_FINGERPRINT}`);
+  return void (await record(session, { account: { digest, fingerprint } }));
+}
+
+/** A probe that fails is dropped: root and others with a global EXECUTE could call it without a grant. */
+async function installProbe(session: MemberSession, probe: 'missing' | 'unproven'): Step {
+  if (probe === 'missing') {
+    await record(session, { proven: null });
+    await create(session, CREATE_PROBE);
+  }
+  const fault = await faultOfProbe(session).catch(asRefusal);
+  if (fault) await session.server.query(`DROP PROCEDURE IF EXISTS ${PROBE}`);
+  else await record(session, { proven: session.version });
+  return fault;
+}
+
+/** The probe finds temporary tables by an error that no manual promises for every version. */
+async function faultOfProbe({ server }: MemberSession): Step {
+  const table = `${OWNERS_SCHEMA}.probed`;
+  const without = await server.value(`CALL ${PROBE}()`);
+  await server.query(`CREATE TEMPORARY TABLE ${table} (id INT PRIMARY KEY)`);
+  const withTable = await server.value(`CALL ${PROBE}()`);
+  await server.query(`DROP TEMPORARY TABLE ${table}`);
+  if (without !== '')
+    return 'the probe cannot inspect sessions: leave performance_schema and its metadata locks at their defaults';
+  return withTable === 'temporary-table' ? undefined : 'the probe misses temporary tables on this version';
+}
+
+/** One statement fails as a whole, for example for an account that was just dropped. */
+async function grantToEach({ server }: MemberSession, accounts: readonly AccountName[]): Step {
+  const grant = (to: readonly AccountName[]): Step => grantProbe(server, to).then(() => undefined, asRefusal);
+  if (accounts.length === 0 || !(await grant(accounts))) return undefined;
+  const refusals: (string | undefined)[] = [];
+  for (const account of accounts) refusals.push(await grant([account]));
+  return refusals.find(Boolean);
+}

@@ -1,0 +1,137 @@
+/** The routines, the account and the grants that a pooler needs, on one real server and without a pooler. */
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import type { Connection } from 'mysql2/promise';
+import { announceChange } from '../../../src/mysql/pooler/announce.ts';
+import { setUpPooler } from '../../../src/mysql/pooler/install.ts';
+import { GATE, POOLER_USER, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { type PoolerSetup, readSetup } from '../../../src/mysql/pooler/setup.ts';
+import { readSigns } from '../../../src/mysql/report/unlogged.ts';
+import { connect as open } from '../../../src/mysql/sql/connect.ts';
+import { type MemberSession, onMember } from '../../../src/mysql/sql/member.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ACCESS } from '../support/group.ts';
+import { connectAs, type Pod } from '../support/pod.ts';
+import { live, noTenants, withTenants } from '../support/tenants.ts';
+
+const PASSWORD = "Pool-1's";
+
+describe('the setup for a pooler', { skip: noTenants }, () => {
+  let pod: Pod;
+  const tenants = withTenants((prepared) => {
+    pod = prepared;
+  });
+  const target = () => ({
+    ...ACCESS.operator,
+    name: 'db-0',
+    host: pod.member.address,
+    port: pod.port,
+    certificates: undefined,
+    connectTimeout: 30_000,
+  });
+  const asOperator = <T>(work: (session: MemberSession) => Promise<T>) =>
+    onMember(target(), 60_000, undefined, work);
+  const setup = () => asOperator(({ server }) => readSetup(server));
+  const sql = (...statements: string[]) =>
+    asOperator(async ({ server }) => {
+      for (const statement of statements) await server.query(statement);
+    });
+
+  async function setUp(password = PASSWORD, others: PoolerSetup['ungranted'] = []): Promise<PoolerSetup> {
+    const grantTo = [...others, ...(await setup()).ungranted];
+    const account = { password, digest: `of ${password.length}` };
+    await asOperator((session) => setUpPooler(session, { id: 'request', account, grantTo }));
+    return setup();
+  }
+  const connect = (name: string, password: string) => tenants.connect({ name, password } as never);
+  const call = async (client: Connection, routine: string) =>
+    String(
+      (
+        (await client.query({ sql: `CALL ${routine}()`, rowsAsArray: true }))[0] as unknown[][][]
+      )[0]?.[0]?.[0],
+    );
+  const DONE = { probe: 'proven', hasGate: true, accountDigest: 'of 8', ungranted: [], hasGrants: true };
+
+  test('announces nothing on a server that has had no pooler', async () => {
+    assert.equal(await announceChange(() => open(target())), undefined);
+    assert.equal(await announceChange(() => Promise.reject(new Error('no answer'))), undefined);
+  });
+
+  test('grants nothing and leaves no probe if that cannot see locks', async () => {
+    const instrument = (on: string) =>
+      sql(
+        `UPDATE performance_schema.setup_instruments SET ENABLED = '${on}' WHERE NAME = 'wait/lock/metadata/sql/mdl'`,
+      );
+    await sql("CREATE USER 'o\\'hara' IDENTIFIED BY 'pw'", 'CREATE ROLE reader');
+    await instrument('NO');
+    const { probe, hasGate, hasGrants, ungranted, refusal } = await setUp().finally(() => instrument('YES'));
+    assert.deepEqual([probe, hasGate, hasGrants], ['missing', true, false]);
+    assert.deepEqual(ungranted, [{ user: "o'hara", host: '%' }]);
+    assert.match(refusal?.why ?? '', /performance_schema/);
+  });
+
+  test('lets each account call the probe, and leaves no sign of unlogged writes', async () => {
+    const signs = () => asOperator(async ({ server }) => (await readSigns((one) => server.rows(one))).signs);
+    const before = await signs();
+    assert.deepEqual(await setUp(), { ...DONE, refusal: undefined });
+    assert.equal(await call(await connect("o'hara", 'pw'), PROBE), '');
+    assert.deepEqual(await signs(), before);
+  });
+
+  test('grants to the others when one account is gone', async () => {
+    await sql("CREATE USER later IDENTIFIED BY 'pw'");
+    const { ungranted, refusal } = await setUp(PASSWORD, [{ user: 'gone', host: '%' }]);
+    assert.deepEqual([ungranted, refusal?.requestId], [[], 'request']);
+  });
+
+  test('gives declared users the probe at once', async () => {
+    await tenants.refusedOfSpec({ users: [{ name: 'declared' }] });
+    const { logins } = await tenants.apply([live('team/shop', { users: [{ name: 'tenant' }] })]);
+    assert.equal(await call(await tenants.connect(logins[0]), PROBE), '');
+    assert.deepEqual((await setup()).ungranted, []);
+  });
+
+  test('makes the account anew once it has changed, with nothing but the gate', async () => {
+    await sql(`GRANT SELECT ON *.* TO ${POOLER_USER}`, `ALTER USER ${POOLER_USER} IDENTIFIED BY 'other'`);
+    assert.equal((await setup()).accountDigest, undefined);
+    assert.deepEqual(await setUp(), { ...DONE, refusal: undefined });
+    const [grants] = await (await connect(POOLER_USER, PASSWORD)).query({
+      sql: 'SHOW GRANTS',
+      rowsAsArray: true,
+    });
+    assert.match(
+      String(grants),
+      /^GRANT USAGE ON \*\.\* TO \S+,GRANT EXECUTE ON PROCEDURE \S+gate_1` TO \S+$/,
+    );
+  });
+
+  test('closes the gate for an announcement, which waits for the poolers that were there', async () => {
+    const pooler = await connectAs(POOLER_USER, PASSWORD, pod.port);
+    await pooler.query('SET autocommit = OFF');
+    await (await connect('later', 'pw')).query("DO GET_LOCK('mysql_operator.planned_change', 0)");
+    assert.equal(await call(pooler, GATE), '1');
+    const [state] = await pooler.query('DO 1');
+    assert.equal((state as { serverStatus: number }).serverStatus & 1, 0, 'no transaction stays open');
+
+    const order: string[] = [];
+    const announced = announceChange(() => open(target())).finally(() => order.push('announced'));
+    await eventually('the gate is closed', 30, async () => (await call(pooler, GATE)) === '0');
+    order.push('left');
+    await pooler.end();
+    const announcement = await announced;
+    assert.deepEqual(order, ['left', 'announced']);
+
+    const next = await connect(POOLER_USER, PASSWORD);
+    assert.equal(await call(next, GATE), '0');
+    announcement?.[Symbol.dispose]();
+    await eventually('the gate is open', 30, async () => (await call(next, GATE)) === '1');
+  });
+
+  test('keeps the gate open on a read-only primary, and closed on a server that is none', async () => {
+    const pooler = await connect(POOLER_USER, PASSWORD);
+    await sql('SET GLOBAL super_read_only = ON');
+    assert.equal(await call(pooler, GATE), '1');
+    await sql("SET GLOBAL group_replication_group_seeds = ''");
+    assert.equal(await call(pooler, GATE), '0');
+  });
+});
