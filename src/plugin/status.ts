@@ -5,6 +5,7 @@ import { traitsOf } from '../api/state-traits.ts';
 import { CommandError, Forbidden, type Kubectl } from './client/kubectl.ts';
 import { findingLines } from './promote-obstacles.ts';
 import { type DatabaseSummary, databaseLines } from './status-databases.ts';
+import { type PoolerUsage, usageLines } from './status-pooler.ts';
 import { age, type Paint, table } from './text.ts';
 
 const EVENTS = 8;
@@ -81,9 +82,14 @@ interface Surroundings {
   readonly next: string;
   readonly now: Date;
   readonly databases?: DatabaseSummary | undefined;
+  readonly poolerUsage?: PoolerUsage | undefined;
 }
 
-export function details(mysql: Mysql, { events, next, now, databases }: Surroundings, paint: Paint): string {
+export function details(
+  mysql: Mysql,
+  { events, next, now, databases, poolerUsage }: Surroundings,
+  paint: Paint,
+): string {
   const { metadata, status } = mysql;
   const headline = messageOf(mysql);
   const protection = conditionOf(status, 'Protected')?.message ?? '';
@@ -122,7 +128,7 @@ export function details(mysql: Mysql, { events, next, now, databases }: Surround
     ...(status?.storage?.warning ? [paint('red', `Storage: ${status.storage.warning}`)] : []),
     ...crashLines(mysql, now),
     ...(status?.routing ? [routingLine(status.routing)] : []),
-    ...poolerLines(mysql, paint),
+    ...poolerLines(mysql, paint, poolerUsage),
     ...sleepLines(mysql, now),
     ...followLines(mysql),
     ...(databases ? databaseLines(databases, paint) : []),
@@ -148,11 +154,14 @@ const crashLines = ({ status }: Mysql, now: Date): string[] =>
       `Crashes of ${name}: ${count}, the last ${age(now.getTime() - Date.parse(lastTime))} ago (${lastReason}).`,
   );
 
-function poolerLines({ status }: Mysql, paint: Paint): string[] {
+function poolerLines({ status }: Mysql, paint: Paint, usage?: PoolerUsage): string[] {
   const pooler = conditionOf(status, 'PoolerReady');
   if (!pooler) return [];
   const line = `Pooler: ${pooler.reason}. ${pooler.message}`;
-  return [pooler.status === 'True' || pooler.reason === 'Hibernated' ? line : paint('red', line)];
+  return [
+    pooler.status === 'True' || pooler.reason === 'Hibernated' ? line : paint('red', line),
+    ...(usage ? usageLines(usage, paint) : []),
+  ];
 }
 
 function sleepLines({ spec, status }: Mysql, now: Date): string[] {

@@ -21,6 +21,7 @@ import { printQueryLog } from './query-log.ts';
 import { archive, collect } from './report.ts';
 import { details, eventsOf, overview, summaryOf } from './status.ts';
 import { databaseSummary } from './status-databases.ts';
+import { readPoolerUsage } from './status-pooler.ts';
 import { paintFor, table } from './text.ts';
 import { untilArchived } from './until-archived.ts';
 import { stateMessageOf, waitFor } from './wait.ts';
@@ -68,13 +69,14 @@ async function status({ kubectl, args: [name], json, allNamespaces }: Order): Pr
   if (name) {
     const mysql = await kubectl.json<Mysql>('get', 'mysql', name);
     const next = kubectl.typed(adviceFor(mysql));
-    const [found, events] = await Promise.all([
+    const [found, events, poolerUsage] = await Promise.all([
       databasesOf(kubectl, [mysql]),
       json ? [] : eventsOf(kubectl, mysql),
+      readPoolerUsage(kubectl, mysql),
     ]);
     const databases = databaseSummary(mysql, found);
-    if (json) return say(JSON.stringify({ ...summaryOf(mysql, next), databases }, undefined, 2));
-    return say(details(mysql, { events, databases, next, now: new Date() }, paint));
+    if (json) return say(JSON.stringify({ ...summaryOf(mysql, next), databases, poolerUsage }, undefined, 2));
+    return say(details(mysql, { events, databases, poolerUsage, next, now: new Date() }, paint));
   }
   const all = await kubectl.list<Mysql>('mysql', ...(allNamespaces ? ['--all-namespaces'] : []));
   if (!json) return say(overview(all, allNamespaces, paint));
@@ -311,7 +313,8 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   status: {
     usage: 'status [NAME] [-A]',
     does: 'cluster status and a suggested command; unhealthy clusters first',
-    needs: 'get and list mysqls and events; list mysqldatabases, if possible in all namespaces',
+    needs:
+      'get and list mysqls and events; list mysqldatabases, if possible in all namespaces; for the clients of a pooler, list pods and create pods/exec',
     run: status,
   },
   connect: {

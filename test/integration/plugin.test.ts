@@ -7,12 +7,14 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { delimiter, join } from 'node:path';
+import { PassThrough, Readable } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
 import { ANNOTATION, API_VERSION } from '../../src/api/names.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
+import { issue } from '../../src/controller/issuer.ts';
 import { reconcile } from '../../src/controller/reconcile.ts';
 import { archiveOn } from '../../src/dev/fakes/archive.ts';
 import { type Interception, serveApi } from '../../src/dev/fakes/kubernetes/index.ts';
@@ -21,7 +23,7 @@ import { aDatabase, aNamespace } from '../support/databases.ts';
 import { eventually } from '../support/eventually.ts';
 import { applyMysql, editObject } from '../support/hands.ts';
 import { requiresKubectl } from '../support/requires.ts';
-import { aConvergedStage, REF, type Stage, signal } from '../support/stage.ts';
+import { aConvergedStage, aStage, REF, type Stage, signal } from '../support/stage.ts';
 
 const run = promisify(execFile);
 const root = new URL('../..', import.meta.url).pathname;
@@ -373,6 +375,65 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     const outputs = [await status(), await plugin('check'), await status()] as const;
     for (const output of outputs) assert.match(output, missing);
     assert.match(outputs[1], /^note +the definition of MysqlDatabase/m);
+  });
+
+  test("sums the reports of a pooler's pods, and says why it lacks one", async (t) => {
+    await using site = await aStage();
+    Object.assign(site.ports, { issue });
+    site.apply({ size: 1, pooler: {} });
+    await site.converged();
+    let intercept: typeof answer = () => undefined;
+    const report = {
+      clients: 5,
+      serverConnections: 2,
+      maxServerConnections: 30,
+      handovers: 0,
+      waitTimeouts: 0,
+    };
+    const commands: string[] = [];
+    const own = await serveApi(site.cluster.api, {
+      intercept: ({ path }) => intercept(path),
+      exec: ({ container, command }) => {
+        commands.push(`${container}: ${command.join(' ')}`);
+        const stdout = Readable.from([
+          Buffer.from(JSON.stringify({ ...report, waiting: {}, pinned: { lock: 1 } })),
+        ]);
+        const ended = once(stdout, 'end').then(() => 0);
+        return { stdin: new PassThrough(), stdout, stderr: Readable.from([]), ended, kill: () => undefined };
+      },
+    });
+    t.after(() => own.close());
+    const status = async (...args: string[]) => {
+      const { code, output } = await mysql('status', 'db', ...args, '--kubeconfig', own.kubeconfig);
+      assert.equal(code, 0, output);
+      return output;
+    };
+
+    assert.match(
+      await status(),
+      /^Pooler: .*\n {2}Clients: 10\. Server connections: 4 of 60\.\n {2}Pinned: 2 \(lock: /m,
+    );
+    assert.deepEqual(new Set(commands), new Set(['pooler: node /app/pooler.cjs --status']));
+    assert.partialDeepStrictEqual(JSON.parse(await status('-o', 'json')), {
+      pooler: { reason: 'Serving' },
+      poolerUsage: { pods: 2, clients: 10, pinned: { lock: 2 } },
+    });
+
+    intercept = forbidden('pods');
+    assert.match(await status(), /^ {2}Its clients are unknown: you may not list resource pods\.$/m);
+    const podOf = (container: string) => ({
+      metadata: { namespace: 'default', name: 'gone' },
+      spec: { containers: [{ name: container }] },
+      status: { phase: 'Running' },
+    });
+    for (const [container, why] of [
+      ['router', /unknown: a pod of an earlier release has no numbers/],
+      ['pooler', /unknown: pods "gone" not found/],
+    ] as const) {
+      const body = { apiVersion: 'v1', kind: 'PodList', items: [podOf(container)] };
+      intercept = (path) => (path.endsWith('/pods') ? { status: 200, body } : undefined);
+      assert.match(await status(), why);
+    }
   });
 
   test('says who keeps a Mysql awake, and wakes one that sleeps before it connects', async () => {

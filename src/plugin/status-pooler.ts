@@ -1,0 +1,93 @@
+/** What `kubectl mysql status NAME` says about the pooler's clients. These numbers change too often for the Mysql's status, so the pods are asked. */
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { Mysql } from '../api/mysql.ts';
+import { LABEL, POOLER_CONTAINER } from '../api/names.ts';
+import { PIN_REASONS, type PoolerReport, WAIT_CAUSES } from '../api/pooler-report.ts';
+import { CommandError, type Kubectl } from './client/kubectl.ts';
+import type { Paint } from './text.ts';
+
+type Counts = Readonly<Record<string, number>>;
+
+/** What scripts may rely on. The numbers are sums over the pods that have answered, those that drain included. */
+export interface PoolerUsage extends Omit<PoolerReport, 'lacksPassword'> {
+  /** How many have answered. */
+  readonly pods: number;
+  /** Why others have not. */
+  readonly incomplete: string | undefined;
+}
+
+/** Undefined: no pod of a pooler runs. */
+export async function readPoolerUsage(
+  kubectl: Kubectl,
+  { metadata: { namespace, name }, spec }: Mysql,
+): Promise<PoolerUsage | undefined> {
+  if (!spec.pooler) return undefined;
+  const pods = await kubectl
+    .list<Pod>('pods', '-n', namespace, `--selector=${LABEL.poolerOf}=${name}`)
+    .catch(whyNot);
+  if (typeof pods === 'string') return usageOf([pods]);
+  const running = pods.filter(({ status }) => status?.phase === 'Running');
+  if (running.length === 0) return undefined;
+  return usageOf(await Promise.all(running.map((pod) => reportOf(kubectl, pod).catch(whyNot))));
+}
+
+function whyNot(error: unknown): string {
+  if (error instanceof CommandError) return error.message.split('\n')[0] ?? '';
+  throw error;
+}
+
+async function reportOf(kubectl: Kubectl, { metadata, spec }: Pod): Promise<PoolerReport> {
+  const { namespace = '', name = '' } = metadata ?? {};
+  if (!spec?.containers.some((container) => container.name === POOLER_CONTAINER))
+    throw new CommandError('a pod of an earlier release has no numbers');
+  const command = ['node', '/app/pooler.cjs', '--status'];
+  const text = await kubectl.text(['exec', '-n', namespace, name, '-c', POOLER_CONTAINER, '--', ...command]);
+  try {
+    return JSON.parse(text) as PoolerReport;
+  } catch (cause) {
+    throw new CommandError(`${name} gave no report`, { cause });
+  }
+}
+
+/** `answers`: a report, or why there is none. */
+export function usageOf(answers: readonly (PoolerReport | string)[]): PoolerUsage {
+  const reports = answers.filter((answer) => typeof answer !== 'string');
+  const sum = (of: (report: PoolerReport) => number): number =>
+    reports.reduce((total, report) => total + of(report), 0);
+  const sumByKey = (of: (report: PoolerReport) => Counts): Counts =>
+    Object.fromEntries(
+      reports.flatMap((one) => Object.keys(of(one))).map((key) => [key, sum((one) => of(one)[key] ?? 0)]),
+    );
+  return {
+    pods: reports.length,
+    clients: sum((one) => one.clients),
+    serverConnections: sum((one) => one.serverConnections),
+    maxServerConnections: sum((one) => one.maxServerConnections),
+    waiting: sumByKey((one) => one.waiting),
+    pinned: sumByKey((one) => one.pinned),
+    handovers: sum((one) => one.handovers),
+    waitTimeouts: sum((one) => one.waitTimeouts),
+    incomplete: answers.find((answer) => typeof answer === 'string'),
+  };
+}
+
+export function usageLines(usage: PoolerUsage, paint: Paint): string[] {
+  const { pods, clients, serverConnections, maxServerConnections, waitTimeouts, incomplete } = usage;
+  if (pods === 0) return [`  Its clients are unknown: ${incomplete}.`];
+  return [
+    `  Clients: ${clients}. Server connections: ${serverConnections} of ${maxServerConnections}.`,
+    ...byReason('Waiting', usage.waiting, WAIT_CAUSES).map((line) => paint('red', line)),
+    ...byReason('Pinned', usage.pinned, PIN_REASONS),
+    ...(waitTimeouts > 0 ? [`  Waits that ran out since the pods started: ${waitTimeouts}.`] : []),
+    ...(incomplete ? [`  Not all pods are counted: ${incomplete}.`] : []),
+  ];
+}
+
+/** The most frequent first. A reason of a later release has no meaning here. */
+const byReason = (state: string, counts: Counts, meanings: Readonly<Record<string, string>>): string[] =>
+  Object.entries(counts)
+    .sort(([, a], [, b]) => b - a)
+    .map(([reason, count]) => {
+      const meaning = meanings[reason];
+      return `  ${state}: ${count} (${reason}${meaning ? `: ${meaning}` : ''}).`;
+    });
