@@ -64,6 +64,14 @@ spec:
             summary: The pooler of the Mysql {{ $labels.namespace }}/{{ $labels.name }} does not serve
             description: For ten minutes, no pod of the pooler has been ready, or logins through one have failed or timed out
             runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlpoolernotserving
+        - alert: MysqlPoolerWaitsTimedOut
+          expr: sum by (namespace, name) (increase(mysql_pooler_wait_timeouts_total[10m])) > 0
+          for: 1m
+          labels: { severity: warning }
+          annotations:
+            summary: Clients of the Mysql {{ $labels.namespace }}/{{ $labels.name }} got no connection from its pooler
+            description: Within the last ten minutes, a login or a statement has failed because its wait for a server connection ran out
+            runbook_url: https://example.com/mysql-operator/docs/user/monitoring.md#mysqlpoolerwaitstimedout
         - alert: MysqlBackupsNotCurrent
           expr: |
             time() - max by (namespace, name) (mysql_cluster_condition_since{type="Protected", status!="True"}) > 3600

@@ -37,6 +37,7 @@ const condition = (type: string, status: string) =>
   `mysql_cluster_condition_since{${SHOP}, type="${type}", status="${status}"}`;
 const DIFFERING = `mysql_cluster_restore_differing_tables{${SHOP}}`;
 const LAST_CRASH = `mysql_cluster_member_last_crash{${SHOP}, member="shop-0", reason="OOMKilled"}`;
+const waitTimeouts = (pod: string) => `mysql_pooler_wait_timeouts_total{${SHOP}, pod="${pod}"}`;
 const RESYNC = 'namespace="mysql-operator", cronjob="mysql-operator-resync"';
 
 const answers = (code: number) =>
@@ -185,6 +186,17 @@ const CASES: readonly (readonly [string, Series, readonly string[]])[] = [
       [`mysql_cluster_condition_since{${SHOP}, type="PoolerReady", status="False", reason="Hibernated"}`]:
         since(30),
     }),
+    [],
+  ],
+  [
+    'a wait that has run out in one pod of a pooler',
+    but({ [waitTimeouts('a')]: `0x${MINUTES - 5} 1x5`, [waitTimeouts('b')]: always(0) }),
+    ['MysqlPoolerWaitsTimedOut'],
+  ],
+  ['waits that ran out an hour ago', but({ [waitTimeouts('a')]: `0x${MINUTES - 60} 9x60` }), []],
+  [
+    'a pooler that has restarted since its waits ran out',
+    but({ [waitTimeouts('a')]: `9x${MINUTES - 5} 0x5` }),
     [],
   ],
   ['backups that fail for hours', but(turned('Protected', 120)), ['MysqlBackupsNotCurrent']],
