@@ -5,8 +5,13 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import type { MysqlSpec } from '../../../src/api/mysql.ts';
-import type { reconcile } from '../../../src/controller/reconcile.ts';
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import type { Live } from '../../../src/api/live.ts';
+import { conditionOf, type MysqlSpec } from '../../../src/api/mysql.ts';
+import { isReady } from '../../../src/api/ready.ts';
+import { serverConnectionsOf } from '../../../src/controller/features/pooler/desired-pod.ts';
+import { issue } from '../../../src/controller/issuer.ts';
+import { reconcile } from '../../../src/controller/reconcile.ts';
 import { doubtAbout } from '../../../src/controller/resync/converged.ts';
 import { Summaries } from '../../../src/controller/resync/summary.ts';
 import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
@@ -111,6 +116,54 @@ for (const release of [FIRST_RELEASE_OF.modes, RELEASED])
         assert.deepEqual(untouched(), before);
       });
   });
+
+test('a pooler of MySQL Router moves over by a rolling update and back, and nothing else changes', async () => {
+  const released = await reconcileOf(RELEASED);
+  await using stage = await aStage();
+  Object.assign(stage.ports, { issue });
+  const image = 'mirror.test/router:9.7';
+  stage.apply({ users: [{ name: 'app' }], pooler: { image }, networkPolicy: {} });
+  await convergedBy(released, stage);
+  const untouched = () => [
+    uidsOf(stage),
+    ...['db-certificate', 'db-app'].map((name) => stage.live('Secret', name).data),
+    ...(['Service', 'PodDisruptionBudget'] as const).map((kind) => stage.live(kind, 'db-pooler').spec),
+    stage.live('Deployment', 'db-pooler').metadata.uid,
+  ];
+  const template = () => stage.live('Deployment', 'db-pooler').spec.template;
+  const pods = (): Live<Pod>[] =>
+    stage
+      .objects()
+      .flatMap((one) =>
+        one.startsWith('Pod db-pooler-') ? stage.live('Pod', one.slice('Pod '.length)) : [],
+      );
+  const containers = () => pods().map(({ spec }) => spec?.containers.map(({ name }) => name).join());
+  /** No fewer pods than asked for may serve at any moment. */
+  const rollOut = async (operator: typeof reconcile): Promise<void> => {
+    for (let rounds = 0; rounds < 40; rounds += 1) {
+      await operator(REF, stage.ports, signal());
+      stage.advance(500);
+      assert.ok(pods().filter((pod) => isReady(pod) && !pod.metadata.deletionTimestamp).length >= 2);
+    }
+    assert.equal(await convergedBy(operator, stage), 'Healthy');
+    assert.equal(conditionOf(stage.live('Mysql').status, 'PoolerReady')?.reason, 'Serving');
+  };
+  const [before, ofRouter] = [untouched(), template()];
+  assert.deepEqual(containers(), ['router,limiter', 'router,limiter']);
+  assert.deepEqual(pods().map(serverConnectionsOf), [30, 30]);
+
+  await rollOut(reconcile);
+  assert.deepEqual([containers(), untouched()], [['pooler', 'pooler'], before]);
+  assert.deepEqual(pods().map(serverConnectionsOf), [30, 30]);
+  assert.deepEqual(template().metadata.labels, ofRouter.metadata.labels);
+  assert.doesNotMatch(JSON.stringify(template()), /router|limiter|downwardAPI|preStop|com\/certificate/);
+
+  await rollOut(released);
+  assert.deepEqual(
+    [containers(), untouched(), template()],
+    [['router,limiter', 'router,limiter'], before, ofRouter],
+  );
+});
 
 describe('an upgrade of the operator', () => {
   test('replaces no pod, there and back, and the resync lets the function sleep', async () => {
