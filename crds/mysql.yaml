@@ -289,10 +289,10 @@ spec:
                 pooler:
                   type: object
                   description: >-
-                    Adds MySQL Router behind the Service NAME-pooler, where many clients share a few connections to the primary. `pooler: {}` is
+                    Adds a connection pooler behind the Service NAME-pooler, where many clients share a few connections to the primary. `pooler: {}` is
                     enough. A change restarts no member.
                   properties:
-                    image: { type: string, minLength: 1, maxLength: 1024, description: "With mysqlrouter 9.7 and bash. Default: the installer's choice." }
+                    image: { type: string, minLength: 1, maxLength: 1024, description: "Unused: the pooler runs in the operator's image." }
                     replicas: { type: integer, format: int32, minimum: 1, maximum: 16, description: 'Number of pods. Default: 2.' }
                     maxServerConnections:
                       type: integer
@@ -302,7 +302,7 @@ spec:
                       description: "Connections to the primary, divided among the pods. At most 80% of its max_connections. Default: 40%."
                     resources:
                       type: object
-                      description: Of each of a pod's two containers. By default they request 100m and 96Mi together, and may use 640Mi.
+                      description: Of each pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is raised to that.
                       properties:
                         requests: *quantities
                         limits: *quantities
@@ -564,7 +564,7 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: "a peer has either an ipBlock, or one or both of podSelector and namespaceSelector"
-                    metrics: { <<: *peers, description: Who may scrape the exporter of spec.metrics. }
+                    metrics: { <<: *peers, description: Who may scrape the exporter of spec.metrics and the pooler. }
                 initSql:
                   type: object
                   description: >-
@@ -1171,7 +1171,7 @@ spec:
                     operatorStartedAt: { type: string, format: date-time, description: 'When that process started. While two versions overlap, the later one wins.' }
                 pooler:
                   type: object
-                  description: The primary's settings that spec.pooler follows. The condition PoolerReady says whether it serves.
+                  description: The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
                   required: [maxConnections, requireSecureTransport]
                   properties:
                     maxConnections: { type: integer, description: max_connections. }

@@ -256,11 +256,11 @@ limits?: {
 }
 }
 /**
- * Adds MySQL Router behind the Service NAME-pooler, where many clients share a few connections to the primary. `pooler: {}` is enough. A change restarts no member.
+ * Adds a connection pooler behind the Service NAME-pooler, where many clients share a few connections to the primary. `pooler: {}` is enough. A change restarts no member.
  */
 pooler?: {
 /**
- * With mysqlrouter 9.7 and bash. Default: the installer's choice.
+ * Unused: the pooler runs in the operator's image.
  */
 image?: string
 /**
@@ -272,7 +272,7 @@ replicas?: number
  */
 maxServerConnections?: number
 /**
- * Of each of a pod's two containers. By default they request 100m and 96Mi together, and may use 640Mi.
+ * Of each pod. By default it requests 100m and 96Mi, and may use 512Mi. A memory limit below 128Mi is raised to that.
  */
 resources?: {
 /**
@@ -691,7 +691,7 @@ except?: string[]
 }
 }[]
 /**
- * Who may scrape the exporter of spec.metrics.
+ * Who may scrape the exporter of spec.metrics and the pooler.
  * 
  * @maxItems 100
  */
@@ -1587,7 +1587,7 @@ since: string
 operatorStartedAt: string
 }
 /**
- * The primary's settings that spec.pooler follows. The condition PoolerReady says whether it serves.
+ * The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
  */
 pooler?: {
 /**

@@ -221,6 +221,20 @@ test('it says what a certificate of the user lacks', async () => {
   assert.match(verdict(stage), /lacks the name db-pooler\.default\.svc/);
 });
 
+test('an image that somebody names is accepted, reported as unused, and replaces no pod', async () => {
+  await using stage = await pooled();
+  const before = podsOf(stage);
+  assert.doesNotMatch(verdict(stage), /unused/);
+  await change(stage, { pooler: { image: 'router:9.7' } });
+  assert.match(verdict(stage), /^True Serving: .* spec\.pooler\.image is unused\./);
+  Object.assign(stage.ports, {
+    settings: { ...stage.ports.settings, podDefaults: { poolerImage: 'router:9.7' } },
+  });
+  await change(stage, { pooler: { replicas: 2 } });
+  assert.match(verdict(stage), /^True Serving: .* poolerImage \(POOLER_IMAGE\) is unused\./);
+  assert.deepEqual(podsOf(stage), before);
+});
+
 test('its connections leave room on the primary, whatever is asked for', () => {
   const of = (pooler: object) => serverConnectionsOfPod({ size: 1, image: '', pooler }, 61);
   assert.deepEqual(

@@ -22,7 +22,7 @@ export interface Config extends ServingConfig {
   readonly notifyUrl: string;
   /** Where the primary posts that there is something to archive. Each cluster's ConfigMap has it, too. */
   readonly archiveUrl: string;
-  /** The operator's own image, which member agents, Jobs and doorbells run; undefined: it is read from the pod of this process. */
+  /** The operator's own image, which member agents, Jobs, doorbells and poolers run; undefined: it is read from the pod of this process. */
   readonly image: string | undefined;
   readonly namespace: string;
   /** Off unless set, because it needs RBAC permissions that earlier manifests do not grant. */
@@ -363,7 +363,10 @@ const COMMON = [
 export const functionVariables = (): readonly Variable[] => [
   ...numberLines(FUNCTION_NUMBERS),
   ['MEMBER_ROUTING', 'true, as in the manifests: an elected primary moves the role labels itself (false)'],
-  ['OPERATOR_IMAGE', "the operator's own image, for member agents, Jobs and doorbells (that of this pod)"],
+  [
+    'OPERATOR_IMAGE',
+    "the operator's own image, for member agents, Jobs, doorbells and poolers (that of this pod)",
+  ],
   [
     'POD_IMAGE_PULL_SECRETS',
     "Secrets in each Mysql's namespace with which its pods pull that image, comma-separated (none)",
@@ -373,12 +376,15 @@ export const functionVariables = (): readonly Variable[] => [
     'true: pods without podTemplate.securityContext leave uid and gid to the platform, as on OpenShift (false)',
   ],
   ['EXPORTER_IMAGE', 'the default of spec.metrics.image (docker.io/prom/mysqld-exporter:v0.18.0)'],
-  ['POOLER_IMAGE', "the default of spec.pooler.image (Oracle's community-router:9.7)"],
+  ['POOLER_IMAGE', "unused: poolers run in the operator's image"],
   ['CLUSTER_DOMAIN', "the Kubernetes cluster's DNS domain, for certificates (from the pod's search domains)"],
   ['JOB_HTTPS_PROXY', 'the proxy between Jobs and https:// stores (none)'],
   ['JOB_HTTP_PROXY', 'the proxy between Jobs and http:// stores (none)'],
   ['JOB_NO_PROXY', 'hosts that Jobs reach without a proxy (none)'],
-  ['NUDGE_URL', 'where members and doorbells post notifications (http://<K_SERVICE>.<namespace>.svc/)'],
+  [
+    'NUDGE_URL',
+    'where members, doorbells and poolers post notifications (http://<K_SERVICE>.<namespace>.svc/)',
+  ],
   ['ARCHIVE_URL', 'where members request binlog archiving (http://<K_SERVICE>-archive.…)'],
   ...COMMON,
 ];

@@ -81,7 +81,7 @@ const ENDPOINTS = {
 /** What a user may set: its default, and as JSON Schema what it can be. The image has the release's own as its default. */
 export const VALUES = {
   image: {
-    about: 'Both functions, the resync, member agents, doorbells and Jobs run this image',
+    about: 'Both functions, the resync, member agents, doorbells, poolers and Jobs run this image',
     schema: { type: 'string', pattern: '^\\S+$' },
   },
   imagePullSecrets: {
@@ -99,7 +99,7 @@ export const VALUES = {
   },
   podImagePullSecrets: {
     about:
-      "Names of Secrets with which members, Jobs and doorbells pull the image. Each Mysql's namespace needs them",
+      "Names of Secrets with which members, Jobs, doorbells and poolers pull the image. Each Mysql's namespace needs them",
     default: [],
     schema: { type: 'array', items: { type: 'string', pattern: '^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$' } },
   },
@@ -137,7 +137,7 @@ export const VALUES = {
     schema: { type: 'string', pattern: '^\\S*$' },
   },
   poolerImage: {
-    about: 'The MySQL Router of spec.pooler, for example from a mirror. Empty: that of the release',
+    about: "Unused: poolers run in the operator's image",
     default: '',
     schema: { type: 'string', pattern: '^\\S*$' },
   },

@@ -11,6 +11,7 @@ import { foreignPoolerObject } from '../../desired/owned.ts';
 import { isOurs } from '../../desired/owner.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';
 import type { Observed } from '../../observe/observed.ts';
+import { unusedImageNote } from './desired.ts';
 import { serverConnectionsOf } from './desired-pod.ts';
 import { type PoolerServer, setupNeedOf } from './facts-setup.ts';
 
@@ -99,7 +100,10 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
     `${ready.length} of ${Math.max(poolerReplicas(mysql.spec), ready.length)} pods serve, each with up to ${connections} of the primary's ${server.maxConnections} connections.`,
     ...troubles(observed),
     ...certificateFaults(observed),
-  ].join(' ');
+    unusedImageNote(mysql, observed.podDefaults),
+  ]
+    .filter(Boolean)
+    .join(' ');
   return { holds: true, reason: 'Serving', message };
 }
 
