@@ -29,7 +29,8 @@ Runs every suite, which takes hours, and ends with what has and has not run. Wit
   --image NAME                of the function; without it one is built, and loaded by CLUSTER_LOAD
   --mysql-images NAME,...     oldest first (mysql:8.4,mysql:9.7)
   --s3-image NAME             (versity/versitygw:v1.8.0)
-  --exporter-image NAME, --pooler-image NAME, --prometheus-image NAME, --state-metrics-image NAME
+  --exporter-image NAME, --prometheus-image NAME, --state-metrics-image NAME
+  --pooler-image NAME         unused
   --help                      this text`;
 
 const OPTIONS = {

@@ -23,10 +23,6 @@ jobs:
           fetch-depth: 0 # the tests of upgrades run earlier releases
       - run: npm ci
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends sysbench php-cli php-mysql prometheus # the last for promtool
-      - name: MySQL Router, newer than Ubuntu's
-        run: |
-          router=$(docker create container-registry.oracle.com/mysql/community-router:9.7)
-          for path in /usr/bin/mysqlrouter /usr/lib64/mysqlrouter; do sudo docker cp "$router:$path" "$path"; done
       - run: test/env/tools.sh && test/env/mysql.sh && test/env/apps.sh
       # as root, because some tests mount small volumes and make cgroups
       - run: sudo --preserve-env env "PATH=$PATH" npm run test:all -- --only local --shard "$SHARD_OF_STEPS"

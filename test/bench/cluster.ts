@@ -42,7 +42,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only pooler-changes
                       only what its clients see of --rounds switchovers and a rolling update
   --only pooler-sleep only whether idle pools behind it let a Mysql sleep; needs Java on CLUSTER_NODE, and test/env/apps.sh hikari
-  --pooler-image NAME for these (the operator's default)
+  --pooler-image NAME unused: poolers run in the operator's image
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only changes      only how soon an edited object is repaired, and a Secret among 500 MysqlDatabases is acted on
   --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
@@ -184,7 +184,6 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       image,
       mysqlImage,
       s3Image,
-      poolerImage: values['pooler-image'],
     });
     const at = await freshNamespace();
     try {

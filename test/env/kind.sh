@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Makes a kind cluster with Knative Serving, Kourier and Eventing, and the images of MySQL, Router and the S3 server that the tests start.
+# Makes a kind cluster with Knative Serving, Kourier and Eventing, and the images of MySQL and the S3 server that the tests start.
 # Needs docker, kind and kubectl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
 set -euo pipefail
 NAME=mysql-operator
@@ -28,7 +28,7 @@ export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works
     --patch '{"data":{"ingress-class":"kourier.ingress.networking.knative.dev"}}'
   kubectl wait deployment --all --all-namespaces --for=condition=Available --timeout=300s
   # now, so that no download counts against the timeout of a test
-  for image in mysql:8.4 mysql:9 mysql:9.7 versity/versitygw:v1.8.0 container-registry.oracle.com/mysql/community-router:9.7; do
+  for image in mysql:8.4 mysql:9 mysql:9.7 versity/versitygw:v1.8.0; do
     for node in control-plane worker; do docker exec "$NAME-$node" crictl pull "$image"; done
   done
 } >&2

@@ -31,7 +31,7 @@ e2eTest(
     const spec = {
       ...APP,
       users: [...APP.users, STANDBY_USER],
-      pooler: { image: suite().poolerImage, replicas: 1 },
+      pooler: { replicas: 1 },
     };
     await at.apply(DENY_ALL, credentials, realMysql('m', spec));
     await at.until('m', 'NotBootstrapped', 120, /NetworkPolicy/);

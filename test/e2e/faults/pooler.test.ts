@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
 import { eventually, kubectlWith } from '../support/kubectl.ts';
-import { suite } from '../support/names.ts';
 import { burst, deployFunction, loadsOn, pooledMysql, untilPooled } from './pooler/burst.ts';
 
 /** With pools of ten, more than the member's 61 connections. */
@@ -11,7 +10,7 @@ const PODS = 8;
 e2eTest('burst: function instances share a small member through its pooler', async (at) => {
   const securityContext = { runAsUser: 1_000_650_000, fsGroup: 1_000_650_000 };
   const podTemplate = { securityContext, terminationGracePeriodSeconds: 5 };
-  await at.apply(pooledMysql('m', { pooler: { image: suite().poolerImage, podTemplate } }));
+  await at.apply(pooledMysql('m', { pooler: { podTemplate } }));
   await deployFunction(at, PODS);
   const load = await loadsOn(at);
   await untilPooled(at, 'm');

@@ -23,8 +23,7 @@ e2eTest(
         .replaceAll('.default.svc', `.${at.namespace}.svc`)
         .replaceAll('dev.local/notes:1', image)
         .replaceAll(/docker.io\/library\/mysql:\S+/g, suite().mysqlImage)
-        .replaceAll(/docker.io\/versity\/\S+/g, `${suite().s3Image}`)
-        .replace('pooler: {}', `pooler: ${JSON.stringify({ image: suite().poolerImage })}`);
+        .replaceAll(/docker.io\/versity\/\S+/g, `${suite().s3Image}`);
     const example = join(folder.path, 'docs/example');
     cpSync(join(ROOT, 'docs/example'), example, { recursive: true });
     for (const file of globSync(join(example, 'deploy/*')))

@@ -19,7 +19,6 @@ export interface Suite {
   /** An S3 server (versitygw) that the nodes have or can get: backups go there. */
   readonly s3Image?: string | undefined;
   readonly exporterImage?: string | undefined;
-  readonly poolerImage?: string | undefined;
   /** What the suite monitoring watches the operator with. */
   readonly prometheusImage: string;
   readonly stateMetricsImage: string;

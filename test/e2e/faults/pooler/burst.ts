@@ -15,7 +15,7 @@ export const pooledMysql = (name: string, spec: object = {}) =>
     users: [{ name: 'app', owner: ['orders'] }],
     size: 1,
     resources: { limits: { memory: '1Gi' } },
-    pooler: { image: suite().poolerImage },
+    pooler: {},
     ...spec,
   });
 
