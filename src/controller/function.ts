@@ -16,6 +16,7 @@ import { DATABASES, MISSED } from '../runtime/event/concern.ts';
 import { keepAlive } from '../runtime/server/keep-alive.ts';
 import { type RunningServer, startServer } from '../runtime/server/start.ts';
 import { type AskPooler, askPooler } from './features/pooler/observe.ts';
+import { type PoolerPasswords, poolerPasswords } from './features/pooler/observe-passwords.ts';
 import { type AskDoorbell, askDoorbell } from './features/sleep/observe-doorbells.ts';
 import { issue } from './issuer.ts';
 import { jobOwnerFrom } from './observe/job-owner.ts';
@@ -40,6 +41,7 @@ export interface FunctionOptions {
   /** The same for doorbells and poolers. */
   readonly doorbell?: AskDoorbell;
   readonly pooler?: AskPooler;
+  readonly poolerPasswords?: PoolerPasswords;
   /** Called after every reconcile, to show it. */
   readonly onReconcile?: (ref: MysqlRef, result: ReconcileResult) => void;
 }
@@ -104,6 +106,7 @@ export async function startFunction(options: FunctionOptions): Promise<RunningSe
     progress,
     doorbell,
     pooler,
+    poolerPasswords: options.poolerPasswords ?? poolerPasswords(),
     recent: new Recent(settings.scripts),
   };
   const stayUp = keepAlive(notifyUrl, clock);

@@ -12,6 +12,8 @@ import { type Applied, apply } from './apply/apply.ts';
 import { decide } from './decide/decide.ts';
 import type { Decision } from './decide/decision.ts';
 import { type Facts, factsOf } from './facts/facts.ts';
+import { acceptedUsers } from './facts/users.ts';
+import { sendPasswords } from './features/pooler/observe-passwords.ts';
 import { hasBriefReports, withFullReports } from './observe/brief.ts';
 import { newsSince } from './observe/news.ts';
 import { observe } from './observe/observe.ts';
@@ -57,6 +59,11 @@ export async function reconcile(ref: MysqlRef, ports: Ports, signal: AbortSignal
     followNewPrimary(seen, applying, ports, signal),
   ]);
   const unannounced = await announceEnded(facts, applied.ended ?? [], ports.cluster, signal);
+  sendPasswords(
+    facts.observed,
+    acceptedUsers(facts.users, facts.primary !== undefined),
+    ports.poolerPasswords,
+  );
   const shared = await reconcileSharing(seen, ports, signal);
   const isUnderWay = decision.transitional || applied.writes > 0;
   // until the work is done, the old versions have the resync ask again

@@ -17,6 +17,7 @@ interface Ending {
   readonly earlier?: Readonly<Record<string, number>>;
   readonly gracePeriod?: number;
   readonly fails?: boolean;
+  readonly hasPooler?: boolean;
 }
 
 /** What the agent does between SIGTERM and its end. */
@@ -56,7 +57,11 @@ async function afterSigterm(status: Status, ending: Ending = { hookAfter: 100 })
       },
       stopEventScheduler: does('events'),
       leaveGroup: does('leave'),
-      announceStop: async () => ({}),
+      async announceStop() {
+        if (!ending.hasPooler) return {};
+        done.push('announce');
+        return { ended: context.clock.sleep(3_000).then(() => done.push('shutdown')) };
+      },
       view: async () => ({ ...view, secondaries }),
       handOver: (to: string) => does(`to ${to}`)().then(() => 'done'),
     };
@@ -113,6 +118,12 @@ test('nothing is handed over when the others have left, or a switchover came fir
   const switched = { isPrimary: false, secondaries: ['b'] };
   assert.equal(await afterSigterm(PRIMARY, { hookAfter: 0, view: switched }), 'events,drain,confirm,end');
   assert.equal(await afterSigterm(STANDALONE), 'events,confirm,end');
+});
+
+test('a primary without a successor has the poolers wait, and its agent stays until the server shuts down', async () => {
+  const ending = { hookAfter: 0, hasPooler: true, view: { isPrimary: true, secondaries: [] } };
+  for (const status of [STANDALONE, PRIMARY])
+    assert.equal(await afterSigterm(status, ending), 'events,announce,confirm,shutdown,end');
 });
 
 test('a secondary drains only right after its demotion', async () => {

@@ -1,7 +1,7 @@
 /** How far the databases and users of the spec are on the server. */
 
 import { fieldOf } from '../../api/users.ts';
-import type { Refused, WantedUsers } from '../../mysql/members.ts';
+import type { Refused, WantedUser, WantedUsers } from '../../mysql/members.ts';
 import { isLeftOver, isOurs } from '../desired/owner.ts';
 import { givenValues, holdsAll } from '../desired/secret.ts';
 import { requestedUsers } from '../desired/users.ts';
@@ -15,6 +15,12 @@ export interface Users {
   /** What is not done, by the server or by the operator. */
   readonly refused: Refused;
 }
+
+/** Those that the server has not refused. Without a primary, as during sleep, that is not known. */
+export const acceptedUsers = (users: Users | undefined, hasPrimary: boolean): readonly WantedUser[] =>
+  users && (users.areSet || !hasPrimary)
+    ? users.wanted.users.filter((user) => !(fieldOf('users', user) in users.refused))
+    : [];
 
 /** Undefined when the spec names none, or while a password is missing. */
 export function usersOf(

@@ -9,13 +9,14 @@ export interface Question {
   readonly path: string;
   /** Milliseconds. */
   readonly timeout: number;
+  readonly maxBytes?: number;
 }
 
 /** Undefined when nobody answers with an object. */
 export const askPod = (
-  { address, port, path, timeout }: Question,
+  { address, port, path, timeout, maxBytes = MAX_ANSWER_BYTES }: Question,
   signal: AbortSignal,
 ): Promise<Readonly<Record<string, unknown>> | undefined> =>
-  send({ host: address, port, path }, { timeoutMs: timeout, signal, maxBodyBytes: MAX_ANSWER_BYTES })
+  send({ host: address, port, path }, { timeoutMs: timeout, signal, maxBodyBytes: maxBytes })
     .then(({ status, body }) => (status === 200 && JSON.parse(body)) || undefined)
     .catch(() => undefined);

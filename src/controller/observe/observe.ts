@@ -26,7 +26,7 @@ import { isOurs } from '../desired/owner.ts';
 import type { Issue, Pair } from '../desired/pair.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { duePair } from '../desired/tls.ts';
-import { type AskPooler, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
+import { type PoolerSources, readPoolerPods, tryPoolers } from '../features/pooler/observe.ts';
 import { type AskDoorbell, readDoorbells } from '../features/sleep/observe-doorbells.ts';
 import { wasSteady } from './brief.ts';
 import { readChildren } from './children.ts';
@@ -37,7 +37,7 @@ import { readPasswords } from './passwords.ts';
 import type { Recent } from './recent.ts';
 import { warningsOf } from './warnings.ts';
 
-export interface Sources extends JobSources {
+export interface Sources extends JobSources, PoolerSources {
   readonly cluster: Cluster;
   readonly members: Members;
   readonly clock: () => Date;
@@ -45,7 +45,6 @@ export interface Sources extends JobSources {
   readonly issue: Issue;
   readonly settings?: Pick<DesiredSettings, 'memberRouting' | 'podDefaults' | 'clusterDomain'>;
   readonly doorbell?: AskDoorbell | undefined;
-  readonly pooler?: AskPooler | undefined;
   readonly operator?: Operator | undefined;
   /** Without it, everything is read. */
   readonly recent?: Recent | undefined;
@@ -87,7 +86,7 @@ export async function observe(
   ]);
   const [doorbells, poolers] = await Promise.all([
     readDoorbells({ pods: allPods, note: sleepNote, reports }, sources.doorbell, signal),
-    tryPoolers(poolerPods, { mysql, reports, access, sleepNote }, sources.pooler, signal),
+    tryPoolers(poolerPods, { mysql, reports, access, sleepNote }, sources, signal),
   ]);
   return {
     mysql,

@@ -16,6 +16,7 @@ import { mendedSecret } from '../desired/secret.ts';
 import type { DesiredSettings } from '../desired/settings.ts';
 import { isTakingOver } from '../facts/blocked.ts';
 import type { Facts } from '../facts/facts.ts';
+import { sendPasswords } from '../features/pooler/observe-passwords.ts';
 import { wakeForTenants } from '../features/sleep/decide-waking-for-tenants.ts';
 import type { Sources } from '../observe/observe.ts';
 import { readPasswords } from '../observe/passwords.ts';
@@ -152,6 +153,10 @@ async function share(
   const outcomes = tenants.map(
     (tenant) => [tenant, tenant.request ? (outcomeOf(tenant) ?? otherwise(tenant)) : { users: [] }] as const,
   );
+  const served = outcomes.flatMap(([{ request }, outcome]) =>
+    (request?.users ?? []).filter(({ name }) => outcome?.users.some((user) => user === name)),
+  );
+  sendPasswords(observed, served, ports.poolerPasswords);
   const published = await publish(
     { observed, key, tenants: outcomes, refused, passwords, stale },
     ports,

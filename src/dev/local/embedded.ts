@@ -91,6 +91,7 @@ export async function startEmbedded(options: StartOptions, show: Show): Promise<
     doorbell: servers?.doorbell ?? (async (address) => cluster.clients.answerAt(address)),
     // a modelled pod that is ready has nothing that could fail
     pooler: servers?.pooler ?? (async () => ({ is: 'served' })),
+    poolerPasswords: servers?.poolerPasswords ?? { lacking: async () => [], send: () => undefined },
     log: show.log,
     clock,
     host: '127.0.0.1',

@@ -5,6 +5,7 @@ import { type MysqlRef, poolerName, primaryServiceName, readServiceName } from '
 import { readFrom } from '../../backup/archiver/function.ts';
 import type { Ports as ArchivePorts } from '../../backup/archiver/run.ts';
 import type { AskPooler } from '../../controller/features/pooler/observe.ts';
+import { type PoolerPasswords, poolerPasswords } from '../../controller/features/pooler/observe-passwords.ts';
 import { type AskDoorbell, askDoorbellAt } from '../../controller/features/sleep/observe-doorbells.ts';
 import { askAt, type Progress } from '../../controller/observe/progress.ts';
 import { logInThrough } from '../../mysql/accounts/pooler-login.ts';
@@ -40,6 +41,7 @@ export interface Servers extends AsyncDisposable {
   readonly progress: Progress;
   readonly doorbell: AskDoorbell;
   readonly pooler: AskPooler;
+  readonly poolerPasswords: PoolerPasswords;
   readonly read: ArchivePorts['read'];
   /** From now on, pods find the Services of this cluster, and these addresses in place of the given names. */
   connect(api: Api, names: Readonly<Record<string, string>>): void;
@@ -104,6 +106,10 @@ async function startServers(
     progress: (address, signal) => askAt(HERE, processes.book.of(address).progress, signal),
     doorbell: (address, ...rest) => askDoorbellAt(HERE, processes.book.of(address).progress, ...rest),
     pooler: (address, ...rest) => logInThrough(HERE, processes.book.of(address).sql, ...rest),
+    poolerPasswords: poolerPasswords((address) => {
+      const { sql, progress } = processes.book.of(address);
+      return { host: HERE, sql, status: progress };
+    }),
     read: (member, ...rest) =>
       readFrom(() => processes.book.of(member.address).sql)({ ...member, address: HERE }, ...rest),
     connect(served, known) {

@@ -1,8 +1,10 @@
-/** A login through a pooler's pod. A pod that is ready has only proven that it listens. */
+/** Logins through a pooler's pod. */
 import { shorten } from '../../util/shorten.ts';
 import type { Access } from '../members.ts';
+import { sessionOptionsOf, type Target } from '../sql/connect.ts';
 import { serverError } from '../sql/failure.ts';
 import { onMember } from '../sql/member.ts';
+import { Session } from '../sql/session.ts';
 
 export type PoolerLogin =
   | { readonly is: 'served' }
@@ -10,33 +12,53 @@ export type PoolerLogin =
   | { readonly is: 'refused'; readonly why: string }
   | { readonly is: 'unanswered' };
 
-/** Milliseconds. */
-const TIMEOUT = 2_000;
+export type Login = Pick<Target, 'user' | 'password'>;
+export type Place = Pick<Target, 'host' | 'port' | 'certificates'>;
 
+const CHECK_TIMEOUT_MS = 2_000;
+/** The pooler holds a login until a sleeping Mysql is awake. */
+const WAKE_TIMEOUT_MS = 60_000;
+
+const targetOf = (place: Place, login: Login, connectTimeout: number): Target => ({
+  name: 'pooler',
+  isPooler: true,
+  ...place,
+  ...login,
+  connectTimeout,
+});
+
+/** A pod that is ready has only proven that it listens. `mayBeRouter`: it may be a pod of an earlier release. */
 export async function logInThrough(
   host: string,
   port: number,
   { operator, certificates }: Access,
   signal: AbortSignal,
+  mayBeRouter = false,
 ): Promise<PoolerLogin> {
-  const target = {
-    name: 'pooler',
-    isPooler: true,
-    host,
-    port,
-    ...operator,
-    certificates,
-    connectTimeout: TIMEOUT,
-  };
+  const target = targetOf({ host, port, certificates }, operator, CHECK_TIMEOUT_MS);
   try {
-    // A demoted primary spares the operator's sessions, so this one must not stay in the pool
-    await onMember(target, TIMEOUT, signal, ({ server }) =>
-      server.query('KILL CONNECTION_ID()').catch(() => undefined),
-    );
+    await onMember(target, CHECK_TIMEOUT_MS, signal, async ({ server }) => {
+      // Router would keep the session in its pool, and a demoted primary spares the operator's sessions
+      if (mayBeRouter) await server.query('KILL CONNECTION_ID()').catch(() => undefined);
+    });
     return { is: 'served' };
   } catch (error) {
     return serverError(error) === undefined
       ? { is: 'unanswered' }
       : { is: 'refused', why: shorten((error as Error).message, 500) };
   }
+}
+
+const underWay = new Set<string>();
+
+/** Logs in over TLS, so that the pod learns the password. Never rejects. A user has one such login at a time. */
+export async function sendPassword(place: Place, login: Login): Promise<void> {
+  const key = `${place.host} ${place.port} ${login.user}`;
+  if (underWay.has(key)) return;
+  underWay.add(key);
+  const session = await Session.login(sessionOptionsOf(targetOf(place, login, WAKE_TIMEOUT_MS))).catch(
+    () => undefined,
+  );
+  session?.close();
+  underWay.delete(key);
 }

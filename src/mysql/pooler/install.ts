@@ -1,4 +1,5 @@
 /** Gives a primary what a pooler needs, through the binary log. Each step can be cut short and repeated. */
+import { isDeepStrictEqual } from 'node:util';
 import { OPERATOR_USER, OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
 import { note } from '../accounts/declared.ts';
@@ -95,8 +96,11 @@ async function faultOfProbe({ server }: MemberSession): Step {
 /** One statement fails as a whole, for example for an account that was just dropped. */
 async function grantToEach({ server }: MemberSession, accounts: readonly AccountName[]): Step {
   const grant = (to: readonly AccountName[]): Step => grantProbe(server, to).then(() => undefined, asRefusal);
-  if (accounts.length === 0 || !(await grant(accounts))) return undefined;
+  if (accounts.length === 0) return undefined;
   const refusals: (string | undefined)[] = [];
-  for (const account of accounts) refusals.push(await grant([account]));
-  return refusals.find(Boolean);
+  if (await grant(accounts)) for (const account of accounts) refusals.push(await grant([account]));
+  // a row that was written into mysql.user by hand may be spelled as no GRANT spells it
+  const { ungranted } = await readSetup(server);
+  const left = ungranted.find((one) => accounts.some((account) => isDeepStrictEqual(account, one)));
+  return refusals.find(Boolean) ?? (left && `a GRANT to ${left.user}@${left.host} has no effect`);
 }

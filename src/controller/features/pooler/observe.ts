@@ -6,8 +6,14 @@ import { isReady } from '../../../api/ready.ts';
 import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
 import { logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
 import type { Access, MemberReport } from '../../../mysql/members.ts';
+import type { PoolerPasswords } from './observe-passwords.ts';
 
-export type AskPooler = (address: string, access: Access, signal: AbortSignal) => Promise<PoolerLogin>;
+export type AskPooler = (
+  address: string,
+  access: Access,
+  signal: AbortSignal,
+  mayBeRouter: boolean,
+) => Promise<PoolerLogin>;
 
 export const askPooler: AskPooler = (address, ...rest) => logInThrough(address, SQL_PORT, ...rest);
 
@@ -15,6 +21,8 @@ export interface SeenPooler {
   readonly pod: Live<Pod>;
   /** Undefined: it was not tried. */
   readonly login: PoolerLogin | undefined;
+  /** User names that unauthenticated clients have sent. Undefined: it was not asked, or gave no report. */
+  readonly lacksPassword?: readonly string[] | undefined;
 }
 
 export async function readPoolerPods(
@@ -36,24 +44,36 @@ interface Seen {
   readonly sleepNote: object | undefined;
 }
 
-/** Only at rest: a login would wake a sleeping Mysql, and its timeout would delay a change of the primary. */
-const mayLogIn = ({ mysql: { metadata, status }, reports, sleepNote }: Seen): boolean =>
+/** While the primary changes, a pod's timeout would delay that. */
+const keepsPrimary = ({ mysql: { status }, reports }: Seen): boolean =>
+  reports.some((one) => one.answered && one.role === 'PRIMARY' && one.name === status?.primary);
+
+/** Only at rest: a login would wake a sleeping Mysql, and wait for a planned change. */
+const isAtRest = ({ mysql: { metadata, status }, sleepNote }: Seen): boolean =>
   !sleepNote &&
   status?.observedGeneration === metadata.generation &&
-  conditionOf(status, 'Progressing')?.status === 'False' &&
-  reports.some((one) => one.answered && one.role === 'PRIMARY' && one.name === status.primary);
+  conditionOf(status, 'Progressing')?.status === 'False';
+
+export interface PoolerSources {
+  readonly pooler?: AskPooler | undefined;
+  readonly poolerPasswords?: PoolerPasswords | undefined;
+}
 
 export function tryPoolers(
   pods: readonly Live<Pod>[],
   seen: Seen,
-  ask: AskPooler | undefined,
+  { pooler, poolerPasswords }: PoolerSources,
   signal: AbortSignal,
 ): Promise<readonly SeenPooler[]> {
-  const access = mayLogIn(seen) && seen.access;
+  const mayAsk = seen.sleepNote !== undefined || keepsPrimary(seen);
+  const access = isAtRest(seen) && seen.access;
   return Promise.all(
     pods.map(async (pod) => {
-      const address = isReady(pod) && pod.status?.podIP;
-      return { pod, login: access && address ? await ask?.(address, access, signal) : undefined };
+      const address = mayAsk && isReady(pod) && pod.status?.podIP;
+      if (!address) return { pod, login: undefined };
+      const lacksPassword = await poolerPasswords?.lacking(address, signal);
+      const login = access ? await pooler?.(address, access, signal, lacksPassword === undefined) : undefined;
+      return { pod, login, lacksPassword };
     }),
   );
 }
