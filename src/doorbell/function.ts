@@ -9,7 +9,10 @@ const NOTIFY_TIMEOUT_MS = 10_000;
 /** It is the function that asks, so it runs. */
 const CHECK_TIMEOUT_MS = 1_000;
 
-export const notify = ({ notifyUrl, mysql }: DoorbellSettings): Promise<boolean> =>
+export const notify = ({
+  notifyUrl,
+  mysql,
+}: Pick<DoorbellSettings, 'notifyUrl' | 'mysql'>): Promise<boolean> =>
   succeeds(new URL(notifyUrl), {
     method: 'POST',
     headers: eventHeaders({ type: NOTIFICATION, source: `/mysql/${mysql}/doorbell`, subject: mysql }),

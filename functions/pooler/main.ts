@@ -1,0 +1,34 @@
+/** Entry point of the pooler of a Mysql with spec.pooler. */
+import { startPooler } from '../../src/pooler/pooler.ts';
+import { settingsFrom, statusPortFrom } from '../../src/pooler/settings.ts';
+import { send } from '../../src/runtime/http/send.ts';
+
+const HELP = `The pooler of mysql-operator: lets many clients share a few connections to the primary of a Mysql.
+The operator runs it for each Mysql with spec.pooler, and sets DATABASE, PRIMARY, SERVER_CONNECTIONS, PODS and GRACE_SECONDS.
+
+  --status   print the report of the pooler that runs in this pod`;
+
+const STATUS_TIMEOUT_MS = 5_000;
+const MOST_REPORT_BYTES = 64 * 1024;
+
+/** In pino's format, without its memory. */
+const log = (msg: string): void =>
+  console.log(JSON.stringify({ level: 'info', time: new Date().toISOString(), msg }));
+
+async function main(): Promise<void> {
+  if (process.argv.includes('--help')) return console.log(HELP);
+  if (process.argv.includes('--status')) {
+    const url = new URL(`http://127.0.0.1:${statusPortFrom(process.env)}/`);
+    return console.log(
+      (await send(url, { timeoutMs: STATUS_TIMEOUT_MS, maxBodyBytes: MOST_REPORT_BYTES })).body,
+    );
+  }
+  const pooler = await startPooler(settingsFrom(process.env), log);
+  log(`listening on port ${pooler.sqlPort}`);
+  process.once('SIGTERM', () => void pooler.drain().then(() => process.exit(0)));
+}
+
+main().catch((error: Error) => {
+  console.error(error.message);
+  process.exit(2);
+});

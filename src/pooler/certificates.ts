@@ -1,0 +1,69 @@
+/** The Mysql's certificate and CA, read anew when the kubelet has replaced their files. */
+import { createPrivateKey, createPublicKey, generateKeyPairSync, type KeyObject } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { createSecureContext, type SecureContext } from 'node:tls';
+import { PAIR_KEY } from '../api/secrets.ts';
+import { messageOf } from '../util/message-of.ts';
+
+export interface Keys {
+  readonly forClients: SecureContext;
+  readonly forServer: SecureContext;
+  /** With which clients without TLS encrypt their password. */
+  readonly rsa: { readonly secret: KeyObject; readonly publicPem: string };
+}
+
+const CHECK_EVERY_MS = 1_000;
+
+export class Certificates {
+  readonly #folder: string;
+  readonly #log: (message: string) => void;
+  #files: readonly string[];
+  #keys: Keys;
+  #checkedAt = 0;
+
+  constructor(folder: string, log: (message: string) => void) {
+    this.#folder = folder;
+    this.#log = log;
+    this.#files = this.#read();
+    this.#keys = keysOf(this.#files, undefined);
+  }
+
+  get keys(): Keys {
+    if (performance.now() - this.#checkedAt >= CHECK_EVERY_MS) this.#reload();
+    return this.#keys;
+  }
+
+  #reload(): void {
+    this.#checkedAt = performance.now();
+    try {
+      const files = this.#read();
+      if (files.every((text, index) => text === this.#files[index])) return;
+      this.#files = files;
+      this.#keys = keysOf(files, this.#keys);
+      this.#log('the certificate was reloaded');
+    } catch (error) {
+      this.#log(`the certificate cannot be reloaded, so the last one stays: ${messageOf(error)}`);
+    }
+  }
+
+  #read(): string[] {
+    return [PAIR_KEY.certificate, PAIR_KEY.key, PAIR_KEY.authority].map((name) =>
+      readFileSync(join(this.#folder, name), 'utf8'),
+    );
+  }
+}
+
+function keysOf([cert, key = '', ca]: readonly string[], before: Keys | undefined): Keys {
+  const own = createPrivateKey(key);
+  // clients may have been given the certificate's public key as a file
+  const secret =
+    own.asymmetricKeyType === 'rsa'
+      ? own
+      : (before?.rsa.secret ?? generateKeyPairSync('rsa', { modulusLength: 2_048 }).privateKey);
+  return {
+    forClients: createSecureContext({ cert, key, minVersion: 'TLSv1.2' }),
+    forServer: createSecureContext({ ca, minVersion: 'TLSv1.2', allowPartialTrustChain: true }),
+    rsa: { secret, publicPem: String(createPublicKey(secret).export({ type: 'spki', format: 'pem' })) },
+  };
+}

@@ -1,0 +1,205 @@
+/** One client: its login, its session, and the server connection that it has at the moment. */
+import type { Socket } from 'node:net';
+import { OWN_TIMEOUT_MS } from './connections.ts';
+import { badHandshake, ERRNO } from './errors.ts';
+import { begin, isPlain, refuseIfTlsRequired, restore } from './handover.ts';
+import { Lease } from './lease.ts';
+import { type Attempt, Handshake, type LoginOptions, moreAuth } from './login.ts';
+import type { Pool } from './pool.ts';
+import { SHA2 } from './protocol/auth.ts';
+import { int, ProtocolError } from './protocol/bytes.ts';
+import { CLIENT } from './protocol/constants.ts';
+import { attribute, parseChangeUser } from './protocol/handshake.ts';
+import { type Ok, okPayload, SqlError } from './protocol/replies.ts';
+import type { Credentials, ServerConnection } from './server.ts';
+import { Session } from './session/session.ts';
+import type { StatementTexts } from './session/texts.ts';
+import { Wire } from './wire.ts';
+
+export interface ClientOptions extends LoginOptions {
+  readonly pool: Pool;
+  readonly texts: StatementTexts;
+  readonly loginTimeoutMs: number;
+}
+
+/** Names the client of a server session, as `ID:N` for its Nth one. Any pod finds the session for a KILL by it. */
+export const CLIENT_ATTRIBUTE = '_pooler_client';
+
+/** For a client to read its last error. */
+const LINGER_MS = 5_000;
+
+export class Client {
+  /** In its greeting, in place of a server's connection id. */
+  readonly id: number;
+  readonly wire: Wire;
+  session: Session;
+  /** Set by the login. COM_SET_OPTION changes its capabilities. */
+  credentials!: Credentials;
+  readonly #options: ClientOptions;
+  readonly #handshake: Handshake;
+  #lease: Lease | undefined;
+  #waiting: AbortController | undefined;
+  #logins = 0;
+  #hasGreeted = false;
+
+  constructor(id: number, socket: Socket, options: ClientOptions) {
+    this.id = id;
+    this.#options = options;
+    this.wire = new Wire(socket, () => this.close());
+    this.#handshake = new Handshake(this.wire, options);
+    this.session = new Session(options.texts, false);
+  }
+
+  /** Undefined: it has no server connection. */
+  get lease(): Lease | undefined {
+    if (this.#lease?.isOver) this.#lease = undefined;
+    return this.#lease;
+  }
+
+  /** Closing it now cuts nothing short. */
+  get isBetweenTransactions(): boolean {
+    const { lease, session } = this;
+    return (
+      !lease || (lease.idleSince !== undefined && !session.transaction.hold && !session.transaction.needsPing)
+    );
+  }
+
+  async logIn(): Promise<void> {
+    const greeting = await this.#wait((signal) => this.#options.pool.greeting(signal));
+    this.#hasGreeted = true;
+    await this.#admit(await this.#inTime(this.#handshake.greet(greeting, this.id)));
+  }
+
+  async changeUser(payload: Buffer): Promise<void> {
+    const attempt = await this.#inTime(
+      this.#handshake.authenticate(...parseChangeUser(payload, this.credentials)),
+    );
+    await this.lease?.end();
+    await this.#admit(attempt);
+  }
+
+  /** After the server has reset the session. */
+  async beginAgain(lease: Lease): Promise<void> {
+    const { role } = this.session;
+    lease.session = this.#newSession();
+    await this.#begin(lease.server);
+    this.session.role = role;
+  }
+
+  /**
+   * A server connection for the session, restored if it had none. `mayYield`: the one that it has may go to a
+   * client that waits.
+   */
+  async attach({ isBrief, mayYield }: { isBrief: boolean; mayYield: boolean }): Promise<Lease> {
+    await this.lease?.claim();
+    if (this.lease && mayYield && this.#options.pool.mustYield(this.lease, isBrief))
+      await this.lease.release();
+    if (this.wire.ended) throw this.wire.ended;
+    if (this.lease) return this.lease;
+    const { database } = this.session.context;
+    const [lease] = await this.#acquire(
+      { ...this.credentials, database: isPlain(database) ? database : '' },
+      isBrief,
+    );
+    await lease.server.within(OWN_TIMEOUT_MS, restore(lease.server, this.session));
+    return lease;
+  }
+
+  /** Ends the wait for a server connection with this error. */
+  interrupt(error: SqlError): void {
+    this.#waiting?.abort(error);
+  }
+
+  /** Tells the client why, if it is an error that it can be told. */
+  fail(error: unknown): void {
+    const told = error instanceof ProtocolError ? badHandshake(error.message) : error;
+    if (told instanceof SqlError)
+      this.wire.send((this.#hasGreeted ? told : new SqlError(told.errno, '', told.message)).payload);
+    this.close();
+  }
+
+  close(): void {
+    this.wire.end(LINGER_MS);
+    this.#waiting?.abort(this.wire.ended);
+    void this.lease?.end();
+    this.session.statements.closeAll();
+  }
+
+  async #admit({ credentials, wasCached }: Attempt): Promise<void> {
+    this.credentials = credentials;
+    this.#newSession();
+    const [lease, ok] = await this.#acquire(credentials, true);
+    const { server } = lease;
+    this.#options.passwords.accepted(credentials.user, credentials.password);
+    if (!this.#handshake.hasTls) await server.within(OWN_TIMEOUT_MS, refuseIfTlsRequired(server));
+    await this.#begin(server);
+    if (wasCached) this.wire.send(moreAuth(int(1, SHA2.IS_CACHED)));
+    this.wire.send(okPayload(this.session.shown(ok)));
+    lease.rest(performance.now());
+  }
+
+  #newSession(): Session {
+    this.session.statements.closeAll();
+    this.session = new Session(
+      this.#options.texts,
+      (this.credentials.capabilities & CLIENT.SESSION_TRACK) !== 0,
+    );
+    return this.session;
+  }
+
+  async #begin(server: ServerConnection): Promise<void> {
+    const limit = await server.within(OWN_TIMEOUT_MS, begin(server, this.session, this.#handshake.hasTls));
+    this.#options.pool.limit(this.credentials.user, limit);
+  }
+
+  async #acquire(login: Credentials, isBrief: boolean): Promise<[Lease, Ok]> {
+    const { pool, passwords, notify } = this.#options;
+    this.#logins += 1;
+    // first, as the server cuts long attributes short
+    const attributes = Buffer.concat([
+      attribute(CLIENT_ATTRIBUTE, `${this.id}:${this.#logins}`),
+      login.attributes,
+    ]);
+    const granted = await this.#wait((signal) =>
+      pool.acquire({ ...login, attributes }, isBrief, signal),
+    ).catch((error: unknown) => {
+      if (error instanceof SqlError && error.errno === ERRNO.ACCESS_DENIED)
+        passwords.refused(login.user, login.password);
+      throw error;
+    });
+    const lease = new Lease(pool, granted, this.session, {
+      lost: (server) => this.#lost(server),
+      lacksProbe: () => notify(`probe for ${login.user}`),
+    });
+    this.#lease = lease;
+    if (this.wire.ended) throw this.wire.ended;
+    return [lease, granted.ok];
+  }
+
+  /** An idle client gets the server's last words, as after wait_timeout. */
+  #lost(server: ServerConnection): void {
+    const { unread } = server.wire;
+    if (this.lease?.idleSince !== undefined && unread.length > 0) this.wire.write(unread);
+    // a response that is on its way ends by itself
+    if (this.lease?.idleSince !== undefined || this.lease?.isReleasing) this.close();
+  }
+
+  async #wait<Value>(work: (signal: AbortSignal) => Promise<Value>): Promise<Value> {
+    if (this.wire.ended) throw this.wire.ended;
+    this.#waiting = new AbortController();
+    try {
+      return await work(this.#waiting.signal);
+    } finally {
+      this.#waiting = undefined;
+    }
+  }
+
+  async #inTime(exchange: Promise<Attempt>): Promise<Attempt> {
+    const timer = setTimeout(() => this.wire.destroy(), this.#options.loginTimeoutMs);
+    try {
+      return await exchange;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+}

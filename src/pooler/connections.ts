@@ -1,0 +1,143 @@
+/** The pod's server connections. One counts against the cap from its dial until the server has closed it. */
+import type { Certificates } from './certificates.ts';
+import { isAccountFull } from './errors.ts';
+import type { Gate } from './gate.ts';
+import { ON_EVERY_SERVER } from './protocol/constants.ts';
+import { type Ok, SqlError } from './protocol/replies.ts';
+import type { Credentials, ServerConnection } from './server.ts';
+import { Closed } from './wire.ts';
+
+export interface LoggedIn {
+  readonly server: ServerConnection;
+  readonly ok: Ok;
+}
+
+interface Free {
+  readonly server: ServerConnection;
+  readonly since: number;
+  /** An active role outlives COM_CHANGE_USER on some versions, so such a connection stays with its account. */
+  readonly hasRole: boolean;
+}
+
+/** For a login and for each of the pooler's own commands. */
+export const OWN_TIMEOUT_MS = 30_000;
+/** A free connection keeps a Mysql awake, and counts against its last account's limit. */
+const FREE_MS = 1_000;
+/** ER_MUST_CHANGE_PASSWORD */
+const PASSWORD_EXPIRED = 1820;
+
+export class Connections {
+  readonly #cap: number;
+  readonly #dial: () => Promise<ServerConnection>;
+  readonly #certificates: Certificates;
+  readonly #open = new Set<ServerConnection>();
+  #free: Free[] = [];
+  #dialling = 0;
+  #closing = Promise.withResolvers<void>();
+
+  constructor(cap: number, dial: () => Promise<ServerConnection>, certificates: Certificates) {
+    this.#cap = cap;
+    this.#dial = dial;
+    this.#certificates = certificates;
+  }
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  hasAnyOf(user: string): boolean {
+    return this.#open.values().some((server) => server.user === user && !server.wire.ended);
+  }
+
+  /** For the holder of a slot. Throws the server's refusal. */
+  async logIn(credentials: Credentials, gate: Pick<Gate, 'uuid'>): Promise<LoggedIn> {
+    const reused = this.#takeFree(credentials);
+    try {
+      if (reused) return await this.#orClose(reused, reused.changeUser(credentials));
+    } catch (error) {
+      // at its limit, an account counts twice while it changes to itself
+      if (!(error instanceof Closed || (error instanceof SqlError && isAccountFull(error)))) throw error;
+      await reused?.closed;
+    }
+    const server = await this.#dialWithinCap();
+    return this.#orClose(server, this.#logInAnew(server, credentials, gate));
+  }
+
+  /** A connection whose session holds nothing. */
+  free(server: ServerConnection, hasRole: boolean): void {
+    server.onClose = undefined;
+    if (!server.wire.ended) this.#free.push({ server, hasRole, since: performance.now() });
+  }
+
+  closeFree(isAll: boolean, now: number): void {
+    for (let [first] = this.#free; first && (isAll || now - first.since >= FREE_MS); [first] = this.#free)
+      this.#free.shift()?.server.quit(OWN_TIMEOUT_MS);
+  }
+
+  destroy(which: (server: ServerConnection) => boolean): void {
+    for (const server of this.#open) if (which(server)) server.wire.destroy();
+  }
+
+  #takeFree({ user, capabilities }: Credentials): ServerConnection | undefined {
+    this.#free = this.#free.filter(({ server }) => !server.wire.ended && server.wire.unread.length === 0);
+    const fits = ({ server, hasRole }: Free): boolean =>
+      server.capabilities === ((capabilities | ON_EVERY_SERVER) & (server.greeting?.capabilities ?? 0)) &&
+      (server.user === user || !hasRole);
+    const own = this.#free.findLastIndex((one) => fits(one) && one.server.user === user);
+    const index = own < 0 ? this.#free.findLastIndex(fits) : own;
+    return index < 0 ? undefined : this.#free.splice(index, 1)[0]?.server;
+  }
+
+  /** There are no more slots than connections, so one of those is free or closing. */
+  async #dialWithinCap(): Promise<ServerConnection> {
+    while (this.#open.size + this.#dialling >= this.#cap) {
+      this.#free.shift()?.server.quit(OWN_TIMEOUT_MS);
+      await this.#closing.promise;
+    }
+    this.#dialling += 1;
+    try {
+      const server = await this.#dial();
+      this.#open.add(server);
+      void server.closed.then(() => {
+        this.#open.delete(server);
+        this.#madeRoom();
+      });
+      return server;
+    } finally {
+      this.#dialling -= 1;
+      this.#madeRoom();
+    }
+  }
+
+  #madeRoom(): void {
+    this.#closing.resolve();
+    this.#closing = Promise.withResolvers();
+  }
+
+  async #logInAnew(
+    server: ServerConnection,
+    credentials: Credentials,
+    gate: Pick<Gate, 'uuid'>,
+  ): Promise<Ok> {
+    const ok = await server.logIn(credentials, this.#certificates.keys.forServer);
+    if (gate.uuid === undefined) return ok;
+    const [uuid] = await server
+      .row('SELECT CAST(@@server_uuid AS BINARY) LIMIT 1')
+      .catch((error: unknown) => {
+        if (error instanceof SqlError && error.errno === PASSWORD_EXPIRED) return [gate.uuid];
+        throw new Closed('a new connection does not answer', { cause: error });
+      });
+    if (uuid !== gate.uuid) throw new Closed('the Service still leads to another member');
+    server.uuid = uuid;
+    return ok;
+  }
+
+  async #orClose(server: ServerConnection, login: Promise<Ok>): Promise<LoggedIn> {
+    try {
+      return { server, ok: await server.within(OWN_TIMEOUT_MS, login) };
+    } catch (error) {
+      server.quit(OWN_TIMEOUT_MS);
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,113 @@
+/** The errors that the pooler sends in the server's place. They have the numbers that drivers know. */
+import {
+  PIN_REASONS,
+  type PinReason,
+  type PoolerReport,
+  WAIT_CAUSES,
+  type WaitCause,
+} from '../api/pooler-report.ts';
+import { SqlError } from './protocol/replies.ts';
+import type { Diagnostic } from './session/traits.ts';
+
+export const ERRNO = {
+  TOO_MANY_CONNECTIONS: 1040,
+  BAD_HANDSHAKE: 1043,
+  ACCESS_DENIED: 1045,
+  UNKNOWN_COMMAND: 1047,
+  SHUTDOWN: 1053,
+  TOO_MANY_OF_USER: 1203,
+  USER_LIMIT: 1226,
+  NOT_SUPPORTED: 1235,
+  UNKNOWN_STATEMENT: 1243,
+  INTERRUPTED: 1317,
+  TOO_MANY_STATEMENTS: 1461,
+  OFFLINE_MODE: 3032,
+  NEEDS_TLS: 3159,
+} as const;
+
+const own = (errno: number, state: string, text: string): SqlError =>
+  new SqlError(errno, state, `Pooler: ${text}`);
+
+export const notSupported = (text: string): SqlError => own(ERRNO.NOT_SUPPORTED, '42000', text);
+
+export const badHandshake = (text: string): SqlError => own(ERRNO.BAD_HANDSHAKE, '08S01', text);
+
+export const accessDenied = (user: string, why: string): SqlError =>
+  new SqlError(
+    ERRNO.ACCESS_DENIED,
+    '28000',
+    `Access denied for user '${user.slice(0, 96)}' (pooler: ${why})`,
+  );
+
+export const needsTls = (): SqlError =>
+  own(
+    ERRNO.NEEDS_TLS,
+    'HY000',
+    'connections without TLS are prohibited while require_secure_transport is ON',
+  );
+
+export const tooManyClients = (most: number): SqlError =>
+  own(
+    ERRNO.TOO_MANY_CONNECTIONS,
+    '08004',
+    `this pod has ${most} clients already. Raise spec.pooler.replicas`,
+  );
+
+export const tooManyStatements = (): SqlError =>
+  own(
+    ERRNO.TOO_MANY_STATEMENTS,
+    '42000',
+    'its memory for prepared statements is full. Close some, or cache fewer',
+  );
+
+export const interrupted = (): SqlError =>
+  new SqlError(ERRNO.INTERRUPTED, '70100', 'Query execution was interrupted');
+
+export const unknownStatement = (id: number, given: string): SqlError =>
+  new SqlError(
+    ERRNO.UNKNOWN_STATEMENT,
+    'HY000',
+    `Unknown prepared statement handler (${id}) given to ${given}`,
+  );
+
+export const unknownCommand = (): SqlError =>
+  own(ERRNO.UNKNOWN_COMMAND, '08S01', 'unknown command. Replication and clone need a direct connection');
+
+const DIAGNOSTICS: Readonly<Record<Diagnostic, string>> = {
+  'row-count': 'ROW_COUNT()',
+  'found-rows': 'FOUND_ROWS()',
+  warnings: 'the warnings',
+};
+
+export const lost = (what: Diagnostic): SqlError =>
+  notSupported(
+    `${DIAGNOSTICS[what]} of the previous statement cannot be read, as the session was idle meanwhile. Send both in one transaction or one query`,
+  );
+
+/** `trouble`: what the last attempt to reach the primary has failed with. */
+export function waitRanOut(
+  seconds: number,
+  cause: WaitCause,
+  pinned: PoolerReport['pinned'],
+  trouble: string,
+): SqlError {
+  const pins = Object.entries(pinned).map(
+    ([reason, count]) => `${count} by ${PIN_REASONS[reason as PinReason]}`,
+  );
+  const details = [
+    ...(cause !== 'no-primary' && pins.length > 0 ? [`Held: ${pins.join('; ')}`] : []),
+    ...(trouble ? [`Last error: ${trouble}`] : []),
+  ];
+  // the longest message that clients take
+  const text = [`no server connection within ${seconds} s: ${WAIT_CAUSES[cause]}`, ...details]
+    .join('. ')
+    .slice(0, 500);
+  return own(ERRNO.TOO_MANY_CONNECTIONS, '08004', text);
+}
+
+/** The server is full, starts or stops: it has not judged the login. */
+export const isTransient = ({ errno }: SqlError): boolean =>
+  errno === ERRNO.TOO_MANY_CONNECTIONS || errno === ERRNO.SHUTDOWN || errno === ERRNO.OFFLINE_MODE;
+
+export const isAccountFull = ({ errno }: SqlError): boolean =>
+  errno === ERRNO.USER_LIMIT || errno === ERRNO.TOO_MANY_OF_USER;

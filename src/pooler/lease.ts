@@ -1,0 +1,118 @@
+/** A client's hold on one server connection, from its login or restore until a handover or the client's end. */
+import type { PinReason } from '../api/pooler-report.ts';
+import { OWN_TIMEOUT_MS } from './connections.ts';
+import { probe } from './handover.ts';
+import type { Slot } from './pool/queue.ts';
+import type { Granted, Holder, Pool } from './pool.ts';
+import { command } from './protocol/commands.ts';
+import { COM } from './protocol/constants.ts';
+import type { ServerConnection } from './server.ts';
+import type { Session } from './session/session.ts';
+import { selectOf } from './session/variables.ts';
+
+export interface LeaseEvents {
+  /** The session is gone, with whatever state it had. */
+  lost(server: ServerConnection): void;
+  lacksProbe(): void;
+}
+
+/** Without the gate, nothing else would notice that a statement's server is gone. */
+const ABANDONED_TIMEOUT_MS = 60_000;
+
+export class Lease implements Holder {
+  readonly server: ServerConnection;
+  readonly slot: Slot;
+  readonly since: number = performance.now();
+  session: Session;
+  idleSince: number | undefined;
+  /** The connection is no longer this client's. */
+  isOver = false;
+  readonly #pool: Pool;
+  readonly #events: LeaseEvents;
+  #releasing: Promise<void> | undefined;
+  #isBusy = true;
+
+  constructor(pool: Pool, { server, slot }: Granted, session: Session, events: LeaseEvents) {
+    this.server = server;
+    this.slot = slot;
+    this.session = session;
+    this.#pool = pool;
+    this.#events = events;
+    server.onClose = () => events.lost(server);
+    pool.hold(this);
+  }
+
+  get isReleasing(): boolean {
+    return this.#releasing !== undefined;
+  }
+
+  get expectsFoundRows(): boolean {
+    return this.session.diagnostics.expectsFoundRows;
+  }
+
+  pin(now: number, isUrgent?: boolean): PinReason | undefined {
+    return this.session.pin(now, isUrgent);
+  }
+
+  /** Before a command. The lease may be over once this has resolved. */
+  claim(): Promise<void> | undefined {
+    this.#isBusy = true;
+    this.idleSince = undefined;
+    return this.#releasing;
+  }
+
+  /** After a command. */
+  rest(since: number): void {
+    this.#isBusy = false;
+    this.idleSince = since;
+  }
+
+  release(): Promise<void> {
+    this.#releasing ??= this.#release().finally(() => {
+      this.#releasing = undefined;
+    });
+    return this.#releasing;
+  }
+
+  /** The client has gone, or logs in anew. What it has left open ends now, as on a direct connection. */
+  async end(): Promise<void> {
+    const wasBusy = this.#isBusy;
+    await this.claim();
+    if (this.isOver) return;
+    this.isOver = true;
+    const { server, session } = this;
+    server.onClose = undefined;
+    if (!wasBusy && !session.lastingPin && (await this.#reset()))
+      return this.#pool.takeBack(this, server, { hasRole: session.role !== 'NONE', isHandover: false });
+    if (wasBusy) server.wire.end(this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS);
+    else server.quit(OWN_TIMEOUT_MS);
+    this.#pool.writeOff(this, server);
+  }
+
+  async #release(): Promise<void> {
+    const { server, session, idleSince } = this;
+    this.idleSince = undefined;
+    try {
+      const reason = await server.within(OWN_TIMEOUT_MS, probe(server, session));
+      // a transaction ends without a probe
+      session.probed(reason === session.transaction.hold ? undefined : reason, performance.now());
+      if (reason === 'no-probe') this.#events.lacksProbe();
+      if (!this.#isBusy) this.idleSince = idleSince;
+      if (reason) return;
+      this.isOver = true;
+      session.statements.forgetServer();
+      this.#pool.takeBack(this, server, { hasRole: session.role !== 'NONE', isHandover: true });
+    } catch {
+      server.wire.destroy();
+      await server.closed;
+    }
+  }
+
+  /** False: the connection is not as a new one. A role outlives the reset. */
+  async #reset(): Promise<boolean> {
+    const { server } = this;
+    const commands = [command(COM.RESET_CONNECTION), server.query(selectOf(['CURRENT_ROLE()']))];
+    const [reset, role] = await server.within(OWN_TIMEOUT_MS, server.run(commands)).catch(() => []);
+    return !reset?.response.error && role?.rows[0]?.[0] === this.session.role;
+  }
+}

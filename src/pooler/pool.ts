@@ -1,0 +1,296 @@
+/** Carries out what pool/ decides: gives slots to waiting clients, and asks idle ones for theirs. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
+import { Connections, type LoggedIn } from './connections.ts';
+import { isAccountFull, isTransient, waitRanOut } from './errors.ts';
+import { Gate, type GateOptions } from './gate.ts';
+import { Queue, type Slot, type Waiter } from './pool/queue.ts';
+import { delaysSwitch, type Holding, mustYield, type Need, toRelease } from './pool/release.ts';
+import { ProtocolError } from './protocol/bytes.ts';
+import type { Greeting } from './protocol/handshake.ts';
+import { SqlError } from './protocol/replies.ts';
+import type { Credentials, ServerConnection } from './server.ts';
+import type { PoolerSettings } from './settings.ts';
+
+export interface Holder extends Holding {
+  /** Probes the session, and gives the connection back unless it is pinned. Never rejects. */
+  release(): Promise<void>;
+}
+
+export interface Granted extends LoggedIn {
+  readonly slot: Slot;
+}
+
+interface Waiting extends Waiter {
+  readonly deadline: number;
+  readonly settle: (outcome: Slot | Error) => void;
+}
+
+/** As long as a doorbell holds a connection. */
+const WAIT_TIMEOUT_MS = 120_000;
+/** So that the Mysql can sleep, and idle clients outlive a crash of the primary. */
+const RELEASE_AFTER_MS = 10_000;
+/** Another pod may need the connection of an account that has a limit. */
+const RELEASE_LIMITED_AFTER_MS = 500;
+const ACCOUNT_FULL_FOR_MS = 2_500;
+/** A slot whose login has failed stays taken for this long, so its client turns to the open connections. */
+const COOL_DOWN_MS = 100;
+const [BUSY_TICK_MS, TICK_MS] = [2, 250];
+
+export class Pool {
+  readonly gate: Gate;
+  releaseAfterMs: number;
+  readonly #settings: PoolerSettings;
+  readonly #queue: Queue<Waiting>;
+  readonly #connections: Connections;
+  readonly #holders = new Set<Holder>();
+  readonly #need: Need;
+  /** Clients that have a slot and no connection yet, and those that wait for a greeting. */
+  #loggingIn = 0;
+  #ungreeted = 0;
+  #counts = { handovers: 0, waitTimeouts: 0 };
+  #timer: { readonly id: NodeJS.Timeout; readonly ms: number } | undefined;
+  #sweptAt = 0;
+  #isClosed = false;
+
+  constructor(settings: PoolerSettings, options: Omit<GateOptions, 'passwordFile'>) {
+    const passwordFile = settings.serverConnections > 1 ? settings.passwordFile : undefined;
+    const size = settings.serverConnections - (passwordFile ? 1 : 0);
+    const connections = new Connections(size, options.dial, options.certificates);
+    const queue = new Queue<Waiting>(size);
+    const gate = new Gate(
+      { ...options, passwordFile },
+      {
+        isInUse: () => this.#isInUse,
+        hasConnections: () => connections.size > 0,
+        isDrained: () =>
+          this.#loggingIn === 0 &&
+          !this.#holders.values().some((one) => delaysSwitch(one, performance.now())),
+        keepOnly: (uuid, startedAt) =>
+          connections.destroy((one) => (one.uuid ?? uuid) !== uuid || one.openedAt < startedAt),
+        changed: () => this.#tick(),
+      },
+    );
+    [this.#settings, this.#connections, this.#queue, this.gate] = [settings, connections, queue, gate];
+    this.releaseAfterMs = settings.releaseAfterMs ?? RELEASE_AFTER_MS;
+    this.#need = {
+      get isPaused() {
+        return !gate.isOpen;
+      },
+      demandFor: (slot) => (queue.waiting > 0 ? queue.demandFor(slot) : 0),
+      idleLimitMs: ({ account }) =>
+        Math.min(
+          this.releaseAfterMs,
+          queue.hasLimit(account) ? RELEASE_LIMITED_AFTER_MS : Number.POSITIVE_INFINITY,
+        ),
+    };
+  }
+
+  /** The primary's last one. Only the pod's first clients wait for it, and wake a sleeping Mysql by that. */
+  async greeting(signal: AbortSignal): Promise<Greeting> {
+    const deadline = performance.now() + this.#waitTimeoutMs;
+    this.#ungreeted += 1;
+    try {
+      for (; !this.gate.greeting; await pause(COOL_DOWN_MS / 4, undefined, { signal })) {
+        if (performance.now() > deadline) throw this.#ranOut('');
+        this.gate.watch();
+      }
+      return this.gate.greeting;
+    } finally {
+      this.#ungreeted -= 1;
+    }
+  }
+
+  /** A connection on which the server has accepted the login. Throws its refusal, or that the wait has run out. */
+  async acquire(credentials: Credentials, isBrief: boolean, signal: AbortSignal): Promise<Granted> {
+    const since = performance.now();
+    const waiter = { account: credentials.user, since, isBrief, deadline: since + this.#waitTimeoutMs };
+    const isFinal = this.#judging(credentials.user);
+    for (;;) {
+      const slot = await this.#slotFor(waiter, signal);
+      try {
+        return { slot, ...(await this.#connections.logIn(credentials, this.gate)) };
+      } catch (error) {
+        if (isFinal(error)) {
+          this.#vacate(slot);
+          throw error;
+        }
+        setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
+        this.gate.failed(error);
+        if (performance.now() >= waiter.deadline) throw this.#ranOut(waiter.account);
+      } finally {
+        this.#loggingIn -= 1;
+      }
+    }
+  }
+
+  hold(holder: Holder): void {
+    this.#holders.add(holder);
+    this.#schedule();
+  }
+
+  /** `limit`: the account's max_user_connections, which all pods share. */
+  limit(account: string, limit: number): void {
+    this.#queue.setLimit(
+      account,
+      limit > 0 ? Math.max(1, Math.floor(limit / this.#settings.pods)) : undefined,
+    );
+  }
+
+  mustYield(holder: Holder, isBrief: boolean): boolean {
+    const now = performance.now();
+    const outgrowsSlot = holder.slot.isReserved && !isBrief && !this.#queue.promote(holder.slot);
+    return outgrowsSlot ? !holder.pin(now) : mustYield(holder, this.#need, now);
+  }
+
+  /** Takes back a connection whose session holds nothing. */
+  takeBack(
+    holder: Holder,
+    server: ServerConnection,
+    { hasRole, isHandover }: { hasRole: boolean; isHandover: boolean },
+  ): void {
+    if (isHandover) this.#counts.handovers += 1;
+    this.#holders.delete(holder);
+    this.#connections.free(server, hasRole);
+    this.#vacate(holder.slot);
+  }
+
+  /** Its slot is free only once the server has closed it: a statement may still run there. */
+  writeOff(holder: Holder, server: ServerConnection): void {
+    this.#holders.delete(holder);
+    void server.closed.then(() => this.#vacate(holder.slot));
+  }
+
+  /** Whoever waits for them or not. */
+  async releaseIdle(): Promise<void> {
+    const now = performance.now();
+    await Promise.all(
+      [...this.#holders]
+        .filter((one) => (one.idleSince !== undefined || one.isReleasing) && !one.pin(now, true))
+        .map((one) => one.release()),
+    );
+  }
+
+  report(): Omit<PoolerReport, 'clients' | 'lacksPassword'> {
+    const waiting = tally(this.#queue.waiters().map(({ account }) => this.#causeFor(account)));
+    if (this.#ungreeted > 0) waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.#ungreeted;
+    return {
+      serverConnections: this.#connections.size + Number(this.gate.hasSession),
+      maxServerConnections: this.#settings.serverConnections,
+      waiting,
+      pinned: this.#pinned(),
+      ...this.#counts,
+    };
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer?.id);
+    this.#connections.destroy(() => true);
+  }
+
+  get #isInUse(): boolean {
+    return (
+      !this.#isClosed && this.#connections.size + this.#queue.waiting + this.#loggingIn + this.#ungreeted > 0
+    );
+  }
+
+  get #waitTimeoutMs(): number {
+    return this.#settings.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
+  }
+
+  /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
+  #judging(user: string): (error: unknown) => boolean {
+    let fullSince: number | undefined;
+    return (error) => {
+      if (!(error instanceof SqlError)) return error instanceof ProtocolError;
+      if (!isAccountFull(error)) return !isTransient(error);
+      if (fullSince === undefined || this.#connections.hasAnyOf(user)) fullSince = performance.now();
+      return performance.now() - fullSince >= ACCOUNT_FULL_FOR_MS;
+    };
+  }
+
+  #slotFor(waiter: Omit<Waiting, 'settle'>, signal: AbortSignal): Promise<Slot> {
+    signal.throwIfAborted();
+    return new Promise((resolve, reject) => {
+      const abort = (): void => waiting.settle(signal.reason);
+      const waiting: Waiting = {
+        ...waiter,
+        settle: (outcome) => {
+          signal.removeEventListener('abort', abort);
+          this.#queue.remove(waiting);
+          if (outcome instanceof Error) reject(outcome);
+          else resolve(outcome);
+        },
+      };
+      signal.addEventListener('abort', abort);
+      this.#queue.add(waiting);
+      this.gate.watch();
+      this.#grant();
+    });
+  }
+
+  #vacate(slot: Slot): void {
+    this.#queue.release(slot);
+    this.#grant();
+  }
+
+  #grant(): void {
+    const now = performance.now();
+    for (let next = this.gate.isOpen && this.#queue.next(now); next; next = this.#queue.next(now)) {
+      this.#loggingIn += 1;
+      next[0].settle(next[1]);
+    }
+    this.#schedule();
+  }
+
+  #tick(): void {
+    const now = performance.now();
+    for (const holder of toRelease(this.#holders, this.#need, now)) void holder.release();
+    this.#connections.closeFree(!this.gate.isOpen, now);
+    if (now - this.#sweptAt >= TICK_MS) {
+      this.#sweptAt = now;
+      for (const waiter of this.#queue.waiters())
+        if (now >= waiter.deadline) waiter.settle(this.#ranOut(waiter.account));
+    }
+    this.#grant();
+  }
+
+  /** No timer runs while the pool is not in use. */
+  #schedule(): void {
+    const isBusy = this.#holders.size > 0 && (this.#queue.waiting > 0 || !this.gate.isOpen);
+    const ms = isBusy ? BUSY_TICK_MS : TICK_MS;
+    if (!this.#isInUse || (this.#timer && this.#timer.ms <= ms)) return;
+    clearTimeout(this.#timer?.id);
+    const id = setTimeout(() => {
+      this.#timer = undefined;
+      this.#tick();
+    }, ms);
+    this.#timer = { id, ms };
+  }
+
+  #causeFor(account: string): WaitCause {
+    return this.gate.isOpen ? this.#queue.causeFor(account) : 'no-primary';
+  }
+
+  #pinned(): Partial<Record<PinReason, number>> {
+    const now = performance.now();
+    return tally(this.#holders.values().flatMap((one) => [one.pin(now) ?? []].flat()));
+  }
+
+  #ranOut(account: string): SqlError {
+    this.#counts.waitTimeouts += 1;
+    return waitRanOut(
+      this.#waitTimeoutMs / 1_000,
+      this.#causeFor(account),
+      this.#pinned(),
+      this.gate.trouble,
+    );
+  }
+}
+
+function tally<Key extends string>(keys: Iterable<Key>): Partial<Record<Key, number>> {
+  const counts: Partial<Record<Key, number>> = {};
+  for (const key of keys) counts[key] = (counts[key] ?? 0) + 1;
+  return counts;
+}

@@ -1,0 +1,142 @@
+/**
+ * Who gets a server connection next. A slot is the right to one. The account that holds fewest goes first,
+ * and within an account the client that came first.
+ */
+import type { WaitCause } from '../../api/pooler-report.ts';
+
+export interface Waiter {
+  readonly account: string;
+  readonly since: number;
+  /** A login, or what a driver sends before it cancels a query. */
+  readonly isBrief: boolean;
+}
+
+export interface Slot {
+  readonly account: string;
+  /** Kept for brief work, or no KILL could end the queries that fill the pool. */
+  isReserved: boolean;
+}
+
+interface Account<W> {
+  readonly waiting: Set<W>;
+  held: number;
+}
+
+/** A smaller pool cannot spare a connection. */
+const LEAST_WITH_RESERVE = 5;
+/** An ordinary slot that comes within this time saves a second handover. */
+const RESERVE_AFTER_MS = 100;
+
+export class Queue<W extends Waiter> {
+  readonly #accounts = new Map<string, Account<W>>();
+  readonly #limits = new Map<string, number>();
+  readonly #brief = new Set<W>();
+  /** Slots that nobody holds. */
+  #ordinary: number;
+  #reserved: number;
+  #waiting = 0;
+
+  constructor(size: number) {
+    this.#reserved = size >= LEAST_WITH_RESERVE ? 1 : 0;
+    this.#ordinary = size - this.#reserved;
+  }
+
+  get waiting(): number {
+    return this.#waiting;
+  }
+
+  /** Undefined removes it. */
+  setLimit(account: string, limit: number | undefined): void {
+    if (limit) this.#limits.set(account, limit);
+    else this.#limits.delete(account);
+  }
+
+  hasLimit(account: string): boolean {
+    return this.#limits.has(account);
+  }
+
+  add(waiter: W): void {
+    const account = this.#accounts.get(waiter.account) ?? { waiting: new Set(), held: 0 };
+    this.#accounts.set(waiter.account, account);
+    account.waiting.add(waiter);
+    this.#waiting += 1;
+    if (waiter.isBrief) this.#brief.add(waiter);
+  }
+
+  remove(waiter: W): void {
+    if (this.#accounts.get(waiter.account)?.waiting.delete(waiter)) this.#waiting -= 1;
+    this.#brief.delete(waiter);
+    this.#count(waiter.account, 0);
+  }
+
+  /** Gives out one slot, if there is a free one that somebody may have. */
+  next(now: number): [W, Slot] | undefined {
+    const isReserved = this.#ordinary === 0;
+    if (isReserved && this.#reserved === 0) return undefined;
+    const waiter = isReserved ? this.#firstBrief(now) : this.#fairest();
+    if (!waiter) return undefined;
+    if (isReserved) this.#reserved -= 1;
+    else this.#ordinary -= 1;
+    this.#count(waiter.account, 1);
+    this.remove(waiter);
+    return [waiter, { account: waiter.account, isReserved }];
+  }
+
+  release({ account, isReserved }: Slot): void {
+    if (isReserved) this.#reserved += 1;
+    else this.#ordinary += 1;
+    this.#count(account, -1);
+  }
+
+  /** Trades the reserved slot for an ordinary one. False: none is free. */
+  promote(slot: Slot): boolean {
+    if (this.#ordinary === 0) return false;
+    this.#ordinary -= 1;
+    this.#reserved += 1;
+    slot.isReserved = false;
+    return true;
+  }
+
+  /** How many waiters could use this slot, if it were free. */
+  demandFor({ account: own, isReserved }: Slot): number {
+    const mayUse = (name: string): boolean => name === own || this.#hasRoom(name);
+    let demand = 0;
+    if (isReserved) return Number(this.#brief.values().some(({ account }) => mayUse(account)));
+    for (const [name, { waiting }] of this.#accounts) if (mayUse(name)) demand += waiting.size;
+    return demand;
+  }
+
+  causeFor(account: string): Exclude<WaitCause, 'no-primary'> {
+    return this.#hasRoom(account) ? 'pool-full' : 'account-limit';
+  }
+
+  *waiters(): Generator<W> {
+    for (const { waiting } of this.#accounts.values()) yield* waiting;
+  }
+
+  #fairest(): W | undefined {
+    let best: { readonly first: W; readonly held: number } | undefined;
+    for (const [name, { waiting, held }] of this.#accounts) {
+      const [first] = waiting;
+      if (!first || !this.#hasRoom(name)) continue;
+      if (!best || (held - best.held || first.since - best.first.since) < 0) best = { first, held };
+    }
+    return best?.first;
+  }
+
+  #firstBrief(now: number): W | undefined {
+    const first = this.#brief.values().find(({ account }) => this.#hasRoom(account));
+    return first && now - first.since >= RESERVE_AFTER_MS ? first : undefined;
+  }
+
+  #hasRoom(account: string): boolean {
+    return (this.#accounts.get(account)?.held ?? 0) < (this.#limits.get(account) ?? Number.POSITIVE_INFINITY);
+  }
+
+  #count(name: string, change: number): void {
+    const account = this.#accounts.get(name);
+    if (!account) return;
+    account.held += change;
+    if (account.held === 0 && account.waiting.size === 0) this.#accounts.delete(name);
+  }
+}

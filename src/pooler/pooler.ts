@@ -1,0 +1,118 @@
+/** The pooler of a Mysql: a client gets the result of a direct connection, or an error (docs/design/pooler.md). */
+import { once } from 'node:events';
+import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
+import { setTimeout as pause } from 'node:timers/promises';
+import type { PoolerReport } from '../api/pooler-report.ts';
+import { Primary } from '../doorbell/primary.ts';
+import { Certificates } from './certificates.ts';
+import { Client } from './client.ts';
+import { Commands } from './commands.ts';
+import { OWN_TIMEOUT_MS } from './connections.ts';
+import { tooManyClients } from './errors.ts';
+import { Clients } from './kill.ts';
+import { notifying } from './notify.ts';
+import { Passwords } from './passwords.ts';
+import { Pool } from './pool.ts';
+import { ProtocolError } from './protocol/bytes.ts';
+import { SqlError } from './protocol/replies.ts';
+import { ServerConnection } from './server.ts';
+import { StatementTexts } from './session/texts.ts';
+import type { PoolerSettings } from './settings.ts';
+import { statusServer } from './status.ts';
+import { Closed } from './wire.ts';
+
+export interface Pooler extends AsyncDisposable {
+  readonly sqlPort: number;
+  readonly statusPort: number;
+  report(): PoolerReport;
+  /** Takes the connection of each idle client that is not pinned. */
+  releaseIdle(): Promise<void>;
+  /** Takes no more clients, and resolves when the last one has gone. */
+  drain(): Promise<void>;
+}
+
+const MOST_CLIENTS = 5_000;
+/** MySQL's connect_timeout. The wait for a server connection does not count. */
+const LOGIN_TIMEOUT_MS = 10_000;
+const KEEPALIVE_MS = 30_000;
+/** kube-proxy may still send clients here. */
+const ROUTE_LAG_MS = 5_000;
+/** In this last part of the grace period, clients are closed between their transactions. */
+const LAST_CALL_MS = 10_000;
+/** The new pods have the full share already. */
+const DRAINING_RELEASE_MS = 500;
+const DRAIN_POLL_MS = 20;
+
+export async function startPooler(settings: PoolerSettings, log: (message: string) => void): Promise<Pooler> {
+  const certificates = new Certificates(settings.tlsFolder, log);
+  const pool = new Pool(settings, { dial: dialling(settings), certificates, log });
+  const clients = new Clients(pool.gate);
+  const [passwords, texts] = [new Passwords(), new StatementTexts()];
+  const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
+  const options = { pool, certificates, passwords, texts, loginTimeoutMs, notify: notifying(settings) };
+
+  async function serve(socket: Socket): Promise<void> {
+    const client = clients.add((id) => new Client(id, socket, options));
+    try {
+      if (clients.all.size > MOST_CLIENTS) throw tooManyClients(MOST_CLIENTS);
+      await client.logIn();
+      await new Commands(client, clients, texts).serve();
+      client.close();
+    } catch (error) {
+      const isExpected =
+        [Closed, SqlError, ProtocolError].some((kind) => error instanceof kind) || client.wire.ended;
+      if (!isExpected) log(`a client is disconnected: ${error instanceof Error ? error.stack : error}`);
+      client.fail(error);
+    }
+    clients.delete(client);
+  }
+
+  const report = (): PoolerReport => ({
+    clients: clients.all.size,
+    ...pool.report(),
+    lacksPassword: passwords.lacking,
+  });
+  const sql = createServer({ noDelay: true, keepAlive: true, keepAliveInitialDelay: KEEPALIVE_MS }, serve);
+  const status = statusServer(report);
+  const listen = async (server: Server, port: number): Promise<number> => {
+    await once(server.listen({ port, host: settings.host, backlog: MOST_CLIENTS }), 'listening');
+    return (server.address() as AddressInfo).port;
+  };
+
+  return {
+    // first, as the other one says that it is ready
+    sqlPort: await listen(sql, settings.sqlPort),
+    statusPort: await listen(status, settings.statusPort),
+    report,
+    releaseIdle: () => pool.releaseIdle(),
+    async drain() {
+      const lastCall = performance.now() + Math.max(graceSeconds * 500, graceSeconds * 1_000 - LAST_CALL_MS);
+      pool.releaseAfterMs = DRAINING_RELEASE_MS;
+      await pause(Math.min(ROUTE_LAG_MS, graceSeconds * 500));
+      sql.close();
+      for (; clients.all.size > 0; await pause(DRAIN_POLL_MS))
+        if (performance.now() >= lastCall)
+          for (const client of clients.all.values()) if (client.isBetweenTransactions) client.close();
+    },
+    async [Symbol.asyncDispose]() {
+      for (const client of clients.all.values()) client.wire.destroy();
+      pool.close();
+      status.closeAllConnections();
+      await Promise.all([sql, status].map((server) => new Promise((resolve) => server.close(resolve))));
+    },
+  };
+}
+
+function dialling({ primary: service }: PoolerSettings): () => Promise<ServerConnection> {
+  const primary = new Primary(service);
+  return async () => {
+    const socket = await primary.dial();
+    if (!socket) throw new Closed(`no server greets at ${service.host}`);
+    const server = new ServerConnection(socket.setKeepAlive(true, KEEPALIVE_MS));
+    await server.within(OWN_TIMEOUT_MS, server.readGreeting()).catch((error: unknown) => {
+      server.wire.destroy();
+      throw error;
+    });
+    return server;
+  };
+}

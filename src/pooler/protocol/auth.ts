@@ -1,0 +1,39 @@
+/** The arithmetic of MySQL's password plugins. A password is a latin1 string of its bytes. */
+import { constants, hash, type KeyObject, privateDecrypt } from 'node:crypto';
+import { EMPTY, ProtocolError, Reader, raw, terminated } from './bytes.ts';
+
+export const CACHING_SHA2 = 'caching_sha2_password';
+
+/** What caching_sha2_password sends after its first answer. */
+export const SHA2 = { SEND_KEY: 2, IS_CACHED: 3, SEND_PASSWORD: 4 } as const;
+
+const digest = (algorithm: string, ...parts: Buffer[]): Buffer =>
+  hash(algorithm, Buffer.concat(parts), 'buffer');
+
+const xor = (bytes: Buffer, mask: Buffer): Buffer =>
+  Buffer.from(bytes.map((byte, at) => byte ^ (mask[at % mask.length] ?? 0)));
+
+/** A plugin's first answer. Some send the password itself, so the connection must have TLS. */
+export function answerTo(plugin: string, nonce: Buffer, password: string): Buffer {
+  if (plugin === 'sha256_password' || plugin === 'mysql_clear_password') return terminated(password);
+  if (plugin !== CACHING_SHA2 && plugin !== 'mysql_native_password')
+    throw new ProtocolError(`the authentication plugin ${plugin} is not supported`);
+  if (!password) return EMPTY;
+  const algorithm = plugin === CACHING_SHA2 ? 'sha256' : 'sha1';
+  const once = digest(algorithm, raw(password));
+  const twice = digest(algorithm, once);
+  return xor(
+    once,
+    plugin === CACHING_SHA2 ? digest(algorithm, twice, nonce) : digest(algorithm, nonce, twice),
+  );
+}
+
+/** The password of a client without TLS. Undefined: it has used another key. */
+export function decryptPassword(key: KeyObject, nonce: Buffer, encrypted: Buffer): string | undefined {
+  try {
+    const masked = privateDecrypt({ key, padding: constants.RSA_PKCS1_OAEP_PADDING }, encrypted);
+    return new Reader(xor(masked, nonce)).terminated();
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,103 @@
+/** The commands that the pooler reads or writes. */
+import { int, ProtocolError, Reader, raw } from './bytes.ts';
+import { CLIENT, COM } from './constants.ts';
+import type { Shape } from './response.ts';
+
+/** The commands that have a response and are passed on. Those of replication and clone are not. */
+export const SHAPES: ReadonlyMap<number, Shape> = new Map<number, Shape>([
+  [COM.QUERY, 'result'],
+  [COM.EXECUTE, 'result'],
+  [COM.PREPARE, 'prepared'],
+  [COM.FETCH, 'rows'],
+  [COM.RESET_STATEMENT, 'result'],
+  [COM.INIT_DB, 'result'],
+  [COM.PING, 'result'],
+  [COM.RESET_CONNECTION, 'result'],
+  [COM.FIELD_LIST, 'rows'],
+  [COM.SET_OPTION, 'rows'],
+  [COM.DEBUG, 'rows'],
+  [COM.STATISTICS, 'text'],
+  [COM.REFRESH, 'result'],
+  [COM.PROCESS_INFO, 'result'],
+  [COM.PROCESS_KILL, 'result'],
+]);
+
+export const command = (code: number, text = ''): Buffer => Buffer.concat([int(1, code), raw(text)]);
+
+/** No query attributes, in one set. */
+const NO_ATTRIBUTES = '\x00\x01';
+
+export const queryPayload = (sql: string, capabilities: number): Buffer =>
+  command(COM.QUERY, capabilities & CLIENT.QUERY_ATTRIBUTES ? NO_ATTRIBUTES + sql : sql);
+
+/** The SQL of COM_QUERY. If its attributes cannot be read, all of the payload stands for it. */
+export function sqlIn(payload: Buffer, capabilities: number): string {
+  const start = capabilities & CLIENT.QUERY_ATTRIBUTES ? unlessMalformed(() => afterAttributes(payload)) : 1;
+  return payload.toString('latin1', start ?? 1);
+}
+
+/** Bytes of a binary value by its type. The others begin with their length. */
+const SIZES: Readonly<Record<number, number>> = { 1: 1, 2: 2, 3: 4, 4: 4, 5: 8, 6: 0, 8: 8, 9: 4, 13: 2 };
+
+function afterAttributes(payload: Buffer): number {
+  const reader = new Reader(payload, 1);
+  const count = reader.length();
+  reader.length();
+  if (count === 0) return reader.at;
+  const nulls = reader.bytes(Math.ceil(count / 8));
+  reader.bytes(1);
+  for (const [index, type] of readTypes(reader, count, true).entries())
+    if (!((nulls[index >> 3] ?? 0) & (1 << (index & 7)))) reader.bytes(SIZES[type] ?? reader.length());
+  return reader.at;
+}
+
+function readTypes(reader: Reader, count: number, hasNames: boolean): number[] {
+  const types: number[] = [];
+  while (types.length < count) {
+    types.push(reader.int(2) & 0xff);
+    if (hasNames) reader.counted();
+  }
+  return types;
+}
+
+/** A client sends the types of a statement's parameters only when they change. */
+export interface Binding {
+  /** Of the byte that says whether types follow. */
+  readonly flagAt: number;
+  readonly types: Buffer | undefined;
+}
+
+const HAS_PARAMETER_COUNT = 0x08;
+
+/** Of COM_STMT_EXECUTE. `none`: it has no parameters. Undefined: they cannot be read. */
+export const bindingIn = (
+  payload: Buffer,
+  parameters: number,
+  capabilities: number,
+): Binding | 'none' | undefined =>
+  unlessMalformed(() => {
+    const reader = new Reader(payload, 5);
+    const flags = reader.int(1);
+    reader.bytes(4);
+    const hasNames = (capabilities & CLIENT.QUERY_ATTRIBUTES) !== 0;
+    const count = hasNames && (parameters > 0 || flags & HAS_PARAMETER_COUNT) ? reader.length() : parameters;
+    if (count === 0) return 'none';
+    reader.bytes(Math.ceil(count / 8));
+    const flagAt = reader.at;
+    if (reader.int(1) === 0) return { flagAt, types: undefined };
+    readTypes(reader, count, hasNames);
+    return { flagAt, types: payload.subarray(flagAt + 1, reader.at) };
+  });
+
+export const withTypes = (payload: Buffer, flagAt: number, types: Buffer): Buffer =>
+  Buffer.concat([payload.subarray(0, flagAt), int(1, 1), types, payload.subarray(flagAt + 1)]);
+
+/** The server is the one to refuse a malformed command. */
+function unlessMalformed<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof ProtocolError) return undefined;
+    throw error;
+  }
+}

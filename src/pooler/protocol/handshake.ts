@@ -1,0 +1,147 @@
+/** The packets with which a session begins, in both directions. */
+import { counted, EMPTY, int, ProtocolError, Reader, raw, terminated } from './bytes.ts';
+import { CLIENT, COM, FIRST } from './constants.ts';
+
+const PROTOCOL_VERSION = 10;
+export const NONCE_BYTES = 20;
+/** A login of this size is only the request for TLS. */
+export const TLS_REQUEST_BYTES = 32;
+const MOST_PACKET_BYTES = 2 ** 30;
+
+export interface Greeting {
+  readonly version: string;
+  readonly id: number;
+  readonly nonce: Buffer;
+  readonly capabilities: number;
+  readonly collation: number;
+  readonly status: number;
+  readonly plugin: string;
+}
+
+export interface Login {
+  readonly capabilities: number;
+  readonly collation: number;
+  readonly user: string;
+  /** '' for none. */
+  readonly database: string;
+  /** Pairs of counted names and values. */
+  readonly attributes: Buffer;
+}
+
+/** What an authentication plugin has answered to the nonce. */
+export interface Proof {
+  readonly plugin: string;
+  readonly answer: Buffer;
+}
+
+export function parseGreeting(payload: Buffer): Greeting {
+  const reader = new Reader(payload);
+  if (reader.int(1) !== PROTOCOL_VERSION) throw new ProtocolError('the greeting is not that of MySQL');
+  const [version, id, start] = [reader.terminated(), reader.int(4), reader.bytes(9).subarray(0, 8)];
+  const [low, collation, status, high] = [reader.int(2), reader.int(1), reader.int(2), reader.int(2)];
+  reader.bytes(11);
+  const nonce = Buffer.concat([start, reader.bytes(13)], NONCE_BYTES);
+  return {
+    version,
+    id,
+    nonce,
+    capabilities: low | (high << 16),
+    collation,
+    status,
+    plugin: reader.terminated(),
+  };
+}
+
+export const greetingPayload = (greeting: Greeting): Buffer =>
+  Buffer.concat([
+    int(1, PROTOCOL_VERSION),
+    terminated(greeting.version),
+    int(4, greeting.id),
+    greeting.nonce.subarray(0, 8),
+    int(1, 0),
+    int(2, greeting.capabilities & 0xffff),
+    int(1, greeting.collation),
+    int(2, greeting.status),
+    int(2, greeting.capabilities >>> 16),
+    int(1, NONCE_BYTES + 1),
+    Buffer.alloc(10),
+    greeting.nonce.subarray(8),
+    int(1, 0),
+    terminated(greeting.plugin),
+  ]);
+
+/** `offered`: the capabilities of the greeting. Clients may claim more. */
+export function parseLogin(payload: Buffer, offered: number): [Login, Proof] {
+  const reader = new Reader(payload);
+  const capabilities = reader.int(4) & offered;
+  if (!(capabilities & CLIENT.PROTOCOL_41))
+    throw new ProtocolError('the client speaks a protocol before 4.1');
+  reader.bytes(4);
+  const collation = reader.int(1);
+  reader.bytes(23);
+  const user = reader.terminated();
+  const answer = reader.bytes(capabilities & CLIENT.LENENC_AUTH ? reader.length() : reader.int(1));
+  const database = capabilities & CLIENT.CONNECT_WITH_DB ? reader.terminated() : '';
+  const [plugin, attributes] = pluginAndAttributes(reader, capabilities);
+  return [
+    { capabilities, collation, user, database, attributes },
+    { plugin, answer },
+  ];
+}
+
+/** COM_CHANGE_USER of a client that has logged in as `before`. */
+export function parseChangeUser(payload: Buffer, before: Login): [Login, Proof] {
+  const reader = new Reader(payload, 1);
+  const [user, answer, database] = [reader.terminated(), reader.bytes(reader.int(1)), reader.terminated()];
+  const collation = (reader.isAtEnd ? 0 : reader.int(2)) || before.collation;
+  const [plugin, attributes] = pluginAndAttributes(reader, before.capabilities);
+  return [
+    { ...before, collation, user, database, attributes },
+    { plugin, answer },
+  ];
+}
+
+function pluginAndAttributes(reader: Reader, capabilities: number): [string, Buffer] {
+  const plugin = capabilities & CLIENT.PLUGIN_AUTH ? reader.terminated() : '';
+  const hasAttributes = capabilities & CLIENT.CONNECT_ATTRS && !reader.isAtEnd;
+  // a copy, or each idle client would keep the buffer of its first read
+  return [plugin, hasAttributes ? Buffer.from(reader.counted()) : EMPTY];
+}
+
+export const tlsRequest = ({ capabilities, collation }: Login): Buffer =>
+  Buffer.concat(
+    [int(4, capabilities), int(4, MOST_PACKET_BYTES), int(1, collation & 0xff)],
+    TLS_REQUEST_BYTES,
+  );
+
+export const loginPayload = (login: Login, { plugin, answer }: Proof): Buffer =>
+  Buffer.concat([
+    tlsRequest(login),
+    terminated(login.user),
+    counted(answer),
+    terminated(login.database),
+    terminated(plugin),
+    counted(login.attributes),
+  ]);
+
+export const changeUserPayload = (login: Login, { plugin, answer }: Proof): Buffer =>
+  Buffer.concat([
+    int(1, COM.CHANGE_USER),
+    terminated(login.user),
+    counted(answer),
+    terminated(login.database),
+    int(2, login.collation),
+    terminated(plugin),
+    counted(login.attributes),
+  ]);
+
+export const attribute = (name: string, value: string): Buffer =>
+  Buffer.concat([counted(raw(name)), counted(raw(value))]);
+
+export const authSwitchPayload = (plugin: string, nonce: Buffer): Buffer =>
+  Buffer.concat([int(1, FIRST.EOF), terminated(plugin), nonce, int(1, 0)]);
+
+export function parseAuthSwitch(payload: Buffer): { plugin: string; nonce: Buffer } {
+  const reader = new Reader(payload, 1);
+  return { plugin: reader.terminated(), nonce: Buffer.from(reader.rest().subarray(0, NONCE_BYTES)) };
+}

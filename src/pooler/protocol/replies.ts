@@ -1,0 +1,116 @@
+/** OK and error packets, and rows of text. */
+import { counted, EMPTY, int, Reader, raw } from './bytes.ts';
+import { FIRST, STATUS, TRACKED } from './constants.ts';
+
+/** An error of the server, or one that the pooler sends in its place. */
+export class SqlError extends Error {
+  override readonly name = 'SqlError';
+  readonly errno: number;
+  /** '' in place of a greeting, where no protocol is agreed yet. */
+  readonly state: string;
+
+  constructor(errno: number, state: string, message: string) {
+    super(message);
+    this.errno = errno;
+    this.state = state;
+  }
+
+  get payload(): Buffer {
+    return Buffer.concat([
+      int(1, FIRST.ERROR),
+      int(2, this.errno),
+      raw(this.state && `#${this.state}`),
+      raw(this.message),
+    ]);
+  }
+}
+
+export function parseError(payload: Buffer): SqlError {
+  const reader = new Reader(payload, 1);
+  const errno = reader.int(2);
+  const [, state = '', message = ''] = /^(?:#(.{5}))?(.*)$/s.exec(reader.rest().toString('latin1')) ?? [];
+  return new SqlError(errno, state, message);
+}
+
+/** What a session tracker reports. */
+export interface Change {
+  readonly kind: number;
+  /** The first field of its data: a variable's name, a schema, or a transaction's state. */
+  readonly subject: string;
+  /** Of a variable. */
+  readonly value: string;
+  readonly bytes: Buffer;
+}
+
+/** The end of a result. An EOF packet of the old protocol is one without `changes`. */
+export interface Ending {
+  readonly status: number;
+  readonly warnings: number;
+  readonly changes?: readonly Change[];
+}
+
+export interface Ok extends Ending {
+  readonly changes: readonly Change[];
+  /** Up to the status: the first byte, affected rows and insert id. */
+  readonly head: Buffer;
+  readonly info: Buffer;
+}
+
+/** These trackers have no field with a length before it. */
+const [STATE_CHANGE, GTIDS] = [2, 3];
+
+/** From a connection with CLIENT_SESSION_TRACK. */
+export function parseOk(payload: Buffer): Ok {
+  const reader = new Reader(payload, 1);
+  reader.length();
+  reader.length();
+  const head = payload.subarray(0, reader.at);
+  const [status, warnings] = [reader.int(2), reader.int(2)];
+  const info = reader.isAtEnd ? EMPTY : reader.counted();
+  const changes = status & STATUS.STATE_CHANGED && !reader.isAtEnd ? parseChanges(reader.counted()) : [];
+  return { head, status, warnings, info, changes };
+}
+
+function parseChanges(all: Buffer): Change[] {
+  const changes: Change[] = [];
+  for (const reader = new Reader(all); !reader.isAtEnd; ) {
+    const [from, kind, data] = [reader.at, reader.int(1), reader.counted()];
+    const fields = new Reader(data);
+    const subject = kind === STATE_CHANGE || kind === GTIDS ? '' : fields.counted().toString('latin1');
+    const value = kind === TRACKED.VARIABLE ? fields.counted().toString('latin1') : '';
+    changes.push({ kind, subject, value, bytes: all.subarray(from, reader.at) });
+  }
+  return changes;
+}
+
+export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer {
+  const hasChanges = changes.length > 0;
+  const flags = hasChanges ? status : status & ~STATUS.STATE_CHANGED;
+  return Buffer.concat([
+    head,
+    int(4, warnings * 0x1_0000 + flags),
+    hasChanges || info.length > 0 ? counted(info) : EMPTY,
+    hasChanges ? counted(Buffer.concat(changes.map(({ bytes }) => bytes))) : EMPTY,
+  ]);
+}
+
+/** The answer to a command that affects no row. */
+export const plainOk = (status: number): Buffer =>
+  okPayload({ head: Buffer.alloc(3), status, warnings: 0, info: EMPTY, changes: [] });
+
+export function parseEof(payload: Buffer): Ending {
+  const reader = new Reader(payload, 1);
+  return { warnings: reader.int(2), status: reader.int(2) };
+}
+
+export type Row = readonly (string | null)[];
+
+export function parseRow(payload: Buffer): Row {
+  const row: (string | null)[] = [];
+  for (const reader = new Reader(payload); !reader.isAtEnd; ) {
+    const isNull = payload[reader.at] === FIRST.FILE;
+    if (isNull) reader.bytes(1);
+    row.push(isNull ? null : reader.counted().toString('latin1'));
+  }
+  return row;
+}

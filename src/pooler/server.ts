@@ -1,0 +1,158 @@
+/** One connection to the primary: its login, and the pooler's own commands on it. */
+import type { Socket } from 'node:net';
+import { connect, type SecureContext } from 'node:tls';
+import { answerTo, CACHING_SHA2, SHA2 } from './protocol/auth.ts';
+import { packet, terminated } from './protocol/bytes.ts';
+import { command, queryPayload, SHAPES } from './protocol/commands.ts';
+import { COM, FIRST, ON_EVERY_SERVER } from './protocol/constants.ts';
+import {
+  changeUserPayload,
+  type Greeting,
+  type Login,
+  loginPayload,
+  parseAuthSwitch,
+  parseGreeting,
+  tlsRequest,
+} from './protocol/handshake.ts';
+import { type Ok, parseError, parseOk, parseRow, type Row } from './protocol/replies.ts';
+import { type Listener, Response } from './protocol/response.ts';
+import { Wire } from './wire.ts';
+
+export interface Credentials extends Login {
+  readonly password: string;
+}
+
+export interface Reply {
+  readonly response: Response;
+  readonly rows: readonly Row[];
+  /** As the server has sent it. */
+  readonly bytes: readonly Buffer[];
+}
+
+const MOST_LOGIN_BYTES = 64 * 1024;
+const MOST_AUTH_ROUNDS = 5;
+
+export class ServerConnection {
+  readonly wire: Wire;
+  readonly openedAt: number = performance.now();
+  /** COM_SET_OPTION changes them. */
+  capabilities = 0;
+  greeting: Greeting | undefined;
+  user = '';
+  /** Its server_uuid, where the gate has named one. */
+  uuid: string | undefined;
+  /** Is called when the socket has closed. */
+  onClose: (() => void) | undefined;
+  readonly closed: Promise<void>;
+  #nonce: Buffer = Buffer.alloc(0);
+
+  constructor(socket: Socket) {
+    const closed = Promise.withResolvers<void>();
+    this.closed = closed.promise;
+    this.wire = new Wire(socket, () => {
+      this.onClose?.();
+      closed.resolve();
+    });
+  }
+
+  async readGreeting(): Promise<Greeting> {
+    const payload = await this.wire.read(MOST_LOGIN_BYTES);
+    if (payload[0] === FIRST.ERROR) throw parseError(payload);
+    this.greeting = parseGreeting(payload);
+    this.#nonce = this.greeting.nonce;
+    return this.greeting;
+  }
+
+  /** After the greeting. No password is sent before the server has shown a certificate of the Mysql's CA. */
+  async logIn(credentials: Credentials, secureContext: SecureContext): Promise<Ok> {
+    this.capabilities = (credentials.capabilities | ON_EVERY_SERVER) & (this.greeting?.capabilities ?? 0);
+    const login = { ...credentials, capabilities: this.capabilities };
+    this.wire.send(tlsRequest(login));
+    // a member's certificate need not have the name of the Service
+    const secure = this.wire.secure((socket) =>
+      connect({ socket, secureContext, checkServerIdentity: () => undefined }),
+    );
+    await new Promise((resolve) => secure.once('secureConnect', resolve).once('close', resolve));
+    if (this.wire.ended) throw this.wire.ended;
+    this.wire.send(loginPayload(login, this.#proof(credentials)));
+    return this.#authenticate(credentials);
+  }
+
+  /** Resets the session, and has the server judge the login again. After a refusal the server closes the connection. */
+  changeUser(credentials: Credentials): Promise<Ok> {
+    this.wire.sequence = 0;
+    this.wire.send(changeUserPayload(credentials, this.#proof(credentials)));
+    return this.#authenticate(credentials);
+  }
+
+  query(sql: string): Buffer {
+    return queryPayload(sql, this.capabilities);
+  }
+
+  /** Sends the commands at once. A failed one has its error in its reply, and the others still run. */
+  async run(payloads: readonly Buffer[], listener: Listener = {}): Promise<Reply[]> {
+    this.wire.write(Buffer.concat(payloads.map((payload) => packet(0, payload))));
+    const replies: Reply[] = [];
+    for (const payload of payloads) {
+      const [rows, bytes]: [Row[], Buffer[]] = [[], []];
+      const response = new Response(SHAPES.get(payload[0] ?? 0) ?? 'result', this.capabilities, {
+        ...listener,
+        row: (row) => void rows.push(parseRow(row)),
+      });
+      for (;;) {
+        this.wire.take(response.feed(this.wire.unread, bytes));
+        if (response.isDone) break;
+        await this.wire.more();
+      }
+      replies.push({ response, rows, bytes });
+    }
+    return replies;
+  }
+
+  /** The first row. Throws the server's error. */
+  async row(sql: string): Promise<Row> {
+    const [reply] = await this.run([this.query(sql)]);
+    if (reply?.response.error) throw reply.response.error;
+    return reply?.rows[0] ?? [];
+  }
+
+  /** Gives up the connection if the work takes longer. */
+  async within<Value>(timeoutMs: number, work: Promise<Value>): Promise<Value> {
+    const timer = setTimeout(() => this.wire.destroy(), timeoutMs);
+    try {
+      return await work;
+    } finally {
+      clearTimeout(timer);
+    }
+  }
+
+  /** Between two commands. The server then counts no aborted client. */
+  quit(timeoutMs: number): void {
+    if (this.user) this.wire.write(packet(0, command(COM.QUIT)));
+    this.wire.end(timeoutMs);
+  }
+
+  #proof({ password }: Credentials): { plugin: string; answer: Buffer } {
+    // a server before 8.0 knows no other
+    const plugin = this.greeting?.plugin === 'mysql_native_password' ? this.greeting.plugin : CACHING_SHA2;
+    return { plugin, answer: answerTo(plugin, this.#nonce, password) };
+  }
+
+  async #authenticate({ user, password }: Credentials): Promise<Ok> {
+    this.user = '';
+    for (let round = 0; round < MOST_AUTH_ROUNDS; round += 1) {
+      const payload = await this.wire.read(MOST_LOGIN_BYTES);
+      if (payload[0] === FIRST.ERROR) throw parseError(payload);
+      if (payload[0] === FIRST.OK) {
+        this.user = user;
+        return parseOk(payload);
+      }
+      if (payload[0] === FIRST.EOF) {
+        const { plugin, nonce } = parseAuthSwitch(payload);
+        this.#nonce = nonce;
+        this.wire.send(answerTo(plugin, nonce, password));
+      } else if (payload[1] === SHA2.SEND_PASSWORD) this.wire.send(terminated(password));
+    }
+    throw new Error('the login does not end');
+  }
+}

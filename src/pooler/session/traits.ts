@@ -1,0 +1,123 @@
+/** What the text of a statement tells. It only ever makes the pooler more careful: the probe decides what is shared. */
+import type { PinReason } from '../../api/pooler-report.ts';
+import { tokensOf, unquoted } from '../../mysql/sql/lexer.ts';
+
+/** What a statement can read of the one before it. */
+export type Diagnostic = 'row-count' | 'found-rows' | 'warnings';
+
+export interface Traits {
+  /** Of statements from before this command. */
+  readonly reads: readonly Diagnostic[];
+  readonly pin: PinReason | undefined;
+  /** It may change the session trackers, and its client then sees them as they are. */
+  readonly namesTrackers: boolean;
+  /** It may leave the warnings of an earlier statement in place. */
+  readonly keepsWarnings: boolean;
+  readonly calculatesFoundRows: boolean;
+  readonly maySetSavepoint: boolean;
+  readonly endsTransaction: boolean;
+  readonly isSelect: boolean;
+  readonly isShowWarnings: boolean;
+  /** What a driver sends to set up a connection or to cancel a query. It may use the reserved connection. */
+  readonly isBrief: boolean;
+  readonly kill: { readonly id: number; readonly isQuery: boolean } | undefined;
+}
+
+const LEADING = /^(?:\s+|\/\*(?![!+]).*?\*\/|(?:#|--\s)[^\n]*\n)*/s;
+const CALLED = String.raw`[\s\`"]*(?:\(|/\*|--|#)`;
+const READS: Readonly<Record<Diagnostic, RegExp>> = {
+  'row-count': new RegExp(
+    String.raw`(?<![a-z_])(?:row_count${CALLED}|get\s+(?:current\s+)?diagnostics)`,
+    'i',
+  ),
+  'found-rows': new RegExp(`(?<![a-z_])found_rows${CALLED}`, 'i'),
+  warnings:
+    /(?<![a-z_])(?:show\s+(?:count\s*\(\s*\*\s*\)\s*)?(?:warnings|errors)|get\s+(?:current\s+)?diagnostics)|@\s*(?:(?:session|local)\s*\.\s*)?`?(?:warning|error)_count/i,
+};
+const OWN_ID = new RegExp(
+  `(?<![a-z_])(?:(?:connection_id|ps_current_thread_id)${CALLED}|pseudo_thread_id)`,
+  'i',
+);
+const RESOURCE_GROUP = /set\s+resource\s+group/i;
+const SAVEPOINT = /(?<![a-z_])(?:savepoint|call|execute)\b/i;
+const TRACKERS = /session_track_/i;
+/** One pass tells that a statement has none of the above. */
+const RARE =
+  /row_count|found_rows|diagnostics|warnings|errors|warning_count|error_count|connection_id|thread_id|resource|session_track_/i;
+/** Its body runs later. */
+const STORES_PROGRAM =
+  /^(?:create|alter) (?!table|temporary)(?:\S+ ){0,16}?(?:procedure|function|trigger|event|view) /;
+const KILL = /^kill\s+(query\s+|connection\s+)?'?(\d{1,10})'?\s*(?:;\s*)?$/i;
+
+const NONE: readonly Diagnostic[] = [];
+
+export function traitsOf(sql: string): Traits {
+  const start = sql.replace(LEADING, '');
+  const statements = RARE.test(sql) ? statementsIn(sql) : undefined;
+  const code = statements?.flat().join(' ; ');
+  const kill = KILL.exec(start);
+  return {
+    reads: statements ? [...new Set(statements.flatMap(readsOf))] : NONE,
+    // also in a string that PREPARE runs
+    pin: code === undefined ? undefined : pinIn(/\bprepare /.test(code) ? sql : code),
+    namesTrackers: code !== undefined && TRACKERS.test(code),
+    keepsWarnings: code !== undefined && READS.warnings.test(code),
+    calculatesFoundRows: code?.includes('sql_calc_found_rows') ?? false,
+    maySetSavepoint: SAVEPOINT.test(sql),
+    endsTransaction: /^(?:commit|rollback)(?:\s+work)?\s*(?:;\s*)?$/i.test(start),
+    isSelect: /^select\b/i.test(start),
+    isShowWarnings: /^show\s+warnings\s*(?:;\s*)?$/i.test(start),
+    isBrief: /^(?:kill\s|set\s+[^@\s]|select\s+@@|show\s+(?:variables|collation|warnings))/i.test(start),
+    kill: kill ? { id: Number(kill[2]), isQuery: /query/i.test(kill[1] ?? '') } : undefined,
+  };
+}
+
+/** Adds what the code in a later piece of a long statement tells. */
+export function withPiece(traits: Traits, code: string): Traits {
+  const longer = {
+    ...traits,
+    maySetSavepoint: traits.maySetSavepoint || SAVEPOINT.test(code),
+    endsTransaction: false,
+    isShowWarnings: false,
+    kill: undefined,
+  };
+  if (!RARE.test(code)) return longer;
+  return {
+    ...longer,
+    reads: [...new Set([...traits.reads, ...mentioned(code)])],
+    pin: traits.pin ?? pinIn(code),
+    namesTrackers: traits.namesTrackers || TRACKERS.test(code),
+    keepsWarnings: traits.keepsWarnings || READS.warnings.test(code),
+  };
+}
+
+/**
+ * The statements in lower case, without strings and comments. Where a backslash ends a string depends on
+ * sql_mode and the character set, so there is one list for each reading.
+ */
+function statementsIn(sql: string): string[][] {
+  const plain = (token: string): string =>
+    token[0] === '`' ? unquoted(token) : /^['"]/.test(token) ? "''" : token;
+  return (sql.includes('\\') ? [true, false] : [true]).map((hasEscapes) => {
+    const code = [...tokensOf(sql, hasEscapes)].map(plain).join(' ').toLowerCase();
+    return code.split(' ; ');
+  });
+}
+
+const mentioned = (code: string): Diagnostic[] =>
+  (Object.keys(READS) as Diagnostic[]).filter((one) => READS[one].test(code));
+
+/** Each statement replaces the row count and the warnings, and a SELECT also FOUND_ROWS(). */
+function readsOf(statements: readonly string[]): Diagnostic[] {
+  if (STORES_PROGRAM.test(statements[0] ?? '')) return [];
+  const select = statements.findIndex((one) => one.startsWith('select '));
+  const beforeSelect = statements.slice(0, select < 0 ? undefined : select + 1);
+  const readsFoundRows = beforeSelect.some((one) => READS['found-rows'].test(one));
+  return [...mentioned(statements[0] ?? ''), ...(readsFoundRows ? (['found-rows'] as const) : [])];
+}
+
+function pinIn(code: string): PinReason | undefined {
+  if (OWN_ID.test(code)) return 'connection-id';
+  if (RESOURCE_GROUP.test(code)) return 'role';
+  return TRACKERS.test(code) ? 'system-variable' : undefined;
+}

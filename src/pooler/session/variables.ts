@@ -1,0 +1,86 @@
+/** The system variables that follow a client from one server connection to the next. Any other one pins it. */
+import type { Row } from '../protocol/replies.ts';
+
+const names = (list: string): string[] => list.trim().split(/\s+/);
+
+/** Even if the client never sets them: a login decides some, and drivers remember what they have read. */
+export const ALWAYS_CARRIED: readonly string[] = names(`
+  autocommit character_set_client character_set_results collation_connection net_write_timeout sql_mode time_zone
+  transaction_isolation transaction_read_only wait_timeout`);
+
+/** In the order of their SET: max_join_size changes sql_big_selects. */
+const CARRIED: readonly string[] = [
+  ...ALWAYS_CARRIED,
+  ...names(`
+    auto_increment_increment auto_increment_offset big_tables block_encryption_mode bulk_insert_buffer_size
+    collation_server completion_type cte_max_recursion_depth default_storage_engine default_tmp_storage_engine
+    default_week_format div_precision_increment eq_range_index_dive_limit explain_format explain_json_format_version
+    explicit_defaults_for_timestamp foreign_key_checks group_concat_max_len group_replication_consistency
+    information_schema_stats_expiry innodb_lock_wait_timeout innodb_strict_mode innodb_table_locks interactive_timeout
+    join_buffer_size lc_messages lc_time_names lock_wait_timeout long_query_time max_execution_time max_heap_table_size
+    max_join_size max_sort_length max_sp_recursion_depth net_read_timeout optimizer_prune_level optimizer_search_depth
+    optimizer_switch range_optimizer_max_mem_size read_buffer_size read_rnd_buffer_size sort_buffer_size
+    sql_auto_is_null sql_big_selects sql_buffer_result sql_generate_invisible_primary_key sql_notes
+    sql_quote_show_create sql_require_primary_key sql_safe_updates sql_select_limit sql_warnings tmp_table_size
+    unique_checks windowing_use_high_precision`),
+];
+
+/** A collation implies its character set. The insert id is read anyway, and the server counts statement_id. */
+const STANDS_FOR: Readonly<Record<string, readonly string[]>> = {
+  character_set_connection: ['collation_connection'],
+  character_set_server: ['collation_server'],
+  max_join_size: ['max_join_size', 'sql_big_selects'],
+  identity: [],
+  last_insert_id: [],
+  statement_id: [],
+};
+
+/** What to carry after a tracker has named this variable. Undefined: it cannot be carried. */
+export const carriedFor = (name: string): readonly string[] | undefined =>
+  Object.hasOwn(STANDS_FOR, name) ? STANDS_FOR[name] : CARRIED.includes(name) ? [name] : undefined;
+
+/** No statement is prepared differently for these, and setting them would end or disturb a transaction. */
+export const isOfTransactions = (name: string): boolean =>
+  name === 'autocommit' || name.startsWith('transaction_');
+
+/** What a statement means depends on these. The database is in UTF-8, and '' for none. Values are SQL literals. */
+export interface Context {
+  readonly database: string;
+  readonly variables: ReadonlyMap<string, string>;
+}
+
+export const inOrder = (wanted: Iterable<string>): string[] => {
+  const all = new Set(wanted);
+  return CARRIED.filter((name) => all.has(name));
+};
+
+/** Its result depends on neither character_set_results nor sql_select_limit. */
+export const selectOf = (expressions: readonly string[]): string =>
+  `SELECT ${expressions.map((one) => `CAST(${one} AS BINARY) v`).join(',')} LIMIT 1`;
+
+export const contextColumns = (wanted: readonly string[]): string[] => [
+  'DATABASE()',
+  ...wanted.map((name) => `@@session.${name}`),
+];
+
+/** From the columns above. Undefined: a value has characters that some sql_mode or character set might misread. */
+export function contextIn([database, ...values]: Row, wanted: readonly string[]): Context | undefined {
+  const variables = new Map<string, string>();
+  for (const [index, name] of wanted.entries()) {
+    const value = values[index];
+    if (value === undefined || !/^[\w,=+:/.-]*$/.test(value ?? '')) return undefined;
+    variables.set(name, value === null ? 'NULL' : /^\d+(\.\d+)?$/.test(value) ? value : `'${value}'`);
+  }
+  return { database: database ?? '', variables };
+}
+
+export const assignments = ({ variables }: Context, wanted: Iterable<string> = variables.keys()): string[] =>
+  inOrder(wanted).map((name) => `${name}=${variables.get(name) ?? 'DEFAULT'}`);
+
+/** The variables that a statement of one context would notice in the other. */
+export const differing = (one: Context, other: Context): string[] =>
+  one === other
+    ? []
+    : inOrder([...one.variables.keys(), ...other.variables.keys()]).filter(
+        (name) => !isOfTransactions(name) && one.variables.get(name) !== other.variables.get(name),
+      );
