@@ -127,9 +127,9 @@ describe('the bundles', () => {
     );
   });
 
-  test('hold no library in the agent and the doorbell, whose memory each Mysql pays for', () => {
+  test('hold no library in the agent, the doorbell and the pooler, whose memory each Mysql pays for', () => {
     const inputs = bundles.flatMap(({ name, inputs }) =>
-      ['agent', 'doorbell'].includes(name) ? inputs : [],
+      ['agent', 'doorbell', 'pooler'].includes(name) ? inputs : [],
     );
     assert.deepEqual(
       inputs.filter((path) => path.includes('node_modules/')),

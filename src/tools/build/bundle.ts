@@ -6,8 +6,8 @@ import { writeScripts } from './scripts.ts';
 
 export const FUNCTIONS = ['reconcile', 'archive', 'resync'] as const;
 export type FunctionName = (typeof FUNCTIONS)[number];
-/** What the image holds: the functions, the programs of the Jobs that make and fetch backups and that seed a follower, the doorbell and the member agent. */
-export const PROGRAMS = [...FUNCTIONS, 'backup', 'seed', 'doorbell', 'agent'] as const;
+/** What the image holds: the functions, the programs of the Jobs that make and fetch backups and that seed a follower, the doorbell, the member agent and the pooler. */
+export const PROGRAMS = [...FUNCTIONS, 'backup', 'seed', 'doorbell', 'agent', 'pooler'] as const;
 export type ProgramName = (typeof PROGRAMS)[number];
 
 /**

@@ -8,7 +8,7 @@ import { makePrograms } from './programs.ts';
 
 const HELP = `npm run build
 
-Bundles the functions, the member agent, the doorbell and the programs of Jobs into dist/ (one minified CommonJS file each; beside them what they load on demand,
+Bundles the functions, the member agent, the doorbell, the pooler and the programs of Jobs into dist/ (one minified CommonJS file each; beside them what they load on demand,
 and the pod's scripts), and makes the functions' code caches.`;
 
 async function main(): Promise<void> {

@@ -31,6 +31,7 @@ async function main(): Promise<void> {
     seed: 'functions/seed/main.ts',
     doorbell: 'functions/doorbell/main.ts',
     agent: 'functions/agent/main.ts',
+    pooler: 'functions/pooler/main.ts',
   };
   const [plugin] = await Promise.all([
     pluginPackage(root, project.version),
