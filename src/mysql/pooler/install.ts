@@ -10,7 +10,7 @@ import { quoteText } from '../sql/quote.ts';
 import { CREATE_GATE } from './gate.ts';
 import { grantProbe } from './grant.ts';
 import { CREATE_PROBE } from './probe.ts';
-import { GATE, POOLER_USER, PROBE } from './routines.ts';
+import { POOLER_GRANTS, POOLER_USER, PROBE } from './routines.ts';
 import {
   ACCOUNT_FINGERPRINT,
   type AccountName,
@@ -53,7 +53,7 @@ async function create({ server }: MemberSession, routine: string): Step {
   }));
 }
 
-/** Anew, so that it has nothing but the gate. The rules are those of `account_rules` in scripts/lib/versions.sh. */
+/** Anew, so that it has no other privilege. The rules are those of `account_rules` in scripts/lib/versions.sh. */
 async function createAccount(
   session: MemberSession,
   { password, digest }: NonNullable<PoolerRequest['account']>,
@@ -64,7 +64,7 @@ async function createAccount(
   await server.query(
     `CREATE USER ${name} IDENTIFIED BY ${quoteText(password)} REQUIRE SSL PASSWORD EXPIRE NEVER PASSWORD HISTORY 0 PASSWORD REUSE INTERVAL 0 DAY`,
   );
-  await server.query(`GRANT EXECUTE ON PROCEDURE ${GATE} TO ${name}`);
+  for (const grant of POOLER_GRANTS) await server.query(`GRANT ${grant} TO ${name}`);
   const fingerprint = await server.value(`SELECT ${ACCOUNT_FINGERPRINT}`);
   return void (await record(session, { account: { digest, fingerprint } }));
 }

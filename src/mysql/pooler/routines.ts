@@ -4,7 +4,6 @@
  */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 
-/** May only call the gate. */
 export const POOLER_USER = 'mysql_pooler';
 
 /** Any account may call it. One row (pin): a PinReason, or '' if it finds no state in the caller's session. */
@@ -12,3 +11,9 @@ export const PROBE = `${OWNERS_SCHEMA}.pooler_probe_1`;
 
 /** One row (is_open, server_uuid). is_open is 1 on a primary that serves, unless a planned change is announced. */
 export const GATE = `${OWNERS_SCHEMA}.pooler_gate_1`;
+
+/** All that the pooler's account may do. By the first it finds the session of another pod's client, for a KILL. */
+export const POOLER_GRANTS: readonly string[] = [
+  'SELECT ON performance_schema.session_connect_attrs',
+  `EXECUTE ON PROCEDURE ${GATE}`,
+];
