@@ -33,6 +33,8 @@ export class Response {
   /** Bytes of the current packet that are still to pass, and whether the next packet continues it. */
   #passing = 0;
   #isContinued = false;
+  /** An OK follows the row of OUT parameters, but an old-style EOF behind that row does not say so. */
+  #hasOutParameters = false;
 
   constructor(shape: Shape, capabilities: number, listener: Listener) {
     this.#phase = shape;
@@ -117,6 +119,7 @@ export class Response {
 
   /** The rows of a cursor come only when they are fetched. */
   #afterColumns(ending: Ending): void {
+    this.#hasOutParameters = (ending.status & STATUS.OUT_PARAMETERS) !== 0;
     if (ending.status & STATUS.CURSOR_EXISTS) this.#end(ending);
     else this.#phase = 'rows';
   }
@@ -130,7 +133,8 @@ export class Response {
   #end(ending: Ending): void {
     this.status = ending.status;
     this.warnings = ending.warnings;
-    this.#phase = ending.status & STATUS.MORE_RESULTS ? 'result' : 'done';
+    this.#phase = ending.status & STATUS.MORE_RESULTS || this.#hasOutParameters ? 'result' : 'done';
+    this.#hasOutParameters = false;
     this.#listener.ended?.(ending);
   }
 
