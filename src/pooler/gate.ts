@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { GATE, POOLER_USER } from '../mysql/pooler/routines.ts';
+import { NEVER_WAIT_FOR_GROUP } from '../mysql/sql/preamble.ts';
 import { messageOf } from '../util/message-of.ts';
 import type { Certificates } from './certificates.ts';
 import { isTransient } from './errors.ts';
@@ -137,6 +138,8 @@ export class Gate {
   }
 
   async #poll(server: ServerConnection): Promise<boolean> {
+    // a server without Group Replication refuses this, which `run` does not throw
+    await server.within(ANSWER_TIMEOUT_MS, server.run([server.query(NEVER_WAIT_FOR_GROUP)]));
     this.#server = server;
     let openAt: number | undefined;
     for (; this.#pool.isInUse(); await pause(POLL_MS)) {

@@ -4,20 +4,18 @@ import { IS_TAKING_OVER } from '../group/election.ts';
 import { IS_PRIMARY } from '../group/fence.ts';
 import { JOIN_OR_LEAVE } from '../group/start-stop.ts';
 import { secretLockName } from '../sql/named-lock.ts';
-import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
 import { GATE } from './routines.ts';
 
 /** An expression: the name of the lock that announces a planned change of the primary. */
 export const CHANGE_LOCK: string = secretLockName("'mysql_operator.planned_change'");
 
 /**
- * The server holds back the CALL itself, so the SET helps only a session's later calls. The view cannot be read
- * while the member leaves its group. Under autocommit = OFF, reading the lock's name begins a transaction.
+ * The caller sends NEVER_WAIT_FOR_GROUP first, as the server would hold back the CALL itself. The view cannot be
+ * read while the member leaves its group. Under autocommit = OFF, reading the lock's name begins a transaction.
  */
 export const CREATE_GATE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${GATE}() SQL SECURITY DEFINER
 BEGIN
   DECLARE is_open BOOL DEFAULT FALSE;
-  ${NEVER_WAIT_FOR_GROUP};
   IF IS_FREE_LOCK(${CHANGE_LOCK}) AND NOT EXISTS (${JOIN_OR_LEAVE}) THEN
     SET is_open = ${IS_PRIMARY};
   END IF;
