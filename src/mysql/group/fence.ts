@@ -48,8 +48,10 @@ export async function fenceBeforeStart(session: MemberSession, isToFence: boolea
   }
 }
 
+export const IS_GROUP_PRIMARY =
+  "EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY')";
 /** The member may have been demoted since the decision. */
-export const IS_PRIMARY = `(${IS_STANDALONE} OR EXISTS (SELECT 1 FROM performance_schema.replication_group_members WHERE MEMBER_ID = @@server_uuid AND MEMBER_ROLE = 'PRIMARY'))`;
+export const IS_PRIMARY = `(${IS_STANDALONE} OR ${IS_GROUP_PRIMARY})`;
 
 /** Cut short at any point, the next report shows that the order is still due. */
 export async function fencePrimary(session: MemberSession, readOnly: ReadOnly): Promise<void> {

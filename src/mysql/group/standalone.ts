@@ -7,6 +7,9 @@ import type { MemberSession } from '../sql/member.ts';
 
 /** An expression. scripts/lib/env.sh has the same. */
 export const IS_STANDALONE = "@@global.group_replication_group_seeds <=> 'standalone'";
+/** Slower, but a server without the plugin can parse it. */
+export const IS_STANDALONE_IN_ROUTINE =
+  "EXISTS (SELECT 1 FROM performance_schema.global_variables WHERE VARIABLE_NAME = 'group_replication_group_seeds' AND VARIABLE_VALUE = 'standalone')";
 
 export const isStandalone = async ({ server }: MemberSession): Promise<boolean> =>
   Number((await server.rows(`SELECT ${IS_STANDALONE} AS marked`))[0]?.marked) === 1;

@@ -15,3 +15,7 @@ export const JOIN_OR_LEAVE =
   `SELECT PROCESSLIST_ID AS id, IF(PROCESSLIST_INFO = '${STOP}', 'leave', 'join') AS doing FROM performance_schema.threads` +
   ` WHERE PROCESSLIST_USER IN ${OWN_USERS} AND PROCESSLIST_COMMAND = 'Query'` +
   ` AND (PROCESSLIST_INFO = '${STOP}' OR PROCESSLIST_INFO = '${START}' AND NOT @@global.group_replication_bootstrap_group)`;
+
+/** An expression. */
+export const IS_LEAVING = `EXISTS (SELECT 1 FROM performance_schema.threads
+  WHERE PROCESSLIST_USER IN ${OWN_USERS} AND PROCESSLIST_COMMAND = 'Query' AND PROCESSLIST_INFO = '${STOP}')`;

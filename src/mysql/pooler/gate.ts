@@ -1,8 +1,9 @@
 /** The procedure that tells a pooler whether to send statements to this server (docs/adr/0044). */
 import { OPERATOR_USER } from '../../api/accounts.ts';
 import { IS_TAKING_OVER } from '../group/election.ts';
-import { IS_PRIMARY } from '../group/fence.ts';
-import { JOIN_OR_LEAVE } from '../group/start-stop.ts';
+import { IS_GROUP_PRIMARY } from '../group/fence.ts';
+import { IS_STANDALONE_IN_ROUTINE } from '../group/standalone.ts';
+import { IS_LEAVING } from '../group/start-stop.ts';
 import { secretLockName } from '../sql/named-lock.ts';
 import { GATE } from './routines.ts';
 
@@ -10,17 +11,23 @@ import { GATE } from './routines.ts';
 export const CHANGE_LOCK: string = secretLockName("'mysql_operator.planned_change'");
 
 /**
- * The caller sends NEVER_WAIT_FOR_GROUP first, as the server would hold back the CALL itself. The view cannot be
- * read while the member leaves its group. Under autocommit = OFF, reading the lock's name begins a transaction.
+ * The caller sends NEVER_WAIT_FOR_GROUP first, as the server would hold back the CALL itself. Only a primary that
+ * has taken over is without read_only, so most calls read no view. That cannot be read while the member leaves.
+ * Under autocommit = OFF, reading the lock's name begins a transaction.
+ *
+ * It names no variable of Group Replication: a seed, a restore and an outside replica create it without the plugin.
  */
 export const CREATE_GATE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${GATE}() SQL SECURITY DEFINER
 BEGIN
-  DECLARE is_open BOOL DEFAULT FALSE;
-  IF IS_FREE_LOCK(${CHANGE_LOCK}) AND NOT EXISTS (${JOIN_OR_LEAVE}) THEN
-    SET is_open = ${IS_PRIMARY};
-  END IF;
-  IF is_open AND @@global.super_read_only THEN
-    SET is_open = NOT (${IS_TAKING_OVER});
+  DECLARE is_open BOOL DEFAULT IS_FREE_LOCK(${CHANGE_LOCK});
+  IF is_open AND @@global.read_only THEN
+    IF ${IS_LEAVING} THEN
+      SET is_open = FALSE;
+    ELSEIF ${IS_GROUP_PRIMARY} THEN
+      SET is_open = NOT (${IS_TAKING_OVER});
+    ELSE
+      SET is_open = ${IS_STANDALONE_IN_ROUTINE};
+    END IF;
   END IF;
   COMMIT AND NO CHAIN NO RELEASE;
   SELECT is_open, @@server_uuid AS server_uuid LIMIT 1;
