@@ -8,9 +8,9 @@ import { type Attempt, Handshake, type LoginOptions, moreAuth } from './login.ts
 import type { Pool } from './pool.ts';
 import { SHA2 } from './protocol/auth.ts';
 import { int, ProtocolError } from './protocol/bytes.ts';
-import { CLIENT } from './protocol/constants.ts';
+import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
-import { type Ok, okPayload, SqlError } from './protocol/replies.ts';
+import { type Ok, okPayload, plainOk, SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
 import { Session } from './session/session.ts';
 import type { StatementTexts } from './session/texts.ts';
@@ -105,6 +105,12 @@ export class Client {
     return lease;
   }
 
+  /** For a command that needs no server. */
+  sendOk(): void {
+    const lasting = STATUS.AUTOCOMMIT | STATUS.IN_TRANSACTION | STATUS.NO_BACKSLASH_ESCAPES;
+    this.wire.send(plainOk(this.session.transaction.status & lasting));
+  }
+
   /** Ends the wait for a server connection with this error. */
   interrupt(error: SqlError): void {
     this.#waiting?.abort(error);
@@ -176,12 +182,12 @@ export class Client {
     return [lease, granted.ok];
   }
 
-  /** An idle client gets the server's last words, as after wait_timeout. */
-  #lost(server: ServerConnection): void {
-    const { unread } = server.wire;
-    if (this.lease?.idleSince !== undefined && unread.length > 0) this.wire.write(unread);
-    // a response that is on its way ends by itself
-    if (this.lease?.idleSince !== undefined || this.lease?.isReleasing) this.close();
+  /** A response that is on its way passes first. The server's last words follow, as after wait_timeout. */
+  #lost({ wire }: ServerConnection): void {
+    setImmediate(() => {
+      if (wire.unread.length > 0) this.wire.write(wire.unread);
+      this.close();
+    });
   }
 
   async #wait<Value>(work: (signal: AbortSignal) => Promise<Value>): Promise<Value> {

@@ -1,7 +1,8 @@
 /** The pod's server connections. One counts against the cap from its dial until the server has closed it. */
 import type { Certificates } from './certificates.ts';
-import { isAccountFull } from './errors.ts';
+import { isAccountFull, isTransient } from './errors.ts';
 import type { Gate } from './gate.ts';
+import { ProtocolError } from './protocol/bytes.ts';
 import { ON_EVERY_SERVER } from './protocol/constants.ts';
 import { type Ok, SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
@@ -23,6 +24,8 @@ interface Free {
 export const OWN_TIMEOUT_MS = 30_000;
 /** A free connection keeps a Mysql awake, and counts against its last account's limit. */
 const FREE_MS = 1_000;
+/** Longer than another pod keeps the idle connection of an account that has a limit. */
+const ACCOUNT_FULL_FOR_MS = 2_500;
 /** ER_MUST_CHANGE_PASSWORD */
 const PASSWORD_EXPIRED = 1820;
 
@@ -45,8 +48,16 @@ export class Connections {
     return this.#open.size;
   }
 
-  hasAnyOf(user: string): boolean {
-    return this.#open.values().some((server) => server.user === user && !server.wire.ended);
+  /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
+  judging(user: string): (error: unknown) => boolean {
+    let fullSince: number | undefined;
+    return (error) => {
+      if (!isAccountFull(error))
+        return error instanceof SqlError ? !isTransient(error) : error instanceof ProtocolError;
+      const hasAny = this.#open.values().some((server) => server.user === user && !server.wire.ended);
+      if (fullSince === undefined || hasAny) fullSince = performance.now();
+      return performance.now() - fullSince >= ACCOUNT_FULL_FOR_MS;
+    };
   }
 
   /** For the holder of a slot. Throws the server's refusal. */
@@ -56,7 +67,7 @@ export class Connections {
       if (reused) return await this.#orClose(reused, reused.changeUser(credentials));
     } catch (error) {
       // at its limit, an account counts twice while it changes to itself
-      if (!(error instanceof Closed || (error instanceof SqlError && isAccountFull(error)))) throw error;
+      if (!(error instanceof Closed || isAccountFull(error))) throw error;
       await reused?.closed;
     }
     const server = await this.#dialWithinCap();

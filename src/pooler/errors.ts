@@ -109,5 +109,5 @@ export function waitRanOut(
 export const isTransient = ({ errno }: SqlError): boolean =>
   errno === ERRNO.TOO_MANY_CONNECTIONS || errno === ERRNO.SHUTDOWN || errno === ERRNO.OFFLINE_MODE;
 
-export const isAccountFull = ({ errno }: SqlError): boolean =>
-  errno === ERRNO.USER_LIMIT || errno === ERRNO.TOO_MANY_OF_USER;
+export const isAccountFull = (error: unknown): boolean =>
+  error instanceof SqlError && (error.errno === ERRNO.USER_LIMIT || error.errno === ERRNO.TOO_MANY_OF_USER);

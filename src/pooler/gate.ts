@@ -56,6 +56,7 @@ export class Gate {
   readonly #options: GateOptions;
   readonly #pool: GatedPool;
   #isRunning = false;
+  #loggedAt = Number.NEGATIVE_INFINITY;
   #server: ServerConnection | undefined;
   #turn: Promise<unknown> = Promise.resolve();
 
@@ -83,9 +84,11 @@ export class Gate {
 
   /** A connection has failed. Handovers between the remaining ones go on. */
   failed(error: unknown): void {
-    if (messageOf(error) !== this.trouble)
-      this.#options.log(`no connection to the primary: ${messageOf(error)}`);
     this.trouble = messageOf(error);
+    if (performance.now() - this.#loggedAt >= RETRY_MS) {
+      this.#loggedAt = performance.now();
+      this.#options.log(`no connection to the primary: ${this.trouble}`);
+    }
     if (!this.#server && !this.#pool.hasConnections()) this.#set(false);
   }
 

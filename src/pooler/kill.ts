@@ -5,10 +5,14 @@
 import { randomInt } from 'node:crypto';
 import { CLIENT_ATTRIBUTE, type Client } from './client.ts';
 import { interrupted } from './errors.ts';
+import { attach, exchange } from './exchange.ts';
 import type { Gate } from './gate.ts';
+import type { Head } from './relay.ts';
+import { type Traits, traitsOf } from './session/traits.ts';
 
 /** Above the ids that servers reach, and positive for drivers that read them as signed. */
 const [FIRST_ID, IDS_END] = [2 ** 30, 2 ** 31];
+const KILL = traitsOf('KILL 0');
 
 export class Clients {
   readonly #all = new Map<number, Client>();
@@ -34,8 +38,19 @@ export class Clients {
     this.#all.delete(id);
   }
 
+  async kill(killer: Client, head: Head, { id, isQuery }: NonNullable<Traits['kill']>): Promise<void> {
+    if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
+    const lease = await attach(killer, KILL);
+    const serverId = await this.#serverIdOf(id);
+    // the target may have lost its connection during the wait
+    if (this.#killWithoutServer(killer, id, isQuery)) return killer.sendOk();
+    const payload =
+      serverId === id ? head.payload : lease.server.query(`KILL ${isQuery ? 'QUERY ' : ''}${serverId}`);
+    await exchange(killer, lease, head, payload, KILL);
+  }
+
   /** For a client of this pod and of the same user that has no server session. False: it is no such client. */
-  killWithoutServer(killer: Client, id: number, isQuery: boolean): boolean {
+  #killWithoutServer(killer: Client, id: number, isQuery: boolean): boolean {
     const target = this.#all.get(id);
     if (!target || target === killer || target.lease || target.credentials?.user !== killer.credentials.user)
       return false;
@@ -45,7 +60,7 @@ export class Clients {
   }
 
   /** The id of the client's server session. Any other id stays, and the server answers for it. */
-  async serverIdOf(id: number): Promise<number> {
+  async #serverIdOf(id: number): Promise<number> {
     if (id < FIRST_ID) return id;
     const local = this.#all.get(id);
     if (local) return local.lease?.server.greeting?.id ?? id;

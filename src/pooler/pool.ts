@@ -2,13 +2,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { Connections, type LoggedIn } from './connections.ts';
-import { isAccountFull, isTransient, waitRanOut } from './errors.ts';
+import { isAccountFull, waitRanOut } from './errors.ts';
 import { Gate, type GateOptions } from './gate.ts';
 import { Queue, type Slot, type Waiter } from './pool/queue.ts';
 import { delaysSwitch, type Holding, mustYield, type Need, toRelease } from './pool/release.ts';
-import { ProtocolError } from './protocol/bytes.ts';
 import type { Greeting } from './protocol/handshake.ts';
-import { SqlError } from './protocol/replies.ts';
+import type { SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
 import type { PoolerSettings } from './settings.ts';
 
@@ -32,7 +31,6 @@ const WAIT_TIMEOUT_MS = 120_000;
 const RELEASE_AFTER_MS = 10_000;
 /** Another pod may need the connection of an account that has a limit. */
 const RELEASE_LIMITED_AFTER_MS = 500;
-const ACCOUNT_FULL_FOR_MS = 2_500;
 /** A slot whose login has failed stays taken for this long, so its client turns to the open connections. */
 const COOL_DOWN_MS = 100;
 const [BUSY_TICK_MS, TICK_MS] = [2, 250];
@@ -105,18 +103,20 @@ export class Pool {
   async acquire(credentials: Credentials, isBrief: boolean, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
     const waiter = { account: credentials.user, since, isBrief, deadline: since + this.#waitTimeoutMs };
-    const isFinal = this.#judging(credentials.user);
+    const isFinal = this.#connections.judging(credentials.user);
     for (;;) {
       const slot = await this.#slotFor(waiter, signal);
       try {
-        return { slot, ...(await this.#connections.logIn(credentials, this.gate)) };
+        const loggedIn = await this.#connections.logIn(credentials, this.gate);
+        this.gate.trouble = '';
+        return { slot, ...loggedIn };
       } catch (error) {
         if (isFinal(error)) {
           this.#vacate(slot);
           throw error;
         }
         setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
-        this.gate.failed(error);
+        if (!isAccountFull(error)) this.gate.failed(error);
         if (performance.now() >= waiter.deadline) throw this.#ranOut(waiter.account);
       } finally {
         this.#loggingIn -= 1;
@@ -197,17 +197,6 @@ export class Pool {
 
   get #waitTimeoutMs(): number {
     return this.#settings.waitTimeoutMs ?? WAIT_TIMEOUT_MS;
-  }
-
-  /** Tells a refusal from what may pass. An account at its limit waits while this pod has one of its connections. */
-  #judging(user: string): (error: unknown) => boolean {
-    let fullSince: number | undefined;
-    return (error) => {
-      if (!(error instanceof SqlError)) return error instanceof ProtocolError;
-      if (!isAccountFull(error)) return !isTransient(error);
-      if (fullSince === undefined || this.#connections.hasAnyOf(user)) fullSince = performance.now();
-      return performance.now() - fullSince >= ACCOUNT_FULL_FOR_MS;
-    };
   }
 
   #slotFor(waiter: Omit<Waiting, 'settle'>, signal: AbortSignal): Promise<Slot> {

@@ -6,7 +6,7 @@ import type { PoolerReport } from '../api/pooler-report.ts';
 import { Primary } from '../doorbell/primary.ts';
 import { Certificates } from './certificates.ts';
 import { Client } from './client.ts';
-import { Commands } from './commands.ts';
+import { serveCommands } from './commands.ts';
 import { OWN_TIMEOUT_MS } from './connections.ts';
 import { tooManyClients } from './errors.ts';
 import { Clients } from './kill.ts';
@@ -56,7 +56,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
     try {
       if (clients.all.size > MOST_CLIENTS) throw tooManyClients(MOST_CLIENTS);
       await client.logIn();
-      await new Commands(client, clients, texts).serve();
+      await serveCommands(client, clients);
       client.close();
     } catch (error) {
       const isExpected =

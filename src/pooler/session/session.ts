@@ -1,6 +1,6 @@
 /** All that the pooler knows of a client's session, and whether that may move to another server connection. */
 import type { PinReason } from '../../api/pooler-report.ts';
-import { TRACKED } from '../protocol/constants.ts';
+import { STATUS, TRACKED } from '../protocol/constants.ts';
 import type { Change, Ending, Ok } from '../protocol/replies.ts';
 import type { Listener, Response } from '../protocol/response.ts';
 import { Diagnostics } from './diagnostics.ts';
@@ -21,6 +21,7 @@ export interface Tracking {
 /** A busy client is not probed after each statement, and a missing grant may come. */
 const [PROBE_AGAIN_MS, RETRY_PROBE_MS] = [500, 3_000];
 
+const HAS_BACKSLASH_BYTES = /big5|cp932|gbk|gb18030|sjis/;
 const WRITE_TIMEOUT = 'net_write_timeout';
 const DEFAULT_WRITE_TIMEOUT_SECONDS = 60;
 
@@ -46,6 +47,14 @@ export class Session implements Listener {
   constructor(texts: StatementTexts, seesTrackers: boolean) {
     this.statements = new Statements(texts);
     this.#seesTrackers = seesTrackers;
+  }
+
+  /** Undefined: in its character set, a backslash may be the second byte of a character. */
+  get backslashEscapes(): boolean | undefined {
+    if (this.transaction.status & STATUS.NO_BACKSLASH_ESCAPES) return false;
+    return HAS_BACKSLASH_BYTES.test(this.context.variables.get('character_set_client') ?? '')
+      ? undefined
+      : true;
   }
 
   /** The server gives up a client that reads nothing for this long, but behind a full socket the pooler would not notice. */

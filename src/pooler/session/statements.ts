@@ -34,6 +34,11 @@ export class Statements {
     return this.#ties.size > 0;
   }
 
+  /** The pod has no room for another one. */
+  get isFull(): boolean {
+    return this.#texts.isFull;
+  }
+
   get(id: number): Statement | undefined {
     return this.#all.get(id);
   }

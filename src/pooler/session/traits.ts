@@ -43,7 +43,7 @@ const SAVEPOINT = /(?<![a-z_])(?:savepoint|call|execute)\b/i;
 const TRACKERS = /session_track_/i;
 /** One pass tells that a statement has none of the above. */
 const RARE =
-  /row_count|found_rows|diagnostics|warnings|errors|warning_count|error_count|connection_id|thread_id|resource|session_track_/i;
+  /row_count|found_rows|diagnostics|show\b|(?:warning|error)_count|connection_id[\s`"]*[(/#-]|(?:current|pseudo)_thread_id|resource\s+group|session_track_/i;
 /** Its body runs later. */
 const STORES_PROGRAM =
   /^(?:create|alter) (?!table|temporary)(?:\S+ ){0,16}?(?:procedure|function|trigger|event|view) /;
@@ -51,9 +51,10 @@ const KILL = /^kill\s+(query\s+|connection\s+)?'?(\d{1,10})'?\s*(?:;\s*)?$/i;
 
 const NONE: readonly Diagnostic[] = [];
 
-export function traitsOf(sql: string): Traits {
+/** `backslashEscapes`: undefined where a backslash may also be the second byte of a character. */
+export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
   const start = sql.replace(LEADING, '');
-  const statements = RARE.test(sql) ? statementsIn(sql) : undefined;
+  const statements = RARE.test(sql) ? statementsIn(sql, backslashEscapes) : undefined;
   const code = statements?.flat().join(' ; ');
   const kill = KILL.exec(start);
   return {
@@ -91,14 +92,11 @@ export function withPiece(traits: Traits, code: string): Traits {
   };
 }
 
-/**
- * The statements in lower case, without strings and comments. Where a backslash ends a string depends on
- * sql_mode and the character set, so there is one list for each reading.
- */
-function statementsIn(sql: string): string[][] {
+/** The statements in lower case, without strings and comments. One list for each reading of a backslash. */
+function statementsIn(sql: string, backslashEscapes: boolean | undefined): string[][] {
   const plain = (token: string): string =>
     token[0] === '`' ? unquoted(token) : /^['"]/.test(token) ? "''" : token;
-  return (sql.includes('\\') ? [true, false] : [true]).map((hasEscapes) => {
+  return (backslashEscapes === undefined ? [true, false] : [backslashEscapes]).map((hasEscapes) => {
     const code = [...tokensOf(sql, hasEscapes)].map(plain).join(' ').toLowerCase();
     return code.split(' ; ');
   });

@@ -1,0 +1,90 @@
+/** The commands of the binary protocol. A statement is prepared again on the connection that first needs it. */
+import type { Client } from './client.ts';
+import { notSupported, tooManyStatements, unknownStatement } from './errors.ts';
+import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
+import { prepareAgain, refreshContext } from './handover.ts';
+import type { Lease } from './lease.ts';
+import { int, packet, Reader } from './protocol/bytes.ts';
+import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
+import type { SqlError } from './protocol/replies.ts';
+import { type Head, relayCommand, relayRest } from './relay.ts';
+import type { Statement } from './session/statements.ts';
+import { traitsOf } from './session/traits.ts';
+
+/** How the server names a command in its error about an unknown statement. */
+const HANDLERS: Readonly<Record<number, string>> = {
+  [COM.EXECUTE]: 'mysqld_stmt_execute',
+  [COM.FETCH]: 'mysqld_stmt_fetch',
+  [COM.RESET_STATEMENT]: 'mysqld_stmt_reset',
+};
+
+const idIn = ({ payload }: Head): number => new Reader(payload, 1).int(4);
+
+export async function prepare(client: Client, head: Head): Promise<void> {
+  const { session } = client;
+  if (session.statements.isFull) throw new Refused(tooManyStatements());
+  const sql = head.payload.toString('latin1', 1);
+  const first = traitsOf(sql, session.backslashEscapes);
+  const lease = await attach(client, first);
+  if (session.isContextStale) await refreshContext(lease.server, session);
+  const traits = await sendText(client, lease, head, sql, first);
+  const text = { sql: head.rest > 0 ? undefined : sql, traits };
+  const response = await respond(client, lease, head, {
+    prepared: (id, parameters) => session.statements.add(text, session.context, id, parameters),
+  });
+  session.ran(undefined, response);
+  session.diagnostics.prepared(response, traits);
+}
+
+/** COM_STMT_EXECUTE, FETCH and RESET. */
+export async function useStatement(client: Client, head: Head): Promise<void> {
+  const { statements } = client.session;
+  const [code = 0] = head.payload;
+  const statement = statements.get(idIn(head));
+  if (!statement) throw new Refused(unknownStatement(idIn(head), HANDLERS[code] ?? ''));
+  const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
+  const lease = await attach(client, traits);
+  const error = await putServerId(head, lease, statement);
+  if (error) throw new Refused(error);
+  const payload = traits
+    ? statements.bound(statement, head.payload, client.credentials.capabilities)
+    : head.payload;
+  if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES) {
+    statement.hasSentTypes = false;
+    throw new Refused(notSupported('an execution of over 16 MB must send the types of its parameters'));
+  }
+  statements.answered(statement, code, await exchange(client, lease, head, payload, traits));
+}
+
+/** It has no response, so any refusal ends the session. */
+export async function sendLongData(client: Client, head: Head): Promise<void> {
+  const { statements } = client.session;
+  const statement = statements.get(idIn(head));
+  if (!statement) return relayRest(head, client.wire);
+  const lease = await client.attach({ isBrief: false, mayYield: true });
+  const error = await putServerId(head, lease, statement);
+  if (error) throw error;
+  statements.tie(statement, 'long-data', true);
+  await relayCommand(head, head.payload, client.wire, lease.server.wire);
+}
+
+export async function closeStatement(client: Client, head: Head): Promise<void> {
+  const { statements } = client.session;
+  await client.lease?.claim();
+  const serverId = statements.get(idIn(head))?.serverId;
+  statements.close(idIn(head));
+  if (serverId !== undefined)
+    client.lease?.server.wire.write(packet(0, Buffer.concat([int(1, COM.CLOSE), int(4, serverId)])));
+  await relayRest(head, client.wire);
+}
+
+/** Returns the error if the statement cannot be prepared again. */
+async function putServerId(
+  { payload }: Head,
+  { server, session }: Lease,
+  statement: Statement,
+): Promise<SqlError | undefined> {
+  const error = statement.serverId === undefined ? await prepareAgain(server, session, statement) : undefined;
+  payload.writeUInt32LE(statement.serverId ?? 0, 1);
+  return error;
+}

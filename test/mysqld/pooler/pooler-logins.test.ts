@@ -1,0 +1,238 @@
+/** Logins through the pooler: the real server judges each, and nothing passes from one client to the next. */
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { once } from 'node:events';
+import { cp, writeFile } from 'node:fs/promises';
+import { connect as dial } from 'node:net';
+import { join } from 'node:path';
+import { after, afterEach, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { packet } from '../../../src/pooler/protocol/bytes.ts';
+import { selfSigned } from '../../../src/tools/build/self-signed.ts';
+import { PAIR } from '../../support/pair.ts';
+import fc from '../../support/property.ts';
+import { INSTALLED, noMysqld, without } from '../support/installation.ts';
+import { Bench, HOST, PASSWORD, TLS, until, value } from '../support/pooler-bench.ts';
+
+async function mysql(port: number, ...args: string[]) {
+  const own = ['--no-defaults', '--skip-column-names', `--host=${HOST}`, `--port=${port}`];
+  return (await promisify(execFile)(INSTALLED?.mysql ?? assert.fail(), [...own, ...args])).stdout.trim();
+}
+
+describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.21') }, () => {
+  let bench: Bench;
+  before(async () => {
+    bench = await Bench.create();
+  });
+  afterEach(() => bench.endTest());
+  after(() => bench?.[Symbol.asyncDispose]());
+
+  test('the server refuses a wrong password, an unknown user and a foreign database, and no password is logged', async () => {
+    const pooler = await bench.pooler();
+    for (const tls of [{}, TLS]) {
+      await bench.connect(pooler, tls);
+      await assert.rejects(bench.connect(pooler, { ...tls, password: 'wrong-one' }), { errno: 1045 });
+      await assert.rejects(bench.connect(pooler, { ...tls, password: '' }), { errno: 1045 });
+      await assert.rejects(bench.connect(pooler, { ...tls, user: 'nobody' }), { errno: 1045 });
+      await assert.rejects(bench.connect(pooler, { ...tls, database: 'mysql' }), { errno: 1044 });
+    }
+    const told = [...bench.server.log, JSON.stringify(pooler.report())].join();
+    assert.ok(!told.includes('s3cr') && !told.includes('wrong-one'), told);
+  });
+
+  for (const [change, errno] of [
+    ['ALTER USER gone ACCOUNT LOCK', 3118],
+    ['DROP USER gone', 1045],
+    ["ALTER USER gone IDENTIFIED BY 'another'", 1045],
+  ] as const)
+    test(`after ${change}, neither a pooled session nor a remembered password gets in`, async () => {
+      await bench.server.sql('DROP USER IF EXISTS gone');
+      await bench.account('gone');
+      const pooler = await bench.pooler();
+      const [first, second] = [
+        await bench.connect(pooler, { user: 'gone' }),
+        await bench.connect(pooler, { user: 'gone' }),
+      ];
+      await pooler.releaseIdle();
+      await bench.server.sql(change);
+      await assert.rejects(first.query('SELECT 1'), { errno });
+      await assert.rejects(second.query('SELECT 1'), { errno });
+      await assert.rejects(bench.connect(pooler, { user: 'gone' }), { errno });
+      await until('its clients are disconnected', () => pooler.report().clients === 0);
+    });
+
+  test('a client of the retained password is served beside one of the new', async () => {
+    await bench.account('rotated');
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const old = await bench.connect(pooler, { user: 'rotated' });
+    await bench.server.sql("ALTER USER rotated IDENTIFIED BY 'second' RETAIN CURRENT PASSWORD");
+    const next = await bench.connect(pooler, { user: 'rotated', password: 'second' });
+    assert.deepEqual([await value(old, 'SELECT 1'), await value(next, 'SELECT 2')], [1, 2]);
+  });
+
+  test('REQUIRE SSL and require_secure_transport hold for the client, also with a remembered password', async () => {
+    await bench.account('careful');
+    await bench.server.sql("ALTER USER careful REQUIRE SSL COMMENT 'x REQUIRE NONE y'");
+    const pooler = await bench.pooler();
+    await bench.connect(pooler, { user: 'careful', ...TLS });
+    await assert.rejects(bench.connect(pooler, { user: 'careful' }), {
+      errno: 1045,
+      message: /requires TLS/,
+    });
+    const changing = await bench.connect(pooler);
+    await assert.rejects(changing.changeUser({ user: 'careful', password: PASSWORD }), { errno: 1045 });
+    await bench.server.sql('SET GLOBAL require_secure_transport = ON');
+    try {
+      await assert.rejects(bench.connect(pooler), { errno: 3159 });
+      await bench.connect(pooler, TLS);
+    } finally {
+      await bench.server.sql('SET GLOBAL require_secure_transport = OFF');
+    }
+  });
+
+  test('a client that cannot fetch the public key gets in once the pod knows its password', async () => {
+    const pooler = await bench.pooler();
+    const withoutKey = () =>
+      mysql(pooler.sqlPort, '--user=app', `--password=${PASSWORD}`, '--ssl-mode=DISABLED', '-e', 'SELECT 7');
+    await assert.rejects(withoutKey(), /2061/);
+    await until('the pod asks for it', () => pooler.report().lacksPassword.includes('app'));
+    await bench.connect(pooler, TLS);
+    assert.deepEqual([await withoutKey(), pooler.report().lacksPassword], ['7', []]);
+  });
+
+  test('an expired password can be changed, and allows nothing else', async () => {
+    await bench.account('expired');
+    await bench.server.sql('ALTER USER expired PASSWORD EXPIRE');
+    const pooler = await bench.pooler({ serverConnections: 3, passwordFile: bench.passwordFile });
+    await assert.rejects(bench.connect(pooler, { user: 'expired', ...TLS }), { errno: 1862 });
+    const run = (sql: string) =>
+      mysql(
+        pooler.sqlPort,
+        '--user=expired',
+        `--password=${PASSWORD}`,
+        '--connect-expired-password',
+        '-e',
+        sql,
+      );
+    await assert.rejects(run('SELECT 1'), /1820/);
+    assert.equal(await run("ALTER USER USER() IDENTIFIED BY 'fresh'; SELECT 7"), '7');
+  });
+
+  test('the next client finds no variable, table, lock, role, database or transaction of the last', async () => {
+    await bench.account('other');
+    await bench.server.sql(
+      'CREATE ROLE extra',
+      'GRANT extra TO app, other',
+      'CREATE TABLE shop.left_open (id SERIAL)',
+    );
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const FOUND = `SELECT CONCAT_WS(' ', CURRENT_USER(), CURRENT_ROLE(), @a, DATABASE(), @@time_zone, @@autocommit,
+      LAST_INSERT_ID(), IS_FREE_LOCK('mine'), (SELECT COUNT(*) FROM shop.left_open))`;
+    const leftBehind = [
+      ['SET @a = 1'],
+      ['SET ROLE extra'],
+      [
+        "SET time_zone = '+03:00', autocommit = 0",
+        'INSERT INTO left_open VALUES ()',
+        "DO GET_LOCK('mine', 0)",
+      ],
+      ['CREATE TEMPORARY TABLE left_open AS SELECT 1 AS id'],
+    ];
+    for (const statements of leftBehind)
+      for (const user of ['app', 'other']) {
+        const last = await bench.connect(pooler);
+        for (const statement of statements) await last.query(statement);
+        last.destroy();
+        const next = await bench.connect(pooler, { user, database: '' });
+        assert.equal(await value(next, FOUND), `${user}@% NONE SYSTEM 1 0 1 0`, statements.join());
+        await next.end();
+      }
+  });
+
+  test('a default role does not follow the connection to another account', async () => {
+    for (const name of ['with_role', 'without_role']) await bench.account(name);
+    await bench.server.sql(
+      'CREATE ROLE usual',
+      'GRANT usual TO with_role',
+      'SET DEFAULT ROLE usual TO with_role',
+    );
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const [one, other] = [
+      await bench.connect(pooler, { user: 'with_role' }),
+      await bench.connect(pooler, { user: 'without_role' }),
+    ];
+    for (const _ of [1, 2])
+      assert.deepEqual(
+        [await value(one, 'SELECT CURRENT_ROLE()'), await value(other, 'SELECT CURRENT_ROLE()')],
+        ['`usual`@`%`', 'NONE'],
+      );
+  });
+
+  test('with init_connect, each client has a connection of its own, on which that has run', async () => {
+    await bench.server.sql("SET GLOBAL init_connect = 'SET lock_wait_timeout = 77'");
+    try {
+      const pooler = await bench.pooler();
+      const client = await bench.connect(pooler);
+      await pooler.releaseIdle();
+      assert.deepEqual(pooler.report().pinned, { 'init-connect': 1 });
+      await client.end();
+      assert.equal(await value(await bench.connect(pooler), 'SELECT @@lock_wait_timeout'), 77);
+    } finally {
+      await bench.server.sql("SET GLOBAL init_connect = ''");
+    }
+  });
+
+  test('a new certificate is shown without a restart, and a server of another CA gets no password', async () => {
+    const tlsFolder = join(bench.server.outside.folder, 'renewed');
+    await cp(bench.server.tlsFolder, tlsFolder, { recursive: true });
+    const pooler = await bench.pooler({ tlsFolder, waitTimeoutMs: 3_000 });
+    const first = await bench.connect(pooler, { ssl: { ca: PAIR.authority } });
+    await first.query('BEGIN');
+    const { key, cert } = await selfSigned();
+    await writeFile(join(tlsFolder, 'tls.key'), key);
+    await writeFile(join(tlsFolder, 'tls.crt'), cert);
+    await until('the new certificate', () =>
+      bench.connect(pooler, { ssl: { ca: cert } }).then((client) => client.end().then(() => true)),
+    );
+    await writeFile(join(tlsFolder, 'ca.crt'), cert);
+    await until('the server is refused', () =>
+      bench.connect(pooler, TLS).then(
+        // a pinned session's connection is not used again
+        (client) =>
+          client
+            .query('DO CONNECTION_ID()')
+            .then(() => client.end())
+            .then(() => false),
+        (error) => error.errno === 1040 && /Last error: .*certificate/.test(error.message),
+      ),
+    );
+    assert.equal(await value(first, 'SELECT 1'), 1);
+  });
+
+  test('a login that is too large, too slow or random ends only its own connection', async () => {
+    const pooler = await bench.pooler({ loginTimeoutMs: 300 });
+    const answerTo = async (bytes: Buffer) => {
+      const socket = dial(pooler.sqlPort, HOST).on('error', () => undefined);
+      await once(socket, 'data');
+      const received: Buffer[] = [];
+      socket.on('data', (chunk: Buffer) => received.push(chunk)).write(bytes);
+      await new Promise((resolve) => socket.once('close', resolve));
+      return Buffer.concat(received).toString('latin1');
+    };
+    assert.match(await answerTo(Buffer.from([0xff, 0xff, 0xff, 1])), /more than 16384 bytes/);
+    assert.equal(await answerTo(Buffer.from([40, 0, 0, 1, 0])), '');
+    const random = fc.sample(fc.uint8Array({ minLength: 1, maxLength: 120, size: 'max' }), 200);
+    const answers = await Promise.all(random.map((bytes) => answerTo(packet(1, Buffer.from(bytes)))));
+    assert.deepEqual(
+      answers.filter((answer) => answer[4] === '\0'),
+      [],
+    );
+    assert.deepEqual(
+      bench.server.log.filter((line) => line.includes('disconnected')),
+      [],
+    );
+    const patient = await bench.pooler();
+    assert.equal(await value(await bench.connect(patient), 'SELECT 1'), 1);
+    await until('no client is left', () => pooler.report().clients === 0);
+  });
+});
