@@ -13,7 +13,7 @@ spec:
           image: dev.local/notes:1
           command: [node, src/migrate.ts]
           env:
-            - name: DATABASE_URL # direct, as the pooler loses some session state
+            - name: DATABASE_URL # direct: a migration gains nothing from the pooler
               valueFrom: { secretKeyRef: { name: notes-migrator, key: uri } }
             - name: DATABASE_CA
               valueFrom: { secretKeyRef: { name: notes-migrator, key: ca.crt } }

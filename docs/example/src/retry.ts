@@ -6,8 +6,6 @@ const TRANSIENT: ReadonlySet<unknown> = new Set([
   1053, // the server shuts down, or has not woken
   1213, // deadlock
   1290, // read-only: no longer the primary
-  2003, // the pooler cannot reach the primary
-  2013, // the pooler has lost the primary
   3100, // the member has left its group
   3101, // the group has rolled the transaction back
   4094, // a switchover is under way
