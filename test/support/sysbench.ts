@@ -13,8 +13,13 @@ export const WORKLOADS = {
   readWrite: ['oltp_read_write', '--threads=8'],
 } as const;
 
-export async function sysbench(port: number, rows: number, args: readonly string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)('sysbench', [
+export async function sysbench(
+  port: number,
+  rows: number,
+  args: readonly string[],
+  cwd?: string,
+): Promise<string> {
+  const common = [
     '--mysql-host=127.0.0.1',
     `--mysql-port=${port}`,
     `--mysql-user=${USER}`,
@@ -22,8 +27,8 @@ export async function sysbench(port: number, rows: number, args: readonly string
     `--table-size=${Math.ceil(rows / TABLES)}`,
     // the default distribution keeps to 1 % of the rows, whatever their number
     '--rand-type=uniform',
-    ...args,
-  ]);
+  ];
+  const { stdout } = await promisify(execFile)('sysbench', [...common, ...args], { cwd });
   return stdout;
 }
 
