@@ -1,6 +1,8 @@
+import com.mysql.cj.jdbc.JdbcStatement;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.sql.Statement;
 
 class Hikari {
@@ -11,7 +13,7 @@ class Hikari {
           .formatted(env.get("DB_HOST"), env.get("DB_PORT"), env.get("DB_NAME"), env.get("SETTING")));
       pool.setUsername(env.get("DB_USER"));
       pool.setPassword(env.get("DB_PASSWORD"));
-      if (env.containsKey("TIMEOUTS")) timeouts(pool);
+      if (env.containsKey("ENDLESS")) cancel(pool);
       else steps(pool);
     }
   }
@@ -25,28 +27,25 @@ class Hikari {
       insert(connection, "undone");
       connection.rollback();
       insert(connection, "outer");
-      nested(connection, 0);
-      if (System.getenv("EARLY_SAVEPOINT") != null) nested(connection, 4_000);
+      nested(connection);
+      nested(connection);
     }
     System.out.println("before=" + read(pool, id));
     System.in.read();
     System.out.println("after=" + read(pool, id));
   }
 
-  static void nested(Connection connection, int ms) throws Exception {
+  static void nested(Connection connection) throws Exception {
     var savepoint = connection.setSavepoint();
-    Thread.sleep(ms);
     insert(connection, "undone");
     connection.rollback(savepoint);
     connection.commit();
   }
 
   static long insert(Connection connection, String name) throws Exception {
-    Thread.sleep(100);
     try (var insert = connection.prepareStatement("INSERT INTO item (name) VALUES (?)", Statement.RETURN_GENERATED_KEYS)) {
       insert.setString(1, name);
       insert.executeUpdate();
-      Thread.sleep(100);
       var keys = insert.getGeneratedKeys();
       keys.next();
       return keys.getLong(1);
@@ -62,18 +61,19 @@ class Hikari {
     }
   }
 
-  static void timeouts(HikariDataSource pool) throws SQLException {
+  static void cancel(HikariDataSource pool) throws SQLException {
     try (var connection = pool.getConnection(); var statement = connection.createStatement()) {
-      System.out.println("id=" + connection.unwrap(com.mysql.cj.jdbc.JdbcConnection.class).getId());
-      if (System.getenv("SETTING").isEmpty()) statement.setQueryTimeout(1);
-      long start = System.nanoTime();
+      // HikariCP would close the connection after a timeout
+      var timed = statement.unwrap(JdbcStatement.class);
+      timed.setQueryTimeout(1);
       try {
-        // SLEEP alone would end without an error
-        statement.executeQuery("SELECT 1 FROM (SELECT 1 UNION SELECT 2) two WHERE SLEEP(3)");
-      } catch (SQLException error) {
-        System.out.println("error=" + error.getErrorCode());
+        timed.executeQuery(System.getenv("ENDLESS"));
+      } catch (SQLTimeoutException error) {
+        System.out.println("error=" + error.getMessage());
       }
-      System.out.println("seconds=" + (System.nanoTime() - start) / 1e9);
+      var rows = statement.executeQuery("SELECT 'served'");
+      rows.next();
+      System.out.println("next=" + rows.getString(1));
     }
   }
 }

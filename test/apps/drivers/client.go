@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"io"
 	"os"
-	"time"
 
 	_ "github.com/go-sql-driver/mysql"
 )
@@ -22,10 +21,15 @@ func must[T any](value T, err error) T {
 }
 
 func insert(exec func(string, ...any) (sql.Result, error), name string) int64 {
-	time.Sleep(100 * time.Millisecond)
 	result := must(exec("INSERT INTO item (name) VALUES (?)", name))
-	time.Sleep(100 * time.Millisecond)
 	return must(result.LastInsertId())
+}
+
+func nested(tx *sql.Tx) {
+	must(tx.Exec("SAVEPOINT nested"))
+	insert(tx.Exec, "undone")
+	must(tx.Exec("ROLLBACK TO nested"))
+	check(tx.Commit())
 }
 
 func main() {
@@ -39,10 +43,12 @@ func main() {
 	check(tx.Rollback())
 	tx = must(db.Begin())
 	insert(tx.Exec, "outer")
-	check(tx.Commit())
+	nested(tx)
+	nested(must(db.Begin()))
 
+	byID := must(db.Prepare("SELECT name FROM item WHERE id = ?"))
 	read := func() (name string) {
-		check(db.QueryRow("SELECT name FROM item WHERE id = ?", id).Scan(&name))
+		check(byID.QueryRow(id).Scan(&name))
 		return name
 	}
 	fmt.Println("before=" + read())

@@ -9,23 +9,19 @@ $pdo = new PDO(
 
 function insert(PDO $pdo, string $name): string
 {
-    usleep(100_000);
     $pdo->prepare('INSERT INTO item (name) VALUES (?)')->execute([$name]);
-    usleep(100_000);
     return $pdo->lastInsertId();
 }
 
-function read(PDO $pdo, string $id): string
+function read(PDOStatement $select, string $id): string
 {
-    $select = $pdo->prepare('SELECT name FROM item WHERE id = ?');
     $select->execute([$id]);
     return $select->fetchColumn();
 }
 
-function nested(PDO $pdo, int $seconds = 0): void
+function nested(PDO $pdo): void
 {
     $pdo->exec('SAVEPOINT nested');
-    sleep($seconds);
     insert($pdo, 'undone');
     $pdo->exec('ROLLBACK TO nested');
     $pdo->commit();
@@ -39,10 +35,9 @@ $pdo->rollBack();
 $pdo->beginTransaction();
 insert($pdo, 'outer');
 nested($pdo);
-if (isset($env['EARLY_SAVEPOINT'])) {
-    $pdo->beginTransaction();
-    nested($pdo, 4);
-}
-echo 'before=', read($pdo, $id), "\n";
+$pdo->beginTransaction();
+nested($pdo);
+$select = $pdo->prepare('SELECT name FROM item WHERE id = ?');
+echo 'before=', read($select, $id), "\n";
 fgets(STDIN);
-echo 'after=', read($pdo, $id), "\n";
+echo 'after=', read($select, $id), "\n";

@@ -2,11 +2,7 @@ const { PrismaMariaDb } = require('@prisma/adapter-mariadb');
 const { PrismaClient } = require('@prisma/client');
 const { steps } = require('./steps.cjs');
 
-const { DB_URI, SETTING } = process.env;
-const [query, option] = SETTING.split(' ');
-const client = new PrismaClient({
-  adapter: new PrismaMariaDb(`${DB_URI}?${query}`, option ? { [option]: true } : {}),
-});
+const client = new PrismaClient({ adapter: new PrismaMariaDb(process.env.DB_URI) });
 
 steps({
   client,

@@ -1,15 +1,12 @@
 /** What the clients for Node have in common. */
 const { text } = require('node:stream/consumers');
-const { setTimeout: pause } = require('node:timers/promises');
 
 const UNDO = new Error('undo');
 
 exports.steps = async ({ client, insert, read, transaction }) => {
-  const rollBack = (outside, ms = 100) =>
+  const rollBack = (outside) =>
     transaction(outside, async (inside) => {
-      await pause(ms);
       await insert(inside, 'undone');
-      await pause(100);
       throw UNDO;
     }).catch((error) => {
       if (error !== UNDO) throw error;
@@ -21,7 +18,7 @@ exports.steps = async ({ client, insert, read, transaction }) => {
     await insert(outer, 'outer');
     await rollBack(outer);
   });
-  if (process.env.EARLY_SAVEPOINT) await transaction(client, (outer) => rollBack(outer, 4_000));
+  await transaction(client, rollBack);
   console.log(`before=${await read(id)}`);
   await text(process.stdin);
   console.log(`after=${await read(id)}`);

@@ -1,6 +1,5 @@
 import sys
 from os import environ
-from time import sleep
 
 import django
 import pymysql
@@ -22,10 +21,8 @@ class Item(models.Model):
 
 
 @transaction.atomic
-def roll_back(seconds: float = 0.1) -> None:
-    sleep(seconds)
+def roll_back() -> None:
     Item.objects.create(name="undone")
-    sleep(0.1)
     transaction.set_rollback(True)
 
 
@@ -35,10 +32,9 @@ roll_back()
 with transaction.atomic():
     Item.objects.create(name="outer")
     roll_back()
-if "EARLY_SAVEPOINT" in environ:
-    with transaction.atomic():
-        roll_back(4)
-        Item.objects.count()
+with transaction.atomic():
+    roll_back()
+    Item.objects.count()
 print(f"before={Item.objects.get(id=first).name}", flush=True)
 sys.stdin.read()
 print(f"after={Item.objects.get(id=first).name}")

@@ -1,6 +1,5 @@
 import sys
 from os import environ
-from time import sleep
 
 import pymysql
 
@@ -15,12 +14,13 @@ connection = pymysql.connect(
 cursor = connection.cursor()
 
 
-def insert(name: str) -> int:
+def begin() -> None:
     if connection.get_autocommit():
         connection.begin()
-    sleep(0.1)
+
+
+def insert(name: str) -> int:
     cursor.execute("INSERT INTO item (name) VALUES (%s)", [name])
-    sleep(0.1)
     return cursor.lastrowid
 
 
@@ -29,13 +29,24 @@ def read(key: int) -> str:
     return cursor.fetchone()[0]
 
 
+def nested() -> None:
+    cursor.execute("SAVEPOINT nested")
+    insert("undone")
+    cursor.execute("ROLLBACK TO nested")
+    connection.commit()
+
+
 first = insert("first")
 connection.commit()
 print(f"id={first}")
+begin()
 insert("undone")
 connection.rollback()
+begin()
 insert("outer")
-connection.commit()
+nested()
+begin()
+nested()
 print(f"before={read(first)}", flush=True)
 sys.stdin.read()
 print(f"after={read(first)}")

@@ -1,0 +1,83 @@
+/**
+ * Runs the programs of this folder. Each inserts `first`, rolls back `undone`, and commits `outer`. It rolls back two
+ * nested transactions, of which the second begins before any table. It reads `first` before and after it waits for
+ * the end of stdin. With ENDLESS, knex and Connector/J instead run that statement with a timeout.
+ */
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { requires } from '../../support/requires.ts';
+import { fetched, notFetched, QUICK_JVM } from '../programs.ts';
+
+interface Driver {
+  readonly command: readonly [string, ...string[]];
+  readonly env?: NodeJS.ProcessEnv;
+  readonly skip: string | false;
+}
+
+const source = (file: string) => join(import.meta.dirname, file);
+const node = (file: string): Driver => ({ command: [process.execPath, source(file)], skip: false });
+const python = (file: string): Driver => ({
+  command: ['python3', '-B', source(file)],
+  env: { PYTHONPATH: fetched('django') },
+  skip: notFetched('django'),
+});
+
+export const DRIVERS = {
+  mysql2: node('mysql2.cjs'),
+  knex: node('knex.cjs'),
+  prisma: {
+    ...node('prisma.cjs'),
+    env: { NODE_PATH: fetched('prisma/node_modules') },
+    skip: notFetched('prisma'),
+  },
+  hikari: {
+    command: ['java', ...QUICK_JVM, '-cp', fetched('hikari/*'), source('Hikari.java')],
+    skip: notFetched('hikari'),
+  },
+  go: {
+    command: ['go', 'run', '-C', fetched('go'), source('client.go')],
+    env: { GOMODCACHE: fetched('go/modules'), CGO_ENABLED: '0' },
+    skip: notFetched('go'),
+  },
+  pymysql: python('with_pymysql.py'),
+  django: python('with_django.py'),
+  pdo: {
+    command: ['php', '-d', 'display_errors=stderr', source('pdo.php')],
+    skip: requires('php', '--ri', 'pdo_mysql'),
+  },
+} satisfies Record<string, Driver>;
+export type Name = keyof typeof DRIVERS;
+
+/** Returns the `key=value` lines that the program printed. */
+export async function runDriver(
+  name: Name,
+  uri: URL,
+  env: NodeJS.ProcessEnv = {},
+  whileIdle?: () => Promise<void>,
+): Promise<Record<string, string | undefined>> {
+  const driver: Driver = DRIVERS[name];
+  const running = promisify(execFile)(driver.command[0], driver.command.slice(1), {
+    timeout: 180_000,
+    env: {
+      ...process.env,
+      ...driver.env,
+      SETTING: '',
+      ...env,
+      DB_URI: uri.href,
+      DB_HOST: uri.hostname,
+      DB_PORT: uri.port,
+      DB_USER: uri.username,
+      DB_PASSWORD: decodeURIComponent(uri.password),
+      DB_NAME: uri.pathname.slice(1),
+    },
+  });
+  const idle = new Promise<void>((resolve) =>
+    running.child.stdout?.on('data', (text: string) => text.includes('before=') && resolve()),
+  );
+  await Promise.race([running, idle.then(whileIdle)]).finally(() =>
+    running.child.stdin?.on('error', () => undefined).end(),
+  );
+  const lines = (await running).stdout.matchAll(/^(\w+)=(.*)$/gm);
+  return Object.fromEntries([...lines].map(([, key = '', value]) => [key, value]));
+}
