@@ -1,0 +1,206 @@
+/** Draws programs: the scenes of four clients, interleaved so that no step waits for a pool of two. */
+import { Random } from '../../../support/random.ts';
+import { CAPABILITY, type Capability } from './answer.ts';
+import type { Driver, Login } from './client.ts';
+import { OBJECT_SCENES } from './objects.ts';
+import { PREPARED_SCENES } from './prepared.ts';
+import { RESULT_SCENES } from './results.ts';
+import { type Draw, type Line, type Scene, SESSION } from './scene.ts';
+import { ACCOUNTS, CLIENTS, databasesOf } from './schema.ts';
+import { changeUser, close, connect, inBinary, query, RESET, refusable, type Step } from './steps.ts';
+import { TRANSACTION_SCENES } from './transactions.ts';
+import { VARIABLE_SCENES } from './variables.ts';
+
+export const POOL_SIZE = 2;
+const SCENES_IN_PROGRAM = 30;
+/** latin1_swedish_ci, utf8mb3_general_ci, utf8mb4_general_ci, utf8mb4_unicode_ci, utf8mb4_0900_ai_ci. */
+const COLLATIONS = [8, 33, 45, 224, 255];
+const CAPABILITIES = Object.keys(CAPABILITY) as Capability[];
+/** A server connection has these whatever its client has. */
+const OF_THE_CLIENT: readonly Capability[] = ['tls', 'sessionTrack'];
+
+const SCENES = [
+  ...TRANSACTION_SCENES,
+  ...OBJECT_SCENES,
+  ...VARIABLE_SCENES,
+  ...RESULT_SCENES,
+  ...PREPARED_SCENES,
+];
+const PROTOCOLS = ['text', 'binary'] as const;
+
+interface Card {
+  readonly scene: Scene;
+  readonly protocol: (typeof PROTOCOLS)[number];
+}
+const DECK: readonly Card[] = SCENES.flatMap((scene) => PROTOCOLS.map((protocol) => ({ scene, protocol })));
+const nameOf = ({ scene, protocol }: Card): string => `${scene.kind} (${protocol})`;
+
+/** What a run must have drawn with forced handovers. */
+export const KINDS: readonly string[] = [
+  ...DECK.map(nameOf),
+  ...CAPABILITIES.flatMap((name) => [`with ${name}`, `without ${name}`]),
+];
+
+export interface Turn {
+  readonly client: number;
+  readonly kind: string;
+  readonly step: Step;
+  /** Whether a handover may follow. */
+  readonly isInterruptible: boolean;
+  /** Whether the client may have lost its connection since its scene began. */
+  readonly wasInterrupted: boolean;
+  /** How many clients may be pinned afterwards, and whether this one may. */
+  readonly mostPinned: number;
+  readonly mayBePinned: boolean;
+}
+
+export interface Program {
+  readonly number: number;
+  /** Otherwise, clients lose their connections only to each other. */
+  readonly forcesHandovers: boolean;
+  readonly turns: readonly Turn[];
+  readonly kinds: ReadonlySet<string>;
+}
+
+/** Endless. Programs with forced handovers go through all kinds before they repeat one, and so do the others. */
+export function* programs(seed: number): Generator<Program> {
+  const random = new Random(seed);
+  const [forced, natural] = [cards(random), cards(random)];
+  for (let number = 1; ; number++) {
+    const forcesHandovers = number % 4 !== 0;
+    const deck = forcesHandovers ? forced : natural;
+    const hand = Array.from({ length: SCENES_IN_PROGRAM }, () => deck.next().value);
+    yield { number, forcesHandovers, ...new Author(random, forcesHandovers).write(hand) };
+  }
+}
+
+function* cards(random: Random): Generator<Card, never> {
+  for (;;) for (const left = [...DECK]; left.length > 0; ) yield* left.splice(random.below(left.length), 1);
+}
+
+interface Playing {
+  readonly card: Card;
+  readonly steps: Step[];
+  /** The number of the turn at which it began. */
+  readonly since: number;
+}
+
+class Author {
+  readonly #random: Random;
+  readonly #forcesHandovers: boolean;
+  readonly #turns: Turn[] = [];
+  readonly #kinds = new Set<string>();
+  readonly #playing = new Map<number, Playing>();
+  readonly #connected = new Set<number>();
+  /** Most clients of a program have these, as only clients with the same ones inherit each other's connections. */
+  readonly #usual: readonly Capability[];
+  #names = 0;
+
+  constructor(random: Random, forcesHandovers: boolean) {
+    [this.#random, this.#forcesHandovers] = [random, forcesHandovers];
+    this.#usual = CAPABILITIES.filter(() => random.chance(0.5));
+  }
+
+  write(hand: readonly Card[]): Pick<Program, 'turns' | 'kinds'> {
+    for (const card of hand) {
+      if (card.scene.isAlone) this.#finishAll();
+      const client = this.#advanceUntilFree();
+      this.#playing.set(client, { card, steps: this.#stepsOf(client, card), since: this.#turns.length });
+      this.#kinds.add(nameOf(card));
+      do this.#advance(client);
+      while ((card.scene.isAlone || card.scene.isUninterrupted) && this.#playing.has(client));
+    }
+    this.#finishAll();
+    return { turns: this.#turns, kinds: this.#kinds };
+  }
+
+  get #pinned(): number[] {
+    return [...this.#playing].flatMap(([client, { card }]) => (card.scene.pinned ? [client] : []));
+  }
+
+  /** One of those that would get a connection. */
+  #next(among: readonly number[]): number {
+    return this.#random.pick(this.#pinned.length < POOL_SIZE ? among : this.#pinned);
+  }
+
+  #advanceUntilFree(): number {
+    for (;;) {
+      const client = this.#next(CLIENTS);
+      if (!this.#playing.has(client)) return client;
+      this.#advance(client);
+    }
+  }
+
+  #finishAll(): void {
+    while (this.#playing.size > 0) this.#advance(this.#next([...this.#playing.keys()]));
+  }
+
+  #advance(client: number): void {
+    const playing = this.#playing.get(client);
+    const step = playing?.steps.shift();
+    if (!playing || !step) return;
+    const { card, steps, since } = playing;
+    if (steps.length === 0) this.#playing.delete(client);
+    const interrupts = (turn: Turn): boolean =>
+      turn.client !== client || (this.#forcesHandovers && turn.isInterruptible);
+    this.#turns.push({
+      client,
+      kind: nameOf(card),
+      step,
+      isInterruptible: !card.scene.isUninterrupted || steps.length === 0,
+      wasInterrupted: this.#turns.slice(since).some(interrupts),
+      mostPinned: this.#pinned.length,
+      mayBePinned: this.#pinned.includes(client),
+    });
+  }
+
+  #stepsOf(client: number, { scene, protocol }: Card): Step[] {
+    const draw = this.#draw(client);
+    const { driver, login, pick } = this.#draw(client);
+    const first = this.#connected.has(client) ? [] : [this.#connect(driver, login)];
+    this.#connected.add(client);
+    const steps = scene.lines(draw).flatMap((line) => this.#inProtocol(line, protocol));
+    if (scene.pinned !== 'to-a-reset' && scene.pinned !== 'to-a-login') return [...first, ...steps];
+    const endings = [
+      connect(driver, login),
+      changeUser(login),
+      ...(scene.pinned === 'to-a-reset' ? [RESET] : []),
+    ];
+    return [...first, ...steps, pick(...endings), query(SESSION)];
+  }
+
+  #connect(driver: Driver, login: Login): Step {
+    for (const name of CAPABILITIES)
+      this.#kinds.add(`${driver.capabilities.includes(name) ? 'with' : 'without'} ${name}`);
+    return connect(driver, login);
+  }
+
+  #inProtocol(line: Line, protocol: Card['protocol']): Step[] {
+    if (typeof line !== 'string' && 'run' in line) return [line];
+    const { sql, refusal } = typeof line === 'string' ? { sql: line, refusal: undefined } : line;
+    if (protocol === 'text') return [refusable(refusal, query(sql))];
+    const name = `s${++this.#names}`;
+    const steps = inBinary(name, sql).map((step) => refusable(refusal, step));
+    return this.#random.chance(0.2) ? [...steps, close(name)] : steps;
+  }
+
+  #draw(client: number): Draw {
+    const random = this.#random;
+    const [own, spare] = databasesOf(client);
+    const isOwn = random.chance(0.15);
+    const capabilities = CAPABILITIES.filter((name) =>
+      isOwn || OF_THE_CLIENT.includes(name) ? random.chance(0.5) : this.#usual.includes(name),
+    );
+    const name = `n${++this.#names}`;
+    const hasTag = capabilities.includes('queryAttributes') && random.chance(0.5);
+    return {
+      own,
+      spare,
+      name,
+      n: 1 + random.below(99),
+      driver: { capabilities, tag: hasTag ? name : undefined },
+      login: { ...random.pick(ACCOUNTS), database: own, collation: random.pick(COLLATIONS) },
+      pick: (...choices) => random.pick(choices),
+    };
+  }
+}

@@ -1,0 +1,99 @@
+/**
+ * A scene is what one client does with one kind of session state. The other clients' steps come between its own.
+ *
+ * No scene has the known silent differences:
+ * - a routine that begins by reading its caller's ROW_COUNT(), FOUND_ROWS() or warnings
+ * - CONNECTION_ID() inside a routine
+ * - the ids of the greeting and of prepared statements
+ * - the session's status counters
+ * - the values of the session_track_* variables, and what the trackers announce beyond a direct connection's
+ * - the name of the former account's role, which some versions keep after COM_CHANGE_USER
+ * - the text of the error for an account with REQUIRE SSL
+ * - client certificates and accounts for one host, as the server sees the pooler
+ */
+import type { Driver, Login } from './client.ts';
+import type { Sql, Step } from './steps.ts';
+
+/** What a scene may vary. */
+export interface Draw {
+  /** The client's databases. It is in `own` between scenes. */
+  readonly own: string;
+  readonly spare: string;
+  /** No other scene of the program has it. */
+  readonly name: string;
+  /** From 1 to 99. */
+  readonly n: number;
+  /** New ones, for a further login. */
+  readonly driver: Driver;
+  readonly login: Login;
+  readonly pick: <T>(...choices: readonly T[]) => T;
+}
+
+export type Line = Sql | Step;
+
+export interface Scene {
+  readonly kind: string;
+  readonly lines: (draw: Draw) => readonly Line[];
+  /**
+   * Until when the client may be pinned: the scene's last line, or a reset or a login that the program adds.
+   * A reset may be a login too. Undefined: it must share after every step.
+   */
+  readonly pinned?: 'to-the-end' | 'to-a-reset' | 'to-a-login';
+  /** It would block other clients, or needs both connections. */
+  readonly isAlone?: boolean;
+  /** Neither a handover nor another client comes between its steps, so the pooler may refuse none. */
+  readonly isUninterrupted?: boolean;
+}
+
+export const scenes = (
+  traits: Omit<Scene, 'kind' | 'lines'>,
+  byKind: Readonly<Record<string, Scene['lines']>>,
+): Scene[] => Object.entries(byKind).map(([kind, lines]) => ({ ...traits, kind, lines }));
+
+/** One kind for each way to make the same state. */
+export const ways = (
+  state: string,
+  byWay: Readonly<Record<string, Scene['lines']>>,
+  after: Scene['lines'],
+): Record<string, Scene['lines']> =>
+  Object.fromEntries(
+    Object.entries(byWay).map(([way, lines]) => [
+      `${state} ${way}`,
+      (draw) => [...lines(draw), ...after(draw)],
+    ]),
+  );
+
+export const INSERT = "INSERT INTO t (v, s) VALUES (1, 'é')";
+export const ROWS = 'SELECT * FROM t ORDER BY id DESC LIMIT 4';
+export const COUNT = 'SELECT COUNT(*) FROM t';
+export const IDS = 'SELECT LAST_INSERT_ID(), @@last_insert_id, @@identity';
+export const FAILS = 'SELECT * FROM missing';
+
+const VARIABLES = [
+  'autocommit',
+  'auto_increment_increment',
+  'character_set_client',
+  'character_set_database',
+  'character_set_results',
+  'collation_connection',
+  'completion_type',
+  'div_precision_increment',
+  'foreign_key_checks',
+  'group_concat_max_len',
+  'innodb_lock_wait_timeout',
+  'lc_messages',
+  'lc_time_names',
+  'max_error_count',
+  'max_execution_time',
+  'sort_buffer_size',
+  'sql_mode',
+  'sql_safe_updates',
+  'sql_select_limit',
+  'time_zone',
+  'transaction_isolation',
+  'transaction_read_only',
+  'unique_checks',
+  'wait_timeout',
+];
+/** Shows state that was lost, and state that came from another client. */
+export const SESSION = `SELECT CURRENT_USER(), CURRENT_ROLE(), DATABASE(), LAST_INSERT_ID(), HEX('é'), ${VARIABLES.map((name) => `@@${name}`).join(', ')} LIMIT 1`;

@@ -1,0 +1,101 @@
+/** The accounts, tables and routines of both servers. Each client writes to databases of its own, so that none waits for another. */
+import type { PooledServer } from '../../support/pooler.ts';
+
+export const CLIENTS = [0, 1, 2, 3] as const;
+export const ACCOUNTS = [
+  { user: 'alice', password: 'first secret' },
+  { user: 'bob', password: 'zweites Paßwort that is longer than a nonce' },
+] as const;
+export const TLS_ONLY = { user: 'carol', password: 'third secret' } as const;
+
+/** Both have a table `t`, with different columns. */
+export const databasesOf = (client: number): readonly [string, string] => [`own${client}`, `spare${client}`];
+
+const DATABASES = CLIENTS.flatMap(databasesOf);
+const COLUMNS = 'id INT AUTO_INCREMENT PRIMARY KEY, v INT, s VARCHAR(20)';
+const TRIGGERS = {
+  sets_variable: 'SET @a = NEW.v',
+  selects_into: 'SELECT NEW.v INTO @a',
+  takes_lock: 'DO GET_LOCK(NEW.s, 30)',
+  sets_zone: "SET time_zone = '+07:00'",
+  logs: 'INSERT INTO log (v) VALUES (LAST_INSERT_ID())',
+  makes_temporary: 'CREATE TEMPORARY TABLE IF NOT EXISTS scratch AS SELECT 3 AS v',
+  warns: "SIGNAL SQLSTATE '01000' SET MESSAGE_TEXT = 'from a trigger'",
+};
+/** Clients only insert into these. */
+const SHARED = ['log', ...Object.keys(TRIGGERS).map((name) => `on_insert_${name}`)];
+export const TABLES = [...DATABASES.map((name) => `${name}.t`), ...SHARED.map((name) => `lib.${name}`)];
+
+/** Each is the procedure `p_NAME` and the function `f_NAME`, with the parameter x. */
+const BODIES = {
+  set_variable: 'SET @a = x',
+  select_into: 'SELECT x INTO @a',
+  assign: 'DO @a := x',
+  lock: 'DO GET_LOCK(x, 30)',
+  temporary: 'CREATE TEMPORARY TABLE scratch (v INT)',
+  temporary_select: 'CREATE TEMPORARY TABLE scratch AS SELECT x AS v',
+  zone: 'SET time_zone = x',
+  mode: 'SET sql_mode = x',
+  unlisted: 'SET sort_buffer_size = 65536',
+  timestamp: 'SET timestamp = 1234567890',
+  insert: 'INSERT INTO log (s) VALUES (x)',
+  last_id: 'DO LAST_INSERT_ID(x)',
+  warn: "SIGNAL SQLSTATE '01000' SET MESSAGE_TEXT = x",
+  zone_then_fail: "SET time_zone = x; SIGNAL SQLSTATE '45000'",
+  variable_then_fail: "SET @a = x; SIGNAL SQLSTATE '45000'",
+  insert_then_fail: "INSERT INTO log (s) VALUES (x); SIGNAL SQLSTATE '45000'",
+  untracked_zone: "SET session_track_system_variables = ''; SET time_zone = x",
+};
+const PROCEDURES = [
+  'p_out (OUT a INT) SET a = 5',
+  'p_inout (INOUT a INT, OUT b TEXT) SELECT a + 1, @@time_zone INTO a, b',
+  'p_results () BEGIN SELECT 1; SELECT 1 / 0, LAST_INSERT_ID(); END',
+  'p_begin () START TRANSACTION',
+  "p_begin_then_fail () BEGIN START TRANSACTION; SIGNAL SQLSTATE '45000'; END",
+  'p_savepoint () SAVEPOINT a',
+  'p_no_autocommit () SET autocommit = 0',
+  'p_read_only () SET TRANSACTION READ ONLY',
+  'p_role () SQL SECURITY INVOKER SET ROLE extra',
+  "p_prepare () PREPARE named FROM 'SELECT 42'",
+  "p_dynamic () BEGIN PREPARE own FROM 'SET time_zone = ''+09:00'''; EXECUTE own; DEALLOCATE PREPARE own; END",
+  'p_own_counts () BEGIN INSERT INTO log (v) VALUES (1), (2); SELECT ROW_COUNT(); SELECT FOUND_ROWS(); END',
+];
+
+export async function createSchema(server: PooledServer): Promise<void> {
+  await server.sql(
+    "INSTALL COMPONENT 'file://component_query_attributes'",
+    ...[...DATABASES, 'lib', 'guarded'].map((name) => `CREATE DATABASE ${name}`),
+    ...TABLES.map((name) => `CREATE TABLE ${name} (${COLUMNS}${name.startsWith('spare') ? ', d DATE' : ''})`),
+    'USE lib',
+    'CREATE TABLE clock (latest DATETIME(6))',
+    'INSERT INTO clock VALUES (NULL)',
+    'CREATE TABLE guarded.t (v INT)',
+    ...Object.entries(TRIGGERS).map(
+      ([name, body]) => `CREATE TRIGGER ${name} BEFORE INSERT ON on_insert_${name} FOR EACH ROW ${body}`,
+    ),
+    ...Object.entries(BODIES).flatMap(([name, body]) => [
+      `CREATE PROCEDURE p_${name} (x VARCHAR(64)) BEGIN ${body}; END`,
+      `CREATE FUNCTION f_${name} (x VARCHAR(64)) RETURNS INT BEGIN ${body}; RETURN 1; END`,
+    ]),
+    ...PROCEDURES.map((procedure) => `CREATE PROCEDURE ${procedure}`),
+    'CREATE ROLE extra, usual',
+    'GRANT SELECT ON guarded.* TO extra',
+  );
+  const grants = [
+    ...[...DATABASES, 'lib'].map((name) => `ALL ON ${name}.*`),
+    'ALL ON `spare%_2`.*',
+    'RELOAD, BACKUP_ADMIN, SESSION_VARIABLES_ADMIN ON *.*',
+    'extra, usual',
+  ];
+  for (const { user, password } of [...ACCOUNTS, TLS_ONLY]) await server.account(user, password, grants);
+  await server.sql(
+    `SET DEFAULT ROLE usual TO ${ACCOUNTS[1].user}`,
+    `ALTER USER ${TLS_ONLY.user} REQUIRE SSL`,
+  );
+}
+
+/** Before each program, so that it can run alone. */
+export const REFILL = [
+  ...TABLES.map((name) => `TRUNCATE ${name}`),
+  ...DATABASES.map((name) => `INSERT INTO ${name}.t (v, s) VALUES (1, '${name}'), (2, 'é'), (3, NULL)`),
+];

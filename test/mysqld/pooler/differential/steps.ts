@@ -1,0 +1,178 @@
+/** The steps of which programs are made. Each runs once directly and once through the pooler. */
+import assert from 'node:assert/strict';
+import { eventually } from '../../../support/eventually.ts';
+import type { Answer } from './answer.ts';
+import { Client, COM, type Driver, type Execution, type Login } from './client.ts';
+import { int, terminated } from './wire.ts';
+
+/** One client of a program, on one side. */
+export interface Seat {
+  readonly port: number;
+  readonly isDirect: boolean;
+  /** Root, always connected directly. */
+  readonly root: Client;
+  client?: Client;
+}
+
+export type Outcome = Pick<Answer, 'lines' | 'tracked'>;
+
+export interface Step {
+  readonly label: string;
+  readonly run: (seat: Seat) => Promise<Outcome>;
+  /** Why the pooler may answer with error 1235 instead. */
+  readonly refusal?: Refusal | undefined;
+}
+export type Refusal = 'diagnostics' | 'no-database';
+
+/** A statement for which the program chooses the protocol. */
+export type Sql = string | { readonly sql: string; readonly refusal: Refusal };
+
+const NOTHING: Outcome = { lines: [], tracked: [] };
+/** No server has given out this id. */
+const UNKNOWN_STATEMENT = 0x7fff_fff0;
+const NOT_PREPARABLE = 'error 1295 ';
+
+const clientOf = (seat: Seat): Client => seat.client ?? assert.fail('the client has not connected');
+const step = (label: string, run: (client: Client, seat: Seat) => Promise<Outcome>): Step => ({
+  label,
+  run: (seat) => run(clientOf(seat), seat),
+});
+const idOf = (client: Client, name: string): number => client.statements.get(name) ?? UNKNOWN_STATEMENT;
+
+/** Statement ids differ, and errors name them. */
+async function withoutId(answer: Promise<Answer>): Promise<Outcome> {
+  const { lines, tracked } = await answer;
+  return { tracked, lines: lines.map((line) => line.replace(/^(error (?:1243|1421) .*)\(\d+\)/, '$1(id)')) };
+}
+
+/** Marks a statement that reads what the one before has left in the diagnostics area. */
+export const diagnostic = (sql: string): Sql => ({ sql, refusal: 'diagnostics' });
+export const refusable = (refusal: Refusal | undefined, of: Step): Step => ({ ...of, refusal });
+
+/** For a login that the pooler refuses in its own words. The error's number and SQL state still count. */
+export const withoutText = ({ label, run }: Step): Step => ({
+  label,
+  run: async (seat) => {
+    const { lines, tracked } = await run(seat);
+    return { tracked, lines: lines.map((line) => line.replace(/^(error \d+ \S+) .*/, '$1')) };
+  },
+});
+
+export const query = (sql: string): Step => step(sql, (client) => client.query(sql));
+export const asRoot = (sql: string): Step => ({ label: `root: ${sql}`, run: ({ root }) => root.query(sql) });
+
+export const prepare = (name: string, sql: string): Step =>
+  step(`prepare ${name}: ${sql}`, async (client) => {
+    const answer = client.send(COM.STMT_PREPARE, Buffer.from(sql));
+    const id = await answer.prepared();
+    if (id !== undefined) client.statements.set(name, id);
+    return answer;
+  });
+
+export const execute = (name: string, execution: Execution = {}): Step =>
+  step(`execute ${name} ${JSON.stringify(execution)}`, (client) =>
+    withoutId(client.execute(idOf(client, name), execution)),
+  );
+
+export const close = (name: string): Step =>
+  step(`close ${name}`, async (client) => client.send(COM.STMT_CLOSE, int(idOf(client, name), 4)));
+
+/** As a driver that prepares everything: it sends as text what the server cannot prepare. */
+export function inBinary(name: string, sql: string): Step[] {
+  const [preparing, texts] = [prepare(name, sql), new WeakSet<Client>()];
+  return [
+    step(preparing.label, async (client, seat) => {
+      const outcome = await preparing.run(seat);
+      if (outcome.lines[0]?.startsWith(NOT_PREPARABLE)) texts.add(client);
+      return outcome;
+    }),
+    step(`execute ${name}`, async (client, seat) => {
+      if (texts.has(client)) return client.query(sql);
+      return client.statements.has(name) ? execute(name).run(seat) : NOTHING;
+    }),
+  ];
+}
+
+export const fetchRows = (name: string, count: number): Step =>
+  step(`fetch ${count} of ${name}`, (client) =>
+    withoutId(client.send(COM.STMT_FETCH, int(idOf(client, name), 4), int(count, 4)).rows()),
+  );
+
+export const longData = (name: string, data: string): Step =>
+  step(`long data for ${name}: ${data}`, async (client) =>
+    client.send(COM.STMT_SEND_LONG_DATA, int(idOf(client, name), 4), int(0, 2), Buffer.from(data)),
+  );
+
+export const resetStatement = (name: string): Step =>
+  step(`COM_STMT_RESET ${name}`, (client) =>
+    withoutId(client.send(COM.STMT_RESET, int(idOf(client, name), 4)).results()),
+  );
+
+export const PING = step('COM_PING', (client) => client.send(COM.PING).results());
+export const RESET = step('COM_RESET_CONNECTION', (client) => client.send(COM.RESET_CONNECTION).results());
+
+export const initDb = (database: string): Step =>
+  step(`COM_INIT_DB ${database}`, (client) => client.send(COM.INIT_DB, Buffer.from(database)).results());
+
+export const fieldList = (table: string): Step =>
+  step(`COM_FIELD_LIST ${table}`, (client) => client.send(COM.FIELD_LIST, terminated(table)).rows());
+
+/** 0 allows several statements in a query, and 1 forbids them. */
+export const setOption = (option: number): Step =>
+  step(`COM_SET_OPTION ${option}`, (client) => client.send(COM.SET_OPTION, int(option, 2)).rows());
+
+export const changeUser = (login: Login): Step =>
+  step(`COM_CHANGE_USER ${JSON.stringify(login)}`, async (client, { isDirect }) => {
+    const answer = await client.changeUser(login);
+    // some versions keep the name of the former account's role, and the pooler must not
+    if (isDirect) await client.query('SET ROLE DEFAULT');
+    return answer;
+  });
+
+/** Ends the connection before, if there is one. */
+export const connect = (driver: Driver, login: Login): Step => ({
+  label: `connect ${JSON.stringify({ ...login, ...driver })}`,
+  run: async (seat) => {
+    await seat.client?.quit();
+    seat.client = new Client(seat.port, driver);
+    return seat.client.logIn(login);
+  },
+});
+
+/** Has root end the client's session on the server, by the id that CONNECTION_ID() gives. */
+export const KILLED = step('root: KILL its CONNECTION_ID()', async (client, { root }) => {
+  const { lines } = await client.query("SELECT CONCAT('id=', CONNECTION_ID()) LIMIT 1");
+  const outcome = await root.query(
+    `KILL ${/id=(\d+)/.exec(`${lines.filter((line) => /^row/.test(line))}`)?.[1]}`,
+  );
+  await client.wire.closed();
+  return outcome;
+});
+
+/** A driver's query timeout: a second connection kills the statement, by the id of the first one's greeting. */
+export const timedOut = (login: Login): Step =>
+  step('a statement that KILL QUERY ends', async (client, { port, root }) => {
+    const sql = 'SELECT SLEEP(50) LIMIT 1';
+    const second = new Client(port, { capabilities: ['tls'] });
+    await second.logIn(login);
+    const kill = async (): Promise<Answer> => {
+      const running = `SELECT 1 FROM information_schema.PROCESSLIST WHERE INFO = '${sql}' AND STATE = 'User sleep'`;
+      await eventually('it runs', 30, async () => (await root.query(running)).lines.includes('row %011'));
+      return second.query(`KILL QUERY ${client.id}`);
+    };
+    const answers = await Promise.all([client.query(sql), kill()]).finally(() => second.quit());
+    return { lines: answers.flatMap(({ lines }) => lines), tracked: [] };
+  });
+
+/** With no handover in between. */
+export const atOnce = (...steps: readonly Step[]): Step => ({
+  label: steps.map(({ label }) => label).join(', and at once '),
+  run: async (seat) => {
+    const outcomes: Outcome[] = [];
+    for (const { run } of steps) outcomes.push(await run(seat));
+    return {
+      lines: outcomes.flatMap(({ lines }) => lines),
+      tracked: outcomes.flatMap(({ tracked }) => tracked),
+    };
+  },
+});

@@ -1,0 +1,143 @@
+/** The client's side of MySQL's packets. It shares no code with the pooler, so that a fault there cannot cancel out. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
+import { PAIR } from '../../../support/pair.ts';
+
+const HOST = '127.0.0.1';
+/** Longer than any wait that a program may cause, so that a hang fails with its program. */
+const SILENCE_MS = 60_000;
+
+export class ConnectionLost extends Error {
+  override readonly name = 'ConnectionLost';
+}
+
+/** Packets below 16 MB. */
+export class Wire {
+  #socket: Socket;
+  #received = Buffer.alloc(0);
+  #sequence = 0;
+  #isClosed = false;
+  #wake = (): void => undefined;
+
+  constructor(port: number) {
+    this.#socket = this.#listenTo(connect({ host: HOST, port, noDelay: true }));
+  }
+
+  #listenTo(socket: Socket): Socket {
+    return socket
+      .on('error', () => undefined)
+      .on('data', (chunk: Buffer) => {
+        this.#received = Buffer.concat([this.#received, chunk]);
+        this.#wake();
+      })
+      .on('close', () => {
+        this.#isClosed = true;
+        this.#wake();
+      });
+  }
+
+  async startTls(): Promise<void> {
+    const socket = this.#socket.removeAllListeners('data');
+    this.#socket = this.#listenTo(connectTls({ socket, host: HOST, ca: PAIR.authority }));
+    await once(this.#socket, 'secureConnect');
+  }
+
+  /** Begins an exchange. */
+  command(code: number, ...parts: readonly Buffer[]): void {
+    this.#sequence = 0;
+    this.write(int(code, 1), ...parts);
+  }
+
+  write(...parts: readonly Buffer[]): void {
+    const payload = Buffer.concat(parts);
+    this.#socket.write(Buffer.concat([int(payload.length, 3), int(this.#sequence++ & 255, 1), payload]));
+  }
+
+  async read(): Promise<Buffer> {
+    while (this.#received.length < 4 || this.#received.length < 4 + this.#received.readUIntLE(0, 3)) {
+      if (this.#isClosed) throw new ConnectionLost();
+      await this.#arrival();
+    }
+    const packet = this.#received.subarray(0, 4 + this.#received.readUIntLE(0, 3));
+    this.#received = this.#received.subarray(packet.length);
+    assert.equal(packet[3], this.#sequence++ & 255, `a packet is out of order: ${printable(packet)}`);
+    return packet.subarray(4);
+  }
+
+  #arrival(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      const timer = setTimeout(() => reject(new Error(`no answer in ${SILENCE_MS} ms`)), SILENCE_MS);
+      this.#wake = () => resolve(clearTimeout(timer));
+    });
+  }
+
+  /** Waits until the other side has hung up. */
+  async closed(): Promise<void> {
+    while (!this.#isClosed) await this.#arrival();
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+}
+
+export function int(value: number, bytes: number): Buffer {
+  const buffer = Buffer.alloc(8);
+  buffer.writeBigInt64LE(BigInt(value));
+  return buffer.subarray(0, bytes);
+}
+
+export const terminated = (text: string): Buffer => Buffer.from(`${text}\0`);
+
+/** A length-encoded string below 64 KiB. */
+export function sized(value: string | Buffer): Buffer {
+  const bytes = Buffer.from(value);
+  const length = bytes.length < 251 ? [int(bytes.length, 1)] : [int(252, 1), int(bytes.length, 2)];
+  return Buffer.concat([...length, bytes]);
+}
+
+/** Loses nothing, so that equal text means equal bytes. */
+export const printable = (bytes: Buffer): string =>
+  bytes.toString('latin1').replace(/[^ -$&-~]/g, (byte) => `%${Buffer.from(byte, 'latin1').toString('hex')}`);
+
+/** Reads the fields of a packet in turn. */
+export class Fields {
+  #rest: Buffer;
+
+  constructor(packet: Buffer) {
+    this.#rest = packet;
+  }
+
+  get rest(): Buffer {
+    return this.#rest;
+  }
+
+  bytes(count: number): Buffer {
+    assert.ok(count <= this.#rest.length, `a packet ends early: ${printable(this.#rest)}`);
+    const bytes = this.#rest.subarray(0, count);
+    this.#rest = this.#rest.subarray(count);
+    return bytes;
+  }
+
+  int(bytes: number): number {
+    return this.bytes(bytes).readUIntLE(0, bytes);
+  }
+
+  lengthEncoded(): bigint {
+    const first = this.int(1);
+    if (first === 254) return this.bytes(8).readBigUInt64LE();
+    return BigInt(first < 251 ? first : this.int(first - 250));
+  }
+
+  sized(): Buffer {
+    return this.bytes(Number(this.lengthEncoded()));
+  }
+
+  terminated(): string {
+    return this.bytes(this.#rest.indexOf(0) + 1)
+      .subarray(0, -1)
+      .toString();
+  }
+}
