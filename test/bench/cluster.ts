@@ -19,7 +19,7 @@ import { costOfChanges } from './changes.ts';
 import { costOfKill } from './kill.ts';
 import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
-import { POOLER_PARTS } from './pooler/parts.ts';
+import { POOLER_PARTS, playPooler } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep, costOfWake } from './sleep.ts';
 import { costOfDatabases } from './tenant-databases.ts';
@@ -38,9 +38,13 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
   --only wake         only that wait, for three members
   --only kill         only how long writes are away when the primary's mysqld is killed
-  --only pooler-load  only sysbench, 2,000 clients and a burst of 20 function pods through spec.pooler; needs sysbench on CLUSTER_NODE
+  --only pooler-load  only these four through spec.pooler, on one Mysql; or name one. A missed goal fails the run:
+    pooler-logins       500 clients that connect within 5 s
+    pooler-idle         2,000 mostly idle clients with prepared statements, and the pods' memory; needs CLUSTER_NODE
+    pooler-throughput   --rounds turns of sysbench, pooled and direct; needs sysbench and openssl on CLUSTER_NODE
+    pooler-burst        a function that goes from 0 to 20 pods
   --only pooler-changes
-                      only what its clients see of --rounds switchovers and a rolling update
+                      only what 50 busy clients of it see of --rounds switchovers and a rolling update
   --only pooler-sleep only whether idle pools behind it let a Mysql sleep; needs Java on CLUSTER_NODE, and test/env/apps.sh hikari
   --pooler-image NAME unused: poolers run in the operator's image
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
@@ -56,6 +60,7 @@ into the namespace ${NAMESPACE} and leaves it there.
   --minutes N         (20)
   --memory SIZE       the members' limit under the workload (1Gi)
   --tables N          of the workload (2000)
+  --pooled            these five reach the primary through spec.pooler
   --only pairs        only how long writes wait after two faults that overlap, under the workload: the named pairs, then --rounds drawn
                       ones; needs four nodes, --s3-image and CLUSTER_POWER
   --seed TEXT         from which they and the workload are drawn (1)
@@ -99,9 +104,17 @@ const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promis
   ['kill', costOfKill],
   ['databases', costOfDatabases],
   ['changes', costOfChanges],
-  ...Object.entries(POOLER_PARTS),
 ]);
-const PARTS = ['rest', 'backup', ...WAITS.keys(), 'agent', 'pairs', 'workload', ...WORKLOAD_PARTS];
+const PARTS = [
+  'rest',
+  'backup',
+  ...WAITS.keys(),
+  ...POOLER_PARTS,
+  'agent',
+  'pairs',
+  'workload',
+  ...WORKLOAD_PARTS,
+];
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -111,6 +124,7 @@ const OPTIONS = {
   minutes: { type: 'string', default: '20' },
   memory: { type: 'string', default: '1Gi' },
   tables: { type: 'string', default: '2000' },
+  pooled: { type: 'boolean', default: false },
   pair: { type: 'string', multiple: true },
   only: { type: 'string' },
   from: { type: 'string', default: RELEASED },
@@ -159,7 +173,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       log: join(dumps, 'function.log'),
       dumps,
     });
-    const played = await playWorkload(parts, { ...workload, minutes, rounds, tell });
+    const played = await playWorkload(parts, { ...workload, isPooled: values.pooled, minutes, rounds, tell });
     return conclude(
       values,
       played,
@@ -177,6 +191,17 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
       summaryOf(played),
       played.flatMap((round) => round.failures),
     );
+  }
+  if (values.only && POOLER_PARTS.includes(values.only)) {
+    const dumps = join(work, 'pooler');
+    process.env.CLUSTER_SUITE = JSON.stringify({
+      image,
+      mysqlImage,
+      log: join(dumps, 'function.log'),
+      dumps,
+    });
+    const { figures, missed } = await playPooler(values.only, rounds, tell);
+    return conclude(values, figures, JSON.stringify(figures, undefined, 2), missed);
   }
   const waits = WAITS.get(values.only ?? '');
   if (values.only === 'backup' || waits) {

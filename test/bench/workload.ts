@@ -24,6 +24,7 @@ import {
 import { specFor, type Workload, type WorkloadOptions } from '../workload/workload.ts';
 
 interface Options extends WorkloadOptions {
+  readonly isPooled: boolean;
   readonly minutes: number;
   readonly rounds: number;
   readonly tell: (text: string) => void;
@@ -78,10 +79,10 @@ export const WORKLOAD_PARTS = Object.keys(PARTS);
 type Round = Omit<Result, 'timeline'> & { readonly part: string };
 
 export async function playWorkload(names: readonly string[], options: Options): Promise<Round[]> {
-  const { seed, memory, tables, tell } = options;
+  const { seed, memory, tables, isPooled, tell } = options;
   tell(`timelines and logs go to ${suite().dumps}`);
   return await inLoggedNamespace(tell, async (at, cleanup) => {
-    await at.apply(realMysql('m', specFor(memory)));
+    await at.apply(realMysql('m', { ...specFor(memory), ...(isPooled && { pooler: {} }) }));
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(`${suite().mysqlImage} at ${memory}: ${await workload.start(tables)}`);
     const rounds: Round[] = [];

@@ -1,4 +1,4 @@
-/** The application in a pod, behind the real Services of the Mysql `m`. */
+/** The application in a pod, behind the real Services of the Mysql `m`, and behind its pooler if it has one. */
 import { clientPod } from '../e2e/support/client-pod.ts';
 import type { E2eTest } from '../e2e/support/e2e.ts';
 import { routesItself } from '../e2e/support/members.ts';
@@ -6,7 +6,8 @@ import { PROGRAM } from './remote.ts';
 import { SECRET, Workload } from './workload.ts';
 
 export async function clusterWorkload(at: E2eTest, seed: string): Promise<Workload> {
-  await at.until('m', 'Healthy', 300);
+  const { spec } = await at.until('m', 'Healthy', 300);
+  if (spec.pooler) await at.kubectl('wait', 'mysql/m', '--for=condition=PoolerReady', '--timeout=280s');
   const [run] = await Promise.all([
     clientPod(at, PROGRAM, { name: 'shop', secret: SECRET }),
     routesItself(at, 'm'),

@@ -1,18 +1,17 @@
 import com.zaxxer.hikari.HikariDataSource;
 
-/** A pool is left open between two queries. Arguments: URL, user, password, seconds, name of the case. */
+/** A pool is left open between two queries. Arguments: URL, user, password, seconds. */
 public class IdlePool {
   public static void main(String[] args) throws Exception {
     try (var pool = new HikariDataSource()) {
       pool.setJdbcUrl(args[0]);
       pool.setUsername(args[1]);
       pool.setPassword(args[2]);
-      if (args[4].endsWith("without-keepalive")) pool.setKeepaliveTime(0);
       query(pool);
       Thread.sleep(1000 * Long.parseLong(args[3]));
       long began = System.currentTimeMillis();
       query(pool);
-      System.out.println("{\"queryMs\":" + (System.currentTimeMillis() - began) + "}");
+      System.out.println("{\"queriedAt\":" + began + ",\"queryMs\":" + (System.currentTimeMillis() - began) + "}");
     }
   }
 

@@ -1,4 +1,4 @@
-/** spec.pooler with the real Router, and a real Knative Service as its client. */
+/** spec.pooler with a real Knative Service as its client. */
 import assert from 'node:assert/strict';
 import { e2eTest } from '../support/e2e.ts';
 import { eventually, kubectlWith } from '../support/kubectl.ts';

@@ -10,7 +10,7 @@ interface Tool {
 }
 
 /** Seconds that a command may take. */
-const DEADLINE = 180;
+const DEADLINE = 300;
 
 /** `variable` holds the command's first words; the arguments are appended. */
 function tool(variable: string): Tool {
@@ -21,7 +21,7 @@ function tool(variable: string): Tool {
       new Promise((resolve, reject) => {
         const script = `${command} "$@"`;
         execFile('sh', ['-c', script, 'sh', ...args], { timeout: DEADLINE * 1_000 }, (error, out, err) =>
-          error ? reject(new Error(`${variable} ${args.join(' ')}: ${err || error.message}`)) : resolve(out),
+          error ? reject(new Error(`${variable} ${args.join(' ')}: ${err || out || error.message}`)) : resolve(out),
         );
       }),
   };

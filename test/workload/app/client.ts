@@ -9,6 +9,8 @@ export const errnoOf = (error: unknown): number => Number((error as { errno?: nu
 /** The server, or the account, has no connection left. */
 export const isFull = (error: unknown): boolean => [1040, 1203, 1226].includes(errnoOf(error));
 
+export const isTimeout = (error: unknown): boolean => (error as { code?: string }).code === 'ETIMEDOUT';
+
 export class Client implements Disposable {
   serverId = 0;
   isOpen = true;

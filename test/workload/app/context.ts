@@ -7,6 +7,8 @@ export interface Context {
   /** Of the primary Service and the read Service, with the login of a database's owner. */
   readonly uri: string;
   readonly readUri: string;
+  /** `uri` is that of the pooler, where a client waits instead of being refused. */
+  readonly isPooled: boolean;
   readonly seed: string;
   readonly emit: (event: AppEvent) => void;
   readonly nextId: () => number;

@@ -7,11 +7,12 @@ import { Application } from './application.ts';
 
 const MAX_LIFETIME_MS = 2 * 3_600_000;
 
-const { uri = '', 'read-uri': readUri = '' } = process.env;
+const { uri = '', 'read-uri': readUri = '', 'pooler-uri': poolerUri } = process.env;
 const emit = (line: object) => console.log(JSON.stringify(line));
 let lastId = 0;
 const application = new Application({
-  uri,
+  uri: poolerUri ?? uri,
+  isPooled: poolerUri !== undefined,
   readUri,
   seed: process.argv[2] ?? '',
   emit,

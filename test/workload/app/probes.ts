@@ -1,5 +1,5 @@
 /** Heartbeats: written through the primary Service, and looked for through the read Service. */
-import { Client, isFull, pooled } from './client.ts';
+import { Client, isFull, isTimeout, pooled } from './client.ts';
 import { type Context, repeat } from './context.ts';
 import type { Storm } from './storm.ts';
 
@@ -7,8 +7,10 @@ const WRITE_PAUSE_MS = 100;
 const READ_PAUSE_MS = 300;
 
 export function startProbes(context: Context, storm: Storm): void {
-  const { uri, readUri, emit, nextId } = context;
+  const { uri, readUri, isPooled, emit, nextId } = context;
   const isCrowdedOut = (error: unknown) => storm.isOn && isFull(error);
+  // on a full server, the pooler keeps a login waiting
+  const waitsForStorm = (error: unknown) => isPooled && storm.isOn && isTimeout(error);
   const beat = async (client: Client) => {
     const id = nextId();
     await client.query(`INSERT INTO heartbeats VALUES (${id})`);
@@ -18,7 +20,7 @@ export function startProbes(context: Context, storm: Storm): void {
   void repeat(WRITE_PAUSE_MS, () =>
     writer(beat).catch(async (error: unknown) => {
       // The probe borrows from the storm. To free a connection instead would also let the operator in
-      if (isCrowdedOut(error)) await Promise.any(storm.oneOnEachMember().map(beat));
+      if (isCrowdedOut(error) || waitsForStorm(error)) await Promise.any(storm.oneOnEachMember().map(beat));
     }),
   );
   void repeat(READ_PAUSE_MS, async () => {

@@ -8,14 +8,18 @@ const CONNECTING_AT_ONCE = 3;
 /** The read Service picks a member by chance. After so many refusals in a row, all are full. */
 const REFUSALS = 15;
 const MAX_CONNECTIONS = 5_000;
+/** A pooler refuses none, so a storm has this many there. */
+const POOLED_CLIENTS = 300;
+const QUERY = 'SELECT id FROM items WHERE id < 200 ORDER BY body';
 
 export class Storm {
-  readonly #uris: readonly string[];
+  readonly #context: Context;
   #held: Client[] = [];
+  #pooled: Client[] = [];
   #running: AbortController | undefined;
 
-  constructor({ uri, readUri }: Context) {
-    this.#uris = [uri, readUri];
+  constructor(context: Context) {
+    this.#context = context;
   }
 
   get isOn(): boolean {
@@ -26,19 +30,36 @@ export class Storm {
   async begin(members = 1): Promise<number> {
     this.#running ??= new AbortController();
     const { signal } = this.#running;
-    await Promise.all(this.#uris.map((uri) => this.#exhaust(uri, members, signal)));
-    return this.#held.length;
+    const { uri, readUri, isPooled } = this.#context;
+    await Promise.all(
+      isPooled
+        ? [this.#crowd(uri, signal), this.#exhaust(readUri, members - 1, signal)]
+        : [uri, readUri].map((one) => this.#exhaust(one, members, signal)),
+    );
+    return this.#held.length + this.#pooled.length;
   }
 
   end(): void {
     this.#running?.abort();
     this.#running = undefined;
-    for (const client of this.#held.splice(0)) client.close();
+    for (const client of [...this.#held.splice(0), ...this.#pooled.splice(0)]) client.close();
   }
 
   oneOnEachMember(): Client[] {
     const open = this.#held.filter(({ isOpen }) => isOpen);
     return [...new Map(open.map((client) => [client.serverId, client])).values()];
+  }
+
+  async #crowd(uri: string, signal: AbortSignal): Promise<void> {
+    const take = async () => {
+      while (!signal.aborted && this.#pooled.length < POOLED_CLIENTS) {
+        const client = await Client.open(uri);
+        if (signal.aborted) return client.close();
+        this.#pooled.push(client);
+        await client.query(QUERY);
+      }
+    };
+    await Promise.all(Array.from({ length: CONNECTING_AT_ONCE }, take));
   }
 
   async #exhaust(uri: string, members: number, signal: AbortSignal): Promise<void> {
@@ -49,7 +70,7 @@ export class Storm {
         if (signal.aborted) return client.close();
         refusals = 0;
         this.#held = [...this.#held.filter(({ isOpen }) => isOpen), client];
-        await client.query('SELECT id FROM items WHERE id < 200 ORDER BY body');
+        await client.query(QUERY);
       }
     };
     const count = (error: unknown) => {

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { build } from 'esbuild';
 import { clientPod } from '../../support/client-pod.ts';
 import type { E2eTest } from '../../support/e2e.ts';
-import { eventually, kubectlWith } from '../../support/kubectl.ts';
+import { eventually, kubectlLines, kubectlWith } from '../../support/kubectl.ts';
 import { local, primaryOf } from '../../support/members.ts';
 import { suite } from '../../support/names.ts';
 import { realMysql } from '../../support/samples.ts';
@@ -34,7 +34,14 @@ export async function untilPooled(at: E2eTest, name: string): Promise<string> {
 /** Returns a way to run the loads of clients.ts. */
 export async function loadsOn(at: E2eTest) {
   const run = await clientPod(at, join(import.meta.dirname, 'clients.ts'));
-  return async (...args: (string | number)[]) => JSON.parse(await at.kubectl(...run, ...args.map(String)));
+  return async (...args: (string | number)[]) => {
+    // a load may outlast the deadline of a command
+    let result = '';
+    await kubectlLines(['-n', at.namespace, ...run, ...args.map(String)], (line) => {
+      result = line;
+    }).ended;
+    return JSON.parse(result || assert.fail(`the load ${args[0]} has ended without a result`));
+  };
 }
 export type Loads = Awaited<ReturnType<typeof loadsOn>>;
 

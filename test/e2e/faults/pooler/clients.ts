@@ -1,26 +1,66 @@
-/** Runs in a pod. The first argument names a load, the others are its parameters, and its result is printed as JSON. */
+/**
+ * Runs in a pod. The first argument names a load, the others are its parameters, and its result is printed as JSON.
+ * The clients have mysql2's defaults, and none reconnects or repeats a statement.
+ */
 import { existsSync, rmSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import knex from 'knex';
-import { type Connection, createConnection } from 'mysql2/promise';
+import { type Connection, createConnection, type ResultSetHeader, type RowDataPacket } from 'mysql2/promise';
 
-const END = Date.now() + 280_000;
-const STOP = '/tmp/stop';
+const BURST_END = Date.now() + 280_000;
+const END = Date.now() + 1_800_000;
 const INSERT = 'INSERT INTO visits VALUES ()';
+const BUSY_PAUSE_MS = 25;
+const IDLE_MS = 15_000;
+const PREPARED = Array.from({ length: 8 }, (_, n) => `SELECT ? + ${n} AS n, MAX(id) FROM visits`);
 
 const errors: Record<string, number> = {};
 const failed = (who: string) => (error: Error & { errno?: number; code?: string }) => {
-  const what = `${who}: ${error.errno ?? error.code ?? error.message}`;
+  const what = `${who}: ${error.errno ?? error.code ?? ''} ${error.message}`;
   errors[what] = (errors[what] ?? 0) + 1;
   return undefined;
 };
 const times = <T>(count: number, work: (index: number) => Promise<T>) =>
   Promise.all(Array.from({ length: count }, (_, index) => work(index)));
-const connect = async (uri: string, who: string) =>
-  (await createConnection({ uri, connectTimeout: 60_000, maxPreparedStatements: 1 })).on(
-    'error',
-    failed(who),
+
+/** Undefined after an error. With TLS, it may name a pod's address, which no certificate has. */
+const connect = (uri: string, hasTls: boolean) =>
+  createConnection({ uri, ...(hasTls && { ssl: { rejectUnauthorized: false } }) }).then(
+    (client) => client.on('error', failed('connection')),
+    failed('login'),
   );
+
+const stopFile = (load: string) => `/tmp/stop-${load}`;
+const goesOn = (load: string) => !existsSync(stopFile(load)) && Date.now() < END;
+
+function latencies() {
+  const took: number[] = [];
+  return {
+    async time<T>(work: () => Promise<T>): Promise<T> {
+      const began = Date.now();
+      const result = await work();
+      took.push(Date.now() - began);
+      return result;
+    },
+    summary() {
+      took.sort((a, b) => a - b);
+      return { count: took.length, medianMs: took[took.length >> 1], worstMs: took.at(-1) };
+    },
+  };
+}
+
+/** Returns the id of the row that it has committed. */
+async function write(client: Connection, isPrepared: boolean, isTransaction: boolean): Promise<number> {
+  const send = async <Result extends ResultSetHeader | RowDataPacket[]>(sql: string) =>
+    (await (isPrepared ? client.execute<Result>(sql) : client.query<Result>(sql)))[0];
+  if (isTransaction) await client.beginTransaction();
+  const { insertId } = await send<ResultSetHeader>(INSERT);
+  if (!isTransaction) return insertId;
+  const [row] = await send<RowDataPacket[]>('SELECT id FROM visits WHERE id = LAST_INSERT_ID()');
+  if (row?.id !== insertId) throw new Error('a transaction does not see its row');
+  await client.commit();
+  return insertId;
+}
 
 const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
   /** Until so many pods have answered. */
@@ -28,7 +68,7 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
     const pods = new Set();
     let answers = 0;
     await times(2 * Number(count), async () => {
-      while (pods.size < Number(count) && Date.now() < END && Object.keys(errors).length === 0) {
+      while (pods.size < Number(count) && Date.now() < BURST_END && Object.keys(errors).length === 0) {
         const response = await fetch(url);
         const text = await response.text();
         if (!response.ok) return failed('request')(new Error(text));
@@ -40,51 +80,72 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
     return { pods: pods.size, rows: 10 * answers };
   },
 
-  /** They connect within 20 s, and each has a query every 20 s. */
+  /** They connect within 5 s without TLS, send one query, and stay. */
+  async logins(uri, count) {
+    const { time, summary } = latencies();
+    await times(Number(count), async (index) => {
+      await pause((index * 5_000) / Number(count));
+      const client = await time(() => connect(uri, false));
+      await client?.query('SELECT 1').catch(failed('query'));
+    });
+    return { logins: summary() };
+  },
+
+  /** They connect within 20 s with TLS and prepare their statements. Each then executes one after a pause, twice. */
   async mostlyIdle(uri, count) {
-    const took: number[] = [];
+    const { time, summary } = latencies();
     await times(Number(count), async (index) => {
       await pause((index * 20_000) / Number(count));
-      const client = await connect(uri, 'idle').catch(failed('connect'));
-      for (let round = 0; client && round < 2; round += 1) {
-        await pause(20_000);
-        const began = Date.now();
-        await client.query('SELECT 1').then(() => took.push(Date.now() - began), failed('query'));
+      const client = await connect(uri, true);
+      if (!client) return;
+      const execute = async (n: number) => {
+        const [[row]] = await client.execute<RowDataPacket[]>(PREPARED[n] ?? '', [index]);
+        if (Number(row?.n) !== index + n) throw new Error('the answer of another statement');
+      };
+      for (const n of PREPARED.keys()) await execute(n).catch(failed('prepare'));
+      for (const round of [0, 1]) {
+        await pause(IDLE_MS);
+        await time(() => execute((index + round) % PREPARED.length)).catch(failed('execute'));
       }
     });
-    took.sort((a, b) => a - b);
-    return { queries: took.length, medianMs: took[took.length >> 1], worstMs: took.at(-1) };
+    return { preparedEach: PREPARED.length, queries: summary() };
   },
 
-  /** Until `stop`. Idle clients write before and after, on one connection. Busy ones write every 25 ms, and reconnect after an error. */
-  async across(uri) {
-    rmSync(STOP, { force: true });
-    const idle = await times(50, () => connect(uri, 'idle'));
+  /** Until `stop`. Half have TLS, half prepare their statements, and a third write with autocommit. A client ends at its first error. */
+  async busy(uri, count) {
     const ids: number[] = [];
-    const write = async (client: Connection) =>
-      ids.push(((await client.query(INSERT))[0] as { insertId: number }).insertId);
-    const idleWrite = () => Promise.all(idle.map((client) => write(client).catch(failed('idle'))));
-    await idleWrite();
-    let longestMs = 0;
-    await times(2, async () => {
-      let client: Connection | undefined;
-      for (let last = Date.now(); !existsSync(STOP) && Date.now() < END; await pause(25)) {
-        try {
-          client ??= await connect(uri, 'busy');
-          await write(client);
-          [longestMs, last] = [Math.max(longestMs, Date.now() - last), Date.now()];
-        } catch (error) {
-          client?.destroy();
-          client = failed('busy')(error as Error);
+    const slowestMs: Record<number, number> = {};
+    await times(Number(count), async (index) => {
+      const client = await connect(uri, index % 4 < 2);
+      try {
+        for (; client && goesOn('busy'); await pause(BUSY_PAUSE_MS)) {
+          const began = Date.now();
+          ids.push(await write(client, index % 2 === 0, index % 3 > 0));
+          const second = Math.floor(began / 1_000);
+          slowestMs[second] = Math.max(slowestMs[second] ?? 0, Date.now() - began);
         }
+      } catch (error) {
+        failed(`write at ${new Date().toISOString().slice(11, 19)}`)(error as Error);
+        client?.destroy();
       }
     });
-    await idleWrite();
-    return { longestMs, ids };
+    return { ids, slowestMs };
   },
 
-  async stop() {
-    writeFileSync(STOP, '');
+  /** Until `stop`. Each write has a connection of its own. */
+  async newcomers(uri) {
+    const ids: number[] = [];
+    for (; goesOn('newcomers'); await pause(4 * BUSY_PAUSE_MS)) {
+      const client = await connect(uri, true);
+      if (!client) continue;
+      await write(client, false, false).then((id) => ids.push(id), failed('write'));
+      await client.end().catch(failed('end'));
+    }
+    return { ids };
+  },
+
+  async stop(load) {
+    writeFileSync(stopFile(load), '');
     return {};
   },
 
@@ -92,13 +153,14 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
     const pool = knex({ client: 'mysql2', connection: uri });
     await times(10, () => pool.raw('SELECT 1'));
     await pause(Number(seconds) * 1_000);
-    const began = Date.now();
+    const queriedAt = Date.now();
     await pool.raw('SELECT 1').catch(failed('query'));
-    return { queryMs: Date.now() - began };
+    return { queriedAt, queryMs: Date.now() - queriedAt };
   },
 };
 
 const [load = '', ...args] = process.argv.slice(2);
+rmSync(stopFile(load), { force: true });
 void LOADS[load]?.(...args).then((result) =>
-  process.stdout.write(JSON.stringify({ ...result, errors }), () => process.exit()),
+  process.stdout.write(`${JSON.stringify({ ...result, errors })}\n`, () => process.exit()),
 );

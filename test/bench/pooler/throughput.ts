@@ -1,0 +1,100 @@
+/** sysbench's oltp_read_write with TLS, through the pooler and directly. It runs on the first node. */
+import { certificateName } from '../../../src/api/names.ts';
+import { serverConnectionsOfPod } from '../../../src/api/pooler.ts';
+import { textIn } from '../../../src/api/secrets.ts';
+import type { E2eTest } from '../../e2e/support/e2e.ts';
+import { onNode } from '../../e2e/support/tools.ts';
+import { spreadOf } from '../../support/spread.ts';
+import { transactionsIn } from '../../support/sysbench.ts';
+import { oneMember } from './many-clients.ts';
+import { addressOf, type Bench, type Part } from './part.ts';
+
+const THREADS = 8;
+const TURN_SECONDS = 5;
+const LEAST_RATIO = 0.6;
+
+/** sysbench 1.0 has TLS only with these three files in its folder, and the server takes no certificate of another CA. */
+const CERTIFICATES = `cd "$(mktemp -d)" && printf %s "$1" >cacert.pem && printf %s "$2" >ca.key &&
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=sysbench -CA cacert.pem -CAkey ca.key \\
+  -keyout client-key.pem -out client-cert.pem && pwd`;
+
+/** Fills the table in the Mysql `m`. `rate` gives the transactions a second of one turn through a Service. */
+export async function sysbenchOn(at: E2eTest, uri: string) {
+  const tls = await at.get('secret', certificateName('m'));
+  const folder = (
+    await onNode.run('sh', '-c', CERTIFICATES, 'sh', textIn(tls, 'ca.crt'), textIn(tls, 'ca.key'))
+  ).trim();
+  const sysbench = async (service: string, ...args: string[]) =>
+    onNode.run(
+      ...['env', '-C', folder, 'sysbench', 'oltp_read_write', '--table-size=100000', '--rand-type=uniform'],
+      `--mysql-host=${await addressOf(at, service)}`,
+      ...[
+        '--mysql-ssl=on',
+        '--mysql-user=app',
+        `--mysql-password=${new URL(uri).password}`,
+        '--mysql-db=orders',
+      ],
+      ...args,
+    );
+  await sysbench('m', 'prepare');
+  return {
+    async rate(service: string, threads: number, ...args: string[]): Promise<number> {
+      const output = await sysbench(
+        service,
+        `--threads=${threads}`,
+        `--time=${TURN_SECONDS}`,
+        ...args,
+        'run',
+      );
+      return transactionsIn(output) / Number(/total time: +([\d.]+)/.exec(output)?.[1]);
+    },
+    async [Symbol.asyncDispose]() {
+      await onNode.run('rm', '-r', folder);
+    },
+  };
+}
+
+/** Takes each measurement once a round, after one round that warms the server and the poolers up. */
+export async function inTurns<Name extends string>(
+  { rounds, tell }: Pick<Bench, 'rounds' | 'tell'>,
+  measurements: Readonly<Record<Name, () => Promise<number>>>,
+) {
+  const all: Record<Name, number>[] = [];
+  for (let round = 0; round <= rounds; round += 1) {
+    const entries = Object.entries<() => Promise<number>>(measurements);
+    const rates: [string, number][] = [];
+    for (const [name, measure] of round % 2 ? entries : entries.reverse())
+      rates.push([name, await measure()]);
+    tell(`round ${round}: ${rates.map(([name, rate]) => `${name} ${Math.round(rate)}/s`).join(', ')}`);
+    if (round > 0) all.push(Object.fromEntries(rates) as Record<Name, number>);
+  }
+  return {
+    perSecond: (name: Name) => Math.round(spreadOf(all.map((rates) => rates[name])).median),
+    ratio: (name: Name, to: Name) =>
+      spreadOf(all.map((rates) => Number((rates[name] / rates[to]).toFixed(3)))),
+  };
+}
+
+export const throughput: Part = async (bench) => {
+  const { at } = bench;
+  await using sysbench = await sysbenchOn(at, await oneMember(at));
+  const { spec, status } = await at.get('mysql', 'm');
+  const { replicas } = (await at.get('deployment', 'm-pooler')).spec;
+  const connections = replicas * serverConnectionsOfPod(spec, status.pooler.maxConnections);
+  const { perSecond, ratio } = await inTurns(bench, {
+    direct: () => sysbench.rate('m', THREADS),
+    pooled: () => sysbench.rate('m-pooler', THREADS),
+    crowded: () => sysbench.rate('m-pooler', 10 * connections),
+  });
+  const pooled = { threads: THREADS, perSecond: perSecond('pooled'), ofDirect: ratio('pooled', 'direct') };
+  // the server has too few connections for as many direct clients
+  const crowded = {
+    threads: 10 * connections,
+    perSecond: perSecond('crowded'),
+    ofDirect: ratio('crowded', 'direct'),
+  };
+  return {
+    figures: { direct: { threads: THREADS, perSecond: perSecond('direct') }, pooled, crowded },
+    goals: { [`at least ${LEAST_RATIO} of the direct throughput`]: pooled.ofDirect.median >= LEAST_RATIO },
+  };
+};

@@ -1,0 +1,38 @@
+/** Clients of the Mysql `m` that write until they are stopped. */
+import type { E2eTest } from '../../support/e2e.ts';
+import { eventually } from '../../support/kubectl.ts';
+import { type Loads, sqlOn } from './burst.ts';
+
+interface Written {
+  readonly errors: Readonly<Record<string, number>>;
+  readonly acknowledged: number;
+  readonly lost: number;
+  /** The longest write of the busy clients, by the second since 1970 in which it began. */
+  readonly slowestMs: Readonly<Record<number, number>>;
+}
+
+export async function writesGoOn(at: E2eTest, rows: number): Promise<void> {
+  const stored = async () => Number(await sqlOn(at, 'm', 'SELECT COUNT(*) FROM orders.visits'));
+  const before = await stored();
+  await eventually('the clients write', 60, async () => (await stored()) >= before + rows);
+}
+
+/** Returns the way to stop them. `name` and `args` are those of a load in clients.ts. */
+export async function startWriters(
+  at: E2eTest,
+  load: Loads,
+  name: 'busy' | 'newcomers',
+  ...args: (string | number)[]
+): Promise<() => Promise<Written>> {
+  const running = load(name, ...args);
+  // after a failure nobody stops them, and they end with their pod
+  running.catch(() => undefined);
+  await writesGoOn(at, 20);
+  return async () => {
+    await load('stop', name);
+    const { ids, errors, slowestMs = {} } = await running;
+    const stored = new Set((await sqlOn(at, 'm', 'SELECT id FROM orders.visits')).split('\n').map(Number));
+    const found = new Set(ids).intersection(stored).size;
+    return { errors, acknowledged: ids.length, lost: ids.length - found, slowestMs };
+  };
+}
