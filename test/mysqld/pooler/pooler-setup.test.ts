@@ -91,7 +91,7 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
     assert.deepEqual((await setup()).ungranted, []);
   });
 
-  test('makes the account anew once it has changed, with nothing but the gate', async () => {
+  test('makes the account anew once it has changed, without any other privilege', async () => {
     await sql(`GRANT SELECT ON *.* TO ${POOLER_USER}`, `ALTER USER ${POOLER_USER} IDENTIFIED BY 'other'`);
     assert.equal((await setup()).accountDigest, undefined);
     assert.deepEqual(await setUp(), { ...DONE, refusal: undefined });
@@ -101,7 +101,7 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
     });
     assert.match(
       String(grants),
-      /^GRANT USAGE ON \*\.\* TO \S+,GRANT EXECUTE ON PROCEDURE \S+gate_1` TO \S+$/,
+      /^GRANT USAGE ON \*\.\* TO \S+,GRANT SELECT ON \S+session_connect_attrs` TO \S+,GRANT EXECUTE ON PROCEDURE \S+gate_1` TO \S+$/,
     );
   });
 

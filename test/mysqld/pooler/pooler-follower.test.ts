@@ -1,0 +1,48 @@
+/** A standby with a pooler, whose source has one too. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { createConnection } from 'mysql2/promise';
+import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { eventually } from '../../support/eventually.ts';
+import { PRIVILEGES } from '../support/outside.ts';
+import { applyPooled, noPooler, poolerSays } from '../support/pooled.ts';
+import { Site } from '../support/site.ts';
+import { followOf } from '../support/standby.ts';
+
+/** Without BACKUP_ADMIN the seed copies rows, and does not clone. */
+const COPIER = { name: 'standby', grants: [{ privileges: PRIVILEGES.split(', '), level: '*.*' }] };
+
+test('a follower shares nothing and says so, until it is promoted', { skip: noPooler }, async () => {
+  await using source = await Site.create();
+  await using standby = await Site.create();
+  const app = await applyPooled(source, { users: [{ name: 'app', owner: ['shop'] }, COPIER] });
+  const granted = (site: Site, user: string) =>
+    eventually(`${user} has the probe`, 60, async () => {
+      const grants = `SELECT 1 FROM mysql.procs_priv WHERE User = '${user}' AND CONCAT(Db, '.', Routine_name) = '${PROBE}'`;
+      return (await site.sql('db', [grants])).length > 0;
+    });
+  await granted(source, 'app');
+
+  const follow = await followOf(source, standby);
+  await standby.apply('db', { size: 1, pooler: { replicas: 1 }, follow });
+  await standby.until('db', 'Following', /./, 180);
+  await poolerSays(
+    standby,
+    /^Serving.* Nothing is shared and a switchover is not hidden, because a follower/,
+  );
+  assert.match(standby.output, /Copied 127/);
+  assert.doesNotMatch(standby.output, /these definers/);
+  const client = await createConnection({ ...app, port: await standby.port('db-pooler'), rowsAsArray: true });
+  assert.equal(String((await client.query('SELECT @@read_only'))[0]), '1');
+  client.destroy();
+
+  // the standby gets each statement of a whole setup through its channel
+  await source.sql('db', [`DROP PROCEDURE ${GATE}`, `DROP PROCEDURE ${PROBE}`]);
+  await source.patch('db', { pooler: { replicas: 1, maxServerConnections: 20 } });
+  await granted(source, 'app');
+  await source.patch('db', { readOnly: true });
+  await standby.patch('db', { follow: { ...follow, promote: true } });
+  await standby.until('db', 'Healthy', /./, 180);
+  await granted(standby, 'app');
+  await poolerSays(standby, /^Serving.* connections\.$/);
+});
