@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { createConnection } from 'mysql2/promise';
+import type { PinReason } from '../../src/api/pooler-report.ts';
 import type { Pooler } from '../../src/pooler/pooler.ts';
 import { forcingHandovers } from '../mysqld/support/handovers.ts';
 import { noMysqld } from '../mysqld/support/installation.ts';
@@ -12,22 +13,26 @@ import { Site } from '../mysqld/support/site.ts';
 import { eventually } from '../support/eventually.ts';
 import { DRIVERS, type Name, runDriver } from './drivers/run.ts';
 
-const CASES: readonly [Name, setting: string, outcome: 'shared' | 'in a transaction'][] = [
-  ['mysql2', 'query', 'shared'],
-  ['mysql2', 'execute', 'shared'],
-  ['knex', '', 'shared'],
-  ['prisma', '', 'shared'],
-  ['hikari', '', 'shared'],
-  ['hikari', 'useServerPrepStmts=true&cachePrepStmts=true', 'shared'],
-  ['hikari', 'sslMode=DISABLED&allowPublicKeyRetrieval=true', 'shared'],
-  ['go', '', 'shared'],
-  ['go', 'interpolateParams=true', 'shared'],
-  ['pymysql', '', 'in a transaction'],
-  ['pymysql', 'autocommit', 'shared'],
-  ['django', '', 'shared'],
-  ['pdo', '', 'shared'],
-  ['pdo', 'native', 'shared'],
+const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
+  ['mysql2', 'query'],
+  ['mysql2', 'execute'],
+  ['knex', ''],
+  ['prisma', ''],
+  ['hikari', ''],
+  ['hikari', 'useServerPrepStmts=true&cachePrepStmts=true'],
+  ['hikari', 'sslMode=DISABLED&allowPublicKeyRetrieval=true'],
+  ['mariadb-jdbc', '', 'system-variable'],
+  ['mariadb-jdbc', 'disableSessionTracking=true'],
+  ['go', ''],
+  ['go', 'interpolateParams=true'],
+  ['pymysql', '', 'transaction'],
+  ['pymysql', 'autocommit'],
+  ['django', ''],
+  ['pdo', ''],
+  ['pdo', 'native'],
 ];
+/** By default they use neither TLS nor the public key. */
+const WITHOUT_KEY: readonly Name[] = ['prisma', 'mariadb-jdbc'];
 const TIMEOUTS: readonly [Name, RegExp][] = [
   ['hikari', /^Statement cancelled due to timeout/],
   ['knex', /^Defined query timeout of 1000ms exceeded/],
@@ -65,8 +70,8 @@ describe('drivers behind a pool of two', { skip: noMysqld }, () => {
   });
   after(() => server?.[Symbol.asyncDispose]());
 
-  for (const [index, [name, SETTING, outcome]] of CASES.entries()) {
-    test(`${name} with ${SETTING || 'its defaults'} is right across handovers, and ${outcome} when idle`, {
+  for (const [index, [name, SETTING, pin]] of CASES.entries()) {
+    test(`${name} with ${SETTING || 'its defaults'} gets the right results, and is ${pin ? `pinned (${pin})` : 'shared'} when idle`, {
       skip: DRIVERS[name].skip,
     }, async () => {
       const user = `case${index}`;
@@ -74,12 +79,12 @@ describe('drivers behind a pool of two', { skip: noMysqld }, () => {
       await using pooler = await server.pooler();
       using relay = await forcingHandovers(pooler);
       // the operator's part, which a test below covers
-      if (name === 'prisma') await sqlAs(user, PASSWORD, pooler.sqlPort, ['DO 0']);
+      if (WITHOUT_KEY.includes(name)) await sqlAs(user, PASSWORD, pooler.sqlPort, ['DO 0']);
 
       const printed = await runDriver(name, uriOf(user, relay.port), { SETTING }, async () => {
         assert.notEqual(pooler.report().handovers, 0);
-        if (outcome === 'shared') await occupy(pooler, 2);
-        else assert.deepEqual(pooler.report().pinned, { transaction: 1 });
+        if (pin) assert.deepEqual(Object.keys(pooler.report().pinned), [pin]);
+        else await occupy(pooler, 2);
         assert.equal(relay.closed(), 0);
       });
 
@@ -88,7 +93,7 @@ describe('drivers behind a pool of two', { skip: noMysqld }, () => {
         { name: 'first' },
         { name: 'outer' },
       ]);
-      assert.deepEqual([...relay.pins], ['transaction']);
+      assert.deepEqual([...relay.pins], [pin ?? 'transaction']);
     });
   }
 

@@ -57,7 +57,8 @@ for name; do
       info.picocli:picocli:4.7.7 org.yaml:snakeyaml:2.4 com.opencsv:opencsv:5.11.2 commons-io:commons-io:2.19.0 \
       org.apache.commons:commons-{lang3:3.17.0,text:1.13.1,collections4:4.5.0} ;;
     django) cached django from_pypi Django==5.2.7 PyMySQL==1.2.4 asgiref==3.10.0 sqlparse==0.5.3 typing_extensions==4.15.0 tzdata==2025.2 ;;
-    hikari) cached hikari from_maven com.zaxxer:HikariCP:6.3.3 com.mysql:mysql-connector-j:9.4.0 org.slf4j:slf4j-api:2.0.17 ;;
+    hikari) cached hikari from_maven com.zaxxer:HikariCP:6.3.3 com.mysql:mysql-connector-j:9.4.0 org.slf4j:slf4j-api:2.0.17 \
+      org.mariadb.jdbc:mariadb-java-client:3.5.6 ;;
     prisma) cached prisma build_prisma {prisma,@prisma/client,@prisma/adapter-mariadb}@7.10.1 ;;
     go) cached go from_go github.com/go-sql-driver/mysql@v1.11.0 ;;
     # for servers that come without one

@@ -9,8 +9,8 @@ class Hikari {
   public static void main(String[] args) throws Exception {
     var env = System.getenv();
     try (var pool = new HikariDataSource()) {
-      pool.setJdbcUrl("jdbc:mysql://%s:%s/%s?%s"
-          .formatted(env.get("DB_HOST"), env.get("DB_PORT"), env.get("DB_NAME"), env.get("SETTING")));
+      pool.setJdbcUrl("jdbc:%s://%s:%s/%s?%s"
+          .formatted(args[0], env.get("DB_HOST"), env.get("DB_PORT"), env.get("DB_NAME"), env.get("SETTING")));
       pool.setUsername(env.get("DB_USER"));
       pool.setPassword(env.get("DB_PASSWORD"));
       if (env.containsKey("ENDLESS")) cancel(pool);

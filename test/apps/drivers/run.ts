@@ -17,6 +17,10 @@ interface Driver {
 
 const source = (file: string) => join(import.meta.dirname, file);
 const node = (file: string): Driver => ({ command: [process.execPath, source(file)], skip: false });
+const jdbc = (scheme: string): Driver => ({
+  command: ['java', ...QUICK_JVM, '-cp', fetched('hikari/*'), source('Hikari.java'), scheme],
+  skip: notFetched('hikari'),
+});
 const python = (file: string): Driver => ({
   command: ['python3', '-B', source(file)],
   env: { PYTHONPATH: fetched('django') },
@@ -31,10 +35,8 @@ export const DRIVERS = {
     env: { NODE_PATH: fetched('prisma/node_modules') },
     skip: notFetched('prisma'),
   },
-  hikari: {
-    command: ['java', ...QUICK_JVM, '-cp', fetched('hikari/*'), source('Hikari.java')],
-    skip: notFetched('hikari'),
-  },
+  hikari: jdbc('mysql'),
+  'mariadb-jdbc': jdbc('mariadb'),
   go: {
     command: ['go', 'run', '-C', fetched('go'), source('client.go')],
     env: { GOMODCACHE: fetched('go/modules'), CGO_ENABLED: '0' },
