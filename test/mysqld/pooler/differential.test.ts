@@ -8,10 +8,11 @@ import { SEED } from '../../support/random.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { PooledServer } from '../support/pooler.ts';
 import { compare, Tally } from './differential/compare.ts';
-import { KINDS, POOL_SIZE, type Program, programs } from './differential/programs.ts';
+import { kindsOf, POOL_SIZE, type Program, programs } from './differential/programs.ts';
 import { createSchema } from './differential/schema.ts';
 
 const STATEMENTS = Number(process.env.STATEMENTS ?? 0);
+const KINDS = kindsOf(STATEMENTS > 0);
 const ONLY = Number(process.env.PROGRAM ?? 0);
 
 /** Enough for the statements that were asked for, and for every kind to meet forced handovers. */

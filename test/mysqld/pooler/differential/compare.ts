@@ -60,10 +60,13 @@ export async function compare(program: Program, sides: Sides, tally: Tally): Pro
   await Promise.all([direct.refill(), pooled.refill()]);
 
   async function play({ client, step, wasInterrupted }: Pick<Turn, 'client' | 'step' | 'wasInterrupted'>) {
-    const actual = await pooled.run(client, step);
+    const [actual, early] = await Promise.all([
+      pooled.run(client, step),
+      step.refusal ? undefined : direct.run(client, step),
+    ]);
     // a refused statement has not run, so the direct side leaves it out
     if (step.refusal && wasInterrupted && REFUSED.test(`${actual.lines[0]}`)) tally.refused[step.refusal]++;
-    else assertSame(actual, await direct.run(client, step));
+    else assertSame(actual, early ?? (await direct.run(client, step)));
   }
 
   async function handOver({ mostPinned, mayBePinned }: Turn): Promise<void> {

@@ -32,12 +32,14 @@ interface Card {
   readonly scene: Scene;
   readonly protocol: (typeof PROTOCOLS)[number];
 }
-const DECK: readonly Card[] = SCENES.flatMap((scene) => PROTOCOLS.map((protocol) => ({ scene, protocol })));
 const nameOf = ({ scene, protocol }: Card): string => `${scene.kind} (${protocol})`;
 
-/** What a run must have drawn with forced handovers. */
-export const KINDS: readonly string[] = [
-  ...DECK.map(nameOf),
+/** What a run must have drawn with forced handovers. A long one has each scene in both protocols. */
+export const kindsOf = (isLong: boolean): string[] => [
+  ...SCENES.flatMap((scene) =>
+    isLong ? PROTOCOLS.map((protocol) => nameOf({ scene, protocol })) : scene.kind,
+  ),
+  ...PROTOCOLS,
   ...CAPABILITIES.flatMap((name) => [`with ${name}`, `without ${name}`]),
 ];
 
@@ -74,8 +76,13 @@ export function* programs(seed: number): Generator<Program> {
   }
 }
 
+/** All scenes in a random order, then each in its other protocol, and so on. */
 function* cards(random: Random): Generator<Card, never> {
-  for (;;) for (const left = [...DECK]; left.length > 0; ) yield* left.splice(random.below(left.length), 1);
+  let deck = SCENES.map((scene): Card => ({ scene, protocol: random.pick(PROTOCOLS) }));
+  for (;;) {
+    for (const left = [...deck]; left.length > 0; ) yield* left.splice(random.below(left.length), 1);
+    deck = deck.map(({ scene, protocol }) => ({ scene, protocol: protocol === 'text' ? 'binary' : 'text' }));
+  }
 }
 
 interface Playing {
@@ -106,7 +113,7 @@ class Author {
       if (card.scene.isAlone) this.#finishAll();
       const client = this.#advanceUntilFree();
       this.#playing.set(client, { card, steps: this.#stepsOf(client, card), since: this.#turns.length });
-      this.#kinds.add(nameOf(card));
+      this.#kinds.add(nameOf(card)).add(card.scene.kind).add(card.protocol);
       do this.#advance(client);
       while ((card.scene.isAlone || card.scene.isUninterrupted) && this.#playing.has(client));
     }

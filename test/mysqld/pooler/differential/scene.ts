@@ -3,6 +3,7 @@
  *
  * No scene has the known silent differences:
  * - a routine that begins by reading its caller's ROW_COUNT(), FOUND_ROWS() or warnings
+ * - the affected rows of a CALL whose procedure runs no statement, which are its caller's ROW_COUNT()
  * - CONNECTION_ID() inside a routine
  * - the ids of the greeting and of prepared statements
  * - the session's status counters

@@ -47,7 +47,7 @@ const BODIES = {
   untracked_zone: "SET session_track_system_variables = ''; SET time_zone = x",
 };
 const PROCEDURES = [
-  'p_out (OUT a INT) SET a = 5',
+  'p_out (OUT a INT) BEGIN DO 0; SET a = 5; END',
   'p_inout (INOUT a INT, OUT b TEXT) SELECT a + 1, @@time_zone INTO a, b',
   'p_results () BEGIN SELECT 1; SELECT 1 / 0, LAST_INSERT_ID(); END',
   'p_begin () START TRANSACTION',

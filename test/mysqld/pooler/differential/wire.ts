@@ -100,7 +100,9 @@ export function sized(value: string | Buffer): Buffer {
 
 /** Loses nothing, so that equal text means equal bytes. */
 export const printable = (bytes: Buffer): string =>
-  bytes.toString('latin1').replace(/[^ -$&-~]/g, (byte) => `%${Buffer.from(byte, 'latin1').toString('hex')}`);
+  bytes
+    .toString('latin1')
+    .replace(/[^ -$&-~]/g, (byte) => `%${byte.charCodeAt(0).toString(16).padStart(2, '0')}`);
 
 /** Reads the fields of a packet in turn. */
 export class Fields {
