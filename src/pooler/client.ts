@@ -80,10 +80,12 @@ export class Client {
 
   /** After the server has reset the session. */
   async beginAgain(lease: Lease): Promise<void> {
-    const { role } = this.session;
+    const { role, lastingPin } = this.session;
     lease.session = this.#newSession();
     await this.#begin(lease.server);
+    // a reset keeps the role and the resource group
     this.session.role = role;
+    if (lastingPin === 'role') this.session.lastingPin = lastingPin;
   }
 
   /**

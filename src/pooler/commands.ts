@@ -1,6 +1,6 @@
 /** What the pooler does with each command of a client that has logged in. */
 import type { Client } from './client.ts';
-import { unknownCommand } from './errors.ts';
+import { tooManyLarge, unknownCommand } from './errors.ts';
 import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
 import type { Clients } from './kill.ts';
 import { closeStatement, prepare, sendLongData, useStatement } from './prepared.ts';
@@ -10,25 +10,50 @@ import { CLIENT, COM } from './protocol/constants.ts';
 import { type Head, readHead, relayRest } from './relay.ts';
 import { traitsOf } from './session/traits.ts';
 
-/** Until the client quits. Throws what ends its session. */
-export async function serveCommands(client: Client, clients: Clients): Promise<void> {
-  const { wire } = client;
-  for (;;) {
-    if (wire.isFull) await wire.drained(client.session.writeTimeoutMs);
-    const head = await readHead(wire);
+/** What the socket of a waiting client buffers of a long command, measured with TLS. */
+const LONG_COMMAND_BYTES = 400 * 1024;
+
+/**
+ * The returned function runs until its client quits, and throws what ends the session. `budgetBytes`: for the
+ * long commands of all clients.
+ */
+export function servingCommands(clients: Clients, budgetBytes: number): (client: Client) => Promise<void> {
+  let longBytes = 0;
+
+  async function carryOutLong(client: Client, head: Head, handler: Handler): Promise<void> {
+    // the refusal of a statement's data or types would mislead its next execution
+    const goesOn = head.payload[0] === COM.QUERY || head.payload[0] === COM.PREPARE;
+    if (longBytes >= budgetBytes && !client.lease)
+      throw goesOn ? new Refused(tooManyLarge()) : tooManyLarge();
+    longBytes += LONG_COMMAND_BYTES;
+    await handler(client, head, clients).finally(() => {
+      longBytes -= LONG_COMMAND_BYTES;
+    });
+  }
+
+  async function carryOut(client: Client, head: Head): Promise<void> {
     const code = head.payload[0] ?? 0;
-    if (code === COM.QUIT) return;
+    const handler = HANDLERS.get(code) ?? passOn;
     // a pool's pings must not keep a Mysql awake
     const idleSince = code === COM.PING ? client.lease?.idleSince : undefined;
     try {
-      await (HANDLERS.get(code) ?? passOn)(client, head, clients);
+      await (head.rest > 0 ? carryOutLong(client, head, handler) : handler(client, head, clients));
     } catch (error) {
       if (!(error instanceof Refused)) throw error;
-      await relayRest(head, wire);
-      wire.send(error.error.payload);
+      await relayRest(head, client.wire);
+      client.wire.send(error.error.payload);
     }
     client.lease?.rest(idleSince ?? performance.now());
   }
+
+  return async (client) => {
+    for (const { wire } = client; ; ) {
+      if (wire.isFull) await wire.drained(client.session.writeTimeoutMs);
+      const head = await readHead(wire);
+      if (head.payload[0] === COM.QUIT) return;
+      await carryOut(client, head);
+    }
+  };
 }
 
 type Handler = (client: Client, head: Head, clients: Clients) => Promise<unknown>;

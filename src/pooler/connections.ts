@@ -1,6 +1,6 @@
 /** The pod's server connections. One counts against the cap from its dial until the server has closed it. */
 import type { Certificates } from './certificates.ts';
-import { isAccountFull, isTransient } from './errors.ts';
+import { ERRNO, isAccountFull, isTransient } from './errors.ts';
 import type { Gate } from './gate.ts';
 import { ProtocolError } from './protocol/bytes.ts';
 import { ON_EVERY_SERVER } from './protocol/constants.ts';
@@ -16,8 +16,6 @@ export interface LoggedIn {
 interface Free {
   readonly server: ServerConnection;
   readonly since: number;
-  /** An active role outlives COM_CHANGE_USER on some versions, so such a connection stays with its account. */
-  readonly hasRole: boolean;
 }
 
 /** For a login and for each of the pooler's own commands. */
@@ -26,8 +24,6 @@ export const OWN_TIMEOUT_MS = 30_000;
 const FREE_MS = 1_000;
 /** Longer than another pod keeps the idle connection of an account that has a limit. */
 const ACCOUNT_FULL_FOR_MS = 2_500;
-/** ER_MUST_CHANGE_PASSWORD */
-const PASSWORD_EXPIRED = 1820;
 
 export class Connections {
   readonly #cap: number;
@@ -75,9 +71,9 @@ export class Connections {
   }
 
   /** A connection whose session holds nothing. */
-  free(server: ServerConnection, hasRole: boolean): void {
+  free(server: ServerConnection): void {
     server.onClose = undefined;
-    if (!server.wire.ended) this.#free.push({ server, hasRole, since: performance.now() });
+    if (!server.wire.ended) this.#free.push({ server, since: performance.now() });
   }
 
   closeFree(isAll: boolean, now: number): void {
@@ -91,9 +87,8 @@ export class Connections {
 
   #takeFree({ user, capabilities }: Credentials): ServerConnection | undefined {
     this.#free = this.#free.filter(({ server }) => !server.wire.ended && server.wire.unread.length === 0);
-    const fits = ({ server, hasRole }: Free): boolean =>
-      server.capabilities === ((capabilities | ON_EVERY_SERVER) & (server.greeting?.capabilities ?? 0)) &&
-      (server.user === user || !hasRole);
+    const fits = ({ server }: Free): boolean =>
+      server.capabilities === ((capabilities | ON_EVERY_SERVER) & (server.greeting?.capabilities ?? 0));
     const own = this.#free.findLastIndex((one) => fits(one) && one.server.user === user);
     const index = own < 0 ? this.#free.findLastIndex(fits) : own;
     return index < 0 ? undefined : this.#free.splice(index, 1)[0]?.server;
@@ -135,7 +130,8 @@ export class Connections {
     const [uuid] = await server
       .row('SELECT CAST(@@server_uuid AS BINARY) LIMIT 1')
       .catch((error: unknown) => {
-        if (error instanceof SqlError && error.errno === PASSWORD_EXPIRED) return [gate.uuid];
+        if (error instanceof SqlError && error.errno === ERRNO.PASSWORD_EXPIRED) return [gate.uuid];
+        if (error instanceof SqlError && error.errno === ERRNO.INIT_CONNECT_FAILED) throw error;
         throw new Closed('a new connection does not answer', { cause: error });
       });
     if (uuid !== gate.uuid) throw new Closed('the Service still leads to another member');

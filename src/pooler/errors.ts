@@ -15,12 +15,14 @@ export const ERRNO = {
   ACCESS_DENIED: 1045,
   UNKNOWN_COMMAND: 1047,
   SHUTDOWN: 1053,
+  INIT_CONNECT_FAILED: 1184,
   TOO_MANY_OF_USER: 1203,
   USER_LIMIT: 1226,
   NOT_SUPPORTED: 1235,
   UNKNOWN_STATEMENT: 1243,
   INTERRUPTED: 1317,
   TOO_MANY_STATEMENTS: 1461,
+  PASSWORD_EXPIRED: 1820,
   OFFLINE_MODE: 3032,
   NEEDS_TLS: 3159,
 } as const;
@@ -58,6 +60,13 @@ export const tooManyStatements = (): SqlError =>
     ERRNO.TOO_MANY_STATEMENTS,
     '42000',
     'its memory for prepared statements is full. Close some, or cache fewer',
+  );
+
+export const tooManyLarge = (): SqlError =>
+  own(
+    ERRNO.TOO_MANY_CONNECTIONS,
+    '08004',
+    'too many long statements wait for a server connection. Try again, or raise the memory limit in spec.pooler.resources',
   );
 
 export const interrupted = (): SqlError =>

@@ -8,7 +8,7 @@ import { GATE, POOLER_USER } from '../mysql/pooler/routines.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../mysql/sql/preamble.ts';
 import { messageOf } from '../util/message-of.ts';
 import type { Certificates } from './certificates.ts';
-import { isTransient } from './errors.ts';
+import { ERRNO, isTransient } from './errors.ts';
 import { EMPTY } from './protocol/bytes.ts';
 import { CLIENT } from './protocol/constants.ts';
 import type { Greeting } from './protocol/handshake.ts';
@@ -37,7 +37,7 @@ export interface GateOptions {
 const POLL_MS = 100;
 const ANSWER_TIMEOUT_MS = 5_000;
 /** A transaction that never ends must not keep the gate from finding the next primary. */
-const LONGEST_DRAIN_MS = 10_000;
+const LONGEST_DRAIN_MS = 5_000;
 /** Without its account or procedure, as on a follower. */
 const RETRY_MS = 5_000;
 /** No access to the schema or the procedure, neither of them there, or no definer. */
@@ -133,7 +133,12 @@ export class Gate {
     };
     try {
       await server.within(ANSWER_TIMEOUT_MS, server.logIn(login, this.#options.certificates.keys.forServer));
-      return true;
+      // a server without Group Replication refuses this, which `run` does not throw
+      const [first] = await server.within(
+        ANSWER_TIMEOUT_MS,
+        server.run([server.query(NEVER_WAIT_FOR_GROUP)]),
+      );
+      return first?.response.error?.errno !== ERRNO.INIT_CONNECT_FAILED;
     } catch (error) {
       if (error instanceof SqlError && !isTransient(error)) return false;
       throw error;
@@ -141,8 +146,6 @@ export class Gate {
   }
 
   async #poll(server: ServerConnection): Promise<boolean> {
-    // a server without Group Replication refuses this, which `run` does not throw
-    await server.within(ANSWER_TIMEOUT_MS, server.run([server.query(NEVER_WAIT_FOR_GROUP)]));
     this.#server = server;
     let openAt: number | undefined;
     for (; this.#pool.isInUse(); await pause(POLL_MS)) {

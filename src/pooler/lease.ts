@@ -8,7 +8,6 @@ import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
 import type { ServerConnection } from './server.ts';
 import type { Session } from './session/session.ts';
-import { selectOf } from './session/variables.ts';
 
 export interface LeaseEvents {
   /** The session is gone, with whatever state it had. */
@@ -18,6 +17,8 @@ export interface LeaseEvents {
 
 /** Without the gate, nothing else would notice that a statement's server is gone. */
 const ABANDONED_TIMEOUT_MS = 60_000;
+/** An active role outlives a reset, and on 8.4 also COM_CHANGE_USER. */
+const NO_ROLE = 'SET ROLE NONE';
 
 export class Lease implements Holder {
   readonly server: ServerConnection;
@@ -83,7 +84,7 @@ export class Lease implements Holder {
     const { server, session } = this;
     server.onClose = undefined;
     if (!wasBusy && !session.lastingPin && (await this.#reset()))
-      return this.#pool.takeBack(this, server, { hasRole: session.role !== 'NONE', isHandover: false });
+      return this.#pool.takeBack(this, server, false);
     if (wasBusy) server.wire.end(this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS);
     else server.quit(OWN_TIMEOUT_MS);
     this.#pool.writeOff(this, server);
@@ -97,22 +98,23 @@ export class Lease implements Holder {
       // a transaction ends without a probe
       session.probed(reason === session.transaction.hold ? undefined : reason, performance.now());
       if (reason === 'no-probe') this.#events.lacksProbe();
-      if (!this.#isBusy) this.idleSince = idleSince;
+      if (reason && !this.#isBusy) this.idleSince = idleSince;
       if (reason) return;
+      if (session.role !== 'NONE') await server.within(OWN_TIMEOUT_MS, server.row(NO_ROLE));
       this.isOver = true;
       session.statements.forgetServer();
-      this.#pool.takeBack(this, server, { hasRole: session.role !== 'NONE', isHandover: true });
+      this.#pool.takeBack(this, server, true);
     } catch {
       server.wire.destroy();
       await server.closed;
     }
   }
 
-  /** False: the connection is not as a new one. A role outlives the reset. */
+  /** False: the connection is not as a new one. */
   async #reset(): Promise<boolean> {
     const { server } = this;
-    const commands = [command(COM.RESET_CONNECTION), server.query(selectOf(['CURRENT_ROLE()']))];
-    const [reset, role] = await server.within(OWN_TIMEOUT_MS, server.run(commands)).catch(() => []);
-    return !reset?.response.error && role?.rows[0]?.[0] === this.session.role;
+    const commands = [command(COM.RESET_CONNECTION), server.query(NO_ROLE)];
+    const replies = await server.within(OWN_TIMEOUT_MS, server.run(commands)).catch(() => undefined);
+    return replies?.every(({ response }) => !response.error) ?? false;
   }
 }

@@ -1,7 +1,7 @@
 /** Carries out what pool/ decides: gives slots to waiting clients, and asks idle ones for theirs. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
-import { Connections, type LoggedIn } from './connections.ts';
+import { Connections, type LoggedIn, OWN_TIMEOUT_MS } from './connections.ts';
 import { isAccountFull, waitRanOut } from './errors.ts';
 import { Gate, type GateOptions } from './gate.ts';
 import { Queue, type Slot, type Waiter } from './pool/queue.ts';
@@ -109,14 +109,17 @@ export class Pool {
       try {
         const loggedIn = await this.#connections.logIn(credentials, this.gate);
         this.gate.trouble = '';
-        return { slot, ...loggedIn };
+        if (!signal.aborted) return { slot, ...loggedIn };
+        loggedIn.server.quit(OWN_TIMEOUT_MS);
+        this.#vacate(slot);
       } catch (error) {
         if (isFinal(error)) {
           this.#vacate(slot);
           throw error;
         }
         setTimeout(() => this.#vacate(slot), COOL_DOWN_MS);
-        if (!isAccountFull(error)) this.gate.failed(error);
+        if (isAccountFull(error)) this.#queue.renewLimit(waiter.account, performance.now());
+        else this.gate.failed(error);
         if (performance.now() >= waiter.deadline) throw this.#ranOut(waiter.account);
       } finally {
         this.#loggingIn -= 1;
@@ -131,10 +134,8 @@ export class Pool {
 
   /** `limit`: the account's max_user_connections, which all pods share. */
   limit(account: string, limit: number): void {
-    this.#queue.setLimit(
-      account,
-      limit > 0 ? Math.max(1, Math.floor(limit / this.#settings.pods)) : undefined,
-    );
+    const share = limit > 0 ? Math.max(1, Math.floor(limit / this.#settings.pods)) : undefined;
+    this.#queue.setLimit(account, share, performance.now());
   }
 
   mustYield(holder: Holder, isBrief: boolean): boolean {
@@ -144,14 +145,10 @@ export class Pool {
   }
 
   /** Takes back a connection whose session holds nothing. */
-  takeBack(
-    holder: Holder,
-    server: ServerConnection,
-    { hasRole, isHandover }: { hasRole: boolean; isHandover: boolean },
-  ): void {
+  takeBack(holder: Holder, server: ServerConnection, isHandover: boolean): void {
     if (isHandover) this.#counts.handovers += 1;
     this.#holders.delete(holder);
-    this.#connections.free(server, hasRole);
+    this.#connections.free(server);
     this.#vacate(holder.slot);
   }
 
@@ -239,6 +236,7 @@ export class Pool {
     this.#connections.closeFree(!this.gate.isOpen, now);
     if (now - this.#sweptAt >= TICK_MS) {
       this.#sweptAt = now;
+      this.#queue.lapseLimits(now);
       for (const waiter of this.#queue.waiters())
         if (now >= waiter.deadline) waiter.settle(this.#ranOut(waiter.account));
     }

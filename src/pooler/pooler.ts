@@ -2,11 +2,12 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Server, type Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
+import { getHeapStatistics } from 'node:v8';
 import type { PoolerReport } from '../api/pooler-report.ts';
 import { Primary } from '../doorbell/primary.ts';
 import { Certificates } from './certificates.ts';
 import { Client } from './client.ts';
-import { serveCommands } from './commands.ts';
+import { servingCommands } from './commands.ts';
 import { OWN_TIMEOUT_MS } from './connections.ts';
 import { tooManyClients } from './errors.ts';
 import { Clients } from './kill.ts';
@@ -47,8 +48,11 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
   const certificates = new Certificates(settings.tlsFolder, log);
   const pool = new Pool(settings, { dial: dialling(settings), certificates, log });
   const clients = new Clients(pool.gate);
-  const [passwords, texts] = [new Passwords(), new StatementTexts()];
   const { loginTimeoutMs = LOGIN_TIMEOUT_MS, graceSeconds = 0 } = settings;
+  // half of the pod's memory limit
+  const { heapBytes = getHeapStatistics().heap_size_limit } = settings;
+  const [passwords, texts] = [new Passwords(), new StatementTexts(heapBytes / 4)];
+  const serveCommands = servingCommands(clients, heapBytes / 2);
   const options = { pool, certificates, passwords, texts, loginTimeoutMs, notify: notifying(settings) };
 
   async function serve(socket: Socket): Promise<void> {
@@ -56,7 +60,7 @@ export async function startPooler(settings: PoolerSettings, log: (message: strin
     try {
       if (clients.all.size > MOST_CLIENTS) throw tooManyClients(MOST_CLIENTS);
       await client.logIn();
-      await serveCommands(client, clients);
+      await serveCommands(client);
       client.close();
     } catch (error) {
       const isExpected =

@@ -8,7 +8,7 @@ import { int, packet, Reader } from './protocol/bytes.ts';
 import { COM, FULL_PACKET_BYTES } from './protocol/constants.ts';
 import type { SqlError } from './protocol/replies.ts';
 import { type Head, relayCommand, relayRest } from './relay.ts';
-import type { Statement } from './session/statements.ts';
+import { bound, type Statement } from './session/statements.ts';
 import { traitsOf } from './session/traits.ts';
 
 /** How the server names a command in its error about an unknown statement. */
@@ -43,16 +43,18 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
   const statement = statements.get(idIn(head));
   if (!statement) throw new Refused(unknownStatement(idIn(head), HANDLERS[code] ?? ''));
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
-  const lease = await attach(client, traits);
+  const binding = traits && statements.noteTypes(statement, head.payload, client.credentials.capabilities);
+  // the server would keep long data or a cursor that the client takes for gone
+  const refuse = (error: SqlError): Error => (statements.isTied(statement) ? error : new Refused(error));
+  const lease = await attach(client, traits).catch((error: unknown) => {
+    throw error instanceof Refused ? refuse(error.error) : error;
+  });
   const error = await putServerId(head, lease, statement);
-  if (error) throw new Refused(error);
-  const payload = traits
-    ? statements.bound(statement, head.payload, client.credentials.capabilities)
-    : head.payload;
-  if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES) {
-    statement.hasSentTypes = false;
-    throw new Refused(notSupported('an execution of over 16 MB must send the types of its parameters'));
-  }
+  if (error) throw refuse(error);
+  const payload = bound(statement, head.payload, binding);
+  if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
+    throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
+  if (binding) statement.hasSentTypes = true;
   statements.answered(statement, code, await exchange(client, lease, head, payload, traits));
 }
 

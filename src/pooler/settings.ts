@@ -26,6 +26,7 @@ export interface PoolerSettings {
   readonly waitTimeoutMs?: number;
   readonly loginTimeoutMs?: number;
   readonly releaseAfterMs?: number;
+  readonly heapBytes?: number;
 }
 
 export function settingsFrom(env: NodeJS.ProcessEnv): PoolerSettings {

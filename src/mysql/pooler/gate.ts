@@ -10,9 +10,13 @@ import { GATE } from './routines.ts';
 /** An expression: the name of the lock that announces a planned change of the primary. */
 export const CHANGE_LOCK: string = secretLockName("'mysql_operator.planned_change'");
 
+/** Also true without a group. A primary that is cut off stays writable for a while, and its commits hang. */
+const HAS_MAJORITY =
+  "(SELECT IFNULL(2 * SUM(MEMBER_STATE = 'UNREACHABLE') < COUNT(*), TRUE) FROM performance_schema.replication_group_members)";
+
 /**
  * The caller sends NEVER_WAIT_FOR_GROUP first, as the server would hold back the CALL itself. Only a primary that
- * has taken over is without read_only, so most calls read no view. That cannot be read while the member leaves.
+ * has taken over is without read_only. The view cannot be read while the member leaves, which is read-only.
  * Under autocommit = OFF, reading the lock's name begins a transaction.
  *
  * It names no variable of Group Replication: a seed, a restore and an outside replica create it without the plugin.
@@ -20,7 +24,9 @@ export const CHANGE_LOCK: string = secretLockName("'mysql_operator.planned_chang
 export const CREATE_GATE = `CREATE DEFINER = '${OPERATOR_USER}'@'%' PROCEDURE ${GATE}() SQL SECURITY DEFINER
 BEGIN
   DECLARE is_open BOOL DEFAULT IS_FREE_LOCK(${CHANGE_LOCK});
-  IF is_open AND @@global.read_only THEN
+  IF is_open AND NOT @@global.read_only THEN
+    SET is_open = ${HAS_MAJORITY};
+  ELSEIF is_open THEN
     IF ${IS_LEAVING} THEN
       SET is_open = FALSE;
     ELSEIF ${IS_GROUP_PRIMARY} THEN

@@ -20,7 +20,7 @@ test('no history gives out more slots than the pool or an account has, and every
       fc.array(step, { maxLength: 60, size: 'max' }),
       (size, steps) => {
         const queue = new Queue<Waiter>(size);
-        queue.setLimit('limited', 2);
+        queue.setLimit('limited', 2, 0);
         const held: Slot[] = [];
         const grant = (now: number) => {
           held.push(...granted(queue, now).map(([, slot]) => slot));

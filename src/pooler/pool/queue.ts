@@ -22,6 +22,14 @@ interface Account<W> {
   held: number;
 }
 
+interface Limit {
+  readonly slots: number;
+  /** Of the last sign that it holds. Undefined: it has lapsed. */
+  seenAt: number | undefined;
+}
+
+/** Only a login tells that a limit was raised, and that login would wait behind the old one. */
+const LIMIT_HOLDS_MS = 3_000;
 /** A smaller pool cannot spare a connection. */
 const LEAST_WITH_RESERVE = 5;
 /** An ordinary slot that comes within this time saves a second handover. */
@@ -29,7 +37,7 @@ const RESERVE_AFTER_MS = 100;
 
 export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
-  readonly #limits = new Map<string, number>();
+  readonly #limits = new Map<string, Limit>();
   readonly #brief = new Set<W>();
   /** Slots that nobody holds. */
   #ordinary: number;
@@ -46,9 +54,19 @@ export class Queue<W extends Waiter> {
   }
 
   /** Undefined removes it. */
-  setLimit(account: string, limit: number | undefined): void {
-    if (limit) this.#limits.set(account, limit);
+  setLimit(account: string, slots: number | undefined, now: number): void {
+    if (slots) this.#limits.set(account, { slots, seenAt: now });
     else this.#limits.delete(account);
+  }
+
+  /** The server has refused the account another connection. */
+  renewLimit(account: string, now: number): void {
+    this.setLimit(account, this.#limits.get(account)?.slots, now);
+  }
+
+  lapseLimits(now: number): void {
+    for (const limit of this.#limits.values())
+      if (now - (limit.seenAt ?? now) >= LIMIT_HOLDS_MS) limit.seenAt = undefined;
   }
 
   hasLimit(account: string): boolean {
@@ -130,7 +148,8 @@ export class Queue<W extends Waiter> {
   }
 
   #hasRoom(account: string): boolean {
-    return (this.#accounts.get(account)?.held ?? 0) < (this.#limits.get(account) ?? Number.POSITIVE_INFINITY);
+    const limit = this.#limits.get(account);
+    return limit?.seenAt === undefined || (this.#accounts.get(account)?.held ?? 0) < limit.slots;
   }
 
   #count(name: string, change: number): void {

@@ -94,7 +94,8 @@ export class Session implements Listener {
 
   /** Before a statement is sent. */
   begins({ pin, namesTrackers }: Traits): void {
-    this.lastingPin ??= pin;
+    // no reset ends this one
+    this.lastingPin = pin === 'role' ? pin : (this.lastingPin ?? pin);
     if (namesTrackers) this.tracking = undefined;
   }
 

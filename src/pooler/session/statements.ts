@@ -1,5 +1,5 @@
 /** A client's prepared statements. It knows them by ids of the pooler, as each server connection has other ones. */
-import { bindingIn, withTypes } from '../protocol/commands.ts';
+import { type Binding, bindingIn, withTypes } from '../protocol/commands.ts';
 import { COM, STATUS } from '../protocol/constants.ts';
 import type { Response } from '../protocol/response.ts';
 import type { StatementText, StatementTexts } from './texts.ts';
@@ -37,6 +37,10 @@ export class Statements {
   /** The pod has no room for another one. */
   get isFull(): boolean {
     return this.#texts.isFull;
+  }
+
+  isTied(statement: Statement): boolean {
+    return this.#ties.has(statement);
   }
 
   get(id: number): Statement | undefined {
@@ -98,14 +102,24 @@ export class Statements {
     }
   }
 
-  /** COM_STMT_EXECUTE, with the parameters' types if only an earlier server connection has got them. */
-  bound(statement: Statement, payload: Buffer, capabilities: number): Buffer {
+  /** Before COM_STMT_EXECUTE may be refused: the client takes its types for sent even then. */
+  noteTypes(statement: Statement, payload: Buffer, capabilities: number): Binding | undefined {
     const binding = bindingIn(payload, statement.parameters, capabilities);
+    if (binding === 'none') return undefined;
     if (!binding) this.tie(statement, 'unreadable', true);
-    if (!binding || binding === 'none') return payload;
-    const missing = !binding.types && !statement.hasSentTypes && statement.types;
-    statement.types = binding.types?.toString('latin1') ?? statement.types;
-    statement.hasSentTypes = true;
-    return missing ? withTypes(payload, binding.flagAt, Buffer.from(missing, 'latin1')) : payload;
+    if (binding && !binding.types) return binding;
+    statement.types = binding?.types?.toString('latin1');
+    statement.hasSentTypes = false;
+    return binding;
   }
 }
+
+/** COM_STMT_EXECUTE, with the parameters' types if the present server connection has not got them. */
+export const bound = (
+  { types, hasSentTypes }: Statement,
+  payload: Buffer,
+  binding: Binding | undefined,
+): Buffer =>
+  binding && !binding.types && types && !hasSentTypes
+    ? withTypes(payload, binding.flagAt, Buffer.from(types, 'latin1'))
+    : payload;

@@ -7,16 +7,20 @@ export interface StatementText {
   readonly traits: Traits;
 }
 
-/** Of a pod's memory. */
-const BUDGET_BYTES = 64 * 2 ** 20;
+/** What each client's statement and each distinct text take, besides the SQL. */
 const [STATEMENT_BYTES, TEXT_BYTES] = [200, 300];
 
 export class StatementTexts {
   readonly #texts = new Map<string, StatementText & { uses: number }>();
+  readonly #budgetBytes: number;
   #bytes = 0;
 
+  constructor(budgetBytes: number) {
+    this.#budgetBytes = budgetBytes;
+  }
+
   get isFull(): boolean {
-    return this.#bytes >= BUDGET_BYTES;
+    return this.#bytes >= this.#budgetBytes;
   }
 
   keep({ sql, traits }: StatementText): StatementText {

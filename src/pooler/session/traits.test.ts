@@ -10,7 +10,8 @@ test('a statement reads the diagnostics of an earlier command only in its code, 
     'select Row_Count ()': ['row-count'],
     'SELECT `row_count`/**/()': ['row-count'],
     '/*!50000 SELECT FOUND_ROWS() */': ['found-rows'],
-    'GET DIAGNOSTICS @n = NUMBER': ['row-count', 'warnings'],
+    'GET DIAGNOSTICS @n = NUMBER': ['warnings'],
+    'GET DIAGNOSTICS @n = ROW_COUNT': ['row-count', 'warnings'],
     'SELECT @@session.warning_count': ['warnings'],
     'SHOW /* all */ COUNT(*) ERRORS': ['warnings'],
     'DO 1; SELECT FOUND_ROWS()': ['found-rows'],
@@ -50,6 +51,20 @@ test('a KILL is recognised only as a whole statement', () => {
     assert.equal(traitsOf(sql).kill, undefined);
 });
 
+test('what begins a transaction may not take the reserved connection', () => {
+  const statements = [
+    'SET NAMES utf8mb4',
+    'SELECT @@version',
+    'SET TRANSACTION READ ONLY',
+    'SET @a = 1',
+    'BEGIN',
+  ];
+  assert.deepEqual(
+    statements.map((sql) => traitsOf(sql).isBrief),
+    [true, true, false, false, false],
+  );
+});
+
 test('only a whole COMMIT or ROLLBACK ends the savepoints', () => {
   const ends = ['commit', 'ROLLBACK WORK;', 'ROLLBACK TO a', 'COMMIT; SAVEPOINT a'].map(
     (sql) => traitsOf(sql).endsTransaction,
@@ -81,7 +96,7 @@ test('the code of a long statement is found wherever its pieces end', () => {
 });
 
 test('the texts of prepared statements are kept once, within a budget', () => {
-  const texts = new StatementTexts();
+  const texts = new StatementTexts(64 * 2 ** 20);
   const text = (index: number) => ({ sql: `${index}`.padEnd(10_000), traits: traitsOf('') });
   const same = text(0);
   for (let count = 0; count < 10_000; count += 1) texts.keep(same);

@@ -27,7 +27,7 @@ const LEADING = /^(?:\s+|\/\*(?![!+]).*?\*\/|(?:#|--\s)[^\n]*\n)*/s;
 const CALLED = String.raw`[\s\`"]*(?:\(|/\*|--|#)`;
 const READS: Readonly<Record<Diagnostic, RegExp>> = {
   'row-count': new RegExp(
-    String.raw`(?<![a-z_])(?:row_count${CALLED}|get\s+(?:current\s+)?diagnostics)`,
+    String.raw`(?<![a-z_])(?:row_count${CALLED}|get\s+(?:current\s+)?diagnostics[^;]*row_count)`,
     'i',
   ),
   'found-rows': new RegExp(`(?<![a-z_])found_rows${CALLED}`, 'i'),
@@ -68,7 +68,10 @@ export function traitsOf(sql: string, backslashEscapes?: boolean): Traits {
     endsTransaction: /^(?:commit|rollback)(?:\s+work)?\s*(?:;\s*)?$/i.test(start),
     isSelect: /^select\b/i.test(start),
     isShowWarnings: /^show\s+warnings\s*(?:;\s*)?$/i.test(start),
-    isBrief: /^(?:kill\s|set\s+[^@\s]|select\s+@@|show\s+(?:variables|collation|warnings))/i.test(start),
+    isBrief:
+      /^(?:kill\s|set\s+(?!transaction\s)[^@\s]|select\s+@@|show\s+(?:variables|collation|warnings))/i.test(
+        start,
+      ),
     kill: kill ? { id: Number(kill[2]), isQuery: /query/i.test(kill[1] ?? '') } : undefined,
   };
 }

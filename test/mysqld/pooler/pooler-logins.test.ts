@@ -19,6 +19,9 @@ async function mysql(port: number, ...args: string[]) {
   return (await promisify(execFile)(INSTALLED?.mysql ?? assert.fail(), [...own, ...args])).stdout.trim();
 }
 
+/** For an unknown user, 8.4 pretends a random plugin, which may be one that it has not loaded. */
+const UNKNOWN_USER = { code: /^ER_(ACCESS_DENIED_ERROR|PLUGIN_IS_NOT_LOADED)$/ };
+
 describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.21') }, () => {
   let bench: Bench;
   before(async () => {
@@ -33,17 +36,17 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       await bench.connect(pooler, tls);
       await assert.rejects(bench.connect(pooler, { ...tls, password: 'wrong-one' }), { errno: 1045 });
       await assert.rejects(bench.connect(pooler, { ...tls, password: '' }), { errno: 1045 });
-      await assert.rejects(bench.connect(pooler, { ...tls, user: 'nobody' }), { errno: 1045 });
+      await assert.rejects(bench.connect(pooler, { ...tls, user: 'nobody' }), UNKNOWN_USER);
       await assert.rejects(bench.connect(pooler, { ...tls, database: 'mysql' }), { errno: 1044 });
     }
     const told = [...bench.server.log, JSON.stringify(pooler.report())].join();
     assert.ok(!told.includes('s3cr') && !told.includes('wrong-one'), told);
   });
 
-  for (const [change, errno] of [
-    ['ALTER USER gone ACCOUNT LOCK', 3118],
-    ['DROP USER gone', 1045],
-    ["ALTER USER gone IDENTIFIED BY 'another'", 1045],
+  for (const [change, refusal] of [
+    ['ALTER USER gone ACCOUNT LOCK', { errno: 3118 }],
+    ['DROP USER gone', UNKNOWN_USER],
+    ["ALTER USER gone IDENTIFIED BY 'another'", { errno: 1045 }],
   ] as const)
     test(`after ${change}, neither a pooled session nor a remembered password gets in`, async () => {
       await bench.server.sql('DROP USER IF EXISTS gone');
@@ -55,9 +58,9 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       ];
       await pooler.releaseIdle();
       await bench.server.sql(change);
-      await assert.rejects(first.query('SELECT 1'), { errno });
-      await assert.rejects(second.query('SELECT 1'), { errno });
-      await assert.rejects(bench.connect(pooler, { user: 'gone' }), { errno });
+      await assert.rejects(first.query('SELECT 1'), refusal);
+      await assert.rejects(second.query('SELECT 1'), refusal);
+      await assert.rejects(bench.connect(pooler, { user: 'gone' }), refusal);
       await until('its clients are disconnected', () => pooler.report().clients === 0);
     });
 
@@ -149,7 +152,7 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       }
   });
 
-  test('a default role does not follow the connection to another account', async () => {
+  test('a default role follows the connection neither to another account nor past its removal', async () => {
     for (const name of ['with_role', 'without_role']) await bench.account(name);
     await bench.server.sql(
       'CREATE ROLE usual',
@@ -166,12 +169,26 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
         [await value(one, 'SELECT CURRENT_ROLE()'), await value(other, 'SELECT CURRENT_ROLE()')],
         ['`usual`@`%`', 'NONE'],
       );
+    await one.query('DO 1');
+    await bench.server.sql('SET DEFAULT ROLE NONE TO with_role');
+    assert.equal(
+      await value(await bench.connect(pooler, { user: 'with_role' }), 'SELECT CURRENT_ROLE()'),
+      'NONE',
+    );
   });
 
   test('with init_connect, each client has a connection of its own, on which that has run', async () => {
-    await bench.server.sql("SET GLOBAL init_connect = 'SET lock_wait_timeout = 77'");
+    // the pooler's own account may not read that table
+    await bench.server.sql(
+      'CREATE TABLE shop.logins (id SERIAL)',
+      "SET GLOBAL init_connect = 'SET lock_wait_timeout = 77; INSERT INTO shop.logins VALUES ()'",
+    );
     try {
-      const pooler = await bench.pooler();
+      const pooler = await bench.pooler({
+        serverConnections: 3,
+        passwordFile: bench.passwordFile,
+        waitTimeoutMs: 20_000,
+      });
       const client = await bench.connect(pooler);
       await pooler.releaseIdle();
       assert.deepEqual(pooler.report().pinned, { 'init-connect': 1 });

@@ -8,6 +8,7 @@ import type { Connection } from 'mysql2/promise';
 import type { PoolerSettings } from '../../../src/pooler/settings.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { Bench, HOST, TLS, until, value } from '../support/pooler-bench.ts';
+import { Client, COM } from './differential/client.ts';
 
 const times = <T>(count: number, work: (index: number) => Promise<T>) =>
   Promise.all(Array.from({ length: count }, (_, index) => work(index)));
@@ -148,6 +149,52 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     await assert.rejects(clients[0]?.query('SELECT 1') ?? assert.fail(), { errno: 1226 });
   });
 
+  test('a limit that was removed holds no longer, although its share is pinned', async () => {
+    await bench.account('raised');
+    await bench.server.sql('ALTER USER raised WITH MAX_USER_CONNECTIONS 2');
+    const pooler = await bench.pooler({ pods: 2, waitTimeoutMs: 30_000 });
+    await (await bench.connect(pooler, { user: 'raised' })).query('SET @pinned = 1');
+    await bench.server.sql('ALTER USER raised WITH MAX_USER_CONNECTIONS 0');
+    assert.equal(await value(await bench.connect(pooler, { user: 'raised' }), 'SELECT 1'), 1);
+  });
+
+  test('the types of an execution that was cancelled in the queue hold for the next one', async () => {
+    await bench.server.account('raw', 'raw', ['ALL ON shop.*']);
+    await bench.server.sql('CREATE TABLE shop.typed (id SERIAL, v TEXT)');
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const client = new Client(pooler.sqlPort, { capabilities: ['tls'] });
+    await client.logIn({ user: 'raw', password: 'raw', database: 'shop', collation: 255 });
+    await client.send(COM.STMT_PREPARE, Buffer.from('INSERT INTO typed (v) VALUES (?)')).prepared();
+    await client.execute(1, { values: [7] });
+    const holder = await bench.connect(pooler, { user: 'raw', password: 'raw' });
+    await holder.query('BEGIN');
+    const cancelled = client.execute(1, { values: ['cancelled'] });
+    await until('it waits', () => pooler.report().waiting['pool-full'] === 1);
+    await holder.query(`KILL QUERY ${client.id}`);
+    await cancelled;
+    await holder.query('COMMIT');
+    await client.execute(1, { values: ['some text'], omitsTypes: true });
+    assert.equal(await value(holder, 'SELECT GROUP_CONCAT(v ORDER BY id) FROM typed'), '7,some text');
+  });
+
+  test('long statements wait only as far as the memory allows, and the others are refused', async () => {
+    const pooler = await bench.pooler({ serverConnections: 1, heapBytes: 1_600 * 1_024 });
+    const clients = await times(5, () => bench.connect(pooler));
+    const holder = await bench.connect(pooler);
+    await holder.query('BEGIN');
+    const outcomes: unknown[] = [];
+    const running = clients.map((one) =>
+      value(one, `SELECT LENGTH('${'x'.repeat(100_000)}')`)
+        .catch(({ errno }) => errno)
+        .then((outcome) => outcomes.push(outcome)),
+    );
+    await until('three are refused', () => outcomes.length === 3);
+    await holder.query('COMMIT');
+    await Promise.all(running);
+    assert.deepEqual(outcomes, [1040, 1040, 1040, 100_000, 100_000]);
+    assert.deepEqual(await Promise.all(clients.map((one) => value(one, 'SELECT 1'))), [1, 1, 1, 1, 1]);
+  });
+
   test('goes on with the connections that it has while direct clients fill the server', async () => {
     const pooler = await bench.pooler({ serverConnections: 8 });
     const first = await bench.connect(pooler);
@@ -184,7 +231,8 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
 
     const stranger = await bench.connect(second, { user: 'other' });
     await assert.rejects(stranger.query(`KILL QUERY ${near.threadId}`), { errno: 1095 });
-    await assert.rejects(stranger.query(`KILL QUERY ${queued.threadId}`), { errno: 1094 });
+    const neighbour = await bench.connect(pooler, { user: 'other' });
+    await assert.rejects(neighbour.query(`KILL QUERY ${queued.threadId}`), { errno: 1094 });
     for (const [target, pod] of [
       [queued, pooler],
       [near, pooler],
@@ -232,7 +280,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
         .digest('hex');
     // the second fills its packet of rows exactly
     for (const size of [20_000_000, 0xff_ffff - 4]) {
-      const text = Buffer.alloc(size, "it's FOUND_ROWS() ");
+      const text = Buffer.alloc(size, "it's FOUND_ROWS() ".padEnd(999));
       for (const run of [client.query, client.execute].map(
         (one) => one.bind(client) as Connection['query'],
       )) {

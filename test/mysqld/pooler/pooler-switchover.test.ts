@@ -5,7 +5,7 @@ import { after, afterEach, before, describe, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type Connection, type ConnectionOptions, createConnection } from 'mysql2/promise';
-import { PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
 import { aDatabase } from '../../support/databases.ts';
 import { eventually } from '../../support/eventually.ts';
 import { INSTALLED } from '../support/installation.ts';
@@ -192,5 +192,25 @@ describe('clients of a pooler', { skip: noPooler }, () => {
     assert.equal(kept, '+03:00,0');
     assert.match(fresh, /,0$/);
     await poolerSays(site, /^Serving.* connections\.$/);
+  });
+
+  test('find the gate closed on a primary that has lost its majority', async () => {
+    await site.until('db', 'Healthy', /./, 180);
+    const [port, ...others] = await site.members('db');
+    const pids = await Promise.all(others.map((one) => site.pidAt('db', one)));
+    const gate = await connect({
+      port: port ?? 0,
+      user: 'root',
+      password: await site.secret('db-credentials', 'root-password'),
+    });
+    const call = async () => (await answer(gate, `CALL ${GATE}()`))[0];
+    assert.equal(await call(), '1');
+    for (const pid of pids) process.kill(pid, 'SIGSTOP');
+    try {
+      await eventually('it is closed', 60, async () => (await call()) === '0');
+      assert.equal(await answer(gate, 'SELECT @@read_only'), '0');
+    } finally {
+      for (const pid of pids) process.kill(pid, 'SIGCONT');
+    }
   });
 });

@@ -21,6 +21,7 @@ import { initialization } from './areas/initialization.ts';
 import { memberChanges } from './areas/member-changes.ts';
 import { membership } from './areas/membership.ts';
 import { pointInTime } from './areas/point-in-time.ts';
+import { pooler } from './areas/pooler.ts';
 import { poolerServer } from './areas/pooler-server.ts';
 import { preflight } from './areas/preflight.ts';
 import { promotionProof } from './areas/promotion-proof.ts';
@@ -80,6 +81,7 @@ export const guards: readonly Guard[] = [
   ...crashes,
   ...users,
   ...tenants,
+  ...pooler,
   ...poolerServer,
   ...velero,
   ...certificates,

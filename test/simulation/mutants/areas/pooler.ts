@@ -1,0 +1,68 @@
+/** Guards: what keeps a pooled client's results those of a direct connection. */
+import type { Guard } from './guard.ts';
+
+const DIFFERENTIAL = ['test/mysqld/pooler/differential.test.ts'];
+const LOGINS = ['test/mysqld/pooler/pooler-logins.test.ts'];
+const POOL = ['test/mysqld/pooler/pooler-pool.test.ts'];
+
+export const pooler: readonly Guard[] = [
+  {
+    name: 'pooler-temporary-table',
+    against: 'a DELETE meant for a temporary table empties the real one',
+    file: 'src/mysql/pooler/probe.ts',
+    find: 'SET has_temporary_table = TRUE',
+    replace: 'SET has_temporary_table = FALSE',
+    killers: DIFFERENTIAL,
+  },
+  {
+    name: 'pooler-savepoint',
+    against: 'a savepoint is lost, and a nested transaction that was rolled back is committed',
+    file: 'src/pooler/session/transaction.ts',
+    find: 'this.#mayHaveSavepoint = true',
+    replace: 'this.#mayHaveSavepoint = false',
+    killers: DIFFERENTIAL,
+  },
+  {
+    name: 'pooler-ping',
+    against: 'a transaction that a failed statement has begun is taken for none',
+    file: 'src/pooler/session/transaction.ts',
+    find: "if (hasFailed) this.#known = 'nothing';",
+    replace: "if (hasFailed) this.#known = 'flags';",
+    killers: DIFFERENTIAL,
+  },
+  {
+    name: 'pooler-row-count',
+    against: "ROW_COUNT() is that of the pooler's own statement",
+    file: 'src/pooler/exchange.ts',
+    find: 'if (gone) throw new Refused(lost(gone));',
+    replace: 'if (gone) void lost(gone);',
+    killers: DIFFERENTIAL,
+  },
+  {
+    name: 'pooler-role',
+    against: "the next client gets the last one's role",
+    file: 'src/pooler/lease.ts',
+    find: "'SET ROLE NONE'",
+    replace: "'DO 0'",
+    killers: LOGINS,
+    testPattern: 'the next client finds',
+  },
+  {
+    name: 'pooler-require-ssl',
+    against: 'an account that requires TLS gets in without',
+    file: 'src/pooler/client.ts',
+    find: 'if (!this.#handshake.hasTls) await',
+    replace: 'if (!this.#handshake) await',
+    killers: LOGINS,
+    testPattern: 'REQUIRE SSL',
+  },
+  {
+    name: 'pooler-abandoned',
+    against: 'the statements of clients that have left exceed the cap',
+    file: 'src/pooler/lease.ts',
+    find: 'this.#pool.gate.hasSession ? undefined : ABANDONED_TIMEOUT_MS',
+    replace: '0',
+    killers: POOL,
+    testPattern: 'whose client has left',
+  },
+];
