@@ -2,6 +2,8 @@
 export const OPERATOR_USER = 'mysql_operator';
 export const REPLICATION_USER = 'mysql_replication';
 export const METRICS_USER = 'mysql_metrics';
+/** Unlike those, it is made through the binary log, and only for spec.pooler. */
+export const POOLER_USER = 'mysql_pooler';
 
 /** The agent checks root's password from this source address, by which it knows that the connection is no client's. */
 export const ROOT_CHECK_ADDRESS = '127.0.0.250';

@@ -8,9 +8,8 @@ import { aStage, REF, type Stage } from '../../test/support/stage.ts';
 import type { MysqlSpec } from '../api/mysql.ts';
 import { POOLER_KEY, textIn } from '../api/secrets.ts';
 import { modelledTenants } from '../dev/fakes/mysql/index.ts';
-import type { Member } from '../mysql/members.ts';
-import type { PoolerRequest, PoolerSetup } from '../mysql/pooler/setup.ts';
-import type { PoolerPasswords } from './features/pooler/observe-passwords.ts';
+import type { Member, PoolerRequest, PoolerSetup } from '../mysql/members.ts';
+import type { PoolerPasswords } from './features/pooler/observe.ts';
 import { issue } from './issuer.ts';
 
 const LATE = { user: 'late', host: '%' };

@@ -9,7 +9,6 @@
 import type { Activity } from './activity/activity.ts';
 import type { Ending } from './activity/ending.ts';
 import type { Change, Wait } from './activity/grace-period.ts';
-import type { PoolerRequest, PoolerSetup } from './pooler/setup.ts';
 import type { Blocker } from './protocol/blocker.ts';
 import type { Signs } from './protocol/unlogged.ts';
 import type { ServerSettings } from './server-settings.ts';
@@ -231,6 +230,35 @@ export interface SetUsers {
   readonly refused: Refused;
   /** The requests to drop that were carried out or refused. */
   readonly drops?: WantedUsers['drops'];
+}
+
+export interface AccountName {
+  readonly user: string;
+  readonly host: string;
+}
+
+/** What a primary has of what a pooler needs. */
+export interface PoolerSetup {
+  /** `unproven`: on this version of the server. */
+  readonly probe: 'missing' | 'unproven' | 'proven';
+  readonly hasGate: boolean;
+  /** Of the PoolerRequest that has made the pooler's account. Undefined: there is none, or it has changed since. */
+  readonly accountDigest?: string | undefined;
+  /** The first of the accounts that can log in and may not call the probe. */
+  readonly ungranted: readonly AccountName[];
+  /** Some account may call it. */
+  readonly hasGrants: boolean;
+  /** Of the last request, if the server has not taken all of it. */
+  readonly refusal?: { readonly requestId: string; readonly why: string } | undefined;
+}
+
+/** What it lacks. Each part is done even if another one is refused. */
+export interface PoolerRequest {
+  /** A refused request is not made again. */
+  readonly id: string;
+  /** The digest is keyed. */
+  readonly account?: { readonly password: string; readonly digest: string } | undefined;
+  readonly grantTo: readonly AccountName[];
 }
 
 /** `true` lasts across failovers and restarts, and lets a follower of this Mysql be promoted. `untilRestart` does neither. */

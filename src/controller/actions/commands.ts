@@ -6,11 +6,11 @@ import type {
   BeginningData,
   Member,
   Members,
+  PoolerRequest,
   ReadOnly,
   SessionsToEnd,
   WantedUsers,
 } from '../../mysql/members.ts';
-import type { PoolerRequest } from '../../mysql/pooler/setup.ts';
 import type { Safeguards } from './safeguards.ts';
 
 interface Commands {

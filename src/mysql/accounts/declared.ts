@@ -3,7 +3,6 @@
  * longer wanted goes, one that somebody else has granted stays, and an order that was cut short goes on where it ended.
  */
 import type { Grant, WantedUser, WantedUsers } from '../members.ts';
-import { grantProbeIfProven } from '../pooler/grant.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { jsonIn } from '../sql/queryable.ts';
 import { quoteText } from '../sql/quote.ts';
@@ -119,7 +118,6 @@ export async function setUser(
     grants,
     before.filter((grant) => !kept.includes(grant)),
   );
-  await grantProbeIfProven(server, user);
   await note(session, account.name, {
     given: {
       digest,

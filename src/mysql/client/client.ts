@@ -24,6 +24,7 @@ import type {
   MemberAnswer,
   MemberReport,
   Members,
+  PoolerRequest,
   ReadOnly,
   ReportOptions,
   SessionsToEnd,
@@ -31,8 +32,9 @@ import type {
   WantedUsers,
 } from '../members.ts';
 import { type Announcement, announceChange } from '../pooler/announce.ts';
+import { grantProbeIfProven } from '../pooler/grant.ts';
 import { setUpPooler } from '../pooler/install.ts';
-import { type PoolerRequest, readSetup } from '../pooler/setup.ts';
+import { readSetup } from '../pooler/setup.ts';
 import { compact, isStarting, ownState, readAnswer } from '../report/answer.ts';
 import { OWN_LOG_OFF, readSigns } from '../report/unlogged.ts';
 import { placeOf, sessionOptionsOf, type Target } from '../sql/connect.ts';
@@ -294,11 +296,15 @@ export class MysqlMembers implements Members {
   }
 
   setUsers(primary: Member, access: Access, wanted: WantedUsers, signal: AbortSignal): Promise<void> {
-    return this.#command('setUsers', primary, access, signal, (session) =>
-      setUsers(session, wanted, (user, password) =>
+    return this.#command('setUsers', primary, access, signal, async (session) => {
+      await setUsers(session, wanted, (user, password) =>
         admits({ ...this.#target(primary, access), user, password }),
-      ),
-    );
+      );
+      await grantProbeIfProven(
+        session.server,
+        wanted.users.map(({ name }) => name),
+      );
+    });
   }
 
   setUpPooler(primary: Member, access: Access, request: PoolerRequest, signal: AbortSignal): Promise<void> {

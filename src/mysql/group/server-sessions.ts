@@ -1,11 +1,10 @@
 /** The sessions of a real server, from performance_schema as 8.0 and later set it up by default. */
 
-import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../api/accounts.ts';
+import { METRICS_USER, OPERATOR_USER, POOLER_USER, REPLICATION_USER } from '../../api/accounts.ts';
 import type { Activity } from '../activity/activity.ts';
 import type { ServerSessions } from '../activity/ending.ts';
 import { SHORT } from '../activity/grace-period.ts';
 import { v84 } from '../dialects/v84.ts';
-import { POOLER_USER } from '../pooler/routines.ts';
 import { serverError } from '../sql/failure.ts';
 import { IS_LOCAL_ACCOUNT } from '../sql/local-account.ts';
 import { IS_PRIMARY } from './fence.ts';

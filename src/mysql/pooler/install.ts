@@ -4,6 +4,7 @@ import { OPERATOR_USER, OWNERS_SCHEMA } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
 import { note } from '../accounts/declared.ts';
 import { asRefusal } from '../accounts/users.ts';
+import type { AccountName, PoolerRequest } from '../members.ts';
 import { serverError } from '../sql/failure.ts';
 import type { MemberSession } from '../sql/member.ts';
 import { quoteText } from '../sql/quote.ts';
@@ -11,13 +12,7 @@ import { CREATE_GATE } from './gate.ts';
 import { grantProbe } from './grant.ts';
 import { CREATE_PROBE } from './probe.ts';
 import { POOLER_GRANTS, POOLER_USER, PROBE } from './routines.ts';
-import {
-  ACCOUNT_FINGERPRINT,
-  type AccountName,
-  type PoolerRecord,
-  type PoolerRequest,
-  readSetup,
-} from './setup.ts';
+import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './setup.ts';
 
 /** ER_SP_ALREADY_EXISTS: another reconcile was faster. */
 const ALREADY_EXISTS = 1304;

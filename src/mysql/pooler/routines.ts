@@ -4,7 +4,7 @@
  */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
 
-export const POOLER_USER = 'mysql_pooler';
+export { POOLER_USER } from '../../api/accounts.ts';
 
 /** Any account may call it. One row (pin): a PinReason, or '' if it finds no state in the caller's session. */
 export const PROBE = `${OWNERS_SCHEMA}.pooler_probe_1`;

@@ -1,36 +1,9 @@
 /** What a server has of what a pooler needs. The operator's account keeps the record, as an attribute. */
 import { OPERATOR_USER } from '../../api/accounts.ts';
+import type { AccountName, PoolerSetup } from '../members.ts';
 import { USER_ACCOUNTS } from '../source/providers.ts';
 import { jsonIn, type Sql } from '../sql/queryable.ts';
 import { GATE, POOLER_USER, PROBE } from './routines.ts';
-
-export interface AccountName {
-  readonly user: string;
-  readonly host: string;
-}
-
-export interface PoolerSetup {
-  /** `unproven`: on this version of the server. */
-  readonly probe: 'missing' | 'unproven' | 'proven';
-  readonly hasGate: boolean;
-  /** Of the PoolerRequest that has made the pooler's account. Undefined: there is none, or it has changed since. */
-  readonly accountDigest?: string | undefined;
-  /** The first of the accounts that can log in and may not call the probe. */
-  readonly ungranted: readonly AccountName[];
-  /** Some account may call it. */
-  readonly hasGrants: boolean;
-  /** Of the last request, if the server has not taken all of it. */
-  readonly refusal?: { readonly requestId: string; readonly why: string } | undefined;
-}
-
-/** What is missing. Each part is done even if another one is refused. */
-export interface PoolerRequest {
-  /** A refused request is not made again. */
-  readonly id: string;
-  /** The digest is keyed. */
-  readonly account?: { readonly password: string; readonly digest: string } | undefined;
-  readonly grantTo: readonly AccountName[];
-}
 
 /** The server merges it into the attribute, and null removes a key. */
 export interface PoolerRecord {

@@ -2,8 +2,13 @@
  * What belongs to the provider of a managed service, and not to its customer. A name counts as a provider's only on a server that is recognised as
  * that provider's: elsewhere, `repluser` is somebody's own account.
  */
-import { METRICS_USER, OPERATOR_USER, OWNERS_SCHEMA, REPLICATION_USER } from '../../api/accounts.ts';
-import { POOLER_USER } from '../pooler/routines.ts';
+import {
+  METRICS_USER,
+  OPERATOR_USER,
+  OWNERS_SCHEMA,
+  POOLER_USER,
+  REPLICATION_USER,
+} from '../../api/accounts.ts';
 import { SERVER_SCHEMAS } from '../sql/catalog.ts';
 
 export interface Provider {

@@ -108,7 +108,7 @@ async function setAndLogIn(step: SetUser, primary: Primary): Promise<void> {
       ? live.record
       : await setAccount(step, live, login, primary);
   if (live?.isLocked) await session.server.query(`ALTER USER ${quoteText(name)}@'%' ACCOUNT UNLOCK`);
-  await grantProbeIfProven(session.server, name);
+  await grantProbeIfProven(session.server, [name]);
   await logIn(login, step.database);
   const databases = record.databases.map(
     (one): RecordedAccess => (one.database === step.database ? { ...one, hasLoggedIn: true } : one),

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
+import type { PoolerSetup } from '../../../src/mysql/members.ts';
 import { announceChange } from '../../../src/mysql/pooler/announce.ts';
 import { setUpPooler } from '../../../src/mysql/pooler/install.ts';
 import { GATE, POOLER_USER, PROBE } from '../../../src/mysql/pooler/routines.ts';
-import { type PoolerSetup, readSetup } from '../../../src/mysql/pooler/setup.ts';
+import { readSetup } from '../../../src/mysql/pooler/setup.ts';
 import { readSigns } from '../../../src/mysql/report/unlogged.ts';
 import { connect as open } from '../../../src/mysql/sql/connect.ts';
 import { type MemberSession, onMember } from '../../../src/mysql/sql/member.ts';
@@ -88,7 +89,7 @@ describe('the setup for a pooler', { skip: noTenants }, () => {
     await tenants.refusedOfSpec({ users: [{ name: 'declared' }] });
     const { logins } = await tenants.apply([live('team/shop', { users: [{ name: 'tenant' }] })]);
     assert.equal(await call(await tenants.connect(logins[0]), PROBE), '');
-    assert.deepEqual((await setup()).ungranted, []);
+    await eventually('the command has ended', 30, async () => (await setup()).ungranted.length === 0);
   });
 
   test('makes the account anew once it has changed, without any other privilege', async () => {

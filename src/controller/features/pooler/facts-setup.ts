@@ -1,7 +1,7 @@
 /** What the primary lacks for a pooler: the request that mends it, or why it stays missing. */
 import { POOLER_KEY, SECRET_KEY, valueIn } from '../../../api/secrets.ts';
 import { dialectFor } from '../../../mysql/dialect.ts';
-import type { PoolerRequest, PoolerSetup } from '../../../mysql/pooler/setup.ts';
+import type { PoolerRequest, PoolerSetup } from '../../../mysql/members.ts';
 import { keyedDigest } from '../../desired/digest.ts';
 import type { MemberView } from '../../facts/member-view.ts';
 import type { Observed } from '../../observe/observed.ts';

@@ -6,7 +6,7 @@ import { isReady } from '../../../api/ready.ts';
 import type { PoolerReason } from '../../../api/reasons.ts';
 import { certificateIn, PAIR_KEY, textIn } from '../../../api/secrets.ts';
 import { millisOf } from '../../../api/timestamp.ts';
-import type { PoolerRequest } from '../../../mysql/pooler/setup.ts';
+import type { PoolerRequest } from '../../../mysql/members.ts';
 import { foreignPoolerObject } from '../../desired/owned.ts';
 import { isOurs } from '../../desired/owner.ts';
 import { whyNotReady } from '../../facts/pod-trouble.ts';

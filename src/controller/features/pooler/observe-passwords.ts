@@ -3,17 +3,11 @@
  * So the operator logs in as that user first, as it does to fill a server's cache.
  */
 import { POOLER_STATUS_PORT, SQL_PORT } from '../../../api/names.ts';
-import { type Login, sendPassword } from '../../../mysql/accounts/pooler-login.ts';
-import type { Access, WantedUser } from '../../../mysql/members.ts';
+import { sendPassword } from '../../../mysql/accounts/pooler-login.ts';
+import type { WantedUser } from '../../../mysql/members.ts';
 import { askPod } from '../../observe/ask-pod.ts';
 import type { Observed } from '../../observe/observed.ts';
-
-export interface PoolerPasswords {
-  /** `lacksPassword` of the pod's report. Undefined: it gives none. */
-  lacking(address: string, signal: AbortSignal): Promise<readonly string[] | undefined>;
-  /** Returns at once: the login may wait for a wake, which takes further reconciles. */
-  send(address: string, login: Login, access: Access): void;
-}
+import type { PoolerPasswords } from './observe.ts';
 
 interface Ports {
   readonly host: string;

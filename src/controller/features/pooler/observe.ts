@@ -4,9 +4,8 @@ import { conditionOf, type Mysql } from '../../../api/mysql.ts';
 import { poolerSelector, SQL_PORT } from '../../../api/names.ts';
 import { isReady } from '../../../api/ready.ts';
 import type { Cluster, Live } from '../../../kubernetes/cluster.ts';
-import { logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
+import { type Login, logInThrough, type PoolerLogin } from '../../../mysql/accounts/pooler-login.ts';
 import type { Access, MemberReport } from '../../../mysql/members.ts';
-import type { PoolerPasswords } from './observe-passwords.ts';
 
 export type AskPooler = (
   address: string,
@@ -16,6 +15,13 @@ export type AskPooler = (
 ) => Promise<PoolerLogin>;
 
 export const askPooler: AskPooler = (address, ...rest) => logInThrough(address, SQL_PORT, ...rest);
+
+export interface PoolerPasswords {
+  /** `lacksPassword` of the pod's report. Undefined: it gives none. */
+  lacking(address: string, signal: AbortSignal): Promise<readonly string[] | undefined>;
+  /** Returns at once: the login may wait for a wake, which takes further reconciles. */
+  send(address: string, login: Login, access: Access): void;
+}
 
 export interface SeenPooler {
   readonly pod: Live<Pod>;

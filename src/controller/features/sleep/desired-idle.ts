@@ -1,7 +1,6 @@
-import { METRICS_USER, OPERATOR_USER, REPLICATION_USER } from '../../../api/accounts.ts';
+import { METRICS_USER, OPERATOR_USER, POOLER_USER, REPLICATION_USER } from '../../../api/accounts.ts';
 import type { MysqlSpec } from '../../../api/mysql.ts';
 import { durationOf } from '../../../api/timestamp.ts';
-import { POOLER_USER } from '../../../mysql/pooler/routines.ts';
 import { idleSettingsLine } from '../../../mysql/protocol/idle.ts';
 
 /** The line for the agent. '' without spec.sleep. */

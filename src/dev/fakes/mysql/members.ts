@@ -9,12 +9,12 @@ import type {
   Member,
   MemberReport,
   Members,
+  PoolerRequest,
   ReadOnly,
   ReportOptions,
   SessionsToEnd,
   WantedUsers,
 } from '../../../mysql/members.ts';
-import type { PoolerRequest } from '../../../mysql/pooler/setup.ts';
 import { readValue, type Texts } from '../../../mysql/protocol/values.ts';
 import type { GroupModel } from './model.ts';
 import type { Server } from './server.ts';

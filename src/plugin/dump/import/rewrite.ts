@@ -1,7 +1,12 @@
 /** Decides what is sent for each statement of a dump. Rows are sent byte for byte, but for the values of generated columns. */
 
-import { METRICS_USER, OPERATOR_USER, OWNERS_SCHEMA, REPLICATION_USER } from '../../../api/accounts.ts';
-import { POOLER_USER } from '../../../mysql/pooler/routines.ts';
+import {
+  METRICS_USER,
+  OPERATOR_USER,
+  OWNERS_SCHEMA,
+  POOLER_USER,
+  REPLICATION_USER,
+} from '../../../api/accounts.ts';
 import { SYSTEM_SCHEMAS } from '../../../mysql/sql/catalog.ts';
 import { unquoted } from '../../../mysql/sql/lexer.ts';
 import { quoteName } from '../../../mysql/sql/quote.ts';
