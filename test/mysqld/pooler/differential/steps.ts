@@ -126,6 +126,8 @@ export const changeUser = (login: Login): Step =>
     const answer = await client.changeUser(login);
     // some versions keep the name of the former account's role, and the pooler must not
     if (isDirect) await client.query('SET ROLE DEFAULT');
+    // on 8.0, that takes away the privileges on the current database
+    if (isDirect) await client.send(COM.INIT_DB, Buffer.from(login.database)).results();
     return answer;
   });
 
