@@ -4,7 +4,7 @@ import { PROBE } from '../mysql/pooler/routines.ts';
 import { accessDenied, needsTls, notSupported } from './errors.ts';
 import { command } from './protocol/commands.ts';
 import { COM } from './protocol/constants.ts';
-import type { Ending, SqlError } from './protocol/replies.ts';
+import { type Ending, lastCollationIn, type SqlError } from './protocol/replies.ts';
 import type { Reply, ServerConnection } from './server.ts';
 import type { Session } from './session/session.ts';
 import type { Statement } from './session/statements.ts';
@@ -40,6 +40,15 @@ const select = (server: ServerConnection, own: readonly string[], { carried }: S
 const firstError = (replies: readonly Reply[]) =>
   replies.find(({ response }) => response.error)?.response.error;
 
+function contextOf(
+  reply: Reply | undefined,
+  ownColumns: number,
+  carried: readonly string[],
+): Context | undefined {
+  const row = reply?.rows[0];
+  return row && contextIn(row.slice(ownColumns), carried, lastCollationIn(Buffer.concat(reply.bytes)));
+}
+
 /** Before 8.0 there are neither roles nor a probe. */
 const forVersion = (server: ServerConnection, columns: readonly string[]): readonly string[] =>
   server.greeting?.version.startsWith('5.') ? columns.with(0, "'NONE'") : columns;
@@ -55,7 +64,7 @@ export async function begin(server: ServerConnection, session: Session, hasTls: 
   const row = replies[0]?.rows[0] ?? [];
   const [role, limit, requiresTls, hasInitConnect, variables, hasSchema, hasTransactions] = row;
   if (!hasTls && requiresTls !== '0') throw requiresTls ? needsTls() : firstError(replies);
-  const context = contextIn(row.slice(AT_LOGIN.length), session.carried);
+  const context = contextOf(replies[0], AT_LOGIN.length, session.carried);
   // as with an expired password, where only its change is allowed
   if (!context || firstError(replies)) session.lastingPin = 'no-probe';
   // the server runs it only for a new connection
@@ -122,8 +131,8 @@ function saved(reply: Reply | undefined): Buffer | undefined {
 function verdict(session: Session, [called, selected]: readonly Reply[]): PinReason | undefined {
   const [found] = called?.rows[0] ?? [];
   if (found !== '') return found && Object.hasOwn(PIN_REASONS, found) ? (found as PinReason) : 'no-probe';
-  const [role, lastInsertId, isTracked, ...rest] = selected?.rows[0] ?? [];
-  const context = contextIn(rest, session.carried);
+  const [role, lastInsertId, isTracked] = selected?.rows[0] ?? [];
+  const context = contextOf(selected, AT_PROBE.length, session.carried);
   if (isTracked !== '1' || !context || !lastInsertId) return 'system-variable';
   if (role !== session.role) return 'role';
   session.lastInsertId = lastInsertId;
@@ -145,7 +154,7 @@ export async function refreshContext(server: ServerConnection, session: Session)
   const [reply] = await server.run([select(server, [], session)], {
     ended: (ending) => session.ended(ending),
   });
-  const context = contextIn(reply?.rows[0] ?? [], carried);
+  const context = contextOf(reply, 0, carried);
   if (context && carried === session.carried) session.readContext(context);
   else session.lastingPin ??= 'system-variable';
 }

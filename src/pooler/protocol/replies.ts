@@ -1,6 +1,6 @@
 /** OK and error packets, and rows of text. */
 import { counted, EMPTY, int, Reader, raw } from './bytes.ts';
-import { FIRST, STATUS, TRACKED } from './constants.ts';
+import { FIRST, FULL_PACKET_BYTES, HEADER_BYTES, STATUS, TRACKED } from './constants.ts';
 
 /** An error of the server, or one that the pooler sends in its place. */
 export class SqlError extends Error {
@@ -113,4 +113,16 @@ export function parseRow(payload: Buffer): Row {
     row.push(isNull ? null : reader.counted().toString('latin1'));
   }
   return row;
+}
+
+/** The fields at the end of a column's definition. The collation is the first. */
+const FIXED_DEFINITION_BYTES = 12;
+
+/** The collation id of the last column of a whole result set. */
+export function lastCollationIn(packets: Buffer): number {
+  const reader = new Reader(packets);
+  const next = (): Buffer => reader.bytes(reader.int(HEADER_BYTES) & FULL_PACKET_BYTES);
+  let last = next();
+  for (let left = new Reader(last).length(); left > 0; left -= 1) last = next();
+  return last.readUInt16LE(last.length - FIXED_DEFINITION_BYTES);
 }

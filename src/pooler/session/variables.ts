@@ -54,9 +54,12 @@ export const inOrder = (wanted: Iterable<string>): string[] => {
   return CARRIED.filter((name) => all.has(name));
 };
 
-/** Its result depends on neither character_set_results nor sql_select_limit. */
+/**
+ * Its values depend on neither character_set_results nor sql_select_limit. One more column is text:
+ * character_set_results really holds a collation, which only the definition of such a column shows.
+ */
 export const selectOf = (expressions: readonly string[]): string =>
-  `SELECT ${expressions.map((one) => `CAST(${one} AS BINARY) v`).join(',')} LIMIT 1`;
+  `SELECT ${expressions.map((one) => `CAST(${one} AS BINARY) v`).join(',')},_latin1'' v LIMIT 1`;
 
 export const contextColumns = (wanted: readonly string[]): string[] => [
   'DATABASE()',
@@ -64,10 +67,14 @@ export const contextColumns = (wanted: readonly string[]): string[] => [
 ];
 
 /** From the columns above. Undefined: a value has characters that some sql_mode or character set might misread. */
-export function contextIn([database, ...values]: Row, wanted: readonly string[]): Context | undefined {
+export function contextIn(
+  [database, ...values]: Row,
+  wanted: readonly string[],
+  resultsCollation: number,
+): Context | undefined {
   const variables = new Map<string, string>();
   for (const [index, name] of wanted.entries()) {
-    const value = values[index];
+    const value = name === 'character_set_results' && values[index] ? `${resultsCollation}` : values[index];
     if (value === undefined || !/^[\w,=+:/.-]*$/.test(value ?? '')) return undefined;
     variables.set(name, value === null ? 'NULL' : /^\d+(\.\d+)?$/.test(value) ? value : `'${value}'`);
   }

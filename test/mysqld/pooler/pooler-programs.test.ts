@@ -60,13 +60,13 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
   after(() => server?.[Symbol.asyncDispose]());
 
   /** The output of the mysql client, which the script must never pin. */
-  async function throughPooler(script: string) {
+  async function throughPooler(script: string, ...options: readonly string[]) {
     await using pooler = await server.pooler();
     using relay = await forcingHandovers(pooler);
     const { stdout } = await start(
       INSTALLED?.mysql,
       relay.port,
-      ['--skip-column-names', '--show-warnings', 'shop'],
+      ['--skip-column-names', '--show-warnings', ...options, 'shop'],
       script,
     );
     assert.notEqual(pooler.report().handovers, 0);
@@ -86,6 +86,23 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
 
   test('a client without autocommit is shared between its transactions', async () => {
     assert.equal(await throughPooler('SET autocommit = 0;\nCOMMIT;\nSELECT @@autocommit;\n'), '0\n');
+  });
+
+  test('columns keep their collation, which no system variable shows', async () => {
+    const settings = [
+      'NAMES utf8mb4 COLLATE utf8mb4_unicode_ci',
+      'collation_connection = utf8mb4_bin',
+      'character_set_results = latin1',
+    ];
+    const script = settings.map((one) => `SET ${one};\nSELECT 'a';\n`).join('');
+
+    const output = await throughPooler(script, '--table', '--column-type-info');
+
+    assert.deepEqual(output.match(/(?<=^Collation: +)\w+/gm), [
+      'utf8mb4_unicode_ci',
+      'utf8mb4_unicode_ci',
+      'latin1_swedish_ci',
+    ]);
   });
 
   test('Ctrl-C in the mysql client stops the statement', async () => {
