@@ -4,7 +4,8 @@
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
-import { GATE, POOLER_USER } from '../mysql/pooler/routines.ts';
+import { POOLER_USER } from '../api/accounts.ts';
+import { GATE } from '../mysql/pooler/routines.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../mysql/sql/preamble.ts';
 import { messageOf } from '../util/message-of.ts';
 import type { Certificates } from './certificates.ts';

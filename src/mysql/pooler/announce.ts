@@ -3,10 +3,10 @@
  * transactions end, and then closes its own session.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { POOLER_USER } from '../../api/accounts.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../sql/preamble.ts';
 import type { Sql } from '../sql/queryable.ts';
 import { CHANGE_LOCK } from './gate.ts';
-import { POOLER_USER } from './routines.ts';
 
 /** All clients of a pooler wait meanwhile, also those whose transactions have ended. */
 const POOLERS_WAIT_MS = 5_000;

@@ -1,6 +1,6 @@
 /** Gives a primary what a pooler needs, through the binary log. Each step can be cut short and repeated. */
 import { isDeepStrictEqual } from 'node:util';
-import { OPERATOR_USER, OWNERS_SCHEMA } from '../../api/accounts.ts';
+import { OPERATOR_USER, OWNERS_SCHEMA, POOLER_USER } from '../../api/accounts.ts';
 import { shorten } from '../../util/shorten.ts';
 import { note } from '../accounts/declared.ts';
 import { asRefusal } from '../accounts/users.ts';
@@ -11,7 +11,7 @@ import { quoteText } from '../sql/quote.ts';
 import { CREATE_GATE } from './gate.ts';
 import { grantProbe } from './grant.ts';
 import { CREATE_PROBE } from './probe.ts';
-import { POOLER_GRANTS, POOLER_USER, PROBE } from './routines.ts';
+import { POOLER_GRANTS, PROBE } from './routines.ts';
 import { ACCOUNT_FINGERPRINT, type PoolerRecord, readSetup } from './setup.ts';
 
 /** ER_SP_ALREADY_EXISTS: another reconcile was faster. */

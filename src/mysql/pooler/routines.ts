@@ -1,10 +1,8 @@
 /**
- * The routines that a pooler calls, and its own account. A routine is never replaced in place, because
+ * The routines that a pooler calls. A routine is never replaced in place, because
  * pods of two releases overlap: a changed one gets the next number.
  */
 import { OWNERS_SCHEMA } from '../../api/accounts.ts';
-
-export { POOLER_USER } from '../../api/accounts.ts';
 
 /** Any account may call it. One row (pin): a PinReason, or '' if it finds no state in the caller's session. */
 export const PROBE = `${OWNERS_SCHEMA}.pooler_probe_1`;

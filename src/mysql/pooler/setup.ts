@@ -1,9 +1,9 @@
 /** What a server has of what a pooler needs. The operator's account keeps the record, as an attribute. */
-import { OPERATOR_USER } from '../../api/accounts.ts';
+import { OPERATOR_USER, POOLER_USER } from '../../api/accounts.ts';
 import type { AccountName, PoolerSetup } from '../members.ts';
 import { USER_ACCOUNTS } from '../source/providers.ts';
 import { jsonIn, type Sql } from '../sql/queryable.ts';
-import { GATE, POOLER_USER, PROBE } from './routines.ts';
+import { GATE, PROBE } from './routines.ts';
 
 /** The server merges it into the attribute, and null removes a key. */
 export interface PoolerRecord {

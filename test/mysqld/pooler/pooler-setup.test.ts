@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
+import { POOLER_USER } from '../../../src/api/accounts.ts';
 import type { PoolerSetup } from '../../../src/mysql/members.ts';
 import { announceChange } from '../../../src/mysql/pooler/announce.ts';
 import { setUpPooler } from '../../../src/mysql/pooler/install.ts';
-import { GATE, POOLER_USER, PROBE } from '../../../src/mysql/pooler/routines.ts';
+import { GATE, PROBE } from '../../../src/mysql/pooler/routines.ts';
 import { readSetup } from '../../../src/mysql/pooler/setup.ts';
 import { readSigns } from '../../../src/mysql/report/unlogged.ts';
 import { connect as open } from '../../../src/mysql/sql/connect.ts';
