@@ -75,7 +75,10 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
   }
 
   test('the mysql client keeps its database and character set, and shows warnings', async () => {
-    const output = await throughPooler('use other\ncharset latin1\nSELECT DATABASE(), 1 / 0;\nstatus\n');
+    const script = 'use other\ncharset latin1\nSELECT DATABASE(), 1 / 0;\nstatus\n';
+
+    // newer clients take their own commands only with this option
+    const output = await throughPooler(script, '--loose-commands');
 
     assert.match(output, /^other\tNULL\nWarning \(Code 1365\): Division by 0$/m);
     assert.match(output, /^Current database:\s+other\nCurrent user:\s+app@/m);
