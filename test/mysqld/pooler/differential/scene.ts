@@ -8,6 +8,7 @@
  * - the ids of the greeting and of prepared statements
  * - the session's status counters
  * - the values of the session_track_* variables, and what the trackers announce beyond a direct connection's
+ * - the flag NO_BACKSLASH_ESCAPES after a routine has set sql_mode: the server restores the mode but not the flag
  * - the name of the former account's role, which some versions keep after COM_CHANGE_USER
  * - the text of the error for an account with REQUIRE SSL
  * - client certificates and accounts for one host, as the server sees the pooler

@@ -36,7 +36,10 @@ const RESTORED = scenes(
           'SET NAMES utf8mb4',
         ],
         sql_mode: ({ pick }) => [`SET sql_mode = ${pick(...MODES)}`],
-        'sql_mode in a routine': ({ pick }) => [`${pick('CALL lib.p', 'DO lib.f')}_mode('ANSI')`],
+        'sql_mode in a routine': ({ pick }) => [
+          'SET sql_mode = DEFAULT',
+          `${pick('CALL lib.p', 'DO lib.f')}_mode('ANSI')`,
+        ],
         time_zone: (draw) => [`SET time_zone = ${draw.pick(zone(draw), 'DEFAULT')}`],
         'time_zone in a procedure': (draw) => [`CALL lib.p_zone(${zone(draw)})`],
         'time_zone in a function': (draw) => [`SELECT lib.f_zone(${zone(draw)})`],
