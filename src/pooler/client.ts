@@ -5,6 +5,7 @@ import { badHandshake, ERRNO } from './errors.ts';
 import { begin, isPlain, refuseIfTlsRequired, restore } from './handover.ts';
 import { Lease } from './lease.ts';
 import { type Attempt, Handshake, type LoginOptions, moreAuth } from './login.ts';
+import type { Work } from './pool/queue.ts';
 import type { Pool } from './pool.ts';
 import { SHA2 } from './protocol/auth.ts';
 import { int, ProtocolError } from './protocol/bytes.ts';
@@ -27,6 +28,8 @@ export const CLIENT_ATTRIBUTE = '_pooler_client';
 
 /** For a client to read its last error. */
 const LINGER_MS = 5_000;
+/** Is assumed, as most drivers go on at once. */
+const PAUSE_AFTER_LOGIN_MS = 10;
 
 export class Client {
   /** In its greeting, in place of a server's connection id. */
@@ -101,7 +104,7 @@ export class Client {
     const { database } = this.session.context;
     const [lease] = await this.#acquire(
       { ...this.credentials, database: isPlain(database) ? database : '' },
-      isBrief,
+      isBrief ? 'brief' : 'any',
     );
     await lease.server.within(OWN_TIMEOUT_MS, restore(lease.server, this.session));
     return lease;
@@ -136,14 +139,14 @@ export class Client {
   async #admit({ credentials, wasCached }: Attempt): Promise<void> {
     this.credentials = credentials;
     this.#newSession();
-    const [lease, ok] = await this.#acquire(credentials, true);
+    const [lease, ok] = await this.#acquire(credentials, 'login');
     const { server } = lease;
     this.#options.passwords.accepted(credentials.user, credentials.password);
     if (!this.#handshake.hasTls) await server.within(OWN_TIMEOUT_MS, refuseIfTlsRequired(server));
     await this.#begin(server);
     if (wasCached) this.wire.send(moreAuth(int(1, SHA2.IS_CACHED)));
     this.wire.send(okPayload(this.session.shown(ok)));
-    lease.rest(performance.now());
+    lease.rest(performance.now(), PAUSE_AFTER_LOGIN_MS);
   }
 
   #newSession(): Session {
@@ -160,7 +163,7 @@ export class Client {
     this.#options.pool.limit(this.credentials.user, limit);
   }
 
-  async #acquire(login: Credentials, isBrief: boolean): Promise<[Lease, Ok]> {
+  async #acquire(login: Credentials, work: Work): Promise<[Lease, Ok]> {
     const { pool, passwords, notify } = this.#options;
     this.#logins += 1;
     // first, as the server cuts long attributes short
@@ -168,13 +171,13 @@ export class Client {
       attribute(CLIENT_ATTRIBUTE, `${this.id}:${this.#logins}`),
       login.attributes,
     ]);
-    const granted = await this.#wait((signal) =>
-      pool.acquire({ ...login, attributes }, isBrief, signal),
-    ).catch((error: unknown) => {
-      if (error instanceof SqlError && error.errno === ERRNO.ACCESS_DENIED)
-        passwords.refused(login.user, login.password);
-      throw error;
-    });
+    const granted = await this.#wait((signal) => pool.acquire({ ...login, attributes }, work, signal)).catch(
+      (error: unknown) => {
+        if (error instanceof SqlError && error.errno === ERRNO.ACCESS_DENIED)
+          passwords.refused(login.user, login.password);
+        throw error;
+      },
+    );
     const lease = new Lease(pool, granted, this.session, {
       lost: (server) => this.#lost(server),
       lacksProbe: () => notify(`probe for ${login.user}`),

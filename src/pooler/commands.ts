@@ -31,7 +31,7 @@ export function servingCommands(clients: Clients, budgetBytes: number): (client:
     });
   }
 
-  async function carryOut(client: Client, head: Head): Promise<void> {
+  async function carryOut(client: Client, head: Head, pauseMs: number): Promise<void> {
     const code = head.payload[0] ?? 0;
     const handler = HANDLERS.get(code) ?? passOn;
     // a pool's pings must not keep a Mysql awake
@@ -43,15 +43,16 @@ export function servingCommands(clients: Clients, budgetBytes: number): (client:
       await relayRest(head, client.wire);
       client.wire.send(error.error.payload);
     }
-    client.lease?.rest(idleSince ?? performance.now());
+    client.lease?.rest(idleSince ?? performance.now(), pauseMs);
   }
 
   return async (client) => {
     for (const { wire } = client; ; ) {
       if (wire.isFull) await wire.drained(client.session.writeTimeoutMs);
+      const answeredAt = performance.now();
       const head = await readHead(wire);
       if (head.payload[0] === COM.QUIT) return;
-      await carryOut(client, head);
+      await carryOut(client, head, performance.now() - answeredAt);
     }
   };
 }

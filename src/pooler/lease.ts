@@ -26,6 +26,7 @@ export class Lease implements Holder {
   readonly since: number = performance.now();
   session: Session;
   idleSince: number | undefined;
+  lastPauseMs = 0;
   /** The connection is no longer this client's. */
   isOver = false;
   readonly #pool: Pool;
@@ -63,7 +64,8 @@ export class Lease implements Holder {
   }
 
   /** After a command. */
-  rest(since: number): void {
+  rest(since: number, lastPauseMs: number): void {
+    this.lastPauseMs = lastPauseMs;
     this.#isBusy = false;
     this.idleSince = since;
   }

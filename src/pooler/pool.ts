@@ -4,7 +4,7 @@ import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts
 import { Connections, type LoggedIn, OWN_TIMEOUT_MS } from './connections.ts';
 import { isAccountFull, waitRanOut } from './errors.ts';
 import { Gate, type GateOptions } from './gate.ts';
-import { Queue, type Slot, type Waiter } from './pool/queue.ts';
+import { Queue, type Slot, type Waiter, type Work } from './pool/queue.ts';
 import { delaysSwitch, type Holding, mustYield, type Need, toRelease } from './pool/release.ts';
 import type { Greeting } from './protocol/handshake.ts';
 import type { SqlError } from './protocol/replies.ts';
@@ -100,9 +100,9 @@ export class Pool {
   }
 
   /** A connection on which the server has accepted the login. Throws its refusal, or that the wait has run out. */
-  async acquire(credentials: Credentials, isBrief: boolean, signal: AbortSignal): Promise<Granted> {
+  async acquire(credentials: Credentials, work: Work, signal: AbortSignal): Promise<Granted> {
     const since = performance.now();
-    const waiter = { account: credentials.user, since, isBrief, deadline: since + this.#waitTimeoutMs };
+    const waiter = { account: credentials.user, since, work, deadline: since + this.#waitTimeoutMs };
     const isFinal = this.#connections.judging(credentials.user);
     for (;;) {
       const slot = await this.#slotFor(waiter, signal);
@@ -230,8 +230,7 @@ export class Pool {
     this.#schedule();
   }
 
-  #tick(): void {
-    const now = performance.now();
+  #tick(now: number = performance.now()): void {
     for (const holder of toRelease(this.#holders, this.#need, now)) void holder.release();
     this.#connections.closeFree(!this.gate.isOpen, now);
     if (now - this.#sweptAt >= TICK_MS) {
@@ -250,8 +249,12 @@ export class Pool {
     if (!this.#isInUse || (this.#timer && this.#timer.ms <= ms)) return;
     clearTimeout(this.#timer?.id);
     const id = setTimeout(() => {
-      this.#timer = undefined;
-      this.#tick();
+      const now = performance.now();
+      // after the sockets were read: in a busy process, a client's next command may lie unread for a while
+      setImmediate(() => {
+        if (this.#timer?.id === id) this.#timer = undefined;
+        this.#tick(now);
+      });
     }, ms);
     this.#timer = { id, ms };
   }

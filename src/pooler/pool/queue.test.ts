@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from '../../../test/support/property.ts';
-import { Queue, type Slot, type Waiter } from './queue.ts';
+import { Queue, type Slot, type Waiter, type Work } from './queue.ts';
 import { type Holding, mustYield, type Need, toRelease } from './release.ts';
 
-const waiter = (account: string, since: number, isBrief = false): Waiter => ({ account, since, isBrief });
+const waiter = (account: string, since: number, work: Work = 'any'): Waiter => ({ account, since, work });
 
 function granted(queue: Queue<Waiter>, now: number) {
   const all: [Waiter, Slot][] = [];
@@ -13,7 +13,11 @@ function granted(queue: Queue<Waiter>, now: number) {
 }
 
 test('no history gives out more slots than the pool or an account has, and every waiter is served in the end', () => {
-  const step = fc.tuple(fc.constantFrom('a', 'b', 'limited'), fc.boolean(), fc.option(fc.nat(), { freq: 2 }));
+  const step = fc.tuple(
+    fc.constantFrom('a', 'b', 'limited'),
+    fc.constantFrom<Work>('login', 'brief', 'any'),
+    fc.option(fc.nat(), { freq: 2 }),
+  );
   fc.assert(
     fc.property(
       fc.integer({ min: 1, max: 7 }),
@@ -26,8 +30,8 @@ test('no history gives out more slots than the pool or an account has, and every
           held.push(...granted(queue, now).map(([, slot]) => slot));
           assert.ok(held.length <= size && held.filter(({ account }) => account === 'limited').length <= 2);
         };
-        for (const [index, [account, isBrief, leaves]] of steps.entries()) {
-          queue.add(waiter(account, index * 60, isBrief));
+        for (const [index, [account, work, leaves]] of steps.entries()) {
+          queue.add(waiter(account, index * 60, work));
           if (leaves !== null) for (const slot of held.splice(leaves % size, 1)) queue.release(slot);
           grant(index * 60);
         }
@@ -50,10 +54,19 @@ test('the account that holds fewest goes first, and within it the earliest clien
   );
 });
 
+test('a login passes the statements of the last ten seconds', () => {
+  const queue = new Queue<Waiter>(3);
+  for (const one of [waiter('a', 0), waiter('a', 5_000), waiter('a', 11_000, 'login')]) queue.add(one);
+  assert.deepEqual(
+    granted(queue, 11_000).map(([{ since }]) => since),
+    [0, 11_000, 5_000],
+  );
+});
+
 test('the last slot is for brief work that has waited a little', () => {
   const queue = new Queue<Waiter>(5);
   for (const since of [0, 1, 2, 3, 4]) queue.add(waiter('a', since));
-  queue.add(waiter('a', 5, true));
+  queue.add(waiter('a', 5, 'brief'));
   const ordinary = granted(queue, 10);
   const [[brief, slot] = assert.fail()] = granted(queue, 200);
   assert.deepEqual([ordinary.length, brief.since, queue.promote(slot)], [4, 5, false]);
@@ -66,6 +79,7 @@ const holder = (idleSince: number | undefined, more: Partial<Holding> = {}): Hol
   since: 0,
   idleSince,
   isReleasing: false,
+  lastPauseMs: 0,
   expectsFoundRows: false,
   pin: () => undefined,
   ...more,
@@ -93,6 +107,19 @@ test('only as many idle clients lose their connection as wait, the longest idle 
   assert.deepEqual(idleSince(need(9)), [100, 300]);
   assert.deepEqual(idleSince(need(0, true)), [100, 300]);
   assert.deepEqual(idleSince(need(0), 10_250), [100, 200]);
+});
+
+test('a client with short pauses gets the time for another one', () => {
+  const all = [0, 20, 3_000].map((lastPauseMs) => holder(0, { lastPauseMs }));
+  const released = (one: Need, now: number) => toRelease(all, one, now).map(({ lastPauseMs }) => lastPauseMs);
+  assert.deepEqual(
+    [released(need(3), 30), released(need(3), 50), released(need(0, true), 10)],
+    [
+      [0, 3_000],
+      [0, 20, 3_000],
+      [0, 20, 3_000],
+    ],
+  );
 });
 
 test('a busy client yields after its time slice or for a change of the primary, unless it is pinned', () => {

@@ -4,11 +4,13 @@
  */
 import type { WaitCause } from '../../api/pooler-report.ts';
 
+/** `brief`: what a driver sends after its login, or to cancel a query. */
+export type Work = 'login' | 'brief' | 'any';
+
 export interface Waiter {
   readonly account: string;
   readonly since: number;
-  /** A login, or what a driver sends before it cancels a query. */
-  readonly isBrief: boolean;
+  readonly work: Work;
 }
 
 export interface Slot {
@@ -19,6 +21,7 @@ export interface Slot {
 
 interface Account<W> {
   readonly waiting: Set<W>;
+  readonly logins: Set<W>;
   held: number;
 }
 
@@ -34,6 +37,8 @@ const LIMIT_HOLDS_MS = 3_000;
 const LEAST_WITH_RESERVE = 5;
 /** An ordinary slot that comes within this time saves a second handover. */
 const RESERVE_AFTER_MS = 100;
+/** Drivers give up on a login after a few seconds, and on a statement rarely. So a login passes those of this age. */
+const LOGIN_LEAD_MS = 10_000;
 
 export class Queue<W extends Waiter> {
   readonly #accounts = new Map<string, Account<W>>();
@@ -74,15 +79,17 @@ export class Queue<W extends Waiter> {
   }
 
   add(waiter: W): void {
-    const account = this.#accounts.get(waiter.account) ?? { waiting: new Set(), held: 0 };
+    const account = this.#accounts.get(waiter.account) ?? { waiting: new Set(), logins: new Set(), held: 0 };
     this.#accounts.set(waiter.account, account);
     account.waiting.add(waiter);
     this.#waiting += 1;
-    if (waiter.isBrief) this.#brief.add(waiter);
+    if (waiter.work !== 'any') this.#brief.add(waiter);
+    if (waiter.work === 'login') account.logins.add(waiter);
   }
 
   remove(waiter: W): void {
     if (this.#accounts.get(waiter.account)?.waiting.delete(waiter)) this.#waiting -= 1;
+    this.#accounts.get(waiter.account)?.logins.delete(waiter);
     this.#brief.delete(waiter);
     this.#count(waiter.account, 0);
   }
@@ -134,9 +141,10 @@ export class Queue<W extends Waiter> {
 
   #fairest(): W | undefined {
     let best: { readonly first: W; readonly held: number } | undefined;
-    for (const [name, { waiting, held }] of this.#accounts) {
-      const [first] = waiting;
-      if (!first || !this.#hasRoom(name)) continue;
+    for (const [name, { waiting, logins, held }] of this.#accounts) {
+      const [[earliest], [login]] = [waiting, logins];
+      if (!earliest || !this.#hasRoom(name)) continue;
+      const first = login && login.since - LOGIN_LEAD_MS <= earliest.since ? login : earliest;
       if (!best || (held - best.held || first.since - best.first.since) < 0) best = { first, held };
     }
     return best?.first;

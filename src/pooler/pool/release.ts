@@ -8,6 +8,8 @@ export interface Holding {
   /** Undefined: a command runs, or the connection is being released. */
   readonly idleSince: number | undefined;
   readonly isReleasing: boolean;
+  /** How long its client has paused before its last command. */
+  readonly lastPauseMs: number;
   readonly expectsFoundRows: boolean;
   pin(now: number, isUrgent?: boolean): PinReason | undefined;
 }
@@ -21,18 +23,25 @@ export interface Need {
   idleLimitMs(slot: Slot): number;
 }
 
-/** A client that sends its statements one after the other is not interrupted between them. */
 const LEAST_IDLE_MS = 5;
 const FOUND_ROWS_IDLE_MS = 1_000;
 /** A handover costs about eight simple queries, so a busy client may go on for this long while others wait. */
 const TIME_SLICE_MS = 50;
+
+/** A client with short pauses is likely to send more soon, and would cost a handover for each statement. */
+function leastIdleMs({ expectsFoundRows, lastPauseMs }: Holding, { isPaused }: Need): number {
+  if (expectsFoundRows) return FOUND_ROWS_IDLE_MS;
+  return isPaused || lastPauseMs >= TIME_SLICE_MS
+    ? LEAST_IDLE_MS
+    : Math.min(LEAST_IDLE_MS + 2 * lastPauseMs, TIME_SLICE_MS);
+}
 
 /** Idle holders that are to be probed now, the longest idle first. */
 export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, now: number): H[] {
   const all = [...holders];
   const idleFor = ({ idleSince }: H): number => (idleSince === undefined ? -1 : now - idleSince);
   const candidates = all
-    .filter((one) => idleFor(one) >= (one.expectsFoundRows ? FOUND_ROWS_IDLE_MS : LEAST_IDLE_MS))
+    .filter((one) => idleFor(one) >= leastIdleMs(one, need))
     .filter((one) => !one.pin(now, need.isPaused))
     .sort((one, other) => idleFor(other) - idleFor(one));
   let coming = all.filter(({ isReleasing, slot }) => isReleasing && !slot.isReserved).length;
