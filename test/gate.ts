@@ -6,10 +6,10 @@ import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
 const ON_8_4 = `workload members moment mixed data applier follow-source mysql-57 follow-members restore-comparison accepted-loss
   follow-workers follow-tenants unsafe-settings released time-zone converted follow-migration dumps copy follow-identity
   crowded firewall dumps-exact routing checksum tables standalone connect follow-checks follow-cutover preflight sql-layer
-  other-engines shutdown follow-login member-memory`;
-const ON_9_7 = `tenants-history
+  pooler-programs pooler-logins other-engines shutdown follow-login member-memory`;
+const ON_9_7 = `tenants-history pooler-switchover
   jobs rounds users binlog-purge replay writable unlogged healing events lost-cluster backup sessions objects
-  planned query-logs tenants tenants-guards tenants-full
+  planned query-logs tenants tenants-guards tenants-full differential pooler-pool pooler-setup
   unsafe defaults config settings own-scripts accounts options-review`;
 
 const files = (names: string): string => only(...names.split(/\s+/));
