@@ -1,5 +1,5 @@
 /** Scenes of what a statement leaves for the next: ids, counts and warnings. Also the commands that are no statement. */
-import { COUNT, FAILS, IDS, INSERT, ROWS, type Scene, SESSION, scenes, ways } from './scene.ts';
+import { COUNT, FAILS, IDS, INSERT, type Line, ROWS, type Scene, SESSION, scenes, ways } from './scene.ts';
 import { TLS_ONLY } from './schema.ts';
 import {
   changeUser,
@@ -82,7 +82,11 @@ const SHARED = scenes(
       },
       ({ pick }) => [
         WARNINGS,
-        pick(query('show warnings;'), diagnostic('SHOW ERRORS'), diagnostic('SHOW WARNINGS LIMIT 1, 1')),
+        pick<Line>(
+          query('show warnings;'),
+          diagnostic('SHOW ERRORS'),
+          diagnostic('SHOW WARNINGS LIMIT 1, 1'),
+        ),
       ],
     ),
     'affected rows': () => [UPDATE, UPDATE, 'DELETE FROM t WHERE id > 3 ORDER BY id DESC LIMIT 2'],
