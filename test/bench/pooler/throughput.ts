@@ -1,4 +1,5 @@
 /** sysbench's oltp_read_write with TLS, through the pooler and directly. It runs on the first node. */
+import { join } from 'node:path';
 import { certificateName } from '../../../src/api/names.ts';
 import { serverConnectionsOfPod } from '../../../src/api/pooler.ts';
 import { textIn } from '../../../src/api/secrets.ts';
@@ -12,6 +13,7 @@ import { addressOf, type Bench, type Part } from './part.ts';
 const THREADS = 8;
 const TURN_SECONDS = 5;
 const LEAST_RATIO = 0.6;
+const SCRIPT = join(import.meta.dirname, 'staggered.lua');
 
 /** sysbench 1.0 has TLS only with these three files in its folder, and the server takes no certificate of another CA. */
 const CERTIFICATES = `cd "$(mktemp -d)" && printf %s "$1" >cacert.pem && printf %s "$2" >ca.key &&
@@ -26,7 +28,7 @@ export async function sysbenchOn(at: E2eTest, uri: string) {
   ).trim();
   const sysbench = async (service: string, ...args: string[]) =>
     onNode.run(
-      ...['env', '-C', folder, 'sysbench', 'oltp_read_write', '--table-size=100000', '--rand-type=uniform'],
+      ...['env', '-C', folder, 'sysbench', SCRIPT, '--table-size=100000', '--rand-type=uniform'],
       `--mysql-host=${await addressOf(at, service)}`,
       ...[
         '--mysql-ssl=on',

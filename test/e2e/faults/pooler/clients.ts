@@ -11,7 +11,8 @@ const BURST_END = Date.now() + 280_000;
 const END = Date.now() + 1_800_000;
 const INSERT = 'INSERT INTO visits VALUES ()';
 const BUSY_PAUSE_MS = 25;
-const IDLE_MS = 15_000;
+const IDLE_MS = 20_000;
+const CONNECTING_AT_ONCE = 10;
 const PREPARED = Array.from({ length: 8 }, (_, n) => `SELECT ? + ${n} AS n, MAX(id) FROM visits`);
 
 const errors: Record<string, number> = {};
@@ -91,24 +92,35 @@ const LOADS: Record<string, (...args: string[]) => Promise<object>> = {
     return { logins: summary() };
   },
 
-  /** They connect within 20 s with TLS and prepare their statements. Each then executes one after a pause, twice. */
+  /** They connect with TLS, a few at a time, and prepare their statements. Then each executes one in every IDLE_MS, twice. */
   async mostlyIdle(uri, count) {
-    const { time, summary } = latencies();
-    await times(Number(count), async (index) => {
-      await pause((index * 20_000) / Number(count));
-      const client = await connect(uri, true);
-      if (!client) return;
-      const execute = async (n: number) => {
-        const [[row]] = await client.execute<RowDataPacket[]>(PREPARED[n] ?? '', [index]);
-        if (Number(row?.n) !== index + n) throw new Error('the answer of another statement');
-      };
-      for (const n of PREPARED.keys()) await execute(n).catch(failed('prepare'));
-      for (const round of [0, 1]) {
-        await pause(IDLE_MS);
-        await time(() => execute((index + round) % PREPARED.length)).catch(failed('execute'));
+    const execute = async (client: Connection, n: number, value: number) => {
+      const [[row]] = await client.execute<RowDataPacket[]>(PREPARED[n] ?? '', [value]);
+      if (Number(row?.n) !== value + n) throw new Error('the answer of another statement');
+    };
+    const began = Date.now();
+    const clients: Connection[] = [];
+    await times(CONNECTING_AT_ONCE, async (first) => {
+      for (let index = first; index < Number(count); index += CONNECTING_AT_ONCE) {
+        const client = await connect(uri, true);
+        if (!client) continue;
+        clients.push(client);
+        for (const n of PREPARED.keys()) await execute(client, n, index).catch(failed('prepare'));
       }
     });
-    return { preparedEach: PREPARED.length, queries: summary() };
+    const connectSeconds = (Date.now() - began) / 1_000;
+    const { time, summary } = latencies();
+    await Promise.all(
+      clients.map(async (client, index) => {
+        for (const [round, pauseMs] of [(index * IDLE_MS) / clients.length, IDLE_MS].entries()) {
+          await pause(pauseMs);
+          await time(() => execute(client, (index + round) % PREPARED.length, index)).catch(
+            failed('execute'),
+          );
+        }
+      }),
+    );
+    return { clients: clients.length, preparedEach: PREPARED.length, connectSeconds, queries: summary() };
   },
 
   /** Until `stop`. Half have TLS, half prepare their statements, and a third write with autocommit. A client ends at its first error. */
