@@ -30,7 +30,7 @@ Runs every suite, which takes hours, and ends with what has and has not run. Wit
   --mysql-images NAME,...     oldest first (mysql:8.4,mysql:9.7)
   --s3-image NAME             (versity/versitygw:v1.8.0)
   --exporter-image NAME, --prometheus-image NAME, --state-metrics-image NAME
-  --pooler-image NAME         unused
+  --pooler-image NAME         MySQL Router, for the upgrade from a release that ran it
   --help                      this text`;
 
 const OPTIONS = {

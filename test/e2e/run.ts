@@ -27,7 +27,7 @@ namespaces of its own for everything else, and removes both at the end.
                         another one, for the test of an upgrade
   --s3-image NAME       image with the S3 server versitygw, for the tests of backups
   --exporter-image NAME mysqld_exporter, for the test of spec.metrics (the operator's default)
-  --pooler-image NAME   unused: poolers run in the operator's image
+  --pooler-image NAME   MySQL Router, for the pooler that the suite upgrade comes from (that release's default)
   --prometheus-image NAME, --state-metrics-image NAME
                         what the suite monitoring watches the operator with (the projects' own images)
   --from REF            tag, branch or commit from which the suite upgrade comes, and to which it goes back (${RELEASED})
@@ -95,6 +95,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<number> {
     nextMysqlImage: values['next-mysql-image'],
     s3Image: values['s3-image'],
     exporterImage: values['exporter-image'],
+    poolerImage: values['pooler-image'],
     prometheusImage: values['prometheus-image'],
     stateMetricsImage: values['state-metrics-image'],
     from: values.from,

@@ -19,6 +19,8 @@ export interface Suite {
   /** An S3 server (versitygw) that the nodes have or can get: backups go there. */
   readonly s3Image?: string | undefined;
   readonly exporterImage?: string | undefined;
+  /** MySQL Router, for the pooler of the release that the suite upgrade comes from. */
+  readonly poolerImage?: string | undefined;
   /** What the suite monitoring watches the operator with. */
   readonly prometheusImage: string;
   readonly stateMetricsImage: string;

@@ -1,0 +1,68 @@
+/** A pooler of MySQL Router with clients, across the upgrade that replaces it. */
+import assert from 'node:assert/strict';
+import { POOLER_CONTAINER } from '../../../src/api/names.ts';
+import { loadsOn, pooledMysql, untilPooled } from '../faults/pooler/burst.ts';
+import { startWriters, writesGoOn } from '../faults/pooler/writers.ts';
+import { e2eTest } from '../support/e2e.ts';
+import { eventually } from '../support/kubectl.ts';
+import { inMember, podsOf, primaryOf, switchTo } from '../support/members.ts';
+import { suite } from '../support/names.ts';
+import { install, resyncNow } from '../support/operator.ts';
+import { allSettled, installReleased, members } from './takeover.ts';
+
+/** Router pins those with prepared statements, and has 12 connections in a pod. */
+const CLIENTS = 6;
+
+e2eTest(
+  "Router's pods drain, new clients are served throughout, and the old members then hide a switchover",
+  async (at) => {
+    await installReleased();
+    await at.apply(pooledMysql('m', { size: 3, pooler: { image: suite().poolerImage } }));
+    const load = await loadsOn(at);
+    const uri = await untilPooled(at, 'm');
+    const routers = async () =>
+      (await at.list('pod')).filter(({ spec }) => spec.containers[0].name === 'router');
+    const untouched = async () => ({
+      pods: await members(at),
+      // mysqld can start again within its container
+      servers: await Promise.all(
+        podsOf('m', 3).map((pod) => inMember(at, pod, 'cat /var/run/mysqld/mysqld.pid')),
+      ),
+    });
+    const assertUndisturbed = async (stop: Awaited<ReturnType<typeof startWriters>>) => {
+      const { errors, lost, acknowledged } = await stop();
+      console.log(`${acknowledged} writes`);
+      assert.deepEqual({ errors, lost }, { errors: {}, lost: 0 });
+    };
+    const before = await untouched();
+    assert.equal((await routers()).length, 2);
+    const connected = await startWriters(at, load, 'busy', uri, CLIENTS);
+    const newcomers = await startWriters(at, load, 'newcomers', uri);
+
+    await install(suite().overlay);
+    await resyncNow();
+    await eventually('the Deployment has the new pod', 180, async () => {
+      const { template } = (await at.get('deployment', 'm-pooler')).spec;
+      return template.spec.containers[0].name === POOLER_CONTAINER;
+    });
+    await untilPooled(at, 'm');
+    await allSettled(at, ['m']);
+    const draining = await routers();
+    assert.ok(draining.length > 0 && draining.every(({ metadata }) => metadata.deletionTimestamp));
+    await assertUndisturbed(connected);
+    await eventually(
+      "Router's pods end with their last client",
+      60,
+      async () => (await routers()).length === 0,
+    );
+    await assertUndisturbed(newcomers);
+
+    const busy = await startWriters(at, load, 'busy', uri, CLIENTS);
+    await switchTo(at, 'm', (await primaryOf(at, 'm')) === 'm-0' ? 1 : 0);
+    await at.until('m', 'Healthy', 120);
+    await writesGoOn(at, 100);
+    await assertUndisturbed(busy);
+    assert.deepEqual(await untouched(), before);
+  },
+  { minutes: 20 },
+);
