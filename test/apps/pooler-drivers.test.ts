@@ -11,7 +11,7 @@ import { applyPooled, noPooler } from '../mysqld/support/pooled.ts';
 import { PooledServer } from '../mysqld/support/pooler.ts';
 import { Site } from '../mysqld/support/site.ts';
 import { eventually } from '../support/eventually.ts';
-import { DRIVERS, type Name, runDriver } from './drivers/run.ts';
+import { DRIVERS, type Name, runDriver } from './run-driver.ts';
 
 const CASES: readonly [Name, setting: string, pin?: PinReason][] = [
   ['mysql2', 'query'],

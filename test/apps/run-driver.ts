@@ -1,13 +1,13 @@
 /**
- * Runs the programs of this folder. Each inserts `first`, rolls back `undone`, and commits `outer`. It rolls back two
+ * Runs the programs in drivers/. Each inserts `first`, rolls back `undone`, and commits `outer`. It rolls back two
  * nested transactions, of which the second begins before any table. It reads `first` before and after it waits for
  * the end of stdin. With ENDLESS, knex and Connector/J instead run that statement with a timeout.
  */
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { requires } from '../../support/requires.ts';
-import { fetched, notFetched, QUICK_JVM } from '../programs.ts';
+import { requires } from '../support/requires.ts';
+import { fetched, notFetched, QUICK_JVM } from './programs.ts';
 
 interface Driver {
   readonly command: readonly [string, ...string[]];
@@ -15,7 +15,7 @@ interface Driver {
   readonly skip: string | false;
 }
 
-const source = (file: string) => join(import.meta.dirname, file);
+const source = (file: string) => join(import.meta.dirname, 'drivers', file);
 const node = (file: string): Driver => ({ command: [process.execPath, source(file)], skip: false });
 const jdbc = (scheme: string): Driver => ({
   command: ['java', ...QUICK_JVM, '-cp', fetched('hikari/*'), source('Hikari.java'), scheme],
