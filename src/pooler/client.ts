@@ -11,7 +11,7 @@ import { SHA2 } from './protocol/auth.ts';
 import { int, ProtocolError } from './protocol/bytes.ts';
 import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
-import { type Ok, okPayload, plainOk, SqlError } from './protocol/replies.ts';
+import { type Ok, okPayload, parseOk, plainOk, SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
 import { Session } from './session/session.ts';
 import type { StatementTexts } from './session/texts.ts';
@@ -111,9 +111,10 @@ export class Client {
   }
 
   /** For a command that needs no server. */
-  sendOk(): void {
+  sendOk(warnings = 0): void {
     const lasting = STATUS.AUTOCOMMIT | STATUS.IN_TRANSACTION | STATUS.NO_BACKSLASH_ESCAPES;
-    this.wire.send(plainOk(this.session.transaction.status & lasting));
+    const ok = parseOk(plainOk(this.session.transaction.status & lasting, warnings));
+    this.wire.send(okPayload(this.session.shown(ok)));
   }
 
   /** Ends the wait for a server connection with this error. */
@@ -145,6 +146,7 @@ export class Client {
     if (!this.#handshake.hasTls) await server.within(OWN_TIMEOUT_MS, refuseIfTlsRequired(server));
     await this.#begin(server);
     if (wasCached) this.wire.send(moreAuth(int(1, SHA2.IS_CACHED)));
+    this.session.announce(ok);
     this.wire.send(okPayload(this.session.shown(ok)));
     lease.rest(performance.now(), PAUSE_AFTER_LOGIN_MS);
   }

@@ -67,6 +67,7 @@ const query: Handler = async (client, head, clients) => {
   if (first.isShowWarnings && head.rest === 0) {
     await client.lease?.claim();
     const { savedWarnings } = session.diagnostics;
+    if (savedWarnings) session.diagnostics.count = 0;
     if (savedWarnings) return wire.write(savedWarnings);
   }
   const lease = await attach(client, first);
@@ -78,7 +79,7 @@ const ping: Handler = async (client, head) => {
   await client.lease?.claim();
   if (client.lease) return exchange(client, client.lease, head, head.payload);
   await relayRest(head, client.wire);
-  return client.sendOk();
+  return client.sendOk(client.session.diagnostics.count);
 };
 
 const passOn: Handler = async (client, head) => {

@@ -19,7 +19,6 @@ export const ERRNO = {
   TOO_MANY_OF_USER: 1203,
   USER_LIMIT: 1226,
   NOT_SUPPORTED: 1235,
-  UNKNOWN_STATEMENT: 1243,
   INTERRUPTED: 1317,
   TOO_MANY_STATEMENTS: 1461,
   PASSWORD_EXPIRED: 1820,
@@ -71,13 +70,6 @@ export const tooManyLarge = (): SqlError =>
 
 export const interrupted = (): SqlError =>
   new SqlError(ERRNO.INTERRUPTED, '70100', 'Query execution was interrupted');
-
-export const unknownStatement = (id: number, given: string): SqlError =>
-  new SqlError(
-    ERRNO.UNKNOWN_STATEMENT,
-    'HY000',
-    `Unknown prepared statement handler (${id}) given to ${given}`,
-  );
 
 export const unknownCommand = (): SqlError =>
   own(ERRNO.UNKNOWN_COMMAND, '08S01', 'unknown command. Replication and clone need a direct connection');

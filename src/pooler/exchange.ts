@@ -3,10 +3,12 @@ import type { Client } from './client.ts';
 import { ERRNO, lost } from './errors.ts';
 import type { Lease } from './lease.ts';
 import { SHAPES } from './protocol/commands.ts';
+import { COM } from './protocol/constants.ts';
 import { SqlError } from './protocol/replies.ts';
 import { type Listener, Response } from './protocol/response.ts';
 import { type Head, relayCommand, relayResponse } from './relay.ts';
 import { LongStatement } from './session/long-statement.ts';
+import type { Session } from './session/session.ts';
 import { type Traits, withPiece } from './session/traits.ts';
 
 /** The command has not run, and the session goes on. */
@@ -74,6 +76,15 @@ export async function respond(
   return response;
 }
 
+/** Their answers repeat the number of warnings of the command before, which may have been the pooler's. */
+const REPEAT_COUNT: readonly number[] = [COM.PING, COM.INIT_DB, COM.SET_OPTION];
+
+const withOwnCount = (session: Session): Listener => ({
+  ended: (ending) => session.ended(ending),
+  shown: (ok) => session.shown(ok),
+  warnings: session.diagnostics.count,
+});
+
 /** Sends `payload` in place of the head's own, and relays the response. */
 export async function exchange(
   client: Client,
@@ -84,7 +95,8 @@ export async function exchange(
 ): Promise<Response> {
   if (traits) client.session.begins(traits);
   await relayCommand(head, payload, client.wire, lease.server.wire);
-  const response = await respond(client, lease, head);
+  const listener = REPEAT_COUNT.includes(payload[0] ?? 0) ? withOwnCount(client.session) : client.session;
+  const response = await respond(client, lease, head, listener);
   client.session.ran(traits, response);
   return response;
 }

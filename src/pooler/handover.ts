@@ -21,8 +21,10 @@ const TRACK =
   "session_track_system_variables='*',session_track_schema=ON,session_track_transaction_info='CHARACTERISTICS'";
 const IS_TRACKED =
   "(@@session_track_system_variables='*' AND @@session_track_schema AND @@session_track_transaction_info='CHARACTERISTICS')";
+/** Its quotes follow sql_mode. */
+const ROLE = `REPLACE(CURRENT_ROLE(),'"','\`')`;
 const AT_LOGIN = [
-  'CURRENT_ROLE()',
+  ROLE,
   '@@max_user_connections',
   '@@require_secure_transport',
   "@@init_connect<>''",
@@ -30,7 +32,7 @@ const AT_LOGIN = [
   '@@session_track_schema',
   "@@session_track_transaction_info<>'OFF'",
 ];
-const AT_PROBE = ['CURRENT_ROLE()', 'LAST_INSERT_ID()', IS_TRACKED];
+const AT_PROBE = [ROLE, 'LAST_INSERT_ID()', IS_TRACKED];
 const MOST_WARNINGS_BYTES = 16 * 1024;
 
 const set = (server: ServerConnection, all: readonly string[]): Buffer =>
@@ -94,8 +96,10 @@ export async function refuseIfTlsRequired(server: ServerConnection): Promise<voi
 export async function probe(server: ServerConnection, session: Session): Promise<PinReason | undefined> {
   const { transaction, diagnostics } = session;
   diagnostics.lose('row-count');
-  if (transaction.needsPing)
-    await server.run([command(COM.PING)], { ended: (ending) => session.ended(ending) });
+  if (transaction.needsPing) {
+    const [ping] = await server.run([command(COM.PING)], { ended: (ending) => session.ended(ending) });
+    diagnostics.count ??= ping?.response.warnings;
+  }
   const known = session.lastingPin ?? transaction.hold;
   if (known) return known;
 
@@ -106,6 +110,8 @@ export async function probe(server: ServerConnection, session: Session): Promise
     [...saves, server.query(`CALL ${PROBE}()`), select(server, forVersion(server, AT_PROBE), session)],
     {
       ended: (ending) => session.ended(withoutProbesOwn(ending)),
+      // the client may get the answer to SHOW WARNINGS as it is
+      shown: (ok) => ({ ...ok, changes: [] }),
     },
   );
   if (saves.length > 0) diagnostics.savedWarnings = saved(replies.shift());
@@ -142,9 +148,13 @@ function verdict(session: Session, [called, selected]: readonly Reply[]): PinRea
 }
 
 /** The client must not find ours. */
-async function clearWarnings(server: ServerConnection, replies: readonly Reply[]): Promise<void> {
+async function clearWarnings(
+  server: ServerConnection,
+  replies: readonly Reply[],
+  mayHaveMore = false,
+): Promise<void> {
   const last = replies.at(-1)?.response;
-  if (last?.error || last?.warnings) await server.run([server.query('DO 0')]);
+  if (mayHaveMore || last?.error || last?.warnings) await server.run([server.query('DO 0')]);
 }
 
 /** Before a PREPARE, if a tracker has reported a change. */
@@ -177,9 +187,9 @@ export async function restore(server: ServerConnection, session: Session): Promi
   const error = firstError(replies);
   if (error) throw error;
   // preparing these later would clear the warnings that they are to read
-  for (const one of statements.all())
-    if (one.text.traits.reads.length > 0) await prepareAgain(server, session, one);
-  await clearWarnings(server, replies);
+  const early = [...statements.all().filter((one) => one.text.traits.reads.length > 0)];
+  for (const one of early) await prepareAgain(server, session, one);
+  await clearWarnings(server, replies, early.length > 0);
 }
 
 /** In the statement's own context. Returns the server's error, as for a table that was dropped since. */

@@ -1,6 +1,6 @@
 /** The commands of the binary protocol. A statement is prepared again on the connection that first needs it. */
 import type { Client } from './client.ts';
-import { notSupported, tooManyStatements, unknownStatement } from './errors.ts';
+import { notSupported, tooManyStatements } from './errors.ts';
 import { attach, exchange, Refused, respond, sendText } from './exchange.ts';
 import { prepareAgain, refreshContext } from './handover.ts';
 import type { Lease } from './lease.ts';
@@ -10,13 +10,6 @@ import type { SqlError } from './protocol/replies.ts';
 import { type Head, relayCommand, relayRest } from './relay.ts';
 import { bound, type Statement } from './session/statements.ts';
 import { traitsOf } from './session/traits.ts';
-
-/** How the server names a command in its error about an unknown statement. */
-const HANDLERS: Readonly<Record<number, string>> = {
-  [COM.EXECUTE]: 'mysqld_stmt_execute',
-  [COM.FETCH]: 'mysqld_stmt_fetch',
-  [COM.RESET_STATEMENT]: 'mysqld_stmt_reset',
-};
 
 const idIn = ({ payload }: Head): number => new Reader(payload, 1).int(4);
 
@@ -41,7 +34,7 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
   const { statements } = client.session;
   const [code = 0] = head.payload;
   const statement = statements.get(idIn(head));
-  if (!statement) throw new Refused(unknownStatement(idIn(head), HANDLERS[code] ?? ''));
+  if (!statement) return useUnknown(client, head);
   const traits = code === COM.EXECUTE ? statement.text.traits : undefined;
   const binding = traits && statements.noteTypes(statement, head.payload, client.credentials.capabilities);
   // the server would keep long data or a cursor that the client takes for gone
@@ -50,12 +43,21 @@ export async function useStatement(client: Client, head: Head): Promise<void> {
     throw error instanceof Refused ? refuse(error.error) : error;
   });
   const error = await putServerId(head, lease, statement);
+  if (error) client.session.failedToPrepare(statement, error);
   if (error) throw refuse(error);
   const payload = bound(statement, head.payload, binding);
   if (payload !== head.payload && payload.length + head.rest >= FULL_PACKET_BYTES)
     throw refuse(notSupported('an execution of over 16 MB must send the types of its parameters'));
   if (binding) statement.hasSentTypes = true;
   statements.answered(statement, code, await exchange(client, lease, head, payload, traits));
+}
+
+/** The server's own error also joins the session's warnings. It gives no statement the id 0. */
+async function useUnknown(client: Client, head: Head): Promise<void> {
+  const lease = await attach(client, undefined);
+  if (client.session.statements.all().some(({ serverId }) => serverId === idIn(head)))
+    head.payload.writeUInt32LE(0, 1);
+  await exchange(client, lease, head, head.payload);
 }
 
 /** It has no response, so any refusal ends the session. */

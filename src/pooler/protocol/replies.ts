@@ -85,7 +85,7 @@ function parseChanges(all: Buffer): Change[] {
 
 export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer {
   const hasChanges = changes.length > 0;
-  const flags = hasChanges ? status : status & ~STATUS.STATE_CHANGED;
+  const flags = hasChanges ? status | STATUS.STATE_CHANGED : status & ~STATUS.STATE_CHANGED;
   return Buffer.concat([
     head,
     int(4, warnings * 0x1_0000 + flags),
@@ -95,8 +95,8 @@ export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer
 }
 
 /** The answer to a command that affects no row. */
-export const plainOk = (status: number): Buffer =>
-  okPayload({ head: Buffer.alloc(3), status, warnings: 0, info: EMPTY, changes: [] });
+export const plainOk = (status: number, warnings = 0): Buffer =>
+  okPayload({ head: Buffer.alloc(3), status, warnings, info: EMPTY, changes: [] });
 
 export function parseEof(payload: Buffer): Ending {
   const reader = new Reader(payload, 1);

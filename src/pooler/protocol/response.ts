@@ -10,10 +10,12 @@ type Phase = Shape | 'columns' | 'columns-end' | 'definitions' | 'done';
 export interface Listener {
   /** After each statement of the command. */
   ended?(ending: Ending): void;
-  /** Returns the OK packet that the client is to see. */
+  /** Returns the OK packet that the client is to see: `ok` itself, if it may pass. */
   shown?(ok: Ok): Ok;
   /** Returns the id by which the client is to know the statement. */
   prepared?(id: number, parameters: number): number;
+  /** Replaces the number of warnings. */
+  readonly warnings?: number | undefined;
   /** With this, rows are read whole. */
   row?(payload: Buffer): void;
 }
@@ -101,7 +103,7 @@ export class Response {
     else if (this.#phase === 'prepared') return this.#prepared(payload);
     else if (this.#phase === 'columns-end') this.#afterColumns(parseEof(payload));
     else if (payload[0] !== FIRST.EOF) this.#listener.row?.(payload);
-    else if (this.#hasEof) this.#end(parseEof(payload));
+    else if (this.#hasEof) this.#end(parseEof(this.#recounted(payload, 1)));
     else return this.#ok(payload);
     return undefined;
   }
@@ -125,9 +127,19 @@ export class Response {
   }
 
   #ok(payload: Buffer): Buffer | undefined {
-    const ok = parseOk(payload);
+    const ok = parseOk(
+      this.#listener.warnings === undefined
+        ? payload
+        : this.#recounted(payload, parseOk(payload).head.length + 2),
+    );
     this.#end(ok);
-    return ok.changes.length > 0 && this.#listener.shown ? okPayload(this.#listener.shown(ok)) : undefined;
+    const shown = this.#listener.shown?.(ok) ?? ok;
+    return shown === ok ? undefined : okPayload(shown);
+  }
+
+  #recounted(payload: Buffer, at: number): Buffer {
+    if (this.#listener.warnings !== undefined) payload.writeUInt16LE(this.#listener.warnings, at);
+    return payload;
   }
 
   #end(ending: Ending): void {

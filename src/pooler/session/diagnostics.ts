@@ -2,8 +2,12 @@
 import type { Response } from '../protocol/response.ts';
 import type { Diagnostic, Traits } from './traits.ts';
 
+export type Outcome = Pick<Response, 'error' | 'warnings' | 'hasRows'>;
+
 export class Diagnostics {
   mayHaveWarnings = false;
+  /** The last command's number of warnings, which a ping repeats. Undefined: after an error, only the server has it. */
+  count: number | undefined = 0;
   /** The server's response to SHOW WARNINGS from before the probe. */
   savedWarnings: Buffer | undefined;
   /** The client is about to ask for FOUND_ROWS(). */
@@ -24,12 +28,15 @@ export class Diagnostics {
   }
 
   /** `traits`: of the statement, if the command has run one. */
-  ran(traits: Traits | undefined, { error, warnings, hasRows }: Response): void {
+  ran(traits: Traits | undefined, { error, warnings, hasRows }: Outcome): void {
     const hasWarnings = error !== undefined || warnings > 0;
     this.mayHaveWarnings ||= hasWarnings;
+    this.count = error ? undefined : warnings;
+    // the error of a command that is no statement joins the warnings before it
+    if (error) this.savedWarnings = undefined;
+    if (traits || error) this.#lost.delete('row-count');
     if (!traits) return;
     this.expectsFoundRows = traits.calculatesFoundRows;
-    this.#lost.delete('row-count');
     if (traits.isSelect && hasRows && !error) this.#lost.delete('found-rows');
     if (traits.keepsWarnings) return;
     this.#lost.delete('warnings');

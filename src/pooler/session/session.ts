@@ -1,14 +1,21 @@
 /** All that the pooler knows of a client's session, and whether that may move to another server connection. */
 import type { PinReason } from '../../api/pooler-report.ts';
 import { STATUS, TRACKED } from '../protocol/constants.ts';
-import type { Change, Ending, Ok } from '../protocol/replies.ts';
-import type { Listener, Response } from '../protocol/response.ts';
-import { Diagnostics } from './diagnostics.ts';
-import { Statements } from './statements.ts';
+import type { Change, Ending, Ok, SqlError } from '../protocol/replies.ts';
+import type { Listener } from '../protocol/response.ts';
+import { Diagnostics, type Outcome } from './diagnostics.ts';
+import { type Statement, Statements } from './statements.ts';
 import type { StatementTexts } from './texts.ts';
 import type { Traits } from './traits.ts';
 import { TransactionState } from './transaction.ts';
-import { ALWAYS_CARRIED, type Context, carriedFor, inOrder, isOfTransactions } from './variables.ts';
+import {
+  ALWAYS_CARRIED,
+  type Context,
+  carriedFor,
+  differing,
+  inOrder,
+  isOfTransactions,
+} from './variables.ts';
 
 /** What the trackers would report on a direct connection. */
 export interface Tracking {
@@ -41,6 +48,8 @@ export class Session implements Listener {
   /** It lasts until the session is reset. */
   lastingPin: PinReason | undefined;
   readonly #seesTrackers: boolean;
+  /** The trackers' news since the client's last OK. After an error or an old-style EOF, the probe gets them first. */
+  readonly #unshown = new Map<string, Change>();
   #writeTimeout: string | undefined;
   #found: { readonly reason: PinReason; readonly at: number; isStale: boolean } | undefined;
 
@@ -100,22 +109,40 @@ export class Session implements Listener {
   }
 
   /** After a command. `traits`: of the statement, if it has run one. */
-  ran(traits: Traits | undefined, response: Response): void {
+  ran(traits: Traits | undefined, response: Outcome): void {
     this.transaction.ran(traits, response.error !== undefined);
     this.diagnostics.ran(traits, response);
     if (this.#found && traits) this.#found.isStale = true;
   }
 
+  /** The error is the statement's, and the server lists it unless the pooler has had to change the context back. */
+  failedToPrepare({ text, context }: Statement, error: SqlError): void {
+    this.ran(text.traits, { error, warnings: 0, hasRows: false });
+    if (context.database !== this.context.database || differing(context, this.context).length > 0)
+      this.diagnostics.lose('row-count', 'warnings');
+  }
+
   ended(ending: Ending): void {
     this.transaction.ended(ending);
+    this.announce(ending);
     for (const { kind, subject, value } of ending.changes ?? []) {
       if (kind === TRACKED.SCHEMA) this.isContextStale = true;
       if (kind === TRACKED.VARIABLE) this.#changed(subject, value);
     }
   }
 
+  /** In the next OK that the client gets. */
+  announce({ changes = [] }: Ending): void {
+    for (const change of this.#seesTrackers ? changes : [])
+      if (this.#isTracked(change))
+        this.#unshown.set(change.kind === TRACKED.VARIABLE ? change.subject : `${change.kind}`, change);
+  }
+
   shown(ok: Ok): Ok {
-    return { ...ok, changes: this.#seesTrackers ? ok.changes.filter((one) => this.#isTracked(one)) : [] };
+    if (this.#unshown.size === 0 && !(ok.status & STATUS.STATE_CHANGED)) return ok;
+    const changes = [...this.#unshown.values()];
+    this.#unshown.clear();
+    return { ...ok, changes };
   }
 
   #changed(variable: string, value: string): void {
