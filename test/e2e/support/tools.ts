@@ -21,7 +21,9 @@ function tool(variable: string): Tool {
       new Promise((resolve, reject) => {
         const script = `${command} "$@"`;
         execFile('sh', ['-c', script, 'sh', ...args], { timeout: DEADLINE * 1_000 }, (error, out, err) =>
-          error ? reject(new Error(`${variable} ${args.join(' ')}: ${err || out || error.message}`)) : resolve(out),
+          error
+            ? reject(new Error(`${variable} ${args.join(' ')}: ${err || out || error.message}`))
+            : resolve(out),
         );
       }),
   };
