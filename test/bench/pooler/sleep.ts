@@ -9,7 +9,7 @@ import { addressOf, type Bench, hasNoErrors, type Part } from './part.ts';
 /** HikariCP pings each idle connection within this time. */
 const KEEPALIVE_SECONDS = 120;
 /** Enough to fall asleep, and for that. */
-const IDLE_SECONDS = 230;
+const IDLE_SECONDS = 250;
 const STATE = '{.status.conditions[?(@.type=="Ready")].reason}{"\\n"}';
 
 type Pool = (bench: Bench, uri: string) => Promise<{ queriedAt: number; queryMs: number; errors: object }>;
