@@ -1,4 +1,4 @@
-/** spec.pooler with a real Router and a real server. Each test goes on from the one before it. */
+/** spec.pooler with the whole operator and a real server. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
 import { connect as dial } from 'node:net';
 import { after, afterEach, before, describe, test } from 'node:test';
@@ -30,6 +30,7 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
   const sessions = async () =>
     (await site.sql('db', ["SELECT ID FROM information_schema.PROCESSLIST WHERE USER = 'app'"])).length;
   const untilIdle = () => eventually('no session', 30, async () => (await sessions()) === 0);
+  const pods = async () => (await site.kubectl(['get', 'pods', '-o', 'name'])).match(/db-pooler.*/g);
   const verifying = async (host: string) => ({
     host,
     stream: dial(Number(login.port), '127.0.0.1'),
@@ -51,7 +52,8 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
     await untilIdle();
     const waiting = await connect();
     await untilIdle();
-    for (let count = 0; count < 16; count += 1) await (await connect()).execute('SELECT 1');
+    // of 16, one watches the primary and one is kept for logins
+    for (let count = 0; count < 14; count += 1) await (await connect()).query('BEGIN');
     const served = value(waiting, 'SELECT 1');
     const direct = await connect({ port: await site.port('db') });
     assert.equal(await Promise.race([served, value(direct, 'SELECT SLEEP(1)')]), 0);
@@ -74,17 +76,23 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
     await assert.rejects(connect({ password: 'wrong' }), { errno: 1045 });
   });
 
-  test('presents a new certificate, while the old pod serves its clients until they leave', async () => {
-    const pods = async () => (await site.kubectl(['get', 'pods', '-o', 'name'])).match(/db-pooler/g)?.length;
-    const client = await connect(await verifying('db-pooler.default.svc'));
+  test('presents a new certificate in the same pod', async () => {
+    const before = await pods();
     await site.patch('db', { certificate: { dnsNames: ['shop.test'] } });
+    await eventually('the new name', 60, async () => connect(await verifying('shop.test')));
+    assert.deepEqual(await pods(), before);
+  });
+
+  test('a pod that is replaced serves its clients until they leave', async () => {
+    const client = await connect(await verifying('db-pooler.default.svc'));
+    await site.patch('db', { pooler: { podTemplate: { annotations: { round: '2' } } } });
     await eventually('the old pod is deleted', 60, async () =>
       (await site.kubectl(['get', 'pods', '-o', 'json'])).includes('deletionTimestamp'),
     );
     await connect(await verifying('shop.test'));
-    assert.deepEqual([await value(client, 'SELECT SLEEP(8)'), await pods()], [0, 2]);
+    assert.deepEqual([await value(client, 'SELECT SLEEP(8)'), (await pods())?.length], [0, 2]);
     await client.end();
-    await eventually('the old pod ends', 30, async () => (await pods()) === 1);
+    await eventually('the old pod ends', 30, async () => (await pods())?.length === 1);
   });
 
   test('maxConnections limits a user, also during a change of it, until it is removed', async () => {
@@ -110,7 +118,7 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
   test('requires TLS when the server does', async () => {
     await site.patch('db', { config: { require_secure_transport: 'ON' } });
     await eventually('no client without TLS', 60, () =>
-      assert.rejects(connect(), /SSL is required/).then(() => true),
+      assert.rejects(connect(), { errno: 3159 }).then(() => true),
     );
     await connect(await verifying('db-pooler'));
   });
@@ -121,7 +129,12 @@ describe('a pooler before a server with 40 connections', { skip: noPooler }, () 
       'ALTER INSTANCE RELOAD TLS',
     ]);
     await untilIdle();
-    await assert.rejects(connect(await verifying('db-pooler')), /certificate verify failed/);
+    await assert.rejects(connect({ ...(await verifying('db-pooler')), connectTimeout: 3_000 }), {
+      code: 'ETIMEDOUT',
+    });
+    await eventually('its log says why', 30, async () =>
+      /no connection to the primary: .*certificate/.test(await site.kubectl(['logs', String(await pods())])),
+    );
     await site.kubectl(['annotate', 'mysql', 'db', 'looked-at=now']);
     await poolerSays(site, /^NotChecked/);
   });
