@@ -305,7 +305,7 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     assert.deepEqual([(results as unknown[])[2], pooler.report().pinned], [[{ loaded: 20_000 }], {}]);
   });
 
-  test("a packet over max_allowed_packet gets the server's error", async () => {
+  test('a packet over max_allowed_packet is refused, as on a direct connection', async () => {
     const client = await bench.connect(await bench.pooler());
     const outcome = (one: Connection) =>
       one.query(`DO '${'x'.repeat(70_000_000)}'`).then(
