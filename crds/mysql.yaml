@@ -949,7 +949,7 @@ spec:
                     spec.restore.store is needed: there is no spec.backup to default to. If the restore is done, remove spec.restore
             status:
               type: object
-              description: Observed state of the cluster. Written by the operator only.
+              description: Observed state of the cluster. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
               # to Flux and other users of kstatus, an object without a status is healthy
               default: { observedGeneration: -1 }
               properties:
@@ -985,8 +985,8 @@ spec:
                         description: 'What it lacks until its pod restarts (MemorySettings, AdminInterface) or its whole group does (PreemptiveGarbageCollection).'
                         items: { type: string }
                       lacksAdminInterface: { type: boolean, description: 'Clients that take all connections can keep the operator or other members out. Its pod is from an earlier release, or port 33062 was closed when it joined. Never set before MySQL 8.0.27.' }
-                      crashed: { type: boolean, description: 'Its server has started and exited, so its log has the cause.' }
-                      silentSince: { type: string, format: date-time, description: 'When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
+                      crashed: { type: boolean, description: 'Internal. Its server has started and exited, so its log has the cause.' }
+                      silentSince: { type: string, format: date-time, description: 'Internal. When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.' }
                 rebuilds:
                   type: array
                   description: The last clone of each member that could not apply a transaction.
@@ -998,9 +998,9 @@ spec:
                       cause: { type: string, description: The GTID and the error number. }
                       time: { type: string, format: date-time, description: When the clone was decided. }
                       count: { type: integer, format: int32, description: 'Clones in a row, each within two days of the one before. The pause before the next one grows with it.' }
-                      requested: { type: boolean, description: The present annotation `mysql.example.com/rebuild` has asked for it. }
-                      uuid: { type: string, description: Its server_uuid. }
-                      clonedAt: { type: integer, format: int64, description: 'Its clone before this one, in milliseconds since the epoch.' }
+                      requested: { type: boolean, description: Internal. The present annotation `mysql.example.com/rebuild` has asked for it. }
+                      uuid: { type: string, description: Internal. Its server_uuid. }
+                      clonedAt: { type: integer, format: int64, description: 'Internal. Its clone before this one, in milliseconds since the epoch.' }
                 requests:
                   type: object
                   description: The annotations that consent to a loss. Each value holds once.
@@ -1014,12 +1014,12 @@ spec:
                         required: [annotation, id, state, since]
                         properties:
                           annotation: { type: string, description: Its key. }
-                          id: { type: string, description: A digest of its key and value. }
+                          id: { type: string, description: Internal. A digest of its key and value. }
                           state: { type: string, enum: [Open, Done, Ignored], description: 'Only Open has an effect. Done is about to be removed. Ignored was used before, or came with the object.' }
                           since: { type: string, format: date-time, description: When it was first seen. }
                     used:
                       type: array
-                      description: The ids of the last 100. The volume claims keep a copy.
+                      description: Internal. The ids of the last 100. The volume claims keep a copy.
                       items: { type: string }
                 rebuildCandidate:
                   type: string
@@ -1040,12 +1040,12 @@ spec:
                   description: The member chosen to bootstrap the group. Recorded by compare-and-swap before the bootstrap.
                   required: [member, executed, at]
                   properties:
-                    member: { type: string, description: Pod name. }
-                    executed: { type: string, description: gtid_executed of that member when it was chosen. }
-                    at: { type: string, format: date-time, description: When it was chosen. }
+                    member: { type: string, description: Internal. Pod name. }
+                    executed: { type: string, description: Internal. gtid_executed of that member when it was chosen. }
+                    at: { type: string, format: date-time, description: Internal. When it was chosen. }
                     history:
                       type: string
-                      description: The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
+                      description: Internal. The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
                     standalone:
                       type: boolean
                       description: The member runs without Group Replication, because this Mysql was created with one member and has not grown yet.
@@ -1054,20 +1054,20 @@ spec:
                       description: The last attempt of a standalone member to start its group. Absent once the group runs.
                       required: [generation, at, failures]
                       properties:
-                        generation: { type: integer, format: int64, description: "Of the Mysql when the attempt began. Another one ends the wait." }
+                        generation: { type: integer, format: int64, description: "Internal. Of the Mysql when the attempt began. Another one ends the wait." }
                         at: { type: string, format: date-time, description: When the attempt began. }
                         failures: { type: integer, description: Failed attempts of that generation. }
                         message: { type: string, description: Why it failed. }
                         retryAt: { type: string, format: date-time, description: The earliest time of the next attempt. }
                     done:
                       type: boolean
-                      description: This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
+                      description: Internal. This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
                 starting:
                   type: boolean
-                  description: True during a planned start with existing data, until the group runs or the start has failed.
+                  description: Internal. True during a planned start with existing data, until the group runs or the start has failed.
                 shutdown:
                   type: object
-                  description: With spec.backup, from the start of a hibernation or sleep until the members serve again.
+                  description: Internal. With spec.backup, from the start of a hibernation or sleep until the members serve again.
                   required: [since, generation]
                   properties:
                     since: { type: string, format: date-time, description: When it began. }
@@ -1076,7 +1076,7 @@ spec:
                 awaitingSessionsSince:
                   type: string
                   format: date-time
-                  description: Since when a planned change waits for sessions. The message of Ready names them.
+                  description: Internal. Since when a planned change waits for sessions. The message of Ready names them.
                 pendingJobs:
                   type: array
                   description: Backup, verification and restore Jobs that cannot run; at most three.
@@ -1089,11 +1089,11 @@ spec:
                 observedVersions:
                   type: object
                   additionalProperties: { type: string }
-                  description: Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+                  description: Internal. Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
                 volumes:
                   type: object
                   additionalProperties: { type: string }
-                  description: Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+                  description: Internal. Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
                 initSql:
                   type: string
                   enum: [Completed, Skipped]
@@ -1104,8 +1104,8 @@ spec:
                   properties:
                     phase: { type: string, description: 'FallingAsleep, Asleep or Waking. Absent while it is awake.' }
                     since: { type: string, format: date-time, description: When that phase began. }
-                    idle: { type: boolean, description: No client has been connected for spec.sleep.afterIdle. }
-                    wakeRequestedAt: { type: string, format: date-time, description: The last wake request. It counts like a connection. }
+                    idle: { type: boolean, description: Internal. No client has been connected for spec.sleep.afterIdle. }
+                    wakeRequestedAt: { type: string, format: date-time, description: Internal. The last wake request. It counts like a connection. }
                     keptAwakeBy:
                       type: array
                       description: Up to ten users that were connected within spec.sleep.afterIdle, or other reasons.
@@ -1159,19 +1159,19 @@ spec:
                     promotedAt: { type: string, format: date-time, description: When the promotion was first seen. }
                 groupName:
                   type: string
-                  description: The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
+                  description: Internal. The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
                 agent:
                   type: object
                   description: The agent that running members get in place after an upgrade of the operator.
                   required: [image, since, operatorStartedAt]
                   properties:
                     image: { type: string, description: The operator's image. }
-                    build: { type: string, description: 'A digest of the agent in that image, by which the resync notices an upgrade.' }
-                    since: { type: string, format: date-time, description: When the operator first reconciled this Mysql with that image. }
-                    operatorStartedAt: { type: string, format: date-time, description: 'When that process started. While two versions overlap, the later one wins.' }
+                    build: { type: string, description: 'Internal. A digest of the agent in that image, by which the resync notices an upgrade.' }
+                    since: { type: string, format: date-time, description: Internal. When the operator first reconciled this Mysql with that image. }
+                    operatorStartedAt: { type: string, format: date-time, description: 'Internal. When that process started. While two versions overlap, the later one wins.' }
                 pooler:
                   type: object
-                  description: The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
+                  description: Internal. The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
                   required: [maxConnections, requireSecureTransport]
                   properties:
                     maxConnections: { type: integer, description: max_connections. }
@@ -1181,13 +1181,13 @@ spec:
                   description: Once it has had a MysqlDatabase.
                   properties:
                     databases: { type: integer, description: How many it admits. }
-                    observed: { type: string, description: A digest of these objects. Absent while they are being reconciled. }
+                    observed: { type: string, description: Internal. A digest of these objects. Absent while they are being reconciled. }
                     applied: { type: string, description: "A keyed digest of what they ask for. Absent while the members lack a part of it, such as a lock." }
                 drops:
                   type: object
-                  description: 'For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.'
+                  description: 'Internal. For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.'
                   additionalProperties: { type: string }
-                networkPolicy: { type: boolean, description: 'True with spec.networkPolicy, and until its policies are deleted.' }
+                networkPolicy: { type: boolean, description: 'Internal. True with spec.networkPolicy, and until its policies are deleted.' }
                 routing:
                   type: object
                   description: Who moves the role labels, and with them the Services, after a failover. Absent with fewer than two members.
@@ -1256,7 +1256,7 @@ spec:
                           sign: { type: string, description: 'set, setSession, session, import, uncounted, converted, definitions, skipped, filtered or returned.' }
                     marks:
                       type: array
-                      description: The last occurrence of each sign, so that it counts once.
+                      description: Internal. The last occurrence of each sign, so that it counts once.
                       items:
                         type: object
                         required: [member, sign, mark]
@@ -1268,19 +1268,19 @@ spec:
                       type: array
                       description: Members on which a session has sql_log_bin off.
                       items: { type: string }
-                    round: { type: integer, format: int64, description: Goes up with each sign and when such a session ends. An earlier comparison is then void. }
+                    round: { type: integer, format: int64, description: Internal. Goes up with each sign and when such a session ends. An earlier comparison is then void. }
                     series:
                       type: object
                       description: The last signs that have followed each other.
                       required: [count, lastAt]
                       properties:
-                        count: { type: integer, format: int64, description: Those within a minute count once. }
-                        lastAt: { type: string, format: date-time, description: When the last one was counted. }
+                        count: { type: integer, format: int64, description: Internal. Those within a minute count once. }
+                        lastAt: { type: string, format: date-time, description: Internal. When the last one was counted. }
                         deferredUntil:
                           type: string
                           format: date-time
                           description: They keep coming, so the next comparison and backup wait until then. Each further sign puts it off.
-                    request: { type: string, description: The comparison that an agent is asked for. }
+                    request: { type: string, description: Internal. The comparison that an agent is asked for. }
                     differences:
                       type: array
                       description: Members whose rows differ.
@@ -1291,8 +1291,8 @@ spec:
                           name: { type: string, description: Pod name. }
                           from: { type: string, description: The primary with which it was compared. }
                           tables: { type: string, description: The first tables that differ. }
-                          uuid: { type: string, description: Its server_uuid. A new volume voids the entry. }
-                          clonedAt: { type: integer, format: int64, description: 'Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                          uuid: { type: string, description: Internal. Its server_uuid. A new volume voids the entry. }
+                          clonedAt: { type: integer, format: int64, description: 'Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
                     leftOut:
                       type: array
                       description: Members that were scaled away during the last comparison and have a volume. They are compared when they return.
@@ -1308,8 +1308,8 @@ spec:
                       name: { type: string, description: Pod name. }
                       digest: { type: string, description: Equal on members with the same tables and columns. }
                       tables: { type: string, description: How many tables it has in the databases that differ. }
-                      uuid: { type: string, description: Its server_uuid. A new volume voids the entry. }
-                      clonedAt: { type: integer, format: int64, description: 'Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
+                      uuid: { type: string, description: Internal. Its server_uuid. A new volume voids the entry. }
+                      clonedAt: { type: integer, format: int64, description: 'Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.' }
                 tls:
                   type: object
                   description: The certificate that the members present.
@@ -1341,13 +1341,13 @@ spec:
                         version: { type: string, description: Version of the server that wrote it. }
                         dataBytes: { type: integer, format: int64, description: Size once restored. }
                         gtidExecuted: { type: string, description: The transactions in it. Absent if the set is very long. }
-                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
-                        settings: { type: string, description: A digest of the time zone and the settings with which the binary log after it is replayed. }
+                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
+                        settings: { type: string, description: Internal. A digest of the time zone and the settings with which the binary log after it is replayed. }
                         tablesLeftOut: { type: integer, format: int32, description: How many tables it has without their rows. }
                         warning: { type: string, description: A non-fatal error such as a failure to delete old backups. }
                     settings:
                       type: object
-                      description: The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
+                      description: Internal. The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
                       required: [digest]
                       properties:
                         digest: { type: string, description: A digest of them. }
@@ -1360,7 +1360,7 @@ spec:
                         time: { type: string, format: date-time, description: When it ended. }
                         reason: { type: string, description: Machine-readable reason. }
                         message: { type: string, description: Human-readable message. }
-                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
+                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
                     lastVerified:
                       type: object
                       description: The last backup that passed verification.
@@ -1368,7 +1368,7 @@ spec:
                       properties:
                         name: { type: string, description: Its name in the bucket. }
                         time: { type: string, format: date-time, description: Time of the verification. }
-                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
+                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
                     lastFailedVerification:
                       <<: *failure
                       description: The last failed backup verification.
@@ -1398,9 +1398,9 @@ spec:
                         backup: { type: string, description: The backup that was restored. }
                         count: { type: integer, description: How many tables differed. }
                         tables: { type: array, items: { type: string }, description: The first of them. The log of the Job has all. }
-                        rechecked: { type: string, description: The last backup after which a verification ran by itself. }
-                        place: { type: string, description: A digest of the store and the key that spec.backup named for it. }
-                    seenUntil: { type: string, format: date-time, description: Runs that ended later are not in this status yet. }
+                        rechecked: { type: string, description: Internal. The last backup after which a verification ran by itself. }
+                        place: { type: string, description: Internal. A digest of the store and the key that spec.backup named for it. }
+                    seenUntil: { type: string, format: date-time, description: Internal. Runs that ended later are not in this status yet. }
                     due: { type: string, format: date-time, description: Deadline for the next successful backup. }
                     behindSince: { type: string, format: date-time, description: When binlog archiving was first seen to be behind. }
                 binding:

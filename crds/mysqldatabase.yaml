@@ -110,7 +110,7 @@ spec:
                       ensure: { <<: *ensure, description: absent drops the account. }
             status:
               type: object
-              description: Observed state of the database. Written by the operator only.
+              description: Observed state of the database. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
               # to Flux and other users of kstatus, an object without a status is healthy
               default: { observedGeneration: -1 }
               properties:
@@ -122,13 +122,13 @@ spec:
                   required: [name]
                   properties:
                     name: { type: string, description: The Secret of the first user. }
-                drop: { type: string, enum: [Dropped, DropRefused], description: 'How `ensure: absent` has ended. Each generation drops at most once.' }
+                drop: { type: string, enum: [Dropped, DropRefused], description: 'Internal. How `ensure: absent` has ended. Each generation drops at most once.' }
                 size: { type: string, description: 'Estimated size of its InnoDB tables and indexes, such as 120Mi. It follows changes of over 10% and 1Mi.' }
-                secretsDigest: { type: string, description: A keyed digest of the connection Secrets as they were last written. }
+                secretsDigest: { type: string, description: Internal. A keyed digest of the connection Secrets as they were last written. }
                 observedVersions:
                   type: object
                   additionalProperties: { type: string }
-                  description: Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+                  description: Internal. Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
                 conditions:
                   type: array
                   description: Ready.

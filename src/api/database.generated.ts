@@ -69,7 +69,7 @@ ensure?: ("present" | "absent")
 }
 
 /**
- * Observed state of the database. Written by the operator only.
+ * Observed state of the database. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
  */
 export interface MysqlDatabaseStatus {
 /**
@@ -90,7 +90,7 @@ binding?: {
 name: string
 }
 /**
- * How `ensure: absent` has ended. Each generation drops at most once.
+ * Internal. How `ensure: absent` has ended. Each generation drops at most once.
  */
 drop?: ("Dropped" | "DropRefused")
 /**
@@ -98,11 +98,11 @@ drop?: ("Dropped" | "DropRefused")
  */
 size?: string
 /**
- * A keyed digest of the connection Secrets as they were last written.
+ * Internal. A keyed digest of the connection Secrets as they were last written.
  */
 secretsDigest?: string
 /**
- * Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+ * Internal. Versions of the Secrets that were last acted on, by kind and name; empty for a missing one. The resync compares them.
  */
 observedVersions?: {
 [k: string]: string

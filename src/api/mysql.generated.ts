@@ -1189,7 +1189,7 @@ mountPath: string
 }
 
 /**
- * Observed state of the cluster. Written by the operator only.
+ * Observed state of the cluster. Written by the operator only. Fields marked Internal are its bookkeeping, which your scripts and tools should not read.
  */
 export interface MysqlStatus {
 /**
@@ -1249,11 +1249,11 @@ awaitsRestart?: string[]
  */
 lacksAdminInterface?: boolean
 /**
- * Its server has started and exited, so its log has the cause.
+ * Internal. Its server has started and exited, so its log has the cause.
  */
 crashed?: boolean
 /**
- * When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.
+ * Internal. When it stopped answering, if that was during an outage. For 30 s from then, the status does not offer to give it up.
  */
 silentSince?: string
 }[]
@@ -1278,15 +1278,15 @@ time: string
  */
 count: number
 /**
- * The present annotation `mysql.example.com/rebuild` has asked for it.
+ * Internal. The present annotation `mysql.example.com/rebuild` has asked for it.
  */
 requested?: boolean
 /**
- * Its server_uuid.
+ * Internal. Its server_uuid.
  */
 uuid: string
 /**
- * Its clone before this one, in milliseconds since the epoch.
+ * Internal. Its clone before this one, in milliseconds since the epoch.
  */
 clonedAt?: number
 }[]
@@ -1303,7 +1303,7 @@ present: {
  */
 annotation: string
 /**
- * A digest of its key and value.
+ * Internal. A digest of its key and value.
  */
 id: string
 /**
@@ -1316,7 +1316,7 @@ state: ("Open" | "Done" | "Ignored")
 since: string
 }[]
 /**
- * The ids of the last 100. The volume claims keep a copy.
+ * Internal. The ids of the last 100. The volume claims keep a copy.
  */
 used: string[]
 }
@@ -1341,19 +1341,19 @@ observedGeneration?: number
  */
 bootstrap?: {
 /**
- * Pod name.
+ * Internal. Pod name.
  */
 member: string
 /**
- * gtid_executed of that member when it was chosen.
+ * Internal. gtid_executed of that member when it was chosen.
  */
 executed: string
 /**
- * When it was chosen.
+ * Internal. When it was chosen.
  */
 at: string
 /**
- * The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
+ * Internal. The timeline that this bootstrap begins. Absent if the previous timeline continues, and once the group runs.
  */
 history?: string
 /**
@@ -1365,7 +1365,7 @@ standalone?: boolean
  */
 growth?: {
 /**
- * Of the Mysql when the attempt began. Another one ends the wait.
+ * Internal. Of the Mysql when the attempt began. Another one ends the wait.
  */
 generation: number
 /**
@@ -1386,16 +1386,16 @@ message?: string
 retryAt?: string
 }
 /**
- * This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
+ * Internal. This bootstrap is over, so the member in spec.primary may make the next one. Set only with spec.primary.
  */
 done?: boolean
 }
 /**
- * True during a planned start with existing data, until the group runs or the start has failed.
+ * Internal. True during a planned start with existing data, until the group runs or the start has failed.
  */
 starting?: boolean
 /**
- * With spec.backup, from the start of a hibernation or sleep until the members serve again.
+ * Internal. With spec.backup, from the start of a hibernation or sleep until the members serve again.
  */
 shutdown?: {
 /**
@@ -1412,7 +1412,7 @@ generation: number
 executed?: string
 }
 /**
- * Since when a planned change waits for sessions. The message of Ready names them.
+ * Internal. Since when a planned change waits for sessions. The message of Ready names them.
  */
 awaitingSessionsSince?: string
 /**
@@ -1429,13 +1429,13 @@ name: string
 message: string
 }[]
 /**
- * Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
+ * Internal. Versions of the Secrets and other unwatched objects that were last acted on, by kind and name; empty for a missing one. The resync compares them.
  */
 observedVersions?: {
 [k: string]: string
 }
 /**
- * Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
+ * Internal. Members that were ONLINE together last, and the uids of their PersistentVolumeClaims. Half of them hold every acknowledged write.
  */
 volumes?: {
 [k: string]: string
@@ -1457,11 +1457,11 @@ phase?: string
  */
 since?: string
 /**
- * No client has been connected for spec.sleep.afterIdle.
+ * Internal. No client has been connected for spec.sleep.afterIdle.
  */
 idle?: boolean
 /**
- * The last wake request. It counts like a connection.
+ * Internal. The last wake request. It counts like a connection.
  */
 wakeRequestedAt?: string
 /**
@@ -1562,7 +1562,7 @@ detail: string
 promotedAt?: string
 }
 /**
- * The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
+ * Internal. The group name of a Mysql that was created with spec.follow, so that it outlives the Secret.
  */
 groupName?: string
 /**
@@ -1574,20 +1574,20 @@ agent?: {
  */
 image: string
 /**
- * A digest of the agent in that image, by which the resync notices an upgrade.
+ * Internal. A digest of the agent in that image, by which the resync notices an upgrade.
  */
 build?: string
 /**
- * When the operator first reconciled this Mysql with that image.
+ * Internal. When the operator first reconciled this Mysql with that image.
  */
 since: string
 /**
- * When that process started. While two versions overlap, the later one wins.
+ * Internal. When that process started. While two versions overlap, the later one wins.
  */
 operatorStartedAt: string
 }
 /**
- * The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
+ * Internal. The primary's settings that matter to spec.pooler. The condition PoolerReady says whether it serves.
  */
 pooler?: {
 /**
@@ -1608,7 +1608,7 @@ sharing?: {
  */
 databases?: number
 /**
- * A digest of these objects. Absent while they are being reconciled.
+ * Internal. A digest of these objects. Absent while they are being reconciled.
  */
 observed?: string
 /**
@@ -1617,13 +1617,13 @@ observed?: string
 applied?: string
 }
 /**
- * For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.
+ * Internal. For each entry with `ensure: absent`: the id of that request. Empty for one that drops nothing, as it is older than the data or the object.
  */
 drops?: {
 [k: string]: string
 }
 /**
- * True with spec.networkPolicy, and until its policies are deleted.
+ * Internal. True with spec.networkPolicy, and until its policies are deleted.
  */
 networkPolicy?: boolean
 /**
@@ -1750,7 +1750,7 @@ member?: string
 sign: string
 }[]
 /**
- * The last occurrence of each sign, so that it counts once.
+ * Internal. The last occurrence of each sign, so that it counts once.
  */
 marks?: {
 /**
@@ -1771,7 +1771,7 @@ mark: string
  */
 openOn?: string[]
 /**
- * Goes up with each sign and when such a session ends. An earlier comparison is then void.
+ * Internal. Goes up with each sign and when such a session ends. An earlier comparison is then void.
  */
 round?: number
 /**
@@ -1779,11 +1779,11 @@ round?: number
  */
 series?: {
 /**
- * Those within a minute count once.
+ * Internal. Those within a minute count once.
  */
 count: number
 /**
- * When the last one was counted.
+ * Internal. When the last one was counted.
  */
 lastAt: string
 /**
@@ -1792,7 +1792,7 @@ lastAt: string
 deferredUntil?: string
 }
 /**
- * The comparison that an agent is asked for.
+ * Internal. The comparison that an agent is asked for.
  */
 request?: string
 /**
@@ -1812,11 +1812,11 @@ from: string
  */
 tables: string
 /**
- * Its server_uuid. A new volume voids the entry.
+ * Internal. Its server_uuid. A new volume voids the entry.
  */
 uuid: string
 /**
- * Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ * Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.
  */
 clonedAt?: number
 }[]
@@ -1846,11 +1846,11 @@ digest: string
  */
 tables: string
 /**
- * Its server_uuid. A new volume voids the entry.
+ * Internal. Its server_uuid. A new volume voids the entry.
  */
 uuid: string
 /**
- * Its last clone, in milliseconds since the epoch. A later one voids the entry.
+ * Internal. Its last clone, in milliseconds since the epoch. A later one voids the entry.
  */
 clonedAt?: number
 }[]
@@ -1916,11 +1916,11 @@ dataBytes?: number
  */
 gtidExecuted?: string
 /**
- * A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the store and the key that spec.backup named for it.
  */
 place?: string
 /**
- * A digest of the time zone and the settings with which the binary log after it is replayed.
+ * Internal. A digest of the time zone and the settings with which the binary log after it is replayed.
  */
 settings?: string
 /**
@@ -1933,7 +1933,7 @@ tablesLeftOut?: number
 warning?: string
 }
 /**
- * The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
+ * Internal. The primary's time zone, and its other settings that the binary log does not carry. A backup follows each change.
  */
 settings?: {
 /**
@@ -1962,7 +1962,7 @@ reason: string
  */
 message: string
 /**
- * A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the store and the key that spec.backup named for it.
  */
 place?: string
 }
@@ -1979,7 +1979,7 @@ name: string
  */
 time: string
 /**
- * A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the store and the key that spec.backup named for it.
  */
 place?: string
 }
@@ -2000,7 +2000,7 @@ reason: string
  */
 message: string
 /**
- * A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the store and the key that spec.backup named for it.
  */
 place?: string
 }
@@ -2063,16 +2063,16 @@ count: number
  */
 tables: string[]
 /**
- * The last backup after which a verification ran by itself.
+ * Internal. The last backup after which a verification ran by itself.
  */
 rechecked?: string
 /**
- * A digest of the store and the key that spec.backup named for it.
+ * Internal. A digest of the store and the key that spec.backup named for it.
  */
 place?: string
 }
 /**
- * Runs that ended later are not in this status yet.
+ * Internal. Runs that ended later are not in this status yet.
  */
 seenUntil?: string
 /**

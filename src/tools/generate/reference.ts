@@ -41,6 +41,8 @@ export function reference(kind: string, schema: Node): string {
     '',
     '## status',
     '',
+    schema.properties?.status?.description ?? '',
+    '',
     ...fields('status', schema.properties?.status ?? {}),
     '',
   ].join('\n');
@@ -49,12 +51,18 @@ export function reference(kind: string, schema: Node): string {
 const fields = (path: string, node: Node): string[] =>
   table(['Field', 'Type', 'Default', 'Meaning'], rows(path, node));
 
-function rows(path: string, node: Node): string[][] {
+/** Begins the description of a status field that is the operator's bookkeeping. It holds for the fields within, too. */
+const INTERNAL = 'Internal. ';
+
+function rows(path: string, node: Node, isInInternal = false): string[][] {
   return Object.entries(node.properties ?? {}).flatMap(([name, child]) => {
     const own = `${path}.${name}`;
-    const nested = child.items ? rows(`${own}[]`, child.items) : rows(own, child);
+    const { description = '' } = child;
+    const isInternal = isInInternal || description.startsWith(INTERNAL);
+    const meaning = isInternal ? `**Internal.** ${description.replace(INTERNAL, '')}` : description;
+    const nested = child.items ? rows(`${own}[]`, child.items, isInternal) : rows(own, child, isInternal);
     const needed = node.required?.includes(name) ? 'required' : shown(child.default);
-    return [[`\`${own}\``, typeOf(child) + limitsOf(child), needed, child.description ?? ''], ...nested];
+    return [[`\`${own}\``, typeOf(child) + limitsOf(child), needed, meaning], ...nested];
   });
 }
 
