@@ -32,7 +32,7 @@ test('every link between the pages leads to a file and to a section that is ther
 });
 
 const blocks = pages.flatMap(({ page, text }) =>
-  [...text.matchAll(/^```yaml\n(apiVersion: .*?)^```$/gms)].flatMap(([, block = '']) =>
+  [...text.matchAll(/^ *```yaml\n( *apiVersion: .*?)^ *```$/gms)].flatMap(([, block = '']) =>
     parseAllDocuments(block).map((document) => ({ page, object: document.toJS() as Mysql })),
   ),
 );

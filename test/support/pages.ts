@@ -32,7 +32,8 @@ const PART = /^#{1,3} (?<heading>.+)$|^ *```(?<info>.*)\n(?<text>[\s\S]*?)^ *```
 export function sectionsOf({ page, text }: (typeof pages)[number]): readonly Section[] {
   const sections: { heading: string; steps: (Mysql | string)[] }[] = [];
   for (const { groups = {} } of text.matchAll(PART)) {
-    const { heading, info = '', text: block = '' } = groups;
+    const { heading, info = '', text: indented = '' } = groups;
+    const block = indented.replaceAll(new RegExp(`^${/^ */.exec(indented)?.[0]}`, 'gm'), '');
     if (heading) sections.push({ heading, steps: [] });
     const steps = sections.at(-1)?.steps ?? [];
     if (info === 'console') {
