@@ -8,7 +8,7 @@ COPY . .
 # the code caches must be made by the very Node that runs later
 RUN node src/tools/build/main.ts
 
-FROM gcr.io/distroless/cc-debian12:nonroot
+FROM gcr.io/distroless/cc-debian13:nonroot
 COPY --from=build /usr/local/bin/node /usr/local/bin/node
 COPY --from=build /src/dist/*.cjs /src/dist/*.cache /src/dist/scripts.json /app/
 ENV NODE_ENV=production

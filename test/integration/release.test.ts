@@ -378,7 +378,7 @@ describe('the release', { skip: withoutKubectl }, () => {
     assert.ok(bundled.length > 50);
     assert.deepEqual(purls.filter((purl) => purl.startsWith('pkg:npm/')).sort(), bundled.sort());
     assert.ok(purls.includes(`pkg:generic/node@${process.versions.node}`));
-    assert.equal(purls.filter((purl) => purl.startsWith('pkg:oci/cc-debian12@sha256:')).length, 2);
+    assert.equal(purls.filter((purl) => purl.startsWith('pkg:oci/cc-debian13@sha256:')).length, 2);
   });
 
   test('has kubectl mysql as an npm package', async () => {

@@ -15,7 +15,7 @@ import {
 import { Misused } from '../command.ts';
 
 /** As in the Dockerfile. */
-export const BASE = 'gcr.io/distroless/cc-debian12:nonroot';
+export const BASE = 'gcr.io/distroless/cc-debian13:nonroot';
 
 export type Architecture = 'amd64' | 'arm64';
 

@@ -1,0 +1,26 @@
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { sbom, uuidOf } from './sbom.ts';
+
+const sbomOn = (digest: string): string =>
+  sbom({
+    root: join(import.meta.dirname, '../../..'),
+    version: '1.2.3',
+    inputs: ['node_modules/yaml/dist/index.js'],
+    base: 'registry.example.com/base:1',
+    digests: { amd64: `sha256:${digest}` },
+  });
+
+test('the SBOM has the three fields by which actions/attest knows CycloneDX', () => {
+  const { bomFormat, specVersion, serialNumber } = JSON.parse(sbomOn('a'));
+  assert.deepEqual([bomFormat, specVersion], ['CycloneDX', '1.6']);
+  assert.match(serialNumber, /^urn:uuid:[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/);
+});
+
+test('its serial number follows from its content', () => {
+  assert.equal(sbomOn('a'), sbomOn('a'));
+  assert.notEqual(JSON.parse(sbomOn('a')).serialNumber, JSON.parse(sbomOn('b')).serialNumber);
+  // as Python's uuid.uuid5(uuid.NAMESPACE_URL, …) gives it
+  assert.equal(uuidOf('https://example.com/'), 'dd2c1780-811a-5296-81c5-178a0ef488bc');
+});
