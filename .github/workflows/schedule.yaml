@@ -46,6 +46,11 @@ jobs:
           install_only: true
       - run: npm ci
       - run: test/env/tools.sh
+      - name: Unload the AppArmor profile of the runner's MySQL, which would also confine mysqld in kind
+        run: |
+          if sudo grep -q '^/usr/sbin/mysqld ' /sys/kernel/security/apparmor/profiles; then
+            sudo apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld
+          fi
       - run: |
           variables=$(test/env/kind.sh)
           eval "$variables"

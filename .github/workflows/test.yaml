@@ -22,7 +22,7 @@ jobs:
 
   gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 180 # nothing is cached, and the steps run one after the other
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
@@ -34,6 +34,11 @@ jobs:
       - run: npm ci
       - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends sysbench prometheus # the last for promtool
       - run: test/env/tools.sh && test/env/mysql.sh 5.7 8.0 8.4 9
+      - name: Unload the AppArmor profile of the runner's MySQL, which would also confine mysqld in kind
+        run: |
+          if sudo grep -q '^/usr/sbin/mysqld ' /sys/kernel/security/apparmor/profiles; then
+            sudo apparmor_parser -R /etc/apparmor.d/usr.sbin.mysqld
+          fi
       - run: |
           variables=$(test/env/kind.sh)
           eval "$variables"

@@ -1,14 +1,20 @@
 #!/usr/bin/env bash
 # Makes a kind cluster with Knative Serving, Kourier and Eventing, and the images of MySQL and the S3 server that the tests start.
-# Needs docker, kind and kubectl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
+# Needs docker with 4 CPUs, kind and kubectl. Prints the variables for the tests. To remove it: kind delete cluster --name mysql-operator
 set -euo pipefail
 NAME=mysql-operator
+MIN_CPUS=4 # Knative and the control plane alone request more than 2, all on one node
 SERVING=https://github.com/knative/serving/releases/download/knative-v1.22.1
 KOURIER=https://github.com/knative-extensions/net-kourier/releases/download/knative-v1.22.1
 EVENTING=https://github.com/knative/eventing/releases/download/knative-v1.22.2
 for program in docker kind kubectl; do
   command -v "$program" >/dev/null || { echo "this needs $program on the PATH" >&2; exit 1; }
 done
+cpus=$(docker info --format '{{.NCPU}}')
+if [ "$cpus" -lt "$MIN_CPUS" ]; then
+  echo "Docker has $cpus CPUs, and Knative with the tests' pods needs $MIN_CPUS: give it more. On GitHub, use a public repository or a larger runner" >&2
+  exit 1
+fi
 cache=$(cd "$(dirname "$0")/../.." && pwd)/.cache
 mkdir -p "$cache"
 export KUBECONFIG=$cache/kind.kubeconfig # never the cluster that the user works with
