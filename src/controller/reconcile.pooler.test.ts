@@ -82,6 +82,19 @@ test('its pods outlive a rolling update of the members, and their certificate', 
   assert.deepEqual(podsOf(stage), before);
 });
 
+test('its pods and the members ask a mesh for native sidecars, unless the spec says otherwise', async () => {
+  const istio = 'sidecar.istio.io/nativeSidecar';
+  await using stage = await pooled();
+  const asked = () =>
+    [stage.live('Deployment', 'db-pooler'), stage.live('StatefulSet', 'db')].map(
+      ({ spec }) => spec.template.metadata.annotations[istio],
+    );
+  assert.deepEqual(asked(), ['true', 'true']);
+  const podTemplate = { annotations: { [istio]: 'false' } };
+  await change(stage, { podTemplate, pooler: { podTemplate } });
+  assert.deepEqual(asked(), ['false', 'false']);
+});
+
 test("its pod runs the operator's image with the settings that the program needs, and sees no other secret", async () => {
   await using stage = await pooled({
     pooler: { replicas: 3, podTemplate: { terminationGracePeriodSeconds: 45 } },

@@ -6,8 +6,8 @@ import type { MysqlSpec } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import { backupJob, verifyJob } from '../features/backup/desired.ts';
 import { restoreId, restoreJob } from '../features/backup/desired-restore.ts';
-import { NATIVE_SIDECARS } from './job-placement.ts';
 import type { JobKind } from './job-step.ts';
+import { NATIVE_SIDECARS } from './native-sidecars.ts';
 import { apartFromMembers } from './pod-template.ts';
 
 const backup = { store: { bucket: 'backups' } };

@@ -3,22 +3,13 @@ import type { Affinity, PodAffinityTerm } from 'kubernetes-types/core/v1.d.ts';
 import type { Mysql } from '../../api/mysql.ts';
 import { LABEL } from '../../api/names.ts';
 import type { JobKind } from './job-step.ts';
+import { NATIVE_SIDECARS } from './native-sidecars.ts';
 import { apartFromMembers, withoutOwn } from './pod-template.ts';
 
 type Marks = Readonly<Record<string, string>>;
 type Selecting = Pick<PodAffinityTerm, 'labelSelector'> | undefined;
 
 const REQUIRED = 'requiredDuringSchedulingIgnoredDuringExecution';
-
-/**
- * A proxy that is injected as an ordinary container starts after the init containers and never ends. Without any proxy, strict mTLS would keep a Job
- * from the members. These annotations do not ask for injection.
- */
-export const NATIVE_SIDECARS: Marks = {
-  'sidecar.istio.io/nativeSidecar': 'true',
-  'config.alpha.linkerd.io/proxy-enable-native-sidecar': 'true',
-  'config.beta.linkerd.io/proxy-enable-native-sidecar': 'true',
-};
 
 export function jobAffinity({ metadata: { name }, spec }: Mysql, kind: JobKind): Affinity {
   const members = spec.podTemplate?.affinity as Affinity | undefined;

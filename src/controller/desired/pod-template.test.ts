@@ -17,6 +17,9 @@ const labels = {
 const annotations = {
   'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
   'kubectl.kubernetes.io/default-container': 'mysqld',
+  'sidecar.istio.io/nativeSidecar': 'true',
+  'config.alpha.linkerd.io/proxy-enable-native-sidecar': 'true',
+  'config.beta.linkerd.io/proxy-enable-native-sidecar': 'true',
   'mysql.example.com/agent-image': 'operator:1',
 };
 

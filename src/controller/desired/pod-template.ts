@@ -35,6 +35,7 @@ import { exporter } from './exporter.ts';
 import { initSqlParts } from './init-sql.ts';
 import { memberResources } from './member-resources.ts';
 import { spreadAmongMembers } from './members-only.ts';
+import { NATIVE_SIDECARS } from './native-sidecars.ts';
 import { withAdditions } from './pod-additions.ts';
 import { needsPasswd, PASSWD, podSecurity, restricted, withPasswd } from './pod-security.ts';
 import { ownCopyCommand, startCommand } from './script-keys.ts';
@@ -65,6 +66,7 @@ export function podTemplate(mysql: Mysql, agentImage: string, defaults: PodDefau
     // the cluster autoscaler takes an emptyDir for data, and would keep the node
     'cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes': 'tmp,run',
     'kubectl.kubernetes.io/default-container': SERVER_CONTAINER,
+    ...NATIVE_SIDECARS,
     ...withoutOwn(user.annotations),
     [ANNOTATION.agentImage]: agentImage,
     ...(config === NO_CONFIG ? {} : { [ANNOTATION.config]: config }),

@@ -16,6 +16,7 @@ import {
 import { poolerReplicas } from '../../../api/pooler.ts';
 import { PAIR_KEY, POOLER_KEY } from '../../../api/secrets.ts';
 import { inheritedLabels } from '../../desired/job-placement.ts';
+import { NATIVE_SIDECARS } from '../../desired/native-sidecars.ts';
 import { podSecurity, restricted } from '../../desired/pod-security.ts';
 import { NODE, placement, withoutOwn } from '../../desired/pod-template.ts';
 import type { PodDefaults } from '../../desired/settings.ts';
@@ -56,6 +57,7 @@ export function poolerPod(mysql: Mysql, settings: PodSettings, defaults: PodDefa
       },
       // not the members': a change of those is how people restart them
       annotations: {
+        ...NATIVE_SIDECARS,
         ...withoutOwn(annotations),
         'kubectl.kubernetes.io/default-container': POOLER_CONTAINER,
       },
