@@ -3,7 +3,7 @@
 import type { Job } from 'kubernetes-types/batch/v1.d.ts';
 import type { Event } from 'kubernetes-types/core/v1.d.ts';
 import { conditionOf, isArchived, type Mysql } from '../api/mysql.ts';
-import { backupName, parsePodName, podName } from '../api/names.ts';
+import { backupName, LABEL, parsePodName, podName } from '../api/names.ts';
 import type { QueryLog } from '../mysql/config/query-logs.ts';
 import { adviceFor } from './advice.ts';
 import { check } from './check.ts';
@@ -211,7 +211,12 @@ async function restore({ kubectl, args: [name = '', copy = ''], at }: Order): Pr
       const degraded = conditionOf(live, 'Degraded');
       if (degraded?.status === 'True' && STUCK.has(degraded.reason))
         throw new CommandError(
-          `${degraded.message}\nTo try another target time, remove it first: ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
+          [
+            degraded.message,
+            `To try again, use another name. Or remove ${copy} and its volume claims, which loses all that they hold:`,
+            `  ${kubectl.typed(`kubectl delete mysql ${copy}`)}`,
+            `  ${kubectl.typed(`kubectl delete pvc -l ${LABEL.cluster}=${copy}`)}`,
+          ].join('\n'),
         );
       return conditionOf(live, 'Ready')?.status === 'True' || undefined;
     },

@@ -11,7 +11,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gunzipSync } from 'node:zlib';
-import { ANNOTATION, API_VERSION } from '../../src/api/names.ts';
+import { ANNOTATION, API_VERSION, selectorLabels } from '../../src/api/names.ts';
 import { archive } from '../../src/backup/archiver/run.ts';
 import { formatArchiverStatus } from '../../src/backup/status/archiver-status.ts';
 import { issue } from '../../src/controller/issuer.ts';
@@ -302,6 +302,28 @@ describe('kubectl mysql', { skip: withoutKubectl }, () => {
     const { code, output } = await restored;
     assert.deepEqual([code, output], [0, 'copy has the data. Look at them: kubectl mysql connect copy\n']);
     assert.deepEqual(stage.live('Mysql', 'copy').spec.networkPolicy, networkPolicy);
+  });
+
+  test('names the commands that free a name whose volume is in the way of a restore', async () => {
+    const { cluster, ports } = stage;
+    const backup = { store: { bucket: 'backups', credentialsSecret: 's3' } };
+    applyMysql(cluster, { ...REF, name: 'source' }, { size: 1, image: 'mysql:8.4', backup });
+    const metadata = { name: 'data-again-0', labels: selectorLabels('again') };
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    cluster.applyYaml(JSON.stringify({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata, spec }));
+    const isWaiting = asked(/mysqls\/again$/);
+    const refused = mysql('restore', 'source', 'again');
+    await Promise.race([isWaiting, refused]);
+    await reconcile({ ...REF, name: 'again' }, ports, signal());
+    const { code, output } = await refused;
+    await type('kubectl', 'delete', 'mysql', 'source');
+    assert.equal(code, 1);
+    assert.match(output, /data-again-0 may hold data/);
+
+    for (const command of output.match(/(?<=^ {2})kubectl delete .*/gm) ?? [])
+      await type('sh', '-c', command);
+    const claims = ['data-again-0', 'data-db-0'].filter((name) => stage.live('PersistentVolumeClaim', name));
+    assert.deepEqual([stage.live('Mysql', 'again'), claims], [undefined, ['data-db-0']]);
   });
 
   test('says a cause once, and leads to the log of the member that does not answer', async () => {
