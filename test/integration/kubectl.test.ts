@@ -93,6 +93,19 @@ describe('kubectl', { skip: requiresKubectl() }, () => {
     );
   });
 
+  test('takes a List, and finds a misspelled field in it', async () => {
+    const listOf = (spec: object) =>
+      manifest('list', {
+        apiVersion: 'v1',
+        kind: 'List',
+        items: [{ ...MYSQL, metadata: { name: 'listed' }, spec }],
+      });
+    const refused = await endpoint.kubectl('create', '-f', listOf({ ...MYSQL.spec, sise: 3 }));
+    assert.match(refused.output, /unknown field "(spec\.)?sise"/);
+    assert.match(await reported('create', '-f', listOf(MYSQL.spec)), /listed created/);
+    await reported('delete', 'mysql', 'listed');
+  });
+
   test('makes a Job from a CronJob, field by field', async () => {
     const podSpec = {
       restartPolicy: 'Never',

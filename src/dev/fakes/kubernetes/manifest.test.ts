@@ -23,3 +23,13 @@ test('a no-break space is named with its line', () => {
   assert.throws(() => parseManifest(TEXT.replace('size: ', 'size:\u00a0')), /line 5 has a no-break.*U\+00A0/);
   assert.throws(() => parseManifest(TEXT.replaceAll('  ', '\u00a0\u00a0')), /line 3 has a no-break/);
 });
+
+test('a label or an annotation that is no string is named', () => {
+  const parsing = (marks: string) => () => parseManifest(TEXT.replace('spec:', `  ${marks}\nspec:`));
+  assert.throws(parsing('annotations:\n    a: b\n    note:'), /metadata.annotations: note has no value/);
+  assert.throws(
+    parsing('labels: { tier: 1 }'),
+    /metadata.labels: tier is no string: put its value in quotes/,
+  );
+  assert.doesNotThrow(parsing('annotations: { note: "" }'));
+});

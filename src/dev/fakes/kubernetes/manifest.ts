@@ -1,6 +1,6 @@
 /** Reads the objects of a YAML text. Where the cause of an error cannot be seen in an editor, the message names it. */
 import { parseAllDocuments } from 'yaml';
-import { isObject, type JsonObject, textAt } from './api/json.ts';
+import { at, isObject, type JsonObject, textAt } from './api/json.ts';
 
 /** In the indentation, or after the colon of a key or the dash of an item. */
 const ODD_SPACE = /^[ -]*(?:[\w./-]+: *)?([\u00a0\u2000-\u200b\u202f\u3000])/;
@@ -14,11 +14,25 @@ export function parseManifest(text: string): JsonObject[] {
   const objects = documents.map((document) => document.toJS() as unknown).filter(isObject);
   const misindented = objects.some(hasIndentedKey) && oddSpaceIn(lines);
   if (misindented) throw new Error(misindented);
+  const [notText] = objects.flatMap(marksWithoutText);
+  if (notText) throw new Error(notText);
   const unnamed = objects.find((object) => !textAt(object, 'metadata', 'name')?.trim());
   if (!unnamed) return objects;
   const kind = textAt(unnamed, 'kind') ?? 'object';
   throw new Error(oddSpaceIn(lines) ?? `metadata.name is empty or no string: give the ${kind} a name`);
 }
+
+/** The API server refuses these without naming the key. */
+const marksWithoutText = (object: JsonObject): string[] =>
+  ['labels', 'annotations'].flatMap((field) => {
+    const marks = at(object, 'metadata', field);
+    return Object.entries(isObject(marks) ? marks : {})
+      .filter(([, value]) => typeof value !== 'string')
+      .map(
+        ([key, value]) =>
+          `metadata.${field}: ${key} ${value === null ? 'has no value: give it one, or ""' : 'is no string: put its value in quotes'}`,
+      );
+  });
 
 /** To the parser, such a space is part of the key. */
 const hasIndentedKey = (value: unknown): boolean =>

@@ -3,6 +3,12 @@ import type { Json, JsonObject } from './json.ts';
 import { apiVersionOf, type Kind } from './kinds.ts';
 import type { Schema } from './schema.ts';
 
+/**
+ * kubectl validates the items of a List itself, by OpenAPI v2 in protobuf, and fails without that. This document has only `swagger: "2.0"`, which
+ * leaves the validation to the server.
+ */
+export const EMPTY_V2 = '\x0a\x032.0';
+
 const rootOf = (apiVersion: string): string => (apiVersion === 'v1' ? 'api/v1' : `apis/${apiVersion}`);
 
 export function index(kinds: readonly Kind[]): JsonObject {

@@ -19,7 +19,7 @@ import { type Exec, serveExec } from './exec.ts';
 import { Inquiry } from './inquiry.ts';
 import type { JsonObject } from './json.ts';
 import { isFromHere } from './loopback.ts';
-import { document, index } from './openapi.ts';
+import { document, EMPTY_V2, index } from './openapi.ts';
 import { parseRoute } from './route.ts';
 import { StatusError } from './status-error.ts';
 
@@ -144,6 +144,7 @@ function generalAnswer(api: Api, { pathname }: URL): JsonObject | string | undef
   if (path === '/api') return coreVersions();
   if (path === '/apis') return groupList(kinds);
   if (path === '/api/v1') return resourceList(kinds, 'v1');
+  if (path === '/openapi/v2') return EMPTY_V2;
   if (path === '/openapi/v3') return index(kinds);
   if (path.startsWith('/openapi/v3/')) return document(kinds, path.slice('/openapi/v3/'.length));
   const [, root, first, second, ...rest] = path.split('/');
