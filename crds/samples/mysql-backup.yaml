@@ -14,7 +14,7 @@ metadata:
   name: mysql-sample
 spec:
   size: 3
-  image: mysql:9.7
+  image: docker.io/library/mysql:9.7
   resources:
     requests: { cpu: 500m }
     limits: { memory: 2Gi }

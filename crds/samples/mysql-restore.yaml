@@ -5,7 +5,7 @@ metadata:
   name: mysql-copy
 spec:
   size: 3
-  image: mysql:9.7
+  image: docker.io/library/mysql:9.7
   resources:
     requests: { cpu: 500m }
     limits: { memory: 2Gi }

@@ -4,4 +4,4 @@ metadata:
   name: mysql-sample
 spec:
   size: 3
-  image: mysql:9.7
+  image: docker.io/library/mysql:9.7

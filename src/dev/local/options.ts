@@ -27,6 +27,7 @@ export interface StartOptions {
   readonly model: boolean;
   /** Folder with mysqld and mysql; undefined: they are on the PATH. */
   readonly mysqld: string | undefined;
+  readonly fetchMysql: boolean;
 }
 
 /** The message names the option and the way out. */
@@ -37,7 +38,7 @@ export class InvalidOption extends Error {
 export const HELP = `${USAGE}
 
 Runs the whole loop on this machine: an embedded Kubernetes API, a forwarder that behaves like Knative's adapter, the function's own
-server, and MySQL servers: real ones where mysqld is installed, and modelled ones elsewhere. Applies the sample and shows events, passes and writes as they happen. Ctrl-C ends it.
+server, and MySQL servers: real ones on Linux with mysqld installed, and modelled ones elsewhere. Applies the sample and shows events, passes and writes as they happen. Ctrl-C ends it.
 
   --once              end when the cluster is Ready; the last line is one JSON object
   --timeout SECONDS   with --once: give up after this (120)
@@ -47,6 +48,7 @@ server, and MySQL servers: real ones where mysqld is installed, and modelled one
   --page-port PORT    of the page that shows all of it (8081; 0: any free one)
   --api-port PORT     of the Kubernetes API (0: any free one)
   --mysqld FOLDER     where mysqld and mysql are (on the PATH)
+  --fetch-mysql       get them from conda-forge instead, once, into ~/.cache/mysql-operator; needs micromamba, mamba or conda
   --model             model the MySQL servers although mysqld is installed: this is quicker, and they hold no rows
   --speed FACTOR      let the modelled servers be this many times as quick as measured ones (1)
   --data FILE         keep the cluster's objects in this file and begin with what is in it, without the sample; the kubeconfig is
@@ -74,15 +76,16 @@ export function parseOptions(args: readonly string[]): StartOptions {
     }
     return value;
   };
-  if (values.model && values.mysqld !== undefined)
-    throw new InvalidOption('--model and --mysqld exclude each other');
+  const servers = (['model', 'mysqld', 'fetch-mysql'] as const).filter((name) => values[name] !== undefined);
+  if (servers.length > 1) throw new InvalidOption(`--${servers.join(' and --')} exclude each other`);
   if (values.file !== undefined && values['no-sample'])
     throw new InvalidOption('--file and --no-sample exclude each other');
   if (values.once && values['no-sample'])
     throw new InvalidOption('--once needs something to become Ready: leave out --no-sample');
   if (
     values.kubeconfig !== undefined &&
-    (values.once || [values.data, values.file, values.buckets].some((value) => value !== undefined))
+    (values.once ||
+      [values.data, values.file, values.buckets, values['fetch-mysql']].some((value) => value !== undefined))
   ) {
     throw new InvalidOption(
       '--kubeconfig goes with --port, --json and --help only: apply to that cluster with kubectl',
@@ -111,6 +114,7 @@ export function parseOptions(args: readonly string[]): StartOptions {
     kubeconfig: values.kubeconfig,
     model: values.model ?? false,
     mysqld: values.mysqld,
+    fetchMysql: values['fetch-mysql'] ?? false,
   };
 }
 
@@ -134,6 +138,7 @@ function parse(args: readonly string[]) {
         kubeconfig: { type: 'string' },
         model: { type: 'boolean' },
         mysqld: { type: 'string' },
+        'fetch-mysql': { type: 'boolean' },
       },
     }).values;
   } catch (error) {

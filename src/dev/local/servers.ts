@@ -27,6 +27,7 @@ import {
   type ServicePort,
 } from '../fakes/processes/index.ts';
 import { serveStore } from '../fakes/store/index.ts';
+import { fetchMysql } from './fetch-mysql.ts';
 import { InvalidOption, type StartOptions } from './options.ts';
 import { isRunning } from './running.ts';
 import type { Show } from './show/show.ts';
@@ -146,14 +147,20 @@ export async function realServers(
   show: Show,
 ): Promise<Servers | undefined> {
   if (options.model) return undefined;
-  const installation = installationIn(options.mysqld);
+  const modelled = (why: string): undefined => {
+    show.say(`The MySQL servers are modelled${why}`, { mysqld: null });
+  };
+  // the pod scripts need bash 4.2 and GNU's tools. Who names a folder may have installed them
+  if (process.platform !== 'linux' && options.mysqld === undefined) {
+    if (options.fetchMysql) throw new InvalidOption('--fetch-mysql: real servers need Linux. Leave it out');
+    return modelled(', because real ones need Linux.');
+  }
+  const folder = options.fetchMysql ? fetchMysql() : options.mysqld;
+  const option = options.fetchMysql ? '--fetch-mysql' : '--mysqld';
+  const installation = installationIn(folder);
   if (!installation) {
-    if (options.mysqld !== undefined)
-      throw new InvalidOption(
-        `--mysqld ${options.mysqld}: there is no mysqld that runs, or no mysql beside it`,
-      );
-    show.say(`The MySQL servers are modelled. For real ones, install mysqld: ${INSTALL}`, { mysqld: null });
-    return undefined;
+    if (folder === undefined) return modelled('. For real ones, add --fetch-mysql, or install mysqld.');
+    throw new InvalidOption(`${option} ${folder}: there is no mysqld that runs, or no mysql beside it`);
   }
   try {
     const servers = await startServers(installation, buckets, options.data);
@@ -162,10 +169,7 @@ export async function realServers(
     });
     return servers;
   } catch (error) {
-    if (options.mysqld !== undefined) throw new InvalidOption(`--mysqld: ${messageOf(error)}`);
-    show.say(`The MySQL servers are modelled, because ${messageOf(error)}.`, { mysqld: null });
-    return undefined;
+    if (folder !== undefined) throw new InvalidOption(`${option}: ${messageOf(error)}`);
+    return modelled(`, because ${messageOf(error)}.`);
   }
 }
-
-const INSTALL = 'apt install mysql-server, dnf install mysql-server, or brew install mysql';

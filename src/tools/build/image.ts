@@ -25,6 +25,9 @@ const OPTIONS = {
 async function main({ tag, output }: Values<typeof OPTIONS>): Promise<void> {
   const trouble = referenceTrouble(tag);
   if (trouble) throw new Misused(`--tag ${tag}: ${trouble}`);
+  // the image gets this machine's Node and libraries
+  if (process.platform !== 'linux')
+    throw new Misused(`npm run image needs Linux. Here, use Docker: docker build --tag ${tag} .`);
   const root = fileURLToPath(new URL('../../..', import.meta.url));
   execFileSync(process.execPath, [join(root, 'src/tools/build/main.ts')], { stdio: 'inherit' });
   const { bytes } = await archiveOf([await localImage(process.execPath, join(root, 'dist'))], tag);

@@ -42,6 +42,7 @@ async function main(): Promise<void> {
   // the modules that read these look beside themselves
   writeScripts(root, outdir);
   cpSync(join(root, 'src/dev/local/page/index.html'), join(outdir, 'index.html'));
+  cpSync(join(root, 'src/dev/local/conda.sh'), join(outdir, 'conda.sh'));
 }
 
 await command({ help: HELP, options: {}, main });
