@@ -1,16 +1,13 @@
 /** Entry point of the doorbell of a Mysql with spec.sleep. */
 import { startDoorbell } from '../../src/doorbell/doorbell.ts';
 import { settingsFrom } from '../../src/doorbell/settings.ts';
+import { log } from '../../src/runtime/plain-log.ts';
 
 const HELP = `The doorbell of mysql-operator: holds connections to a sleeping Mysql, asks the function to wake it, and relays them to its primary.
 The operator runs it for each Mysql with spec.sleep, and sets DATABASE, PRIMARY and NUDGE_URL.`;
 
 /** Milliseconds that kube-proxy may still send clients here. */
 const ROUTE_LAG = 2_000;
-
-/** In pino's format, without its memory. */
-const log = (msg: string): void =>
-  console.log(JSON.stringify({ level: 'info', time: new Date().toISOString(), msg }));
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);

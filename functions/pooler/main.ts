@@ -2,6 +2,7 @@
 import { startPooler } from '../../src/pooler/pooler.ts';
 import { settingsFrom, statusPortFrom } from '../../src/pooler/settings.ts';
 import { send } from '../../src/runtime/http/send.ts';
+import { log } from '../../src/runtime/plain-log.ts';
 
 const HELP = `The pooler of mysql-operator: lets many clients share a few connections to the primary of a Mysql.
 The operator runs it for each Mysql with spec.pooler, and sets DATABASE, PRIMARY, SERVER_CONNECTIONS, PODS and GRACE_SECONDS.
@@ -10,10 +11,6 @@ The operator runs it for each Mysql with spec.pooler, and sets DATABASE, PRIMARY
 
 const STATUS_TIMEOUT_MS = 5_000;
 const MOST_REPORT_BYTES = 64 * 1024;
-
-/** In pino's format, without its memory. */
-const log = (msg: string): void =>
-  console.log(JSON.stringify({ level: 'info', time: new Date().toISOString(), msg }));
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);

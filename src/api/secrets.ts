@@ -26,11 +26,13 @@ export type SecretKey =
 /** Where the password of a user in spec.users stands. */
 export const passwordKey = (user: string): SecretKey => `password.${user}`;
 
+/** kubectl keeps the line break at the end of a file; the pod's scripts drop it too. */
+export const withoutFinalBreaks = (value: string): string => value.replace(/\n+$/, '');
+
 /** The decoded value of a key; undefined when it is absent or empty. */
 export function valueIn(secret: Secret | undefined, key: SecretKey): string | undefined {
   const value = secret?.data?.[key];
-  // kubectl keeps the line break at the end of a file; the pod's scripts drop it too
-  return value ? Buffer.from(value, 'base64').toString('utf8').replace(/\n+$/, '') : undefined;
+  return value ? withoutFinalBreaks(Buffer.from(value, 'base64').toString('utf8')) : undefined;
 }
 
 export const PAIR_KEY = { certificate: 'tls.crt', key: 'tls.key', authority: 'ca.crt' } as const;

@@ -21,17 +21,26 @@ export interface DoorbellSettings {
   readonly mostHeld?: number;
 }
 
-export function settingsFrom(env: NodeJS.ProcessEnv): DoorbellSettings {
-  const required = (name: string): string => {
+/** Reads a variable that the operator sets. `field`: of the spec, for which it runs the program. */
+export const requiredIn =
+  (env: NodeJS.ProcessEnv, field: string) =>
+  (name: string): string => {
     const value = env[name];
     if (!value)
-      throw new Error(`${name} is not set. The operator runs this program for a Mysql with spec.sleep`);
+      throw new Error(`${name} is not set. The operator runs this program for a Mysql with ${field}`);
     return value;
   };
-  const { hostname, port } = new URL(`tcp://${required('PRIMARY')}`);
+
+export function addressIn(text: string): Address {
+  const { hostname, port } = new URL(`tcp://${text}`);
+  return { host: hostname, port: Number(port) };
+}
+
+export function settingsFrom(env: NodeJS.ProcessEnv): DoorbellSettings {
+  const required = requiredIn(env, 'spec.sleep');
   return {
+    primary: addressIn(required('PRIMARY')),
     mysql: required('DATABASE'),
-    primary: { host: hostname, port: Number(port) },
     notifyUrl: required('NUDGE_URL'),
     host: env.LISTEN_HOST,
     sqlPort: Number(env.SQL_PORT ?? SQL_PORT),

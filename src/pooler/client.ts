@@ -11,7 +11,7 @@ import { SHA2 } from './protocol/auth.ts';
 import { int, ProtocolError } from './protocol/bytes.ts';
 import { CLIENT, STATUS } from './protocol/constants.ts';
 import { attribute, parseChangeUser } from './protocol/handshake.ts';
-import { type Ok, okPayload, parseOk, plainOk, SqlError } from './protocol/replies.ts';
+import { type Ok, okPayload, plainOk, SqlError } from './protocol/replies.ts';
 import type { Credentials, ServerConnection } from './server.ts';
 import { Session } from './session/session.ts';
 import type { StatementTexts } from './session/texts.ts';
@@ -113,7 +113,7 @@ export class Client {
   /** For a command that needs no server. */
   sendOk(warnings = 0): void {
     const lasting = STATUS.AUTOCOMMIT | STATUS.IN_TRANSACTION | STATUS.NO_BACKSLASH_ESCAPES;
-    const ok = parseOk(plainOk(this.session.transaction.status & lasting, warnings));
+    const ok = plainOk(this.session.transaction.status & lasting, warnings);
     this.wire.send(okPayload(this.session.shown(ok)));
   }
 

@@ -5,6 +5,7 @@
 import { readFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
 import { POOLER_USER } from '../api/accounts.ts';
+import { withoutFinalBreaks } from '../api/secrets.ts';
 import { GATE } from '../mysql/pooler/routines.ts';
 import { NEVER_WAIT_FOR_GROUP } from '../mysql/sql/preamble.ts';
 import { messageOf } from '../util/message-of.ts';
@@ -51,11 +52,13 @@ export class Gate {
   isOpen = false;
   /** Of the primary. Undefined: it has no gate. */
   uuid: string | undefined;
-  greeting: Greeting | undefined;
+  /** Clients that wait for the first greeting. */
+  ungreeted = 0;
   /** Why the primary was last not reached. */
   trouble = '';
   readonly #options: GateOptions;
   readonly #pool: GatedPool;
+  #greeting: Greeting | undefined;
   #isRunning = false;
   #loggedAt = Number.NEGATIVE_INFINITY;
   #server: ServerConnection | undefined;
@@ -73,6 +76,24 @@ export class Gate {
   /** Runs until the pool is no longer in use. */
   watch(): void {
     if (!this.#isRunning) void this.#run();
+  }
+
+  /**
+   * The primary's last greeting. Only the pod's first clients wait for it, and wake a sleeping Mysql by that.
+   * Undefined: none has come in time.
+   */
+  async greeting(timeoutMs: number, signal: AbortSignal): Promise<Greeting | undefined> {
+    const deadline = performance.now() + timeoutMs;
+    this.ungreeted += 1;
+    try {
+      while (!this.#greeting && performance.now() <= deadline) {
+        this.watch();
+        await pause(POLL_MS / 4, undefined, { signal });
+      }
+      return this.#greeting;
+    } finally {
+      this.ungreeted -= 1;
+    }
   }
 
   /** A query of the pooler's own account. Undefined: it has no session. */
@@ -109,7 +130,7 @@ export class Gate {
   async #visit(): Promise<boolean> {
     const server = await this.#options.dial();
     try {
-      this.greeting = server.greeting;
+      this.#greeting = server.greeting;
       if ((await this.#logIn(server)) && (await this.#poll(server))) return true;
       this.uuid = undefined;
       this.#set(true);
@@ -192,7 +213,7 @@ export class Gate {
   #password(): string | undefined {
     try {
       const { passwordFile } = this.#options;
-      return passwordFile && readFileSync(passwordFile, 'latin1').replace(/\n+$/, '');
+      return passwordFile && withoutFinalBreaks(readFileSync(passwordFile, 'latin1'));
     } catch {
       // the kubelet mounts a new key a little later
       return undefined;

@@ -1,5 +1,4 @@
 /** Carries out what pool/ decides: gives slots to waiting clients, and asks idle ones for theirs. */
-import { setTimeout as pause } from 'node:timers/promises';
 import type { PinReason, PoolerReport, WaitCause } from '../api/pooler-report.ts';
 import { Connections, type LoggedIn, OWN_TIMEOUT_MS } from './connections.ts';
 import { isAccountFull, waitRanOut } from './errors.ts';
@@ -43,9 +42,8 @@ export class Pool {
   readonly #connections: Connections;
   readonly #holders = new Set<Holder>();
   readonly #need: Need;
-  /** Clients that have a slot and no connection yet, and those that wait for a greeting. */
+  /** Clients that have a slot and no connection yet. */
   #loggingIn = 0;
-  #ungreeted = 0;
   #counts = { handovers: 0, waitTimeouts: 0 };
   #timer: { readonly id: NodeJS.Timeout; readonly ms: number } | undefined;
   #sweptAt = 0;
@@ -84,19 +82,10 @@ export class Pool {
     };
   }
 
-  /** The primary's last one. Only the pod's first clients wait for it, and wake a sleeping Mysql by that. */
   async greeting(signal: AbortSignal): Promise<Greeting> {
-    const deadline = performance.now() + this.#waitTimeoutMs;
-    this.#ungreeted += 1;
-    try {
-      for (; !this.gate.greeting; await pause(COOL_DOWN_MS / 4, undefined, { signal })) {
-        if (performance.now() > deadline) throw this.#ranOut('');
-        this.gate.watch();
-      }
-      return this.gate.greeting;
-    } finally {
-      this.#ungreeted -= 1;
-    }
+    const greeting = await this.gate.greeting(this.#waitTimeoutMs, signal);
+    if (!greeting) throw this.#ranOut('');
+    return greeting;
   }
 
   /** A connection on which the server has accepted the login. Throws its refusal, or that the wait has run out. */
@@ -139,9 +128,8 @@ export class Pool {
   }
 
   mustYield(holder: Holder, isBrief: boolean): boolean {
-    const now = performance.now();
-    const outgrowsSlot = holder.slot.isReserved && !isBrief && !this.#queue.promote(holder.slot);
-    return outgrowsSlot ? !holder.pin(now) : mustYield(holder, this.#need, now);
+    if (holder.slot.isReserved && !isBrief) this.#queue.promote(holder.slot);
+    return mustYield(holder, isBrief, this.#need, performance.now());
   }
 
   /** Takes back a connection whose session holds nothing. */
@@ -170,7 +158,7 @@ export class Pool {
 
   report(): Omit<PoolerReport, 'clients' | 'lacksPassword'> {
     const waiting = tally(this.#queue.waiters().map(({ account }) => this.#causeFor(account)));
-    if (this.#ungreeted > 0) waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.#ungreeted;
+    if (this.gate.ungreeted > 0) waiting['no-primary'] = (waiting['no-primary'] ?? 0) + this.gate.ungreeted;
     return {
       serverConnections: this.#connections.size + Number(this.gate.hasSession),
       maxServerConnections: this.#settings.serverConnections,
@@ -188,7 +176,8 @@ export class Pool {
 
   get #isInUse(): boolean {
     return (
-      !this.#isClosed && this.#connections.size + this.#queue.waiting + this.#loggingIn + this.#ungreeted > 0
+      !this.#isClosed &&
+      this.#connections.size + this.#queue.waiting + this.#loggingIn + this.gate.ungreeted > 0
     );
   }
 

@@ -1,7 +1,7 @@
 /** What the operator tells a pooler (src/controller/features/pooler/desired-pod.ts). Users set none of it. */
 import { POOLER_STATUS_PORT, SQL_PORT } from '../api/names.ts';
 import { POOLER_KEY } from '../api/secrets.ts';
-import type { Address } from '../doorbell/settings.ts';
+import { type Address, addressIn, requiredIn } from '../doorbell/settings.ts';
 
 export interface PoolerSettings {
   /** `namespace/name` of the Mysql. */
@@ -30,21 +30,15 @@ export interface PoolerSettings {
 }
 
 export function settingsFrom(env: NodeJS.ProcessEnv): PoolerSettings {
-  const required = (name: string): string => {
-    const value = env[name];
-    if (!value)
-      throw new Error(`${name} is not set. The operator runs this program for a Mysql with spec.pooler`);
-    return value;
-  };
+  const required = requiredIn(env, 'spec.pooler');
   const count = (name: string): number => {
     const value = Number(required(name));
     if (!Number.isInteger(value) || value < 1) throw new Error(`${name} must be a whole number above 0`);
     return value;
   };
-  const { hostname, port } = new URL(`tcp://${required('PRIMARY')}`);
   return {
+    primary: addressIn(required('PRIMARY')),
     mysql: required('DATABASE'),
-    primary: { host: hostname, port: Number(port) },
     serverConnections: count('SERVER_CONNECTIONS'),
     pods: count('PODS'),
     tlsFolder: env.TLS ?? '/etc/mysql-tls',

@@ -126,12 +126,20 @@ test('a busy client yields after its time slice or for a change of the primary, 
   const [busy, pinned] = [holder(undefined), holder(undefined, { pin: () => 'transaction' })];
   assert.deepEqual(
     [
-      mustYield(busy, need(1), 10),
-      mustYield(busy, need(1), 60),
-      mustYield(busy, need(0), 60),
-      mustYield(busy, need(0, true), 10),
-      mustYield(pinned, need(1, true), 60),
+      mustYield(busy, false, need(1), 10),
+      mustYield(busy, false, need(1), 60),
+      mustYield(busy, false, need(0), 60),
+      mustYield(busy, false, need(0, true), 10),
+      mustYield(pinned, false, need(1, true), 60),
     ],
     [false, true, false, true, false],
+  );
+});
+
+test('only brief work stays in the reserved slot', () => {
+  const reserved = holder(undefined, { slot: { account: 'a', isReserved: true } });
+  assert.deepEqual(
+    [true, false].map((isBrief) => mustYield(reserved, isBrief, need(0), 10)),
+    [false, true],
   );
 });

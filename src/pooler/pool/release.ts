@@ -54,10 +54,12 @@ export function toRelease<H extends Holding>(holders: Iterable<H>, need: Need, n
   });
 }
 
-/** Whether a holder is to queue again before its next statement. */
-export const mustYield = (holder: Holding, need: Need, now: number): boolean =>
-  (need.isPaused || (now - holder.since >= TIME_SLICE_MS && need.demandFor(holder.slot) > 0)) &&
-  !holder.pin(now, need.isPaused);
+/** Whether a holder is to queue again before its next statement. `isBrief`: that may use the reserved slot. */
+export function mustYield(holder: Holding, isBrief: boolean, need: Need, now: number): boolean {
+  const outgrowsSlot = holder.slot.isReserved && !isBrief;
+  const isTurnOver = now - holder.since >= TIME_SLICE_MS && need.demandFor(holder.slot) > 0;
+  return (need.isPaused || outgrowsSlot || isTurnOver) && !holder.pin(now, need.isPaused);
+}
 
 /** A change of the primary waits for a transaction. It would wait in vain for any other pin. */
 export const delaysSwitch = (holder: Holding, now: number): boolean =>

@@ -122,8 +122,8 @@ const ERROR = new SqlError(1064, '42000', 'no').payload;
 function result(hasEof: boolean, columns: number, rows: readonly Buffer[], status: number): Buffer[] {
   const eof = hasEof
     ? Buffer.concat([int(3, 0xfe), int(2, status)])
-    : Buffer.concat([int(1, 0xfe), plainOk(status).subarray(1)]);
-  if (columns === 0) return [plainOk(status)];
+    : Buffer.concat([int(1, 0xfe), okPayload(plainOk(status)).subarray(1)]);
+  if (columns === 0) return [okPayload(plainOk(status))];
   return [
     int(1, columns),
     ...Array.from({ length: columns }, () => raw('\x03def')),
@@ -201,5 +201,5 @@ test('a row of 16 MB is no end of the result, whatever its parts begin with', ()
 
 test('a client that has not asked for trackers gets an OK without them', () => {
   const parser = new Response('result', 0, { shown: (ok) => ({ ...ok, changes: [] }) });
-  assert.deepEqual(fed(parser, packet(1, WITH_CHANGES), [3]).passed, packet(1, plainOk(0)));
+  assert.deepEqual(fed(parser, packet(1, WITH_CHANGES), [3]).passed, packet(1, okPayload(plainOk(0))));
 });

@@ -95,8 +95,13 @@ export function okPayload({ head, status, warnings, info, changes }: Ok): Buffer
 }
 
 /** The answer to a command that affects no row. */
-export const plainOk = (status: number, warnings = 0): Buffer =>
-  okPayload({ head: Buffer.alloc(3), status, warnings, info: EMPTY, changes: [] });
+export const plainOk = (status: number, warnings = 0): Ok => ({
+  head: Buffer.alloc(3),
+  status,
+  warnings,
+  info: EMPTY,
+  changes: [],
+});
 
 export function parseEof(payload: Buffer): Ending {
   const reader = new Reader(payload, 1);
