@@ -139,15 +139,17 @@ async function runSteps(
 async function run(
   { script, args = [], env }: Step,
   interrupted: AbortSignal,
-): Promise<Pick<Result, 'outcome' | 'missing'>> {
+): Promise<Omit<Result, 'seconds' | 'commits'>> {
   const [, file = '', ...own] = project.scripts[script].split(' ');
   const child = fork(file, [...own, ...args], { cwd: ROOT, env: { ...process.env, ...env } });
   using _ = addAbortListener(interrupted, () => child.kill());
-  const missing: string[] = [];
-  child.on('message', (tools: string[]) => missing.push(...tools));
+  let told: Pick<Result, 'missing' | 'failed'> = { missing: [] };
+  child.on('message', (message: typeof told) => {
+    told = message;
+  });
   const [code] = await once(child, 'close');
-  if (code === TOOL_IS_MISSING || interrupted.aborted) return { outcome: 'unfinished', missing };
-  return { outcome: code === 0 ? 'passed' : 'failed', missing };
+  if (code === TOOL_IS_MISSING || interrupted.aborted) return { outcome: 'unfinished', ...told };
+  return { outcome: code === 0 ? 'passed' : 'failed', ...told };
 }
 
 /** Returns the exit code. `needsAll`: a step that has not run to its end is a failure. */

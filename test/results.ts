@@ -13,6 +13,8 @@ export interface Result {
   readonly commits: readonly string[];
   /** Tools for whose lack tests were skipped. */
   readonly missing: readonly string[];
+  /** The tests that failed in the last sitting. */
+  readonly failed?: readonly string[];
 }
 
 export class Results {
@@ -34,10 +36,10 @@ export class Results {
     return existsSync(file) ? JSON.parse(readFileSync(file, 'utf8')) : undefined;
   }
 
-  record(step: Step, { outcome, seconds, missing }: Omit<Result, 'commits'>): void {
+  record(step: Step, { outcome, seconds, missing, failed = [] }: Omit<Result, 'commits'>): void {
     const earlier = this.of(step);
     const commits = [...new Set([...(earlier?.commits ?? []), this.#commit])];
-    const result: Result = { outcome, seconds: seconds + (earlier?.seconds ?? 0), commits, missing };
+    const result: Result = { outcome, seconds: seconds + (earlier?.seconds ?? 0), commits, missing, failed };
     const file = this.#fileOf(step);
     writeFileSync(`${file}.new`, JSON.stringify(result));
     renameSync(`${file}.new`, file);
@@ -47,7 +49,7 @@ export class Results {
     for (const file of [this.checkpointOf(step), this.#fileOf(step)]) rmSync(file, { force: true });
   }
 
-  /** The step's line in the summary. */
+  /** The step's line in the summary, and one more for each failed test. */
   lineOf(step: Step): string {
     const { outcome = 'not run', seconds, commits = [], missing = step.missing ?? [] } = this.of(step) ?? {};
     const parts = outcome === 'passed' ? 0 : passedIn(this.checkpointOf(step)).length;
@@ -57,7 +59,8 @@ export class Results {
       commits.some((commit) => commit !== this.#commit) && `ran at ${commits.join(', ')}`,
     ].filter(Boolean);
     const time = seconds ? `${seconds.toFixed()} s` : '';
-    return [`${outcome.padEnd(10)} ${time.padStart(7)}  ${nameOf(step)}`, ...notes].join('; ');
+    const line = [`${outcome.padEnd(10)} ${time.padStart(7)}  ${nameOf(step)}`, ...notes].join('; ');
+    return [line, ...(this.of(step)?.failed ?? [])].join('\n    ✖ ');
   }
 
   #fileOf(step: Step): string {

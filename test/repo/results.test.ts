@@ -15,6 +15,8 @@ test('the summary of test:all tells what has run over several sittings, and at w
   first.record(step, { outcome: 'unfinished', seconds: 5, missing: [] });
   writeFileSync(first.checkpointOf(step), 'a\nb\n');
   assert.match(first.lineOf(step), /^unfinished +5 s .*; 2 of its parts passed$/);
+  first.record(step, { outcome: 'failed', seconds: 0, missing: [], failed: ['c.test.ts:3 adds: 1 !== 2'] });
+  assert.match(first.lineOf(step), /^failed .*\n +✖ c.test.ts:3 adds: 1 !== 2$/);
   second.record(step, { outcome: 'passed', seconds: 7, missing: [] });
   assert.match(second.lineOf(step), /^passed +12 s .*; ran at aaa, bbb$/);
   assert.equal(second.of({ ...step, on: '9.7.4' }), undefined);

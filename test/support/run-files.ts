@@ -3,11 +3,15 @@ import { join, relative } from 'node:path';
 import { run } from 'node:test';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
+import { shorten } from '../../src/util/shorten.ts';
 import { takeCheckpoint } from './checkpoint.ts';
 import { MISSING } from './requires.ts';
 
 export const ROOT = join(import.meta.dirname, '../..');
 const TOGETHER = join(import.meta.dirname, 'together.ts');
+
+/** Of an error, in the closing lines: the end of a long log may be all that a CI shows. */
+const ERROR_CHARACTERS = 600;
 
 /** What one process runs. The files of a list load and compile their modules only once. */
 type Files = string | readonly string[];
@@ -112,8 +116,10 @@ function note({ type, data }: TestEvent, files: Files, tally: Tally, isVerbose: 
     tally.passed += 1;
     if (isVerbose) console.log(`    ${seconds(data.details.duration_ms)}  ${data.name}`);
   } else if (type === 'test:fail' && Reflect.get(data.details.error, 'failureType') !== 'subtestsFailed') {
-    tally.failed.push(`${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`);
-    console.log(`✖ ${tally.failed.at(-1)}\n${inspect(data.details.error.cause ?? data.details.error)}`);
+    const name = `${relative(ROOT, data.file ?? '')}:${data.line} ${data.name}`;
+    const error = inspect(data.details.error.cause ?? data.details.error);
+    tally.failed.push(`${name}: ${shorten(error.replace(/\s+/g, ' '), ERROR_CHARACTERS)}`);
+    console.log(`✖ ${name}\n${error}`);
   }
 }
 
@@ -123,7 +129,7 @@ export function conclude({ passed, skipped, resumed = 0, failed, missing }: Tall
   console.log(`${passed} passed, ${failed.length} failed, ${skipped} skipped`);
   if (missing.size > 0) console.log(`Missing (see docs/testing.md): ${[...missing].join(', ')}`);
   // `npm run test:all` asks this way, and decides itself whether a missing tool is a failure
-  process.send?.([...missing]);
+  process.send?.({ missing: [...missing], failed });
   if (failed.length > 0 || passed + resumed + missing.size === 0) return 1;
   return missing.size > 0 ? TOOL_IS_MISSING : 0;
 }
