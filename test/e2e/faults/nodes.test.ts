@@ -9,6 +9,8 @@ import { functionPods, install } from '../support/operator.ts';
 import { realMysql } from '../support/samples.ts';
 import { power } from '../support/tools.ts';
 import { APP, clientsOf } from './clients.ts';
+import { loadsOn, pooledMysql, untilPooled } from './pooler/burst.ts';
+import { startWriters, writesGoOn } from './pooler/writers.ts';
 
 const ROUNDS = Number(process.env.ROUNDS ?? 1);
 const TERMS = { minutes: 15 + 5 * ROUNDS, skip: power.missing };
@@ -18,7 +20,10 @@ const ACTIVATOR = [...SERVING, '-l', 'app=activator'];
 const FAULTS = { power: ['off', 'on'], cable: ['cut', 'heal'] } as const;
 
 /** Returns the node that has m-2 and no other member. */
-async function aMysqlApart(at: E2eTest): Promise<string> {
+async function aMysqlApart(
+  at: E2eTest,
+  mysqlOf = (size: number) => realMysql('m', { ...APP, size }),
+): Promise<string> {
   const nodes = await memberNodes();
   const victim = nodes.pop() ?? '';
   assert.notEqual(victim, await firstNode(), 'the cluster needs a second node');
@@ -27,7 +32,7 @@ async function aMysqlApart(at: E2eTest): Promise<string> {
     [3, [victim]],
   ] as const) {
     await using _ = await onlyOn(places);
-    await at.apply(realMysql('m', { ...APP, size }));
+    await at.apply(mysqlOf(size));
     await at.until('m', 'Healthy', 240);
   }
   await routesItself(at, 'm');
@@ -109,6 +114,39 @@ e2eTest(
   TERMS,
 );
 e2eTest('no-knative-cable: and after a network loss', (at) => loseNode(at, 'cable', 'scaled to 0'), TERMS);
+
+e2eTest(
+  'pooled-power: the pooler gives up its connections to a primary without power, and serves the next one',
+  async (at) => {
+    const load = await loadsOn(at);
+    const victim = await aMysqlApart(at, (size) => pooledMysql('m', { size }));
+    await using _ = await onlyOn([await firstNode()]);
+    const uri = await untilPooled(at, 'm');
+    await switchTo(at, 'm', 2);
+    await at.until('m', 'Healthy', 240);
+    // more than the pool has connections, so that all of those are in use when the power goes
+    const stopBusy = await startWriters(at, load, 'busy', uri, 40);
+    const stopNewcomers = await startWriters(at, load, 'newcomers', uri);
+    await using undo = new AsyncDisposableStack();
+    undo.defer(async () => void (await power.run('on', victim)));
+
+    await power.run('off', victim);
+
+    await eventually('the status tells of the failover', 300, async () => {
+      await wake(at);
+      return (await primaryOf(at, 'm')) !== 'm-2';
+    });
+    await writesGoOn(at, 200);
+    // each ends only when none of its clients hangs
+    for (const { errors, lost } of [await stopBusy(), await stopNewcomers()]) {
+      console.log(errors);
+      assert.equal(lost, 0);
+      for (const error of Object.keys(errors))
+        assert.match(error, /PROTOCOL_CONNECTION_LOST|ETIMEDOUT|closed state/);
+    }
+  },
+  TERMS,
+);
 
 e2eTest(
   'node-dead: with the overlay node-loss the function comes back and names the node, and the taint frees the member',

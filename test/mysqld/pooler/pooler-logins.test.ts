@@ -152,6 +152,28 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       }
   });
 
+  test('a resource group does not pass to the next client, not even after a reset', async () => {
+    await bench.account('batch');
+    await bench.server.sql(
+      'CREATE RESOURCE GROUP slow TYPE = USER',
+      'GRANT RESOURCE_GROUP_USER ON *.* TO batch',
+    );
+    const pooler = await bench.pooler({ serverConnections: 1 });
+    const groups = async () =>
+      (
+        await bench.server.sql(
+          "SELECT RESOURCE_GROUP AS name FROM performance_schema.threads WHERE PROCESSLIST_USER IN ('batch', 'app')",
+        )
+      ).map(({ name }) => name);
+    const last = await bench.connect(pooler, { user: 'batch' });
+    await last.query('SET RESOURCE GROUP slow');
+    await last.reset();
+    await until('it alone has a session, in its group', async () => `${await groups()}` === 'slow');
+    await last.end();
+    await (await bench.connect(pooler)).query('BEGIN');
+    assert.deepEqual(await groups(), ['USR_default']);
+  });
+
   test('a default role follows the connection neither to another account nor past its removal', async () => {
     for (const name of ['with_role', 'without_role']) await bench.account(name);
     await bench.server.sql(

@@ -1,10 +1,13 @@
 /** The pool before a real server: its cap, its waits, KILL, and large or slow transfers. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { once } from 'node:events';
 import { connect as dial } from 'node:net';
 import { Readable } from 'node:stream';
 import { after, afterEach, before, describe, test } from 'node:test';
 import type { Connection } from 'mysql2/promise';
+import { HEADER_BYTES } from '../../../src/pooler/protocol/constants.ts';
+import { parseGreeting } from '../../../src/pooler/protocol/handshake.ts';
 import type { PoolerSettings } from '../../../src/pooler/settings.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import { Bench, HOST, TLS, until, value } from '../support/pooler-bench.ts';
@@ -248,6 +251,16 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
     );
   });
 
+  test('a KILL for a client that has not logged in yet is answered by the server', async () => {
+    const pooler = await bench.pooler();
+    const killer = await bench.connect(pooler);
+    const greeted = dial(pooler.sqlPort, HOST).on('error', () => undefined);
+    const [greeting] = await once(greeted, 'data');
+    const { id } = parseGreeting(greeting.subarray(HEADER_BYTES));
+    await assert.rejects(killer.query(`KILL ${id}`), { errno: 1094 });
+    assert.equal(await value(killer, 'SELECT 1'), 1);
+  });
+
   test('a client whose server session is killed is disconnected, and a released one is not', async () => {
     const pooler = await bench.pooler();
     const [released, open] = [await bench.connect(pooler), await bench.connect(pooler)];
@@ -306,13 +319,18 @@ describe('the pool', { skip: noMysqld || without('probe', '8.0.21') }, () => {
   });
 
   test('a packet over max_allowed_packet is refused, as on a direct connection', async () => {
-    const client = await bench.connect(await bench.pooler());
+    const pooler = await bench.pooler();
+    await bench.server.sql('SET GLOBAL max_allowed_packet = 1048576');
+    const [client, other] = [await bench.connect(pooler), await direct()];
+    await client.query('BEGIN');
+    await bench.server.sql('SET GLOBAL max_allowed_packet = DEFAULT');
     const outcome = (one: Connection) =>
-      one.query(`DO '${'x'.repeat(70_000_000)}'`).then(
+      one.query(`DO '${'x'.repeat(17_000_000)}'`).then(
         () => 'ran',
         () => 'refused',
       );
-    assert.deepEqual([await outcome(client), await outcome(await direct())], ['refused', 'refused']);
+    assert.deepEqual([await outcome(client), await outcome(other)], ['refused', 'refused']);
+    assert.equal(await value(await bench.connect(pooler), 'SELECT 1'), 1);
   });
 
   test('a client that does not read stops the server, and loses its place after net_write_timeout', async () => {
