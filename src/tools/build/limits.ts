@@ -22,8 +22,7 @@ export const MOST_BYTES: Readonly<Record<BundleName, number>> = {
   seed: bytesWithin(BUNDLE_BUDGET_MS, 0.223),
   doorbell: bytesWithin(BUNDLE_BUDGET_MS, 0.561),
   agent: bytesWithin(BUNDLE_BUDGET_MS, 0.14),
-  // at the highest cost of any bundle, as its own is not measured
-  pooler: bytesWithin(BUNDLE_BUDGET_MS, 0.561),
+  pooler: bytesWithin(BUNDLE_BUDGET_MS, 0.466),
   mysql2: bytesWithin(BUNDLE_BUDGET_MS, 0.097),
   kubeconfig: bytesWithin(BUNDLE_BUDGET_MS, 0.15),
   reflect: bytesWithin(BUNDLE_BUDGET_MS, 0.234),
