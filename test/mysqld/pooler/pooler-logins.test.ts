@@ -249,16 +249,16 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
   });
 
   test('a login that is too large, too slow or random ends only its own connection', async () => {
-    const pooler = await bench.pooler({ loginTimeoutMs: 300 });
-    const answerTo = async (bytes: Buffer) => {
-      const socket = dial(pooler.sqlPort, HOST).on('error', () => undefined);
+    const [pooler, patient] = [await bench.pooler({ loginTimeoutMs: 300 }), await bench.pooler()];
+    const answerTo = async (bytes: Buffer, { sqlPort } = pooler) => {
+      const socket = dial(sqlPort, HOST).on('error', () => undefined);
       await once(socket, 'data');
       const received: Buffer[] = [];
       socket.on('data', (chunk: Buffer) => received.push(chunk)).write(bytes);
       await new Promise((resolve) => socket.once('close', resolve));
       return Buffer.concat(received).toString('latin1');
     };
-    assert.match(await answerTo(Buffer.from([0xff, 0xff, 0xff, 1])), /more than 16384 bytes/);
+    assert.match(await answerTo(Buffer.from([0xff, 0xff, 0xff, 1]), patient), /more than 16384 bytes/);
     assert.equal(await answerTo(Buffer.from([40, 0, 0, 1, 0])), '');
     const random = fc.sample(fc.uint8Array({ minLength: 1, maxLength: 120, size: 'max' }), 200);
     const answers = await Promise.all(random.map((bytes) => answerTo(packet(1, Buffer.from(bytes)))));
@@ -270,7 +270,6 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
       bench.server.log.filter((line) => line.includes('disconnected')),
       [],
     );
-    const patient = await bench.pooler();
     assert.equal(await value(await bench.connect(patient), 'SELECT 1'), 1);
     await until('no client is left', () => pooler.report().clients === 0);
   });
