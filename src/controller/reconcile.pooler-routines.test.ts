@@ -76,6 +76,10 @@ test('a read-only primary and an old one are left alone, and the status says so'
   assert.deepEqual([fenced.asked, old.asked], [[], []]);
   await fenced.change({ readOnly: false });
   assert.match(message(fenced), /151 connections\.$/);
+  await fenced.change({ readOnly: true });
+  fenced.setup.probe = 'unproven';
+  await fenced.reconcile();
+  assert.match(message(fenced), /The probe is not proven on this version of MySQL, because spec\.readOnly/);
 });
 
 test('no account gets the probe while the members may have different accounts', async () => {

@@ -147,6 +147,14 @@ test('a memory limit that is too small for Node is raised, within the QoS class'
   assert.deepEqual([memory('32Mi', '64Mi'), memory('32Mi', '1Gi'), {}].map(heapOf), ['64', '512', undefined]);
 });
 
+test('a pooler that waits for the first primary does not count as failing', async () => {
+  await using stage = await aStage();
+  Object.assign(stage.ports, { issue });
+  stage.apply({ ...APP, pooler: {} });
+  await stage.reconcile();
+  assert.equal(verdict(stage), 'Unknown NotChecked: It starts once there is a primary.');
+});
+
 test('a pooler that cannot start leaves the database Ready and Available', async () => {
   await using stage = await pooled({ pooler: { podTemplate: { nodeSelector: { no: 'node' } } } });
   assert.match(verdict(stage), /^False NoReadyPod: .*cannot be scheduled/);

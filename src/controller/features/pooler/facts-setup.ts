@@ -50,7 +50,11 @@ export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }
 }
 
 function effectsOf(setup: PoolerSetup, lacksGate: boolean, cause: string): readonly string[] {
-  const effects = [...unshared(setup), ...(lacksGate ? ['a switchover is not hidden'] : [])].join(' and ');
+  const effects = [
+    ...unshared(setup),
+    ...(setup.probe === 'unproven' ? ['the probe is not proven on this version of MySQL'] : []),
+    ...(lacksGate ? ['a switchover is not hidden'] : []),
+  ].join(' and ');
   return effects ? [`${effects.charAt(0).toUpperCase()}${effects.slice(1)}, because ${cause}.`] : [];
 }
 

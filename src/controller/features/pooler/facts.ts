@@ -78,7 +78,8 @@ function verdictOf(observed: Observed, server: MysqlStatus['pooler'], hasPrimary
     return no('NameConflict', `${foreign} belongs to somebody else: remove that object, or spec.pooler.`);
   if (mysql.spec.size === 0 && poolers.length === 0)
     return no('Hibernated', 'No pod runs while spec.size is 0.');
-  if (!server) return no('NoReadyPod', 'It starts once there is a primary.');
+  // a restore or a seed may take hours, and must not set off the pooler's alert
+  if (!server) return { ...NOT_CHECKED, message: 'It starts once there is a primary.' };
   const ready = poolers.filter(({ pod }) => isReady(pod));
   if (ready.length === 0) return no('NoReadyPod', ['No pod is ready.', ...troubles(observed)].join(' '));
   if (!children.poolerService)
