@@ -77,7 +77,7 @@ test('a read-only primary and an old one are left alone, and the status says so'
   await fenced.change({ readOnly: false });
   assert.match(message(fenced), /151 connections\.$/);
   await fenced.change({ readOnly: true });
-  fenced.setup.probe = 'unproven';
+  Object.assign(fenced.setup, { probe: 'unproven', hasGrants: true });
   await fenced.reconcile();
   assert.match(message(fenced), /The probe is not proven on this version of MySQL, because spec\.readOnly/);
 });

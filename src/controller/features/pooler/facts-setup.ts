@@ -50,15 +50,14 @@ export function setupNeedOf(observed: Observed, { primary, readOnly, mayDiffer }
 }
 
 function effectsOf(setup: PoolerSetup, lacksGate: boolean, cause: string): readonly string[] {
-  const effects = [
-    ...unshared(setup),
-    ...(setup.probe === 'unproven' ? ['the probe is not proven on this version of MySQL'] : []),
-    ...(lacksGate ? ['a switchover is not hidden'] : []),
-  ].join(' and ');
+  const effects = [...ofProbe(setup), ...(lacksGate ? ['a switchover is not hidden'] : [])].join(' and ');
   return effects ? [`${effects.charAt(0).toUpperCase()}${effects.slice(1)}, because ${cause}.`] : [];
 }
 
-function unshared({ probe, ungranted, hasGrants }: PoolerSetup): readonly string[] {
+function ofProbe({ probe, ungranted, hasGrants }: PoolerSetup): readonly string[] {
   if (probe === 'missing' || (ungranted.length > 0 && !hasGrants)) return ['nothing is shared'];
-  return ungranted.length > 0 ? ['nothing is shared for accounts that lack the probe'] : [];
+  return [
+    ...(ungranted.length > 0 ? ['nothing is shared for accounts that lack the probe'] : []),
+    ...(probe === 'unproven' && hasGrants ? ['the probe is not proven on this version of MySQL'] : []),
+  ];
 }
