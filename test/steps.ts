@@ -81,7 +81,9 @@ export function everything(parts: Parts): readonly Step[] {
     ...newest(image('test:cluster')),
     ...image('test:mysql'),
     ...image('test:upgrade'),
-    ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes'))),
+    ...newest(
+      image('test:upgrade', `--from=${FIRST_RELEASE_OF.modes}`, only('compatibility', 'modes', 'mixed')),
+    ),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.bucket}`, only('compatibility'))),
     ...newest(image('test:upgrade', `--from=${FIRST_RELEASE_OF.volumes}`, only('volumes'))),
     ...newest(image('test:monitoring')),
