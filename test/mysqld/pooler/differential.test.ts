@@ -51,6 +51,8 @@ test('a pool of two answers as direct connections do', {
       assert.fail([`SEED=${SEED} PROGRAM=${program.number}, ${message}`, ...pooled.log.slice(-5)].join('\n')),
     );
     handovers[program.forcesHandovers ? 'forced' : 'natural'] += pooler.report().handovers - before;
+    if (STATEMENTS > 0 && program.number % 50 === 0)
+      console.log(`${tally.statements} of ${STATEMENTS} statements`);
   }
 
   t.diagnostic(JSON.stringify({ ...tally, handovers }));
