@@ -3,13 +3,10 @@ import { clock } from '../../src/agent/adapters/clock.ts';
 import { firstStartPort } from '../../src/agent/adapters/first-start.ts';
 import { settingsFrom } from '../../src/agent/adapters/settings.ts';
 import { afterFirstStart } from '../../src/agent/tasks/first-start.ts';
+import { log } from '../../src/runtime/plain-log.ts';
 
 const HELP = `The member agent of mysql-operator: runs beside mysqld, reports on it, and does what must not wait for the function.
 The operator runs it in the pod of each member, and sets POD_NAME, POD_NAMESPACE and CLUSTER.`;
-
-/** In pino's format, without its memory. */
-const log = (msg: string): void =>
-  console.log(JSON.stringify({ level: 'info', time: new Date().toISOString(), msg }));
 
 async function main(): Promise<void> {
   if (process.argv.includes('--help')) return console.log(HELP);
