@@ -56,18 +56,21 @@ describe('a checksum', { skip: noMysqld || without('current names of statements'
       clock: { now: Date.now, sleep },
       ...more,
     });
-  /** Runs each statement again and again in a session of its own, until `work` is done. */
+  /** Runs each statement again and again in a session of its own, until `work` is done. The replica stays behind, but by few transactions. */
   async function underWrites<Value>(
     statements: (() => string)[],
     work: () => Promise<Value>,
   ): Promise<Value> {
-    const sessions = await Promise.all(statements.map(() => open(source)));
-    for (const session of sessions) await run(session, 'SET innodb_lock_wait_timeout = DEFAULT');
+    const sessions = await Promise.all(statements.map(() => Promise.all([open(source), open(replica)])));
+    for (const [db] of sessions) await run(db, 'SET innodb_lock_wait_timeout = DEFAULT');
     let isDone = false;
     const writers = statements.map(async (statement, at) => {
-      for (let round = 0; round < 100_000 && !isDone; round++) {
-        await run(sessions[at] ?? assert.fail(), statement());
+      const [db, copied] = sessions[at] ?? assert.fail();
+      for (let round = 1; round < 100_000 && !isDone; round++) {
+        await run(db, statement());
         await sleep(15);
+        if (round % 5 === 0)
+          await run(copied, `DO WAIT_FOR_EXECUTED_GTID_SET('${await executedOf(db)}', 10)`);
       }
     });
     try {

@@ -4,7 +4,7 @@ import { after, before, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { noSysbench } from '../../support/sysbench.ts';
-import { assertEqualData, cutOver, fill, load } from '../support/cutover.ts';
+import { assertEqualData, cutOver, fill, type Load, load } from '../support/cutover.ts';
 import { noFollower } from '../support/follower.ts';
 import { atLeast } from '../support/installation.ts';
 import { MOVER, Outside } from '../support/outside.ts';
@@ -22,7 +22,7 @@ describe('a migration by dump', {
   const stack = new AsyncDisposableStack();
   let source: Outside;
   let site: Site;
-  let writes: AsyncDisposable;
+  let writes: Load;
   const here = (...statements: string[]) => site.sql('db', statements);
   const ownTicks = async () => {
     const [{ id } = assert.fail()] = await source.sql('SELECT @@server_uuid AS id');
@@ -62,6 +62,7 @@ describe('a migration by dump', {
   test('follows a source with the default server_id, and refuses root’s writes', async () => {
     // a seed, three initializations and two clones
     const { status } = await site.until('db', 'Following', /./, 180);
+    writes.keepPaceWith(await site.port('db'));
     assert.equal(status?.follow?.channel, 'Running');
     await assert.rejects(here('CREATE DATABASE mine'), { errno: 1290 });
     assert.deepEqual(await here("SHOW DATABASES LIKE 'later'"), []);

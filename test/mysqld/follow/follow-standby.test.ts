@@ -9,7 +9,7 @@ import { contains, parseGtidSet } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { exits } from '../../support/plugin.ts';
 import { noSysbench } from '../../support/sysbench.ts';
-import { assertEqualData, cutOver, load } from '../support/cutover.ts';
+import { assertEqualData, cutOver, type Load, load } from '../support/cutover.ts';
 import { noSite, Site } from '../support/site.ts';
 import { aSource, followOf, STANDBY_USER } from '../support/standby.ts';
 
@@ -20,7 +20,7 @@ describe('a standby', { skip: noSite || noSysbench }, () => {
   const stack = new AsyncDisposableStack();
   let east: Site;
   let west: Site;
-  let writes: AsyncDisposable;
+  let writes: Load;
 
   before(async () => {
     const buckets = stack.use(await mkdtempDisposable(join(tmpdir(), 'buckets-'))).path;
@@ -42,6 +42,7 @@ describe('a standby', { skip: noSite || noSysbench }, () => {
 
   test('is cloned, and has another group name than its source', async () => {
     await west.until('db', 'Following');
+    writes.keepPaceWith(await west.port('db'));
     assert.match(await west.kubectl(['get', 'events']), /Cloned 127.0.0.1/);
     assert.notEqual(
       await west.secret('db-credentials', 'group-name'),

@@ -24,16 +24,30 @@ export async function fill(
   await sysbench(port, rows, ['oltp_write_only', 'prepare']);
 }
 
+export interface Load extends AsyncDisposable {
+  /** From now on, it waits for the follower at this port whenever that answers. On a busy machine, a fixed rate leaves it ever further behind. */
+  keepPaceWith(follower: number): void;
+}
+
 /** Writes until it is disposed of, and connects again as an application does. */
-export function load(port: number, rows = ROWS): AsyncDisposable {
+export function load(port: number, rows = ROWS): Load {
   let isOver = false;
+  let follower: number | undefined;
+  const write = (amount: string) =>
+    sysbench(port, rows, ['oltp_write_only', '--threads=4', '--rate=50', amount, 'run']);
+  async function turn(): Promise<unknown> {
+    if (follower === undefined) return write('--time=3');
+    await write('--events=20');
+    const [source] = await asApplication(port, 'SELECT @@gtid_executed AS executed');
+    return asApplication(follower, `SELECT WAIT_FOR_EXECUTED_GTID_SET('${source?.executed}', 10)`);
+  }
   const running = (async () => {
-    for (let turn = 0; !isOver && turn < 1_000; turn += 1)
-      await sysbench(port, rows, ['oltp_write_only', '--threads=4', '--rate=50', '--time=3', 'run']).catch(
-        () => pause(500),
-      );
+    for (let turns = 0; !isOver && turns < 10_000; turns += 1) await turn().catch(() => pause(500));
   })();
   return {
+    keepPaceWith(at) {
+      follower = at;
+    },
     async [Symbol.asyncDispose]() {
       isOver = true;
       await running;
