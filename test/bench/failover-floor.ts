@@ -19,7 +19,7 @@ export interface FloorOptions {
 }
 
 const sqlOn = (port: number, ...statements: string[]) => sqlAs('root', '', port, statements);
-const connectTo = ({ port }: { readonly port: number }) => connectAs('root', '', port, 10_000);
+const connectTo = ({ port }: { readonly port: number }) => connectAs('root', '', port);
 
 const settingsOf = (port: number, ports: readonly number[]): string[] => [
   `server_id=${port}`,

@@ -42,7 +42,7 @@ async function* failoversOfMembers(rounds: number): AsyncGenerator<Record<string
   const [service, password] = [await site.port('db'), await site.secret('db-credentials', 'root-password')];
   for (let round = 0; round < rounds; round += 1) {
     const ports = await site.members('db');
-    const connections = await Promise.all(ports.map((port) => connectAs('root', password, port, 10_000)));
+    const connections = await Promise.all(ports.map((port) => connectAs('root', password, port)));
     const [primary = assert.fail(), ...survivors] = connections;
     const pid = await site.pidAt('db', ports[0] ?? 0);
     await writeFor(delayOf(round), primary);

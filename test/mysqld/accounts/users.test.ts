@@ -11,7 +11,8 @@ import { requestedUsers } from '../../../src/controller/desired/users.ts';
 import type { Refused } from '../../../src/mysql/members.ts';
 import { eventually } from '../../support/eventually.ts';
 import { aMysql } from '../../support/settings.ts';
-import { ACCESS, answers, Machine, membersOf, stateOf } from '../support/group.ts';
+import { writable } from '../support/defaults.ts';
+import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 
@@ -27,7 +28,7 @@ describe('databases and users of the spec', {
     machine = await Machine.create();
     pod = await machine.started(0);
     await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, signal());
-    await eventually('it takes writes', 60, async () => (await stateOf(pod)) === 'ONLINE');
+    await writable(pod);
   });
   after(() => machine?.[Symbol.asyncDispose]());
 
@@ -54,6 +55,13 @@ describe('databases and users of the spec', {
     assert.ok(request);
     const members = membersOf(pod);
     await members.setUsers(pod.member, ACCESS, request.wanted, signal());
+    // each user takes several commits
+    for (const { name } of (spec.users ?? []).filter((_, at) => at % 50 === 49))
+      await eventually(
+        `${name} is made`,
+        60,
+        async () => (await pod.sql(`SELECT 1 FROM mysql.user WHERE User = '${name}'`)).length > 0,
+      );
     return eventually('the order is carried out', 60, async () => {
       const [report] = await members.report([pod.member], ACCESS, signal());
       return (

@@ -11,6 +11,7 @@ import { serveStore } from '../../../src/dev/fakes/store/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { eventually } from '../../support/eventually.ts';
 import { contentOf } from '../support/content.ts';
+import { writable } from '../support/defaults.ts';
 import { answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, without } from '../support/installation.ts';
 import { runJob } from '../support/job.ts';
@@ -50,6 +51,7 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const group = [await old.started(0), await old.started(1)] as const;
     const members = membersOf(...group);
     await members.bootstrap(group[0].member, OTHER_ACCESS, { expected: '' }, signal);
+    await writable(group[0]);
     await members.join(group[1].member, OTHER_ACCESS, [group[0].member], signal);
     await eventually('both are ONLINE', 60, async () => (await stateOf(group[1])) === 'ONLINE');
     await group[0].sql(...TABLES);
@@ -76,6 +78,8 @@ describe('a backup', { skip: noMysqld || without('clone', '8.0.17') }, () => {
       runJob(first, run, bucket.env, donors),
       (async () => {
         await eventually('it copies', 60, async () => existsSync(join(first.folder, 'volume/copy/#clone')));
+        await first.signal('SIGSTOP');
+        await using _ = { [Symbol.asyncDispose]: () => first.signal('SIGCONT') };
         assert.deepEqual(await donorsOf(first), [group[1].port, group[0].port]);
         // each member serves only one copy at a time
         const [check = assert.fail()] = run.template.spec?.initContainers ?? [];

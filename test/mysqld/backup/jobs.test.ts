@@ -10,6 +10,7 @@ import { eventually } from '../../support/eventually.ts';
 import { Cgroup, noCgroup } from '../support/cgroup.ts';
 import { clientsOf } from '../support/clients.ts';
 import { contentOf, executedOn } from '../support/content.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf, OTHER_ACCESS, stateOf } from '../support/group.ts';
 import { INSTALLED, noMysqld, uncached, without } from '../support/installation.ts';
 import { operatorOf } from '../support/operator.ts';
@@ -74,6 +75,7 @@ describe('a copy of a live group', { skip }, () => {
     const group = [await elsewhere.started(0), await elsewhere.started(1)] as const;
     const members = membersOf(...group);
     await members.bootstrap(group[0].member, OTHER_ACCESS, { expected: '' }, signal);
+    await writable(group[0]);
     await members.join(group[1].member, OTHER_ACCESS, [group[0].member], signal);
     await eventually('both are ONLINE', 60, async () => (await stateOf(group[1])) === 'ONLINE');
     await group[0].sql(

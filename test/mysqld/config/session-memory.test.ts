@@ -45,7 +45,7 @@ describe('the memory of a session', {
   });
 
   const run = ({ user, password }: typeof APP, statements: readonly string[]) =>
-    sqlAs(user, password, pod.port, statements, 10_000);
+    sqlAs(user, password, pod.port, statements);
 
   test('is limited, so that a greedy query fails and the server lives', async () => {
     const pid = await pod.mysqldPid();

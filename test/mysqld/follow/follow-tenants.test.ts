@@ -21,7 +21,7 @@ describe('the tenants of a standby', { skip: noSite }, () => {
   let password: string;
   let members: number[];
   const sql = (port: number, ...statements: string[]) => site.sql('standby', statements, port);
-  const logIn = (port: number) => connectAs('shop', password, port, 10_000);
+  const logIn = (port: number) => connectAs('shop', password, port);
   /** An agent checks the accounts as soon as it has a new session. */
   const reconnectAgent = async (port: number) => sql(port, `KILL ${(await sql(port, AGENT))[0]?.id}`);
 
@@ -40,7 +40,7 @@ describe('the tenants of a standby', { skip: noSite }, () => {
   test('are locked by the seed, and other accounts are not', async () => {
     for (const port of members) {
       await assert.rejects(logIn(port), { errno: 3118 });
-      await sqlAs('standby', await site.secret('source', 'password'), port, [], 10_000);
+      await sqlAs('standby', await site.secret('source', 'password'), port, []);
     }
     assert.doesNotMatch(await site.kubectl(['logs', 'standby-0', '--all-containers']), /locked \d+ accounts/);
   });

@@ -81,7 +81,7 @@ describe('a seed by SQL', { skip: noFollower }, () => {
   /** Resolves with the message of the Job. */
   async function killedInTheCopy(kill: () => unknown): Promise<string> {
     // an open transaction keeps the copy from its snapshot
-    const writer = await connectAs('root', '', source.port, 10_000);
+    const writer = await connectAs('root', '', source.port);
     using _writer = { [Symbol.dispose]: () => writer.destroy() };
     await writer.query('BEGIN');
     await writer.query('INSERT INTO app.t (id) VALUES (2)');
@@ -128,10 +128,9 @@ describe('a seed by SQL', { skip: noFollower }, () => {
     await pod.stopAgent();
     await pod.sql('SET GLOBAL offline_mode = OFF');
     for (const password of ['first', 'second'])
-      assert.deepEqual(
-        await sqlAs('shop', password, pod.port, ['SELECT price + 0 AS price FROM app.t'], 10_000),
-        [{ price: Math.fround(19999.99) }],
-      );
+      assert.deepEqual(await sqlAs('shop', password, pod.port, ['SELECT price + 0 AS price FROM app.t']), [
+        { price: Math.fround(19999.99) },
+      ]);
     await assertEventsAreOff(pod, source);
   });
 });

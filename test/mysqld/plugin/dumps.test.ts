@@ -235,10 +235,14 @@ describe('dumps', { skip: noMysqld || requiresKubectl() || without('backup lock'
     const run = group.plugin(['checksum', 'db']);
     await Promise.all(
       tables.map(async (table) => {
-        const writer = await group.primary.connect();
-        while (run.child.exitCode === null && !run.child.killed)
-          await writer.query(`UPDATE ${table} SET n = n + 1`);
-        writer.destroy();
+        const [writer, copy] = [await group.primary.connect(), await group.secondary.connect()];
+        while (run.child.exitCode === null && !run.child.killed) {
+          for (let write = 0; write < 5; write++) await writer.query(`UPDATE ${table} SET n = n + 1`);
+          // a secondary that is far behind is not compared
+          const [executed] = await writer.query({ sql: 'SELECT @@gtid_executed', rowsAsArray: true });
+          await copy.query('DO WAIT_FOR_EXECUTED_GTID_SET(?, 10)', [String(executed)]);
+        }
+        for (const session of [writer, copy]) session.destroy();
       }),
     );
     await exits(0, run, /tables equal and 0 different on db-0, db-1/);

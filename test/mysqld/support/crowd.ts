@@ -56,7 +56,7 @@ export class Crowd implements Disposable {
   }
 
   async #stay(port: number): Promise<void> {
-    const session = await connectAs('app', 'app', port, 10_000);
+    const session = await connectAs('app', 'app', port);
     if (this.#until === 0) return session.destroy();
     this.#sessions.add(session);
     await new Promise((resolve) => session.on('error', resolve));

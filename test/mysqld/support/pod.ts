@@ -314,8 +314,7 @@ export async function sqlThrough(
   statements: readonly string[],
 ): Promise<Record<string, unknown>[]> {
   const login = await eventually('the Service has an endpoint', 15, () =>
-    // the process that relays the connection is also the API server and the reconciler
-    connectAs('root', password, port, 10_000).catch((error: NodeJS.ErrnoException) => {
+    connectAs('root', password, port).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'PROTOCOL_CONNECTION_LOST') throw error;
       return error;
     }),
@@ -338,7 +337,7 @@ export async function connectAs(
   user: string,
   password: string,
   port: number,
-  connectTimeout = 1_000,
+  connectTimeout = 10_000,
 ): Promise<Connection> {
   const server = await createConnection({
     host: '127.0.0.1',
