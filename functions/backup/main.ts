@@ -8,8 +8,9 @@ import { failureOf, formatTerminationMessage, isExpected } from '../../src/backu
 import type { Job } from '../../src/backup/job/job.ts';
 import { passedProxy } from '../../src/backup/job/proxy.ts';
 import { emptyScratch } from '../../src/backup/job/scratch.ts';
-import { readSettings, settingsHelp } from '../../src/backup/job/settings.ts';
+import { readSettings, settingsHelp, volumeIn } from '../../src/backup/job/settings.ts';
 import { fetchBackup } from '../../src/backup/restore/fetch.ts';
+import { layFullTextRebuild } from '../../src/backup/restore/full-text.ts';
 import type { FailureReason, TerminationMessage } from '../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../src/backup/store/from-env.ts';
 import { Retryable } from '../../src/errors.ts';
@@ -24,6 +25,7 @@ Commands:
   fetch                  brings a backup and the log after it from the store to the volume
   checksum               takes checksums of a member's tables; fetch then ends the log at their GTID set
   compare                has adopt.sh replay what was fetched, and compares it with those checksums
+  full-text              writes the statements with which adopt.sh rebuilds the full-text indexes of a restore
   --help                 this text
 
 Environment:
@@ -31,12 +33,25 @@ ${settingsHelp()}
 
 Exit code: 0 done, 1 failed, 2 wrong usage. The outcome is written to TERMINATION_LOG, as JSON.`;
 
-const COMMANDS: Readonly<Record<string, (job: Job) => Promise<TerminationMessage | undefined>>> = {
-  check,
-  upload: (job) => upload(job),
-  fetch: fetchBackup,
-  checksum,
-  compare,
+type Command = (
+  env: NodeJS.ProcessEnv,
+  run: Omit<Job, 'settings' | 'store'>,
+) => Promise<TerminationMessage | undefined>;
+
+const withStore =
+  (work: (job: Job) => ReturnType<Command>): Command =>
+  (env, run) =>
+    work({ settings: readSettings(env), store: storeFrom({ ...passedProxy(), ...env }), ...run });
+
+const COMMANDS: Readonly<Record<string, Command>> = {
+  check: withStore(check),
+  upload: withStore(upload),
+  fetch: withStore(fetchBackup),
+  checksum: withStore(checksum),
+  compare: withStore(compare),
+  // a restore from a server has no store
+  'full-text': async (env, run) =>
+    void layFullTextRebuild({ volume: volumeIn(env), config: env.CONFIG || '/etc/mysql-operator' }, run),
 };
 
 const reasonFor = (command: string, adopt: string | undefined): FailureReason => {
@@ -80,9 +95,7 @@ async function main(): Promise<void> {
     process.once(signal, () => ending.abort(new Retryable(`the command ${name} was ended by ${signal}`)));
   }
   try {
-    const settings = readSettings(env);
-    const store = storeFrom({ ...passedProxy(), ...env });
-    const outcome = await command({ settings, store, clock, say, signal: ending.signal });
+    const outcome = await command(env, { clock, say, signal: ending.signal });
     end(outcome, outcome && 'failed' in outcome ? 1 : 0);
   } catch (error) {
     fail(error);

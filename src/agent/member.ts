@@ -29,6 +29,7 @@ import { stallPort } from './adapters/stall.ts';
 import { archivePort, archiveTiming } from './adapters/storage/archive.ts';
 import { queryLogsPort } from './adapters/storage/query-logs.ts';
 import { storagePort, storageTiming } from './adapters/storage/storage.ts';
+import { fullTextPort } from './adapters/tables/full-text.ts';
 import { rejectedPort, rejectedTicks } from './adapters/tables/rejected.ts';
 import { tablesPort } from './adapters/tables/tables.ts';
 import { writeSetPort } from './adapters/tables/write-set.ts';
@@ -70,6 +71,7 @@ import { ArchiveProgress } from './tasks/storage/progress.ts';
 import { boundingQueryLogs } from './tasks/storage/query-logs.ts';
 import { managingStorage } from './tasks/storage/storage.ts';
 import { TableFindings } from './tasks/tables/findings.ts';
+import { reportingFullText } from './tasks/tables/full-text.ts';
 import { reportingRejected } from './tasks/tables/rejected.ts';
 import { watchingTables } from './tasks/tables/tables.ts';
 import { reportingWriteSet } from './tasks/tables/write-set.ts';
@@ -118,6 +120,7 @@ export function memberOf(context: Context, publisher: Publisher, pod: Pod): Memb
     tables: afterTakeover(watchingTables(context, tablesPort(pod), findings)),
     rejected: afterTakeover(reportingRejected(context, rejectedPort(pod), findings, rejectedTicks(pod))),
     writeSet: afterTakeover(reportingWriteSet(context, writeSetPort(pod), findings, rejectedTicks(pod))),
+    fullText: afterTakeover(reportingFullText(context, fullTextPort(pod), findings)),
     transactionLimit: afterTakeover(limitingTransactions(context, transactionLimitPort(pod))),
     awaitsRestart: afterTakeover(reportingAwaitedRestart(context, awaitingRestartPort(pod))),
     signs: signs.task,

@@ -29,6 +29,9 @@ export const isArchived = ({ spec: { backup } }: Pick<Mysql, 'spec'>): boolean =
 /** As far as the status knows. */
 export const isPromoted = ({ status }: Mysql): boolean => status?.follow?.promotedAt !== undefined;
 
+/** It gets its data from a source, and takes no writes of its own. */
+export const isFollower = (mysql: Mysql): boolean => mysql.spec.follow !== undefined && !isPromoted(mysql);
+
 export const DEFAULT_STORAGE = '10Gi';
 export const specSize = ({ spec }: Mysql): string => `${spec.storage?.size ?? DEFAULT_STORAGE}`;
 

@@ -7,10 +7,10 @@ import { compareServers } from '../mysql/checksum/compare.ts';
 import { Undecided } from '../mysql/checksum/compare-range.ts';
 import { prepareSession } from '../mysql/checksum/query.ts';
 import { SYSTEM_SCHEMAS } from '../mysql/sql/catalog.ts';
-import type { Queryable, Rows } from '../mysql/sql/queryable.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
-import { primaryOf, SqlSession, toBinary, toText } from './client/sql-session.ts';
+import { ReopeningSession } from './client/reopening-session.ts';
+import { primaryOf } from './client/sql-session.ts';
 import { table as layout } from './text.ts';
 
 /** Without `rows` and `checksum`, the member lacks the table. */
@@ -33,35 +33,6 @@ export interface Comparison {
   readonly notCompared: readonly { readonly name: string; readonly reason: string }[];
 }
 
-/** The client ends at its first error, so the statement after one gets a new client. */
-class ReopeningSession implements Queryable {
-  readonly #open: () => Promise<SqlSession>;
-  #session: SqlSession | undefined;
-
-  constructor(kubectl: Kubectl, pod: string) {
-    this.#open = () => SqlSession.outOfDigests(kubectl, pod);
-  }
-
-  async query(sql: string): Promise<Rows> {
-    if (!this.#session) {
-      this.#session = await this.#open();
-      await prepareSession(this);
-    }
-    try {
-      return (await this.#session.rows(toBinary(sql))).map((row) => row.map(toText));
-    } catch (error) {
-      await this.close();
-      const [, errno] = /^ERROR (\d+)/.exec((error as Error).message) ?? [];
-      throw errno ? Object.assign(error as Error, { errno: Number(errno) }) : error;
-    }
-  }
-
-  async close(): Promise<void> {
-    await this.#session?.close();
-    this.#session = undefined;
-  }
-}
-
 export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: string): Promise<Comparison> {
   if (database && SYSTEM_SCHEMAS.includes(database))
     throw new CommandError(`--database: ${database} is a system schema, in which members may differ`);
@@ -74,7 +45,7 @@ export async function compareMembers(kubectl: Kubectl, mysql: Mysql, database?: 
     .map(({ name, state }) => ({ name, reason: `it is ${state}` }));
   if (secondaries.length === 0) return { members, equal: 0, different: [], notCompared: absent };
 
-  const serverOf = (name: string) => ({ name, db: new ReopeningSession(kubectl, name) });
+  const serverOf = (name: string) => ({ name, db: new ReopeningSession(kubectl, name, prepareSession) });
   const [original, copies] = [serverOf(primary), secondaries.map(serverOf)];
   let progress = 'Waiting for the secondaries';
   const { equal, others, accounts } = await withProgress(

@@ -13,6 +13,7 @@ import { EVEN_IF_CROWDED } from './client/sql-session.ts';
 import { databasesOf } from './databases.ts';
 import { exportDump } from './dump/export/export.ts';
 import { importDump } from './dump/import/import.ts';
+import { rebuildFullText } from './full-text.ts';
 import { exitStatusOf, judgeProduction } from './production.ts';
 import { productionFacts } from './production-facts.ts';
 import { describeFindings } from './production-text.ts';
@@ -277,6 +278,11 @@ async function checksum({ kubectl, args: [name, ...more], rest, database, json }
   return found.differentAccounts || found.different.length + found.notCompared.length > 0 ? 1 : 0;
 }
 
+async function fullText({ kubectl, args: [name, ...more], rest, database }: Order): Promise<number> {
+  refuseMore([...more, ...rest]);
+  return say(await rebuildFullText(kubectl, await mysqlCalled(kubectl, name), database));
+}
+
 async function queryLog(
   log: QueryLog,
   { kubectl, args: [name, pod, ...more], rest }: Order,
@@ -375,6 +381,12 @@ export const VERBS: Readonly<Record<string, Verb>> = {
     does: 'compares the rows of all members',
     needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: checksum,
+  },
+  'rebuild-full-text': {
+    usage: 'rebuild-full-text NAME [--database DB]',
+    does: 'builds the full-text indexes anew; writes to each table wait meanwhile',
+    needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
+    run: fullText,
   },
   'slow-log': {
     usage: 'slow-log NAME [POD]',

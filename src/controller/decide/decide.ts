@@ -13,6 +13,7 @@ import { afterSessions } from './awaiting-sessions.ts';
 import { firstOf } from './conclusion.ts';
 import { configWarnings } from './config-warnings.ts';
 import type { Decision } from './decision.ts';
+import { fullTextWarnings } from './full-text-warnings.ts';
 import { hasCompletedAnnotations, nonDisruptiveActions } from './non-disruptive.ts';
 import { rebuildNotes, rebuildsAfter } from './rebuilding.ts';
 import { copyUsedRequests, requestNotes, requestsAfter } from './requests.ts';
@@ -32,6 +33,7 @@ function notesOn(state: State, facts: Facts): readonly string[] {
       ...agentWarnings(facts),
       ...digestWarnings(facts),
       ...memoryTableWarnings(facts),
+      ...fullTextWarnings(facts),
     ];
   const { isOfSleep, stopsMembers, namesUnsafe } = TRAITS[state];
   return [

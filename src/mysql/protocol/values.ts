@@ -10,6 +10,7 @@ import { comparison } from './comparison.ts';
 import { configReport } from './config.ts';
 import { crashes } from './crashes.ts';
 import { follow } from './follow.ts';
+import { recoveredTables } from './full-text.ts';
 import { uses } from './idle.ts';
 import { initSqlProgress } from './init-sql.ts';
 import { rootLogin } from './root.ts';
@@ -51,6 +52,7 @@ const CODECS = {
   /** The limit in bytes at which a transaction has failed with error 3231. */
   rejected_write_set: wholeNumber,
   crashes,
+  recovered_full_text: recoveredTables,
   awaits_restart: wordList,
   /** See group/probe.ts. */
   probes: wordList,

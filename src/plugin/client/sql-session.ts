@@ -6,6 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Mysql } from '../../api/mysql.ts';
 import { OUT_OF_DIGESTS } from '../../mysql/checksum/query.ts';
+import { unescapedField } from '../../mysql/sql/client-text.ts';
 import { CLIENT_PREAMBLE } from '../../mysql/sql/preamble.ts';
 import { CommandError, type Kubectl, type Running } from './kubectl.ts';
 
@@ -105,7 +106,7 @@ export class SqlSession {
 
   async rows(sql: string): Promise<string[][]> {
     const rows: string[][] = [];
-    await this.run(sql, (line) => rows.push(line.split('\t').map(unescaped)));
+    await this.run(sql, (line) => rows.push(line.split('\t').map(unescapedField)));
     return rows;
   }
 
@@ -123,7 +124,3 @@ export class SqlSession {
     return this.#client.stop();
   }
 }
-
-const ESCAPES: Readonly<Record<string, string>> = { n: '\n', t: '\t', 0: '\0' };
-const unescaped = (field: string): string =>
-  field.replace(/\\(.)/g, (_, char: string) => ESCAPES[char] ?? char);

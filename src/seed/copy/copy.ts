@@ -2,10 +2,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { NoSnapshot, startSnapshot } from '../../mysql/checksum/snapshot.ts';
 import { SERVER_SCHEMAS, shownTable } from '../../mysql/sql/catalog.ts';
+import { hasFullText } from '../../mysql/sql/create-table.ts';
 import { shownName } from '../../mysql/sql/quote.ts';
 import { andMore } from '../../util/and-more.ts';
 import { createObjects } from './create-objects.ts';
-import { hasFullText } from './create-table.ts';
 import { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy, during } from './failure.ts';
 import { buildIndexes, postponeIndexes } from './indexes.ts';

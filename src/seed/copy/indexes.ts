@@ -3,7 +3,7 @@
  * afterwards is not reasoned out: it is tried while the table is empty.
  */
 import { quoteTable, shownTable, type Table } from '../../mysql/sql/catalog.ts';
-import { foreignKeysOf, type Item, keysOf, withoutCounter } from './create-table.ts';
+import { foreignKeysOf, type Item, keysOf, withoutCounter } from '../../mysql/sql/create-table.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, during, explained, isRefusal } from './failure.ts';
 import { type Bytes, bytesOf, type CopySession } from './session.ts';

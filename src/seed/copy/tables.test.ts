@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { counterOf, foreignKeysOf, hasFullText, keysOf } from './create-table.ts';
+import { counterOf, foreignKeysOf, hasFullText, keysOf } from '../../mysql/sql/create-table.ts';
 import { assertUnchanged } from './tables.ts';
 
 const statement = (counter = 7, type = 'int'): string => `CREATE TABLE \`t\` (

@@ -9,14 +9,14 @@ import {
   type Table,
   type TableName,
 } from '../../mysql/sql/catalog.ts';
-import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
 import {
   counterOf,
   floatsWithDefault,
   tablespaceOf,
   withoutCounter,
   withUnnamedDefault,
-} from './create-table.ts';
+} from '../../mysql/sql/create-table.ts';
+import { quoteName, quoteText, shownName } from '../../mysql/sql/quote.ts';
 import type { Ddl } from './ddl.ts';
 import { CopyFailed, changedDuringCopy } from './failure.ts';
 import { type Bytes, bytesOf, type CopySession, textOf } from './session.ts';

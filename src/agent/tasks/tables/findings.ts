@@ -8,4 +8,6 @@ export class TableFindings {
   isIncompatible: ((name: string) => boolean) | undefined;
   /** Changes with the tables that are not InnoDB. Empty while none is known. */
   otherEngines = '';
+  /** Goes up with each scan, and so soon after DDL. */
+  scans = 0;
 }

@@ -118,6 +118,7 @@ export class Scanner {
     known.lastScan = { definitions, incompatible };
     this.#findings.isIncompatible = scan.isIncompatible;
     this.#findings.otherEngines = scan.otherEngines ?? '';
+    this.#findings.scans += 1;
     this.#backoff = this.#context.repeat;
     const leastPause = known.scannedCount === undefined ? BUSY_TICKS : 0;
     this.#pauseTicks = Math.max(leastPause, Math.min(ticksIn(10 * scan.duration), LONGEST_PAUSE));

@@ -97,10 +97,9 @@ describe('a restore', () => {
   test('tells when all is copied: to carry out a long log takes a while', () => {
     const started = withJob(withClaim(fresh()));
     const pod = aRun({ job: 'restore', ended: 5, owner: 'job' });
-    // the phase follows a moment after the last step has ended
     for (const state of [{ running: {} }, { terminated: { exitCode: 0 } }]) {
-      const statuses = pod.status?.containerStatuses?.map((one) => ({ ...one, state })) ?? [];
-      const pods = [{ ...pod, status: { phase: 'Running', containerStatuses: statuses } }];
+      const statuses = pod.status?.containerStatuses?.map((one) => ({ ...one, name: 'adopt', state })) ?? [];
+      const pods = [{ ...pod, status: { phase: 'Running', initContainerStatuses: statuses } }];
       const { message } = judged({ ...started, jobs: { ...started.jobs, pods } });
       assert.match(message, /^The data are copied\. Replaying the binary log/);
     }

@@ -5,6 +5,7 @@ import type { Named } from '../../../api/live.ts';
 import type { Mysql, MysqlSpec } from '../../../api/mysql.ts';
 import { ANNOTATION, claimName, LABEL, restoreName } from '../../../api/names.ts';
 import { NOT_BACKED_UP } from '../../../api/velero.ts';
+import { LISTING_QUERY } from '../../../mysql/full-text/listing.ts';
 import { digest } from '../../desired/digest.ts';
 import { type JobInput, jobTemplate } from '../../desired/job.ts';
 import type { Step } from '../../desired/job-step.ts';
@@ -89,7 +90,23 @@ export function restoreJob(
 export const isScriptedSeed = ({ spec }: Job): boolean =>
   spec?.template.spec?.initContainers?.some(({ name }) => name === 'seed') ?? false;
 
-const adopt: Step = { name: 'adopt', of: 'member', run: 'adopt.sh' };
+/** The first step after the data are copied. */
+export const ADOPT_CONTAINER = 'adopt';
+
+/** One after the other, so that the pod needs no more resources than a member. */
+const ADOPTION: readonly Step[] = [
+  {
+    name: ADOPT_CONTAINER,
+    of: 'member',
+    run: 'adopt.sh',
+    env: [
+      { name: 'ADOPT', value: 'prepare' },
+      { name: 'FULL_TEXT_QUERY', value: LISTING_QUERY },
+    ],
+  },
+  { name: 'full-text', of: 'operator', run: 'full-text', growsWithTables: true },
+  { name: 'finish', of: 'member', run: 'adopt.sh', env: [{ name: 'ADOPT', value: 'finish' }] },
+];
 
 type Work = Pick<JobInput, 'steps' | 'store' | 'encryptionSecret' | 'mounted'>;
 
@@ -127,7 +144,7 @@ function stepsFromStore(restore: Restore): readonly [Step, ...Step[]] {
   return [
     { name: 'facts', of: 'member', run: 'facts.sh' },
     { name: 'fetch', of: 'operator', run: 'fetch', env },
-    adopt,
+    ...ADOPTION,
   ];
 }
 
@@ -145,5 +162,5 @@ function stepsFromServer({
     secret('CLONE_USER', 'username'),
     secret('CLONE_PASSWORD', 'password'),
   ];
-  return [{ name: 'clone', of: 'member', run: 'clone.sh', env }, adopt];
+  return [{ name: 'clone', of: 'member', run: 'clone.sh', env }, ...ADOPTION];
 }

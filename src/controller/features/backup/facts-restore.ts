@@ -1,5 +1,6 @@
 /** How far a restore has come. Only a Mysql without data is restored: one volume claim that the restore did not make is enough to stop it. */
 
+import { containersOf } from '../../../api/ended.ts';
 import { controllerOf } from '../../../api/live.ts';
 import { ANNOTATION } from '../../../api/names.ts';
 import { type Identity, identityOf } from '../../../kubernetes/cluster.ts';
@@ -8,7 +9,7 @@ import { runOf } from '../../facts/runs.ts';
 import { hasNode } from '../../observe/idle-jobs.ts';
 import { mayRestore } from '../../observe/jobs.ts';
 import type { Observed } from '../../observe/observed.ts';
-import { isScriptedSeed, restoredFrom, restoreId } from './desired-restore.ts';
+import { ADOPT_CONTAINER, isScriptedSeed, restoredFrom, restoreId } from './desired-restore.ts';
 
 export type Restore =
   /** Volume claims with data that nobody gave up. `leaving`: they are being deleted. */
@@ -72,9 +73,7 @@ export function restoreOf(
   if (end) return { is: 'failed', why: why ?? end.message ?? 'its Job has failed' };
   if (pending) return { is: 'pending', why: pending.message };
   const trouble = running ? undefined : why;
-  // a seed does all of its work in its last step
-  const isCopied =
-    !mysql.spec.follow &&
-    (running?.status?.containerStatuses?.some(({ state }) => state?.running ?? state?.terminated) ?? false);
+  const { state } = (running && containersOf(running).find(({ name }) => name === ADOPT_CONTAINER)) ?? {};
+  const isCopied = (state?.running ?? state?.terminated) !== undefined;
   return { is: 'running', percent: jobs.percent, isCopied, trouble };
 }

@@ -87,7 +87,9 @@ export const STEPS: Readonly<Record<string, Step>> = {
   compare: { takes: 5_000, run: compare },
   fetch: { takes: 1_000, timeout: 2 * ARCHIVE_TIMEOUT, run: find, next: { takes: 12_000, run: fetchBackup } },
   seed: { takes: 1_000, run: seed, next: { takes: 3_000, run: adopt } },
-  adopt: { takes: 3_000, run: adopt },
+  adopt: { takes: 1_500, run: adopt },
+  // modelled tables have no indexes
+  'full-text': { takes: 100, run: async () => undefined },
 };
 
 async function check({ env, store, model, say }: Desk): Promise<undefined> {
@@ -284,6 +286,7 @@ async function adopt({
   say,
 }: Desk): Promise<TerminationMessage | undefined> {
   if (!left.data) throw new Permanent('the volume holds no copy of a server');
+  if (env.ADOPT === 'prepare') return undefined;
   if (env.ADOPT === 'verify') {
     say('the backup is good');
     return left.outcome;

@@ -1,19 +1,43 @@
 #!/usr/bin/env bash
 # Makes the copy on this volume the data of a member. A private server replays the log that came with it, proves that it is whole, and gives it the
-# accounts of this Mysql. Only then does it get its place, in one step. With ADOPT=verify it is thrown away after the proof. Killed at any moment, the
-# Job may run once more, from its first container on.
+# accounts of this Mysql. Only then does it get its place, in one step. With ADOPT=verify it is thrown away after the proof. A restore runs this script
+# twice, with ADOPT=prepare and ADOPT=finish, and `backup full-text` in between. Killed at any moment, the Job may run once more, from its first
+# container on.
 set -euo pipefail
 . "${BASH_SOURCE%/*}/env.sh"
 . "$SCRIPTS/job.sh"
 keep_off_data
+ADOPT=${ADOPT:-}
 tell() { [ ! -e "$JOB/outcome" ] || printf '%s' "$(<"$JOB/outcome")" >"$TERMINATION_LOG"; } # what `backup fetch` has prepared
 if restored; then
   say 'an earlier run has put the data in place'
+  [ "$ADOPT" != prepare ] || exit 0
   tell
   rm -rf "$COPY" "$JOB"
   exit 0
 fi
 [ -d "$COPY/mysql" ] || give_up "$COPY holds no copy of a server"
+
+place() {
+  : >"$COPY/restore-done"
+  sync
+  [ ! -e "$VOLUME/data" ] || rmdir "$VOLUME/data"
+  mv "$COPY" "$VOLUME/data"
+  sync
+  tell
+  rm -rf "$JOB"
+  say 'the data is in place'
+}
+if [ "$ADOPT" = finish ]; then
+  if [ -s "$JOB/full-text.sql" ]; then
+    EXTRA_CONFIG+=$'\n'$(<"$JOB/full-text.cnf")
+    start_private "$COPY"
+    sql --force --unbuffered <"$JOB/full-text.sql" || : # a table that fails keeps its old index
+    stop_private
+  fi
+  place
+  exit 0
+fi
 
 new_mark() { # new_mark GTID_SET: sets `mark`, the GTID with which the history of these data begins (src/mysql/group/timeline.ts)
   local source number newest=0 random
@@ -30,7 +54,6 @@ new_mark() { # new_mark GTID_SET: sets `mark`, the GTID with which the history o
 [ ! -d "$RECORDED" ] || export TZ=:$RECORDED/zone
 start_private "$COPY"
 promised=$(quoted "$(<"$JOB/promised")")
-keep_full_text_in_order
 replay "$promised"
 own "SELECT GTID_SUBTRACT($promised, @@gtid_executed)"; lacks=$answer
 own "SELECT GTID_SUBTRACT(@@gtid_executed, $promised)"; more=$answer
@@ -52,19 +75,16 @@ if [ -n "${FOLLOW_SOURCE:-}" ]; then # the seed of an earlier release has left i
   own "SELECT COUNT(*) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"
   [ "$answer" = 0 ] || give_up 'the copy has scheduled events that would run on the follower'
 fi
+if [ "$ADOPT" = prepare ]; then # the query makes the statements whose output `backup full-text` reads
+  own "$FULL_TEXT_QUERY"; own "$answer" --skip-raw --force
+  lines "$answer" >"$JOB/full-text.tables"
+fi
 stop_private
 
-if [ "${ADOPT:-}" = verify ] || [ "${ADOPT:-}" = compare ]; then
+if [[ $ADOPT = @(verify|compare) ]]; then
   [ "$ADOPT" = compare ] || rm -rf "$COPY" # `backup compare` reads it next
   tell
   say 'the backup is good'
   exit 0
 fi
-: >"$COPY/restore-done"
-sync
-[ ! -e "$VOLUME/data" ] || rmdir "$VOLUME/data"
-mv "$COPY" "$VOLUME/data"
-sync
-tell
-rm -rf "$JOB"
-say 'the data is in place'
+[ "$ADOPT" = prepare ] || place

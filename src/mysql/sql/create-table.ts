@@ -1,14 +1,18 @@
 /** The parts of what SHOW CREATE TABLE prints: a line for each column, key and constraint, and then one with the options. */
 
-import { QUOTED_NAME as NAME, QUOTED_TEXT } from '../../mysql/sql/lexer.ts';
-import type { Bytes } from './session.ts';
+import { QUOTED_NAME as NAME, QUOTED_TEXT } from './lexer.ts';
+
+/** A definition may mix character sets, so a copy of it has one character for each byte. */
+type Bytes = string;
 
 /** A name or a text may hold a line break. */
 const LINE = new RegExp(String.raw`(?:${NAME}|${QUOTED_TEXT}|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
+const FULL_TEXT_KEY = new RegExp(String.raw`^FULLTEXT KEY (${NAME}) (\((?:${NAME}|,)+\))(.*)$`, 's');
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
 const UNNAMED_DEFAULT = new RegExp(String.raw`^(${NAME}) (?:enum|set)\(.*\?.*\).* DEFAULT 0x`, 's');
+const ENGINE = / ENGINE=(\w+)/;
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
 const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
 
@@ -52,6 +56,24 @@ export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean }
     const [, kind, name] = KEY.exec(definition) ?? [];
     return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
   });
+
+export interface FullTextKey {
+  /** Quoted. */
+  readonly name: Bytes;
+  /** In parentheses. */
+  readonly columns: Bytes;
+  /** All that follows them. */
+  readonly options: Bytes;
+}
+
+/** None for a table of another engine than InnoDB. */
+export const fullTextKeysOf = (statement: Bytes): FullTextKey[] =>
+  ENGINE.exec(optionsOf(statement))?.[1] === 'InnoDB'
+    ? itemsOf(statement).flatMap((definition) => {
+        const [, name, columns = '', options = ''] = FULL_TEXT_KEY.exec(definition) ?? [];
+        return name ? [{ name, columns, options }] : [];
+      })
+    : [];
 
 export const foreignKeysOf = (statement: Bytes): Item[] =>
   itemsOf(statement).flatMap((definition) => {

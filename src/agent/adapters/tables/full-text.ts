@@ -1,0 +1,40 @@
+/** How the agent dates a member's full-text indexes. INNODB_INDEXES would name them exactly, but loads every table into memory. */
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { FULL_TEXT_INDEXES } from '../../../mysql/full-text/listing.ts';
+import { LAST_SPACE, RECOVERY_FILE, recovery } from '../../../mysql/full-text/recovery.ts';
+import { recoveredTables } from '../../../mysql/protocol/full-text.ts';
+import { QUERY_TIMEOUT } from '../../../mysql/sql/queryable.ts';
+import type { FullTextPort } from '../../tasks/tables/full-text.ts';
+import type { Pod } from '../pod.ts';
+
+/** "Starting XA crash recovery" */
+const CRASH_RECOVERY = "'MY-010229'";
+const RECOVERED_AT = `SELECT GREATEST(
+  (SELECT IFNULL(UNIX_TIMESTAMP(MAX(LOGGED)), 0) FROM performance_schema.error_log WHERE ERROR_CODE = ${CRASH_RECOVERY}),
+  (SELECT IFNULL(UNIX_TIMESTAMP(MAX(END_TIME)), 0) FROM performance_schema.clone_status))`;
+
+/** How the name of an index's first tablespace goes on after that of its database, as a pattern for LIKE. */
+const INDEX_SPACE = `/fts_${'_'.repeat(16)}_${'_'.repeat(16)}_index_1`;
+const MOST_TABLES = 5;
+
+/** In the format of src/mysql/protocol/full-text.ts. */
+const tablesUpTo = (lastSpace: number): string =>
+  `SELECT CONCAT(COUNT(*), ' ', SUBSTRING_INDEX(GROUP_CONCAT(db, '.', name ORDER BY db, name), ',', ${MOST_TABLES}))
+  FROM (SELECT DISTINCT HEX(TABLE_SCHEMA) AS db, HEX(TABLE_NAME) AS name FROM ${FULL_TEXT_INDEXES}) AS indexed
+  JOIN (SELECT DISTINCT HEX(LEFT(NAME, CHAR_LENGTH(NAME) - ${INDEX_SPACE.length})) AS db FROM information_schema.INNODB_TABLESPACES_BRIEF
+    WHERE NAME LIKE '%${INDEX_SPACE}' AND SPACE + 0 <= ${lastSpace}) AS recovered USING (db)`;
+
+export function fullTextPort({ server, folders }: Pod): FullTextPort {
+  const file = join(folders.data, RECOVERY_FILE);
+  const value = (query: string, signal: AbortSignal) =>
+    server.inSession(signal, (sql) => sql.value(query), QUERY_TIMEOUT);
+  return {
+    recoveredAt: async (signal) => Number(await value(RECOVERED_AT, signal)),
+    lastSpace: async (signal) => Number((await value(LAST_SPACE, signal)) ?? 0),
+    tablesUpTo: async (lastSpace, signal) =>
+      recoveredTables.read((await value(tablesUpTo(lastSpace), signal)) ?? ''),
+    noted: () => readFile(file, 'utf8').then(recovery.read, () => undefined),
+    note: (noted) => writeFile(file, recovery.write(noted)),
+  };
+}

@@ -1,0 +1,62 @@
+/** Publishes the tables whose full-text indexes have been through a crash or a clone of this member, until they are rebuilt. */
+import { compareVersions } from '../../../mysql/dialect.ts';
+import type { Recovery } from '../../../mysql/full-text/recovery.ts';
+import type { RecoveredTables } from '../../../mysql/protocol/full-text.ts';
+import { messageOf } from '../../../util/message-of.ts';
+import { Background } from '../background.ts';
+import { type Context, Disconnected, doubled, type Task } from '../task.ts';
+import type { TableFindings } from './findings.ts';
+
+export interface FullTextPort {
+  /** Seconds since the epoch of the last clone, or of a crash recovery at this start; 0 for neither. */
+  recoveredAt(signal: AbortSignal): Promise<number>;
+  lastSpace(signal: AbortSignal): Promise<number>;
+  /** Those with a full-text index, in the databases where one is no newer than this tablespace. Undefined: there are none. */
+  tablesUpTo(lastSpace: number, signal: AbortSignal): Promise<RecoveredTables | undefined>;
+  noted(): Promise<Recovery | undefined>;
+  note(recovery: Recovery): Promise<void>;
+}
+
+/** The first whose error log is a table. */
+const OLDEST_VERSION = '8.0.22';
+
+async function recoveredTables(
+  port: FullTextPort,
+  signal: AbortSignal,
+): Promise<RecoveredTables | undefined> {
+  const at = await port.recoveredAt(signal);
+  let noted = await port.noted();
+  if (at > (noted?.at ?? 0)) {
+    noted = { at, lastSpace: await port.lastSpace(signal) };
+    await port.note(noted);
+  }
+  if (!noted?.lastSpace) return undefined;
+  const found = await port.tablesUpTo(noted.lastSpace, signal);
+  // spares later starts the scan
+  if (!found) await port.note({ ...noted, lastSpace: 0 });
+  return found;
+}
+
+export function reportingFullText(context: Context, port: FullTextPort, findings: TableFindings): Task {
+  const check = new Background<RecoveredTables | undefined>();
+  let checked: { readonly connection: number; readonly scans: number } | undefined;
+  let [retryAt, backoff] = [0, context.repeat];
+
+  function take(now: number): void {
+    const result = check.take();
+    if (result?.ok) context.publish('recovered_full_text', result.value, true);
+    if (!result || result.ok) return;
+    if (!(result.error instanceof Disconnected))
+      context.log(`the full-text indexes are not checked: ${messageOf(result.error)}`);
+    [checked, retryAt, backoff] = [undefined, now + backoff, doubled(backoff)];
+  }
+
+  return ({ state, version, connection, now }) => {
+    if (state === 'DOWN' || check.isRunning || compareVersions(version, OLDEST_VERSION) < 0) return;
+    take(now);
+    const mayBeRebuilt = context.published('recovered_full_text') && findings.scans !== checked?.scans;
+    if (now < retryAt || (connection === checked?.connection && !mayBeRebuilt)) return;
+    checked = { connection, scans: findings.scans };
+    check.start((signal) => recoveredTables(port, signal));
+  };
+}

@@ -1,0 +1,60 @@
+import assert from 'node:assert/strict';
+import { existsSync } from 'node:fs';
+import { test } from 'node:test';
+import { BackupBench } from '../../../test/support/backup-job.ts';
+import { toHex } from '../../mysql/protocol/hex.ts';
+import { SHARED } from '../job/job.ts';
+import { layFullTextRebuild } from './full-text.ts';
+
+const listed = (name: string) =>
+  `${toHex('app')}.${toHex(name)}\n${name}\tCREATE TABLE \`${name}\` (\\n  \`a\` text,\\n  FULLTEXT KEY \`a\` (\`a\`)\\n) ENGINE=InnoDB\n`;
+const lay = (bench: BackupBench) =>
+  layFullTextRebuild({ volume: bench.path(''), config: bench.path('config') }, bench.job());
+const statementsIn = (bench: BackupBench) =>
+  Array.from(bench.read(SHARED.fullTextRebuild).matchAll(/x'(\w+)'/g), ([, hex = '']) =>
+    Buffer.from(hex, 'hex').toString(),
+  );
+
+test('data without a full-text index need no second server', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, '7\n');
+  lay(bench);
+  assert.equal(existsSync(bench.path(SHARED.fullTextRebuild)), false);
+});
+
+test('a table whose definition cannot be read keeps no other from its rebuild', async () => {
+  await using bench = await BackupBench.create();
+  const unreadable = `${toHex('app')}.${toHex('b')}\nERROR 1128 (HY000) at line 2: Function 'mecab' is not defined\n`;
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}${unreadable}${listed('c')}`);
+  lay(bench);
+  assert.deepEqual(
+    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) ADD/.exec(one)?.[1] ?? []),
+    ['`app`.`a`', '`app`.`c`'],
+  );
+});
+
+test("the token sizes of the backup win over the Mysql's own", async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  bench.write('config/my.cnf', '[mysqld]\nloose_ngram_token_size = "1"\nmax_connections = 9\n');
+  bench.write(`${SHARED.settings}/static.cnf`, 'partial_revokes = 1\nngram_token_size = 3\n');
+  lay(bench);
+  assert.deepEqual(bench.read(SHARED.fullTextSettings).match(/.*(token|max|partial).*/g), [
+    'loose_ngram_token_size = "1"',
+    'ngram_token_size = 3',
+  ]);
+});
+
+test('a rebuild that has ended one run does not end the next, and the status will name its tables', async () => {
+  await using bench = await BackupBench.create();
+  bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
+  lay(bench);
+  bench.write('copy/full-text-recovery', '');
+  lay(bench);
+  assert.equal(bench.read(SHARED.fullTextRebuild), '');
+  assert.deepEqual(JSON.parse(bench.read('copy/full-text-recovery')), {
+    at: bench.now.getTime() / 1_000,
+    lastSpace: 7,
+  });
+  assert.match(bench.said.join(), /goes without it/);
+});

@@ -1,0 +1,25 @@
+/** Names the tables in which searches may miss rows, as the agents report them (src/agent/tasks/tables/full-text.ts). */
+import { isFollower } from '../../api/mysql.ts';
+import { readValue } from '../../mysql/protocol/values.ts';
+import { shownTable } from '../../mysql/sql/catalog.ts';
+import { andMore } from '../../util/and-more.ts';
+import type { Facts } from '../facts/facts.ts';
+import { names } from './sentences.ts';
+
+const MOST_NAMED = 5;
+
+export function fullTextWarnings({ name, members, observed }: Facts): readonly string[] {
+  const found = members.flatMap((member) => {
+    const recovered = readValue(member.answer?.agent, 'recovered_full_text');
+    return recovered ? [{ ...member, ...recovered }] : [];
+  });
+  if (found.length === 0) return [];
+  const tables = [...new Set(found.flatMap((one) => one.tables.map(shownTable)))].sort();
+  const total = Math.max(tables.length, ...found.map(({ count }) => count));
+  const where = isFollower(observed.mysql)
+    ? 'Rebuild the indexes on the source, or after the promotion with'
+    : 'To rebuild the indexes:';
+  return [
+    `After a crash or a clone, full-text searches on ${names(found)} may miss rows of ${andMore(tables.slice(0, MOST_NAMED), total)}. ${where} kubectl mysql rebuild-full-text ${name}.`,
+  ];
+}

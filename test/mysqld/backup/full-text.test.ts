@@ -1,0 +1,145 @@
+/** Full-text searches after a restore, a crash and a clone, with the whole operator. Each test goes on from the one before it. */
+import assert from 'node:assert/strict';
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { quoteName } from '../../../src/mysql/sql/quote.ts';
+import { eventually } from '../../support/eventually.ts';
+import { temporaryFolder } from '../../support/folder.ts';
+import { exits } from '../../support/plugin.ts';
+import { connectAs } from '../support/pod.ts';
+import { noSite, Site } from '../support/site.ts';
+
+const store = { bucket: 'backups', credentialsSecret: 's3' };
+/** The smallest cache, which is soon written to the disk. */
+const config = { innodb_ft_cache_size: '1600000', innodb_ft_min_token_size: '2' };
+const ODD = `${quoteName('shöp-1')}.${quoteName("it's `\\\nx")}`;
+const TABLES = ['app.posts', ODD];
+const INNODB_NAMES = ['app/posts', 'sh@1ip@002d1/it@0027s@0020@0060@005c@000ax'];
+const QUIET = /^(?!.*full-text)/;
+
+const SCHEMA = [
+  'CREATE DATABASE app',
+  'CREATE DATABASE `shöp-1`',
+  // the stored hour shows whether a rebuild has computed it again, in another time zone
+  `CREATE TABLE app.posts (id INT PRIMARY KEY, body TEXT, at TIMESTAMP DEFAULT '2026-07-01 12:00', hour INT AS (HOUR(at)) STORED,
+    FULLTEXT words (body) COMMENT 'it''s \\\\', FULLTEXT letters (body, title) WITH PARSER ngram INVISIBLE, title TEXT)`,
+  'CREATE TABLE app.stopwords (value VARCHAR(30) PRIMARY KEY)',
+  "INSERT INTO app.stopwords VALUES ('banana')",
+  "SET innodb_ft_user_stopword_table = 'app/stopwords'",
+  `CREATE TABLE ${ODD} (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))`,
+];
+const insert = (table: string, id: number) =>
+  `INSERT INTO ${table} (id, body) VALUES (${id}, 'about red apple banana ox')`;
+
+describe('a full-text search', { skip: noSite }, () => {
+  const stack = new AsyncDisposableStack();
+  let site: Site;
+  let definitions: unknown;
+
+  /** For each table, the rows with a word, with a default stopword, with one of its own, and with a short word. */
+  async function found(name: string, port?: number): Promise<unknown[][]> {
+    const counts = (table: string) =>
+      ['apple', 'about', 'banana', 'ox'].map(
+        (word) =>
+          `(SELECT COUNT(*) FROM ${table} WHERE MATCH (body) AGAINST ('${word}' IN BOOLEAN MODE)) AS ${word}`,
+      );
+    const rows = await site.sql(
+      name,
+      [TABLES.map((table) => `SELECT ${counts(table)}`).join(' UNION ALL ')],
+      port,
+    );
+    return rows.map(Object.values);
+  }
+  const each = (rows: number) => [
+    [rows, 0, rows, rows],
+    [rows, rows, 0, rows],
+  ];
+  const definitionsOf = (name: string) =>
+    Promise.all(
+      [...TABLES.map((table) => `SHOW CREATE TABLE ${table}`), 'SELECT DISTINCT hour FROM app.posts'].map(
+        (query) => site.sql(name, [query]),
+      ),
+    );
+
+  /** Commits a row only when later ones are in the index on the disk. */
+  async function commitLate(): Promise<void> {
+    const password = await site.secret('db-credentials', 'root-password');
+    const late = await connectAs('root', password, await site.port('db'));
+    const zone = "SET time_zone = '+05:00'";
+    for (const statement of [zone, 'BEGIN', ...TABLES.map((table) => insert(table, 1))])
+      await late.query(statement);
+    for (const table of TABLES)
+      await site.sql('db', [
+        zone,
+        insert(table, 2),
+        `INSERT INTO ${table} (id, body) WITH RECURSIVE n (i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 900)
+          SELECT i, CONCAT_WS(' ', SHA2(i, 256), SHA2(-i, 256), SHA2(i, 224)) FROM n`,
+      ]);
+    for (const name of INNODB_NAMES)
+      await eventually('the index is on the disk', 60, async () => {
+        const synced = await site.sql('db', [
+          `SET GLOBAL innodb_ft_aux_table = '${name}'`,
+          "SELECT 1 FROM information_schema.INNODB_FT_CONFIG WHERE `KEY` = 'synced_doc_id' AND VALUE > 2",
+        ]);
+        return synced.length > 0;
+      });
+    await late.query('COMMIT');
+    late.destroy();
+  }
+
+  before(async () => {
+    const buckets = stack.use(temporaryFolder()).path;
+    await mkdir(join(buckets, store.bucket));
+    site = stack.use(await Site.create('--buckets', buckets));
+    await site.setSecret('s3', { AWS_ACCESS_KEY_ID: 'me', AWS_SECRET_ACCESS_KEY: 'secret' });
+    await site.apply('db', { size: 1, config });
+    await site.until('db', 'Healthy');
+    await site.sql('db', SCHEMA);
+    await commitLate();
+    definitions = await definitionsOf('db');
+    assert.deepEqual(await found('db'), each(2));
+    await site.patch('db', { backup: { store } });
+    await eventually(
+      'there is a backup',
+      180,
+      async () => conditionOf((await site.mysql('db')).status, 'Protected')?.status === 'True',
+    );
+  });
+  after(() => stack.disposeAsync());
+
+  test('misses a row after a crash, and the status names the tables until one command has repaired them', async () => {
+    await site.until('db', 'Healthy', QUIET);
+    process.kill(await site.pidAt('db', await site.port('db')), 'SIGKILL');
+    await site.until(
+      'db',
+      'Healthy',
+      /searches on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts\. .*rebuild-full-text db/,
+    );
+    assert.deepEqual(await found('db'), each(1));
+    await exits(0, site.plugin('rebuild-full-text', 'db', '--database', 'app'), /indexes of 1 table\./);
+    await site.until('db', 'Healthy', /may miss rows of `shöp-1`[^,]*$/);
+    await exits(0, site.plugin('rebuild-full-text', 'db'), /indexes of 2 tables\./);
+    await site.until('db', 'Healthy', QUIET);
+    assert.deepEqual(await found('db'), each(2));
+    assert.deepEqual(await definitionsOf('db'), definitions);
+  });
+
+  test('finds all rows after a restore', async () => {
+    const backup = (await site.mysql('db')).status?.backup?.lastSuccessfulBackup?.name ?? assert.fail();
+    await site.apply('copy', { size: 1, config, restore: { name: 'db', store, backup } });
+    await site.remove('db');
+    await site.until('copy', 'Healthy', /./, 180);
+    assert.deepEqual(await found('copy'), each(2));
+    assert.deepEqual(await definitionsOf('copy'), definitions);
+  });
+
+  test('is in doubt only on a member that was cloned, and the repair keeps its stopwords', async () => {
+    await site.patch('copy', { size: 2 });
+    await site.until('copy', 'Healthy', /searches on copy-1 may miss rows/, 180);
+    await exits(0, site.plugin('rebuild-full-text', 'copy'), /indexes of 2 tables\./);
+    await site.until('copy', 'Healthy', QUIET);
+    for (const port of await site.members('copy')) assert.deepEqual(await found('copy', port), each(2));
+  });
+});
