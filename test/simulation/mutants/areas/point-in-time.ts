@@ -87,6 +87,22 @@ export const pointInTime: readonly Guard[] = [
     killers: ['test/mysqld/backup/replay.test.ts'],
   },
   {
+    name: 'full-text-rebuilt',
+    against: 'searches miss rows after a restore',
+    file: 'src/backup/restore/full-text.ts',
+    find: 'scriptFor(tables))',
+    replace: "'')",
+    killers: ['test/mysqld/backup/full-text.test.ts'],
+  },
+  {
+    name: 'full-text-stopwords',
+    against: "a secondary rebuilds an index without its table's stopwords",
+    file: 'src/plugin/full-text.ts',
+    find: 'for (const member of [primary, ...secondaries]) await run',
+    replace: 'for (const member of [primary]) await run',
+    killers: ['test/mysqld/backup/full-text.test.ts'],
+  },
+  {
     name: 'recorded-variables',
     against: 'a bucket chooses the options of the server that replays its log',
     file: 'src/backup/restore/lay-settings.ts',
