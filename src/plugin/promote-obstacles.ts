@@ -77,7 +77,7 @@ export function obstacleInComparison(mysql: Mysql, typed: Typed): string | undef
   return [
     `The promotion of ${name} is held.`,
     ...findingLines(comparison),
-    'What you cure is compared again, and the promotion then goes on by itself. To accept all of this:',
+    'Once fixed, these are compared again, and the promotion goes on by itself. To accept all of this:',
     accepting(comparison.id),
     ...(mysql.spec.follow?.writersStoppedSeconds ? [BEFORE_WRITERS_START] : []),
   ].join('\n');

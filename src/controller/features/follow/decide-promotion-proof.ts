@@ -10,7 +10,7 @@ const TO_SKIP = `To promote without a comparison, annotate with ${ANNOTATION.acc
 
 /** The remedy comes first, as an Event is cut short. */
 export const whyHeld = (comparison: ReportedComparison): string =>
-  `The promotion is held. Cure what status.follow.comparison describes, and it is compared again by itself; or accept it with the annotation ${ANNOTATION.acceptDifferences}: ${comparison.id}.${findingsIn(comparison)}`;
+  `The promotion is held. Fix what status.follow.comparison describes, and it is compared again by itself; or accept it with the annotation ${ANNOTATION.acceptDifferences}: ${comparison.id}.${findingsIn(comparison)}`;
 
 /** The user has accepted it, and the agent has yet to learn that. */
 export const isBeingAccepted = ({ id }: ReportedComparison, mysql: Mysql): boolean =>
