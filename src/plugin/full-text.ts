@@ -1,51 +1,55 @@
 /** `kubectl mysql rebuild-full-text`: builds the full-text indexes anew on the primary, and through replication on all members. */
 import { isFollower, type Mysql } from '../api/mysql.ts';
 import { FULL_TEXT_INDEXES } from '../mysql/full-text/listing.ts';
-import { REBUILD_SESSION, rebuildOf } from '../mysql/full-text/rebuild.ts';
+import { needsRebuild, obstacleTo, REBUILD_SESSION, rebuildStatements } from '../mysql/full-text/rebuild.ts';
+import {
+  READ_STOPWORDS,
+  SERVER_STOPWORDS,
+  type Stopwords,
+  stopwordsIn,
+} from '../mysql/full-text/stopwords.ts';
 import { fromHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { prepared } from '../mysql/sql/client-text.ts';
 import { QUERY_TIMEOUT, type Rows } from '../mysql/sql/queryable.ts';
+import { quoteBytes } from '../mysql/sql/quote.ts';
 import { messageOf } from '../util/message-of.ts';
 import { CommandError, type Kubectl } from './client/kubectl.ts';
 import { counted, withProgress } from './client/progress.ts';
 import { ReopeningSession } from './client/reopening-session.ts';
 import { primaryOf } from './client/sql-session.ts';
 
-/** Seconds. While a change waits for an open transaction, all other statements on its table wait too. */
+/** Seconds. While a rebuild waits for an open transaction, all other statements on its table wait too. */
 const LOCK_WAIT_SECONDS = 10;
 const SESSION = `${REBUILD_SESSION}, lock_wait_timeout = ${LOCK_WAIT_SECONDS}`;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
+const OWN_STOPWORDS =
+  'has stopwords of its own, which the secondaries would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE';
 
-function secondariesOf(mysql: Mysql): string[] {
-  const { metadata, status: { members = [], primary } = {} } = mysql;
-  if (isFollower(mysql))
-    throw new CommandError(
-      `${metadata.name} follows a source, and takes no writes: rebuild the indexes there, or promote it first`,
-    );
-  const absent = members.find(({ state }) => state !== 'ONLINE');
-  if (absent)
-    throw new CommandError(`${absent.name} is ${absent.state}: try again when all members are ONLINE`);
-  return members.map(({ name }) => name).filter((name) => name !== primary);
-}
-
-async function run(db: ReopeningSession, statement: string): Promise<Rows> {
-  let rows: Rows = [];
-  for (const part of prepared(statement)) rows = await db.query(part);
+/** Resolves with the rows of all. */
+async function run(db: ReopeningSession, ...statements: readonly string[]): Promise<Rows> {
+  const rows = [];
+  for (const statement of statements) rows.push(...(await db.query(statement)));
   return rows;
 }
 
-/** False: it is not of InnoDB. */
+const differs = (own: Stopwords, server: Stopwords): boolean =>
+  own.isOn !== server.isOn || (own.isOn && own.list !== '' && own.list !== server.list);
+
+/** `ofAppliers`: undefined without secondaries. Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */
 async function rebuild(
+  db: ReopeningSession,
   table: TableName,
-  primary: ReopeningSession,
-  secondaries: readonly ReopeningSession[],
+  ofAppliers: Stopwords | undefined,
 ): Promise<boolean> {
-  const [[, definition] = []] = await run(primary, `SHOW CREATE TABLE ${quoteTable(table)}`);
-  const steps = rebuildOf(table, definition ?? '');
-  if (!steps) return false;
-  for (const member of [primary, ...secondaries]) await run(member, steps.search);
-  for (const change of steps.changes) await run(primary, change);
+  const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
+  if (!needsRebuild(definition)) return false;
+  const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
+  const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
+  const obstacle = obstacleTo(definition, stopwords);
+  if (obstacle || !stopwords) throw new CommandError(`it ${obstacle}`);
+  if (ofAppliers && differs(stopwords, ofAppliers)) throw new CommandError(`it ${OWN_STOPWORDS}`);
+  await run(db, ...rebuildStatements(table, stopwords).flatMap(prepared));
   return true;
 }
 
@@ -60,18 +64,24 @@ async function tablesOn(db: ReopeningSession, database: string | undefined): Pro
 
 /** Resolves with the report for the user. */
 export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?: string): Promise<string> {
-  const open = (pod: string) => new ReopeningSession(kubectl, pod, (db) => db.query(SESSION, QUERY_TIMEOUT));
-  const [secondaries, primary] = [secondariesOf(mysql).map(open), open(primaryOf(kubectl, mysql))];
+  if (isFollower(mysql))
+    throw new CommandError(
+      `${mysql.metadata.name} follows a source, and takes no writes: rebuild the indexes there, or promote it first`,
+    );
+  const db = new ReopeningSession(kubectl, primaryOf(kubectl, mysql), (own) =>
+    own.query(SESSION, QUERY_TIMEOUT),
+  );
   let [rebuilt, failed] = [0, 0];
   try {
-    const tables = await tablesOn(primary, database);
+    const tables = await tablesOn(db, database);
+    const ofAppliers = mysql.spec.size > 1 ? stopwordsIn(`${await db.query(SERVER_STOPWORDS)}`) : undefined;
     for (const [index, table] of tables.entries()) {
       const progress = `Rebuilding ${shownTable(table)} (${index + 1} of ${tables.length}). Writes to it wait meanwhile`;
       try {
         if (
           await withProgress(
             () => progress,
-            () => rebuild(table, primary, secondaries),
+            () => rebuild(db, table, ofAppliers),
           )
         )
           rebuilt += 1;
@@ -81,9 +91,9 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
       }
     }
   } finally {
-    await Promise.all([primary, ...secondaries].map((db) => db.close()));
+    await db.close();
   }
-  const done = `Rebuilt the full-text indexes of ${counted(rebuilt, 'table')}.`;
-  if (failed > 0) throw new CommandError(`${done} For the ${failed} that failed, run the command again`);
-  return done;
+  const done = `Rebuilt the full-text indexes of ${counted(rebuilt, 'table')}`;
+  if (failed > 0) throw new CommandError(`${done}, and left ${failed}.`);
+  return `${done}.`;
 }

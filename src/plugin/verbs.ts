@@ -384,7 +384,7 @@ export const VERBS: Readonly<Record<string, Verb>> = {
   },
   'rebuild-full-text': {
     usage: 'rebuild-full-text NAME [--database DB]',
-    does: 'builds the full-text indexes anew; writes to each table wait meanwhile',
+    does: 'rebuilds the tables with full-text indexes; writes to each wait meanwhile',
     needs: 'get mysqls; create pods/exec; to wake one, patch mysqls',
     run: fullText,
   },

@@ -38,6 +38,8 @@ export const SHARED = {
   fullTextTables: 'job/full-text.tables',
   fullTextRebuild: 'job/full-text.sql',
   fullTextSettings: 'job/full-text.cnf',
+  /** How many runs have begun that rebuild. */
+  fullTextAttempts: 'job/full-text.attempts',
   /** adopt.sh leaves this file in the data directory that it has put in place. The second name is that of earlier releases. */
   restored: ['data/restore-done', 'data/restored'],
 } as const;

@@ -1,8 +1,13 @@
 /** Lays the rebuild of a restore's full-text indexes on the volume, between the two runs of adopt.sh. A backup is a clone, so they may lack rows. */
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Listing, listingIn } from '../../mysql/full-text/listing.ts';
-import { REBUILD_SESSION, rebuildOf } from '../../mysql/full-text/rebuild.ts';
+import { type ListedTable, listingIn } from '../../mysql/full-text/listing.ts';
+import {
+  needsRebuild,
+  obstacleTo,
+  REBUILD_SESSION,
+  rebuildStatements,
+} from '../../mysql/full-text/rebuild.ts';
 import { RECOVERY_FILE, recovery } from '../../mysql/full-text/recovery.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
 import { prepared } from '../../mysql/sql/client-text.ts';
@@ -16,6 +21,8 @@ export interface Places {
 }
 
 const TOKEN_SIZES = /^(?:loose[_-])?(?:innodb_ft_m(?:in|ax)|ngram)_token_size\b.*/gm;
+/** One may end by an eviction. After two, the rebuild is the likely cause, and must not prevent the restore. */
+const MOST_ATTEMPTS = 2;
 
 const textIn = (path: string): string => (existsSync(path) ? readFileSync(path, 'utf8') : '');
 
@@ -24,31 +31,41 @@ export function layFullTextRebuild(
   { clock, say }: Pick<Job, 'clock' | 'say'>,
 ): void {
   const at = (path: string) => join(volume, path);
+  rmSync(at(SHARED.fullTextRebuild), { force: true });
   const { lastSpace, tables } = listingIn(textIn(at(SHARED.fullTextTables)));
   if (tables.length === 0 || !existsSync(at(SHARED.copy))) return;
   // by this, the status names what has not been rebuilt in the end
   const noted = recovery.write({ at: clock().getTime() / 1_000, lastSpace });
   writeFileSync(join(at(SHARED.copy), RECOVERY_FILE), noted);
-  if (existsSync(at(SHARED.fullTextRebuild))) {
-    say('an earlier run has ended in the rebuild of the full-text indexes, so this one goes without it');
-    writeFileSync(at(SHARED.fullTextRebuild), '');
+  const attempts = Number(textIn(at(SHARED.fullTextAttempts)));
+  if (attempts >= MOST_ATTEMPTS) {
+    say(`${attempts} runs have ended in the rebuild of the full-text indexes, so this one goes without it`);
     return;
   }
+  writeFileSync(at(SHARED.fullTextAttempts), `${attempts + 1}`);
   // the later ones win: an index keeps the words that it had
   const settings = [join(config, 'my.cnf'), join(at(SHARED.settings), 'static.cnf')].flatMap(
     (file) => textIn(file).match(TOKEN_SIZES) ?? [],
   );
-  // the words are sorted there, and the node's disk may be too small
-  writeFileSync(at(SHARED.fullTextSettings), [...settings, `tmpdir = ${at('job')}`, ''].join('\n'));
-  writeFileSync(at(SHARED.fullTextRebuild), scriptFor(tables));
+  writeFileSync(at(SHARED.fullTextSettings), `${settings.join('\n')}\n`);
+  writeFileSync(
+    at(SHARED.fullTextRebuild),
+    scriptFor(tables.filter(({ definition }) => needsRebuild(definition))),
+  );
 }
 
-function scriptFor(tables: Listing['tables']): string {
+const printing = (line: string): string => `SELECT ${quoteBytes(line)}`;
+
+function scriptFor(tables: readonly ListedTable[]): string {
   const statements = tables.flatMap((table, index) => {
-    const rebuild = rebuildOf(table, table.definition);
-    if (!rebuild) return [];
-    const progress = `rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`;
-    return [`SELECT ${quoteBytes(progress)}`, ...[rebuild.search, ...rebuild.changes].flatMap(prepared)];
+    const { definition, stopwords } = table;
+    const obstacle = obstacleTo(definition, stopwords);
+    if (obstacle || !stopwords) return printing(`${shownTable(table)} ${obstacle}`);
+    return [
+      printing(`rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`),
+      ...rebuildStatements(table, stopwords).flatMap(prepared),
+    ];
   });
-  return ['SET GLOBAL super_read_only = OFF', REBUILD_SESSION, ...statements, ''].join(';\n');
+  const server = 'SET GLOBAL super_read_only = OFF, GLOBAL innodb_ft_server_stopword_table = NULL';
+  return [server, REBUILD_SESSION, ...statements, ''].join(';\n');
 }

@@ -51,8 +51,10 @@ export function runOf(pod: Live<Pod>): Run | undefined {
     state?.terminated && !isSidecar(name) ? [{ name, ...state.terminated }] : [],
   );
   if (status.phase === 'Succeeded') {
-    // the private server beside a last step says nothing
-    const last = ends.findLast(({ name }) => name !== JOB_SERVER_CONTAINER);
+    // the private server beside a last step says nothing, and the scripts of an earlier release end a restore in an earlier step
+    const last = ends.findLast(
+      ({ name, message }) => name !== JOB_SERVER_CONTAINER && (message || job !== 'restore'),
+    );
     const outcome = parseTerminationMessage(last?.message ?? '');
     if (outcome || job === 'restore') return outcome && { ...run, outcome };
     return failure('it exited without a termination message');

@@ -1,35 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { rebuildOf } from './rebuild.ts';
+import { needsRebuild, obstacleTo } from './rebuild.ts';
 
-const changesOf = (engine: string, ...keys: string[]) =>
-  rebuildOf(
-    { schema: 'app', name: 't' },
-    `CREATE TABLE \`t\` (\n${['`a` text', ...keys].map((item) => `  ${item}`).join(',\n')}\n) ENGINE=${engine} COMMENT=' ENGINE=InnoDB'`,
-  )?.changes.map((change) => /^ALTER TABLE `app`\.`t` (.*), ALGORITHM = INPLACE$/s.exec(change)?.[1]);
+const DEFAULT_LIST = { isOn: true, list: '' };
+const table = (engine: string, ...columns: string[]) =>
+  `CREATE TABLE \`t\` (\n${['`at` timestamp NULL', ...columns].map((item) => `  ${item}`).join(',\n')}\n) ENGINE=${engine} COMMENT=' ENGINE=InnoDB'`;
+const isHeld = (...columns: string[]) => obstacleTo(table('InnoDB', ...columns), DEFAULT_LIST) !== undefined;
 
-test('an index keeps all of its definition, and is dropped only in exchange for the new one', () => {
-  assert.deepEqual(
-    changesOf('InnoDB', "FULLTEXT KEY `a) ``b` (`a`,`),\n`) /*!50100 WITH PARSER `ngram` */  COMMENT 'x,'"),
-    [
-      "ADD FULLTEXT `mysql_operator_rebuild` (`a`,`),\n`) /*!50100 WITH PARSER `ngram` */  COMMENT 'x,'",
-      'DROP INDEX `a) ``b`, RENAME INDEX `mysql_operator_rebuild` TO `a) ``b`',
-    ],
+test('a table is left alone if a stored column could get other values in another time zone', () => {
+  assert.ok(isHeld('`h` int GENERATED ALWAYS AS (hour(`at`)) STORED'));
+  assert.ok(isHeld('`d` date GENERATED ALWAYS AS (from_unixtime(`n`)) STORED'));
+  assert.ok(isHeld('`s` timestamp GENERATED ALWAYS AS (`d`) STORED NULL'));
+  assert.ok(
+    isHeld('`v` int GENERATED ALWAYS AS (hour(`at`)) VIRTUAL', '`s` int GENERATED ALWAYS AS (`v`) STORED'),
   );
+  assert.ok(!isHeld('`v` int GENERATED ALWAYS AS (hour(`at`)) VIRTUAL'));
+  assert.ok(!isHeld("`s` text GENERATED ALWAYS AS (json_extract(`doc`,_utf8mb4'$.title')) STORED"));
 });
 
-test('what an interrupted rebuild has left is dropped first', () => {
-  assert.deepEqual(
-    changesOf('InnoDB', 'FULLTEXT KEY `a` (`a`)', 'FULLTEXT KEY `mysql_operator_rebuild` (`a`)'),
-    [
-      'DROP INDEX `mysql_operator_rebuild`',
-      'ADD FULLTEXT `mysql_operator_rebuild` (`a`)',
-      'DROP INDEX `a`, RENAME INDEX `mysql_operator_rebuild` TO `a`',
-    ],
-  );
-});
-
-test('other indexes and other engines are left alone', () => {
-  assert.equal(changesOf('InnoDB', "KEY `a` (`a`(9)) COMMENT 'FULLTEXT KEY `a` (`a`)'"), undefined);
-  assert.equal(changesOf('MyISAM', 'FULLTEXT KEY `a` (`a`)'), undefined);
+test('so is one whose stopwords are unknown, or of another engine', () => {
+  assert.match(obstacleTo(table('InnoDB'), undefined) ?? '', /stopwords that cannot be read/);
+  assert.deepEqual([needsRebuild(table('InnoDB')), needsRebuild(table('MyISAM'))], [true, false]);
 });

@@ -1,42 +1,30 @@
 /**
- * How the full-text indexes of a table are built anew. Each is added under a spare name, and then takes the place of the old one. OPTIMIZE TABLE
- * would also compute stored columns again, and replace the table's stopwords by those of the session.
+ * How the full-text indexes of a table are built anew: with the whole table, in one statement. An index that is added beside the old one would
+ * share its list of deleted rows, and hide the new rows that get their ids.
  */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
-import { fullTextKeysOf } from '../sql/create-table.ts';
-import { quoteName } from '../sql/quote.ts';
+import { engineOf, storesLocalTimes } from '../sql/create-table.ts';
+import { quoteBytes } from '../sql/quote.ts';
+import type { Stopwords } from './stopwords.ts';
 
-/** For each session that runs a part of a rebuild. The table may be one that a strict session could not have made. */
-export const REBUILD_SESSION =
-  "SET sql_mode = '', innodb_strict_mode = OFF, optimizer_switch = 'use_invisible_indexes=on'";
+/** The table may have rows that a strict session would refuse. */
+export const REBUILD_SESSION = "SET sql_mode = '', innodb_strict_mode = OFF, foreign_key_checks = OFF";
 
-const SPARE = quoteName('mysql_operator_rebuild');
+/** `definition`: of SHOW CREATE TABLE. The indexes of other engines have no such faults. */
+export const needsRebuild = (definition: string): boolean => engineOf(definition) === 'InnoDB';
 
-export interface Rebuild {
-  /** To run first on each server that will build the indexes. It loads the table's stopwords, which a new index would otherwise hold. */
-  readonly search: string;
-  /** Searches work between any two of them. */
-  readonly changes: readonly string[];
+/** Why a rebuild might change more than the indexes. It follows the table's name in a sentence. */
+export function obstacleTo(definition: string, stopwords: Stopwords | undefined): string | undefined {
+  if (storesLocalTimes(definition))
+    return 'has a stored column that may depend on the time zone: run OPTIMIZE TABLE in the zone of its writers';
+  return stopwords
+    ? undefined
+    : 'has stopwords that cannot be read: run OPTIMIZE TABLE, which takes those of its session';
 }
 
-/** `definition`: of SHOW CREATE TABLE. Undefined: the table has no full-text index of InnoDB. */
-export function rebuildOf(name: TableName, definition: string): Rebuild | undefined {
-  const table = quoteTable(name);
-  const all = fullTextKeysOf(definition);
-  const [first] = all;
-  if (!first) return undefined;
-  const changes = [
-    // of a rebuild that was cut short
-    ...(all.some((key) => key.name === SPARE) ? [`DROP INDEX ${SPARE}`] : []),
-    ...all
-      .filter((key) => key.name !== SPARE)
-      .flatMap((key) => [
-        `ADD FULLTEXT ${SPARE} ${key.columns}${key.options}`,
-        `DROP INDEX ${key.name}, RENAME INDEX ${SPARE} TO ${key.name}`,
-      ]),
-  ];
-  return {
-    search: `DO (SELECT 1 FROM ${table} WHERE MATCH ${first.columns} AGAINST ('mysql_operator') LIMIT 1)`,
-    changes: changes.map((change) => `ALTER TABLE ${table} ${change}, ALGORITHM = INPLACE`),
-  };
-}
+/** The new indexes get the stopwords of the session. */
+export const rebuildStatements = (table: TableName, { isOn, list }: Stopwords): string[] => [
+  `SET innodb_ft_enable_stopword = ${Number(isOn)}, innodb_ft_user_stopword_table = NULL`,
+  ...(list ? [`SET innodb_ft_user_stopword_table = _utf8mb4 ${quoteBytes(list)}`] : []),
+  `ALTER TABLE ${quoteTable(table)} FORCE`,
+];

@@ -8,10 +8,10 @@ type Bytes = string;
 /** A name or a text may hold a line break. */
 const LINE = new RegExp(String.raw`(?:${NAME}|${QUOTED_TEXT}|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
-const FULL_TEXT_KEY = new RegExp(String.raw`^FULLTEXT KEY (${NAME}) (\((?:${NAME}|,)+\))(.*)$`, 's');
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
 const UNNAMED_DEFAULT = new RegExp(String.raw`^(${NAME}) (?:enum|set)\(.*\?.*\).* DEFAULT 0x`, 's');
+const TIMESTAMP_COLUMN = new RegExp(`^(${NAME}) timestamp\\b`);
 const ENGINE = / ENGINE=(\w+)/;
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
 const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
@@ -32,6 +32,18 @@ export const withoutCounter = (statement: Bytes): Bytes =>
 /** The quoted name of its general tablespace. */
 export const tablespaceOf = (statement: Bytes): Bytes | undefined =>
   TABLESPACE.exec(optionsOf(statement))?.[1];
+
+export const engineOf = (statement: Bytes): string | undefined => ENGINE.exec(optionsOf(statement))?.[1];
+
+/** Whether the value of a stored generated column may depend on the session's time zone, also by way of a virtual one. */
+export function storesLocalTimes(statement: Bytes): boolean {
+  const items = itemsOf(statement);
+  const generated = items.filter((item) => item.includes(' GENERATED ALWAYS AS ('));
+  const timestamps = items.flatMap((item) => TIMESTAMP_COLUMN.exec(item)?.[1] ?? []);
+  const isLocal = (item: Bytes) =>
+    /unix_?time|convert_tz/.test(item) || timestamps.some((name) => item.includes(name));
+  return generated.some((item) => item.includes(') STORED')) && generated.some(isLocal);
+}
 
 export const hasFullText = (statement: Bytes): boolean =>
   itemsOf(statement).some((item) => item.startsWith('FULLTEXT '));
@@ -56,24 +68,6 @@ export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean }
     const [, kind, name] = KEY.exec(definition) ?? [];
     return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
   });
-
-export interface FullTextKey {
-  /** Quoted. */
-  readonly name: Bytes;
-  /** In parentheses. */
-  readonly columns: Bytes;
-  /** All that follows them. */
-  readonly options: Bytes;
-}
-
-/** None for a table of another engine than InnoDB. */
-export const fullTextKeysOf = (statement: Bytes): FullTextKey[] =>
-  ENGINE.exec(optionsOf(statement))?.[1] === 'InnoDB'
-    ? itemsOf(statement).flatMap((definition) => {
-        const [, name, columns = '', options = ''] = FULL_TEXT_KEY.exec(definition) ?? [];
-        return name ? [{ name, columns, options }] : [];
-      })
-    : [];
 
 export const foreignKeysOf = (statement: Bytes): Item[] =>
   itemsOf(statement).flatMap((definition) => {

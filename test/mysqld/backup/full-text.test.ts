@@ -22,9 +22,13 @@ const QUIET = /^(?!.*full-text)/;
 const SCHEMA = [
   'CREATE DATABASE app',
   'CREATE DATABASE `shöp-1`',
-  // the stored hour shows whether a rebuild has computed it again, in another time zone
-  `CREATE TABLE app.posts (id INT PRIMARY KEY, body TEXT, at TIMESTAMP DEFAULT '2026-07-01 12:00', hour INT AS (HOUR(at)) STORED,
-    FULLTEXT words (body) COMMENT 'it''s \\\\', FULLTEXT letters (body, title) WITH PARSER ngram INVISIBLE, title TEXT)`,
+  `CREATE TABLE app.posts (id INT PRIMARY KEY, body TEXT, title TEXT, at TIMESTAMP DEFAULT '2026-07-01 12:00', size INT AS (LENGTH(body)) STORED,
+    FULLTEXT words (body) COMMENT 'it''s \\\\', FULLTEXT letters (body, title) WITH PARSER ngram)`,
+  // a rebuild would compute the hour again, in another time zone
+  'CREATE DATABASE zoned',
+  'CREATE TABLE zoned.t (id INT PRIMARY KEY, body TEXT, at TIMESTAMP, hour INT AS (HOUR(at)) STORED, FULLTEXT (body))',
+  "SET time_zone = '+05:00'",
+  "INSERT INTO zoned.t (id, at) VALUES (1, '2026-07-01 12:00')",
   'CREATE TABLE app.stopwords (value VARCHAR(30) PRIMARY KEY)',
   "INSERT INTO app.stopwords VALUES ('banana')",
   "SET innodb_ft_user_stopword_table = 'app/stopwords'",
@@ -58,8 +62,8 @@ describe('a full-text search', { skip: noSite }, () => {
   ];
   const definitionsOf = (name: string) =>
     Promise.all(
-      [...TABLES.map((table) => `SHOW CREATE TABLE ${table}`), 'SELECT DISTINCT hour FROM app.posts'].map(
-        (query) => site.sql(name, [query]),
+      [...TABLES.map((table) => `SHOW CREATE TABLE ${table}`), 'SELECT hour FROM zoned.t'].map((query) =>
+        site.sql(name, [query]),
       ),
     );
 
@@ -67,12 +71,10 @@ describe('a full-text search', { skip: noSite }, () => {
   async function commitLate(): Promise<void> {
     const password = await site.secret('db-credentials', 'root-password');
     const late = await connectAs('root', password, await site.port('db'));
-    const zone = "SET time_zone = '+05:00'";
-    for (const statement of [zone, 'BEGIN', ...TABLES.map((table) => insert(table, 1))])
+    for (const statement of ['BEGIN', ...TABLES.map((table) => insert(table, 1))])
       await late.query(statement);
     for (const table of TABLES)
       await site.sql('db', [
-        zone,
         insert(table, 2),
         `INSERT INTO ${table} (id, body) WITH RECURSIVE n (i) AS (SELECT 3 UNION ALL SELECT i + 1 FROM n WHERE i < 900)
           SELECT i, CONCAT_WS(' ', SHA2(i, 256), SHA2(-i, 256), SHA2(i, 224)) FROM n`,
@@ -87,6 +89,11 @@ describe('a full-text search', { skip: noSite }, () => {
       });
     await late.query('COMMIT');
     late.destroy();
+    // after a crash, new rows get the numbers of the last ones that were deleted
+    await site.sql(
+      'db',
+      TABLES.map((table) => `DELETE FROM ${table} WHERE id > 800`),
+    );
   }
 
   before(async () => {
@@ -109,37 +116,56 @@ describe('a full-text search', { skip: noSite }, () => {
   });
   after(() => stack.disposeAsync());
 
+  /** Also in rows that are written afterwards. */
+  async function assertRepaired(name: string): Promise<void> {
+    assert.deepEqual(await found(name), each(2));
+    await site.sql(
+      name,
+      TABLES.flatMap((table) => [insert(table, 1_001), insert(table, 1_002), insert(table, 1_003)]),
+    );
+    assert.deepEqual(await found(name), each(5));
+    assert.deepEqual(await definitionsOf(name), definitions);
+  }
+
   test('misses a row after a crash, and the status names the tables until one command has repaired them', async () => {
     await site.until('db', 'Healthy', QUIET);
     process.kill(await site.pidAt('db', await site.port('db')), 'SIGKILL');
     await site.until(
       'db',
       'Healthy',
-      /searches on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts\. .*rebuild-full-text db/,
+      /on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts, zoned\.t\. .*rebuild-full-text db/,
     );
     assert.deepEqual(await found('db'), each(1));
     await exits(0, site.plugin('rebuild-full-text', 'db', '--database', 'app'), /indexes of 1 table\./);
-    await site.until('db', 'Healthy', /may miss rows of `shöp-1`[^,]*$/);
-    await exits(0, site.plugin('rebuild-full-text', 'db'), /indexes of 2 tables\./);
+    await exits(
+      1,
+      site.plugin('rebuild-full-text', 'db'),
+      /zoned\.t was not rebuilt: .*time zone.*indexes of 2 tables, and left 1/s,
+    );
+    await site.until('db', 'Healthy', /may miss rows of zoned\.t\./);
+    await assertRepaired('db');
+    await site.sql('db', ["SET time_zone = '+05:00'", 'OPTIMIZE TABLE zoned.t']);
     await site.until('db', 'Healthy', QUIET);
-    assert.deepEqual(await found('db'), each(2));
-    assert.deepEqual(await definitionsOf('db'), definitions);
   });
 
-  test('finds all rows after a restore', async () => {
+  test('finds all rows after a restore, which names the table that it must not rebuild', async () => {
     const backup = (await site.mysql('db')).status?.backup?.lastSuccessfulBackup?.name ?? assert.fail();
     await site.apply('copy', { size: 1, config, restore: { name: 'db', store, backup } });
     await site.remove('db');
-    await site.until('copy', 'Healthy', /./, 180);
-    assert.deepEqual(await found('copy'), each(2));
-    assert.deepEqual(await definitionsOf('copy'), definitions);
+    await site.until('copy', 'Healthy', /on copy-0 may miss rows of zoned\.t\./, 180);
+    await assertRepaired('copy');
+    await site.sql('copy', ['DROP DATABASE zoned']);
   });
 
-  test('is in doubt only on a member that was cloned, and the repair keeps its stopwords', async () => {
+  test('is in doubt only on a member that was cloned, and a repair takes no stopwords from it', async () => {
     await site.patch('copy', { size: 2 });
-    await site.until('copy', 'Healthy', /searches on copy-1 may miss rows/, 180);
-    await exits(0, site.plugin('rebuild-full-text', 'copy'), /indexes of 2 tables\./);
-    await site.until('copy', 'Healthy', QUIET);
-    for (const port of await site.members('copy')) assert.deepEqual(await found('copy', port), each(2));
+    await site.until('copy', 'Healthy', /on copy-1 may miss rows of `shöp-1`.*app\.posts/, 180);
+    await exits(
+      1,
+      site.plugin('rebuild-full-text', 'copy'),
+      /stopwords of its own.*indexes of 1 table, and left 1/s,
+    );
+    await site.until('copy', 'Healthy', /on copy-1 may miss rows of `shöp-1`[^,]*$/);
+    for (const port of await site.members('copy')) assert.deepEqual(await found('copy', port), each(5));
   });
 });

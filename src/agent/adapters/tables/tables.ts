@@ -15,7 +15,8 @@ const SCAN_TIMEOUT = 3_600_000;
 const EXECUTED = 'SELECT @@global.gtid_executed AS executed';
 const LOG_WRITTEN = 'Error_log_latest_write';
 const ROLLBACKS = 'Handler_rollback';
-const COUNTERS = `${EXECUTED}; ${showDdlCounters(LOG_WRITTEN, ROLLBACKS)}`;
+const OPTIMIZATIONS = 'Com_optimize';
+const COUNTERS = `${EXECUTED}; ${showDdlCounters(LOG_WRITTEN, ROLLBACKS, OPTIMIZATIONS)}`;
 const DDL_RUNS =
   "SELECT 1 FROM performance_schema.metadata_locks WHERE OBJECT_TYPE = 'SCHEMA' OR OBJECT_TYPE <> 'USER LEVEL LOCK' AND LOCK_STATUS = 'PENDING' LIMIT 1";
 
@@ -65,12 +66,14 @@ export const tablesPort = ({ server }: Pod): TablesPort => ({
   async counters(asksForRunningDdl) {
     const statements = asksForRunningDdl ? `${COUNTERS}; ${DDL_RUNS}` : COUNTERS;
     const [executed, status = [], running = []] = await server.results(statements);
+    const shown = (name: string) => status.find((row) => row.Variable_name === name)?.Value ?? undefined;
     return {
       executed: executedIn(executed),
       ddlCount: ddlCountIn(status),
       isDdlRunning: running.length > 0,
-      logWrittenAt: status.find((row) => row.Variable_name === LOG_WRITTEN)?.Value ?? undefined,
-      rollbacks: status.find((row) => row.Variable_name === ROLLBACKS)?.Value ?? undefined,
+      logWrittenAt: shown(LOG_WRITTEN),
+      rollbacks: shown(ROLLBACKS),
+      optimizations: shown(OPTIMIZATIONS),
     };
   },
   scan: (signal) =>

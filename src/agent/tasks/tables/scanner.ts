@@ -16,6 +16,8 @@ export interface Counters {
   readonly isDdlRunning: boolean;
   readonly logWrittenAt: string | undefined;
   readonly rollbacks?: string | undefined;
+  /** Changes with each OPTIMIZE TABLE, which rebuilds a table. `ddlCount` is compared between releases, and cannot include it. */
+  readonly optimizations?: string | undefined;
 }
 
 export interface Scan {
@@ -47,6 +49,7 @@ interface Known {
   digest?: DatedDefinitions | undefined;
   incompatible?: Incompatible | undefined;
   ddlCount?: number;
+  optimizations?: string | undefined;
   /** For how many ticks a scan has been due. Undefined: none is. */
   dueTicks: number | undefined;
   /** The count at the start of the scan. Undefined: it began in the middle of DDL. */
@@ -92,8 +95,8 @@ export class Scanner {
     if (this.#scan.isRunning) return;
     const known = this.#known;
     const counters = await this.#port.counters(this.isDue);
-    const hasCounted = counters.ddlCount !== known.ddlCount;
-    known.ddlCount = counters.ddlCount;
+    const hasCounted = counters.ddlCount !== known.ddlCount || counters.optimizations !== known.optimizations;
+    [known.ddlCount, known.optimizations] = [counters.ddlCount, counters.optimizations];
     this.#findings.logWrittenAt = counters.logWrittenAt;
     this.#findings.rollbacks = counters.rollbacks;
     if (known.dueTicks === undefined) {
