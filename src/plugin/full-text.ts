@@ -24,7 +24,7 @@ const LOCK_WAIT_SECONDS = 10;
 const SESSION = `${REBUILD_SESSION}, lock_wait_timeout = ${LOCK_WAIT_SECONDS}`;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
 const OWN_STOPWORDS =
-  'has stopwords of its own, which the secondaries would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE';
+  'has stopwords of its own, which a secondary or a restore would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE';
 
 /** Resolves with the rows of all. */
 async function run(db: ReopeningSession, ...statements: readonly string[]): Promise<Rows> {
@@ -33,14 +33,14 @@ async function run(db: ReopeningSession, ...statements: readonly string[]): Prom
   return rows;
 }
 
-const differs = (own: Stopwords, server: Stopwords): boolean =>
-  own.isOn !== server.isOn || (own.isOn && own.list !== '' && own.list !== server.list);
+const differs = (own: Stopwords, server: Stopwords | undefined): boolean =>
+  own.isOn !== server?.isOn || (own.isOn && own.list !== '' && own.list !== server.list);
 
-/** `ofAppliers`: undefined without secondaries. Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */
+/** Resolves with whether it is a table of InnoDB, and throws what keeps it from its rebuild. */
 async function rebuild(
   db: ReopeningSession,
   table: TableName,
-  ofAppliers: Stopwords | undefined,
+  ofServer: Stopwords | undefined,
 ): Promise<boolean> {
   const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
   if (!needsRebuild(definition)) return false;
@@ -48,7 +48,8 @@ async function rebuild(
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
   const obstacle = obstacleTo(definition, stopwords);
   if (obstacle || !stopwords) throw new CommandError(`it ${obstacle}`);
-  if (ofAppliers && differs(stopwords, ofAppliers)) throw new CommandError(`it ${OWN_STOPWORDS}`);
+  // the binary log does not carry those of a session
+  if (differs(stopwords, ofServer)) throw new CommandError(`it ${OWN_STOPWORDS}`);
   await run(db, ...rebuildStatements(table, stopwords).flatMap(prepared));
   return true;
 }
@@ -74,14 +75,14 @@ export async function rebuildFullText(kubectl: Kubectl, mysql: Mysql, database?:
   let [rebuilt, failed] = [0, 0];
   try {
     const tables = await tablesOn(db, database);
-    const ofAppliers = mysql.spec.size > 1 ? stopwordsIn(`${await db.query(SERVER_STOPWORDS)}`) : undefined;
+    const ofServer = stopwordsIn(`${await db.query(SERVER_STOPWORDS)}`);
     for (const [index, table] of tables.entries()) {
       const progress = `Rebuilding ${shownTable(table)} (${index + 1} of ${tables.length}). Writes to it wait meanwhile`;
       try {
         if (
           await withProgress(
             () => progress,
-            () => rebuild(db, table, ofAppliers),
+            () => rebuild(db, table, ofServer),
           )
         )
           rebuilt += 1;

@@ -15,8 +15,8 @@ const store = { bucket: 'backups', credentialsSecret: 's3' };
 /** The smallest cache, which is soon written to the disk. */
 const config = { innodb_ft_cache_size: '1600000', innodb_ft_min_token_size: '2' };
 const ODD = `${quoteName('shöp-1')}.${quoteName("it's `\\\nx")}`;
-const TABLES = ['app.posts', ODD];
-const INNODB_NAMES = ['app/posts', 'sh@1ip@002d1/it@0027s@0020@0060@005c@000ax'];
+const TABLES = ['app.posts', ODD, 'own.t'];
+const INNODB_NAMES = ['app/posts', 'sh@1ip@002d1/it@0027s@0020@0060@005c@000ax', 'own/t'];
 const QUIET = /^(?!.*full-text)/;
 
 const SCHEMA = [
@@ -29,10 +29,12 @@ const SCHEMA = [
   'CREATE TABLE zoned.t (id INT PRIMARY KEY, body TEXT, at TIMESTAMP, hour INT AS (HOUR(at)) STORED, FULLTEXT (body))',
   "SET time_zone = '+05:00'",
   "INSERT INTO zoned.t (id, at) VALUES (1, '2026-07-01 12:00')",
-  'CREATE TABLE app.stopwords (value VARCHAR(30) PRIMARY KEY)',
-  "INSERT INTO app.stopwords VALUES ('banana')",
-  "SET innodb_ft_user_stopword_table = 'app/stopwords'",
   `CREATE TABLE ${ODD} (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))`,
+  'CREATE DATABASE own',
+  'CREATE TABLE own.stopwords (value VARCHAR(30) PRIMARY KEY)',
+  "INSERT INTO own.stopwords VALUES ('banana')",
+  "SET innodb_ft_user_stopword_table = 'own/stopwords'",
+  'CREATE TABLE own.t (id INT PRIMARY KEY, body TEXT, FULLTEXT (body))',
 ];
 const insert = (table: string, id: number) =>
   `INSERT INTO ${table} (id, body) VALUES (${id}, 'about red apple banana ox')`;
@@ -57,6 +59,7 @@ describe('a full-text search', { skip: noSite }, () => {
     return rows.map(Object.values);
   }
   const each = (rows: number) => [
+    [rows, 0, rows, rows],
     [rows, 0, rows, rows],
     [rows, rows, 0, rows],
   ];
@@ -133,19 +136,22 @@ describe('a full-text search', { skip: noSite }, () => {
     await site.until(
       'db',
       'Healthy',
-      /on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts, zoned\.t\. .*rebuild-full-text db/,
+      /on db-0 may miss rows of `shöp-1`\.`it's ``\\\?x`, app\.posts, own\.t, zoned\.t\. .*rebuild-full-text db/,
     );
     assert.deepEqual(await found('db'), each(1));
     await exits(0, site.plugin('rebuild-full-text', 'db', '--database', 'app'), /indexes of 1 table\./);
     await exits(
       1,
       site.plugin('rebuild-full-text', 'db'),
-      /zoned\.t was not rebuilt: .*time zone.*indexes of 2 tables, and left 1/s,
+      /own\.t was not rebuilt: .*stopwords of its own.*zoned\.t was not rebuilt: .*time zone.*of 2 tables, and left 2/s,
     );
-    await site.until('db', 'Healthy', /may miss rows of zoned\.t\./);
-    await assertRepaired('db');
-    await site.sql('db', ["SET time_zone = '+05:00'", 'OPTIMIZE TABLE zoned.t']);
+    await site.until('db', 'Healthy', /may miss rows of own\.t, zoned\.t\./);
+    await site.sql('db', [
+      "SET time_zone = '+05:00', innodb_ft_user_stopword_table = 'own/stopwords'",
+      'OPTIMIZE TABLE zoned.t, own.t',
+    ]);
     await site.until('db', 'Healthy', QUIET);
+    await assertRepaired('db');
   });
 
   test('finds all rows after a restore, which names the table that it must not rebuild', async () => {
@@ -163,9 +169,9 @@ describe('a full-text search', { skip: noSite }, () => {
     await exits(
       1,
       site.plugin('rebuild-full-text', 'copy'),
-      /stopwords of its own.*indexes of 1 table, and left 1/s,
+      /stopwords of its own.*indexes of 2 tables, and left 1/s,
     );
-    await site.until('copy', 'Healthy', /on copy-1 may miss rows of `shöp-1`[^,]*$/);
+    await site.until('copy', 'Healthy', /on copy-1 may miss rows of own\.t\./);
     for (const port of await site.members('copy')) assert.deepEqual(await found('copy', port), each(5));
   });
 });

@@ -96,9 +96,9 @@ export const pointInTime: readonly Guard[] = [
   },
   {
     name: 'full-text-stopwords',
-    against: "a rebuild takes a table's own stopwords from the secondaries",
+    against: "a rebuild takes a table's own stopwords from secondaries and later restores",
     file: 'src/plugin/full-text.ts',
-    find: 'ofAppliers && differs(stopwords, ofAppliers)',
+    find: 'differs(stopwords, ofServer)',
     replace: 'false',
     killers: ['test/mysqld/backup/full-text.test.ts'],
   },
