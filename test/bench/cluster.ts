@@ -17,13 +17,16 @@ import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
 import { costOfKill } from './kill.ts';
+import { containerMemory } from './kubelet-stats.ts';
 import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts';
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { POOLER_PARTS, playPooler } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep, costOfWake } from './sleep.ts';
+import { soakTable } from './soak/report.ts';
+import { playSoak } from './soak/run.ts';
 import { costOfDatabases } from './tenant-databases.ts';
-import { playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
+import { type Options, playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
 
 const HELP = `npm run bench:cluster -- [options]
 
@@ -57,6 +60,7 @@ into the namespace ${NAMESPACE} and leaves it there.
     blocked-appliers    --rounds crashes of the primary while idle readers block the appliers
     full-connections    --rounds crashes of the primary while all connections are taken
     two-kills           --rounds crashes of the primary and, within seconds, of another member
+  --only soak         only steady, through spec.pooler and with backups: whether a program's memory grows; needs --s3-image
   --minutes N         (20)
   --memory SIZE       the members' limit under the workload (1Gi)
   --tables N          of the workload (2000)
@@ -114,7 +118,9 @@ const PARTS = [
   'pairs',
   'workload',
   ...WORKLOAD_PARTS,
+  'soak',
 ];
+const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'soak']);
 
 const OPTIONS = {
   kubeconfig: { type: 'string' },
@@ -145,7 +151,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const minutes = wholeNumber('minutes', values.minutes);
   const workload = { seed: values.seed, memory: values.memory, tables: wholeNumber('tables', values.tables) };
   const [mysqlImage, s3Image] = [values['mysql-image'], values['s3-image']];
-  if ((values.only === 'backup' || values.only === 'pairs') && !s3Image)
+  if (PARTS_WITH_S3.has(values.only) && !s3Image)
     throw new Misused(`--only ${values.only} needs an S3 server: say --s3-image`);
   if (values.pair && values.only !== 'pairs') throw new Misused('--pair needs --only pairs');
   const pairs = values.only === 'pairs' ? pairsOf(values, rounds) : undefined;
@@ -165,21 +171,16 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
     return console.log(values.json ? JSON.stringify({ before, after }) : comparison(before, after));
   }
   await installThis();
-  if (parts) {
+  if (parts || values.only === 'soak') {
     const dumps = join(work, 'workload', new Date().toISOString().replaceAll(':', '').slice(0, 17));
     process.env.CLUSTER_SUITE = JSON.stringify({
       image,
       mysqlImage,
+      s3Image,
       log: join(dumps, 'function.log'),
       dumps,
     });
-    const played = await playWorkload(parts, { ...workload, isPooled: values.pooled, minutes, rounds, tell });
-    return conclude(
-      values,
-      played,
-      worstOf(played),
-      played.flatMap((round) => round.violations),
-    );
+    return underWorkload(values, parts, { ...workload, isPooled: values.pooled, minutes, rounds, tell });
   }
   if (pairs) {
     const [log, dumps] = [join(work, 'function.log'), join(work, 'pairs')];
@@ -240,6 +241,22 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   } finally {
     await kubectl('delete', 'namespace', BENCH, '--wait=false');
   }
+}
+
+/** Without parts, the soak. */
+async function underWorkload(
+  values: Values<typeof OPTIONS>,
+  parts: string[] | undefined,
+  options: Options,
+): Promise<void> {
+  if (parts) {
+    const played = await playWorkload(parts, options);
+    const violations = played.flatMap((round) => round.violations);
+    return conclude(values, played, worstOf(played), violations);
+  }
+  const soak = await playSoak(options);
+  const violations = [...soak.rounds, soak].flatMap((one) => one.violations);
+  conclude(values, soak, soakTable(soak), violations);
 }
 
 function conclude(
@@ -419,16 +436,6 @@ const podsOf = async (namespace: string, selector: string): Promise<string[]> =>
     .split(' ')
     .filter(Boolean);
 
-interface Summary {
-  readonly pods: readonly {
-    readonly podRef: { readonly name: string; readonly namespace: string };
-    readonly containers: readonly {
-      readonly name: string;
-      readonly memory?: { readonly workingSetBytes?: number };
-    }[];
-  }[];
-}
-
 /** MiB. Pages of program code count as resident in every container, and in the working set only of the container that read them first. */
 interface Memory {
   /** The number that kubelet reports and compares with the limit. */
@@ -442,23 +449,13 @@ async function memoryOf(
   what: Readonly<Record<string, readonly [namespace: string, selector: string]>>,
 ): Promise<Record<string, Memory>> {
   await pause(15_000);
-  const nodes = (await kubectl('get', 'nodes', '-o', 'jsonpath={.items[*].metadata.name}')).split(' ');
-  const summaries = await Promise.all(
-    nodes.map(
-      async (node) =>
-        JSON.parse(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/stats/summary`)) as Summary,
-    ),
-  );
-  const accounted = summaries.flatMap(({ pods }) => pods);
+  const statsOf = await containerMemory();
   const sizes: Record<string, Memory> = {};
   for (const [label, [namespace, selector]] of Object.entries(what)) {
     const { items } = JSON.parse(await kubectl('get', 'pods', '-n', namespace, '-l', selector, '-o', 'json'));
     for (const { metadata, status } of items) {
-      const pod = accounted.find(
-        ({ podRef }) => podRef.namespace === namespace && podRef.name === metadata.name,
-      );
       for (const { name, containerID } of status.containerStatuses ?? []) {
-        const bytes = pod?.containers.find((one) => one.name === name)?.memory?.workingSetBytes ?? 0;
+        const bytes = statsOf(namespace, metadata.name, name)?.workingSetBytes ?? 0;
         const resident = onNode.missing ? undefined : await residentIn(containerID);
         sizes[`${label}: ${name}`] = { workingSet: Math.round(bytes / 2 ** 20), resident };
       }

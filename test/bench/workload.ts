@@ -2,7 +2,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
-import { saveLogs } from '../e2e/support/e2e.ts';
+import { type E2eTest, saveLogs } from '../e2e/support/e2e.ts';
 import { inLoggedNamespace } from '../e2e/support/logged-namespace.ts';
 import { suite } from '../e2e/support/names.ts';
 import { realMysql } from '../e2e/support/samples.ts';
@@ -23,7 +23,7 @@ import {
 } from '../workload/rounds.ts';
 import { specFor, type Workload, type WorkloadOptions } from '../workload/workload.ts';
 
-interface Options extends WorkloadOptions {
+export interface Options extends WorkloadOptions {
   readonly isPooled: boolean;
   readonly minutes: number;
   readonly rounds: number;
@@ -76,20 +76,39 @@ const PARTS: Readonly<Record<string, Part>> = {
 };
 export const WORKLOAD_PARTS = Object.keys(PARTS);
 
-type Round = Omit<Result, 'timeline'> & { readonly part: string };
+export type Round = Omit<Result, 'timeline'> & { readonly part: string };
 
-export async function playWorkload(names: readonly string[], options: Options): Promise<Round[]> {
-  const { seed, memory, tables, isPooled, tell } = options;
+export const playWorkload = (names: readonly string[], options: Options): Promise<Round[]> =>
+  withWorkload(
+    options,
+    async () => (options.isPooled ? { pooler: {} } : {}),
+    (workload) => playParts(workload, names, options),
+  );
+
+/** On a new, filled Mysql. `specOf` adds to its spec. */
+export async function withWorkload<Value>(
+  { seed, memory, tables, tell }: Options,
+  specOf: (at: E2eTest) => Promise<object>,
+  work: (workload: Workload) => Promise<Value>,
+): Promise<Value> {
   tell(`timelines and logs go to ${suite().dumps}`);
   return await inLoggedNamespace(tell, async (at, cleanup) => {
-    await at.apply(realMysql('m', { ...specFor(memory), ...(isPooled && { pooler: {} }) }));
+    await at.apply(realMysql('m', { ...specFor(memory), ...(await specOf(at)) }));
     const workload = cleanup.use(await clusterWorkload(at, seed));
     tell(`${suite().mysqlImage} at ${memory}: ${await workload.start(tables)}`);
-    const rounds: Round[] = [];
-    for (const [name, part] of Object.entries(PARTS))
-      if (names.includes(name)) rounds.push(...(await playPart(workload, name, part, options)));
-    return rounds;
+    return await work(workload);
   });
+}
+
+export async function playParts(
+  workload: Workload,
+  names: readonly string[],
+  options: Options,
+): Promise<Round[]> {
+  const rounds: Round[] = [];
+  for (const [name, part] of Object.entries(PARTS))
+    if (names.includes(name)) rounds.push(...(await playPart(workload, name, part, options)));
+  return rounds;
 }
 
 async function playPart(

@@ -1,0 +1,29 @@
+/** The memory of containers, as the kubelets tell it. They measure about every 10 s. */
+import { kubectl } from '../e2e/support/kubectl.ts';
+import { nodeNames } from '../e2e/support/nodes.ts';
+
+interface MemoryStats {
+  readonly workingSetBytes?: number;
+  /** Despite its name, only the anonymous memory of the cgroup. */
+  readonly rssBytes?: number;
+}
+
+interface PodStats {
+  readonly podRef: { readonly name: string; readonly namespace: string };
+  readonly containers?: readonly { readonly name: string; readonly memory?: MemoryStats }[] | null;
+}
+
+/** Undefined for a container that is too new. */
+export type MemoryLookup = (namespace: string, pod: string, container: string) => MemoryStats | undefined;
+
+async function podsOn(node: string): Promise<PodStats[]> {
+  return JSON.parse(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/stats/summary`)).pods;
+}
+
+export async function containerMemory(): Promise<MemoryLookup> {
+  const pods = (await Promise.all((await nodeNames()).map(podsOn))).flat();
+  return (namespace, pod, container) =>
+    pods
+      .find(({ podRef }) => podRef.namespace === namespace && podRef.name === pod)
+      ?.containers?.find(({ name }) => name === container)?.memory;
+}

@@ -1,0 +1,52 @@
+/** A soak in words. */
+import {
+  type DueBackup,
+  type Growth,
+  MAX_GROWTH_RATIO,
+  MIN_JUDGED_MINUTES,
+  type Sample,
+} from '../../workload/soak-oracles.ts';
+import { type Round, worstOf } from '../workload.ts';
+
+export interface Soak {
+  readonly rounds: readonly Round[];
+  readonly memory: readonly Growth[];
+  readonly backups: readonly DueBackup[];
+  /** Beside those of the rounds. */
+  readonly violations: readonly string[];
+}
+
+const HEADS = ['minutes', 'peak', '2nd quarter', 'last quarter', 'ratio', 'verdict'];
+const CELL_CHARS = 13;
+
+const figure = (value = Number.NaN, digits = 1): string =>
+  Number.isNaN(value) ? '-' : value.toFixed(digits);
+
+export function sampleInWords({ containers }: Sample): string {
+  const programs = [...Map.groupBy(containers, ({ program }) => program)].map(
+    ([program, all]) => `${program} ${all.map(({ anonymousMiB }) => figure(anonymousMiB)).join(' ')}`,
+  );
+  return `MiB: ${programs.join(', ')}`;
+}
+
+export function soakTable({ rounds, memory, backups, violations }: Soak): string {
+  const nameOf = ({ program, pod }: Growth) => `${program} ${pod}`;
+  const nameChars = Math.max(0, ...memory.map((one) => nameOf(one).length));
+  const line = (name: string, cells: readonly string[]) =>
+    name.padEnd(nameChars) + cells.map((cell) => cell.padStart(CELL_CHARS)).join('');
+  const rows = memory
+    .toSorted((a, b) => a.program.localeCompare(b.program))
+    .map((one) => {
+      const sizes = [one.peakMiB, one.secondQuarterMiB, one.lastQuarterMiB].map((mib) => figure(mib));
+      return line(nameOf(one), [figure(one.minutes), ...sizes, figure(one.ratio, 2), one.verdict]);
+    });
+  return [
+    `Anonymous memory in MiB. After ${MIN_JUDGED_MINUTES} minutes of life, the ratio may be at most ${MAX_GROWTH_RATIO}.`,
+    line('', HEADS),
+    ...rows,
+    '',
+    `${backups.filter(({ isMade }) => isMade).length} of ${backups.length} scheduled backups`,
+    worstOf(rounds),
+    ...violations.map((violation) => `  FAILED: ${violation}`),
+  ].join('\n');
+}

@@ -1,0 +1,85 @@
+/** The steady workload through the pooler and with backups, for long enough to see whether a program's memory grows. */
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { conditionOf } from '../../../src/api/mysql.ts';
+import { type E2eTest, saveLogs } from '../../e2e/support/e2e.ts';
+import { suite } from '../../e2e/support/names.ts';
+import { s3In } from '../../e2e/support/s3.ts';
+import { eventually } from '../../support/eventually.ts';
+import {
+  backupsDue,
+  endsProtected,
+  growthIn,
+  noGrowth,
+  noMissedBackup,
+  noRestart,
+  type Sample,
+} from '../../workload/soak-oracles.ts';
+import type { Workload } from '../../workload/workload.ts';
+import { type Options, playParts, withWorkload } from '../workload.ts';
+import { type Soak, sampleInWords } from './report.ts';
+import { samplesOf } from './sampler.ts';
+
+/** Long enough for the next scheduled backup, if the first one fails. */
+const FIRST_BACKUP_SECONDS = 900;
+/** The last backup may be due just as the load ends. */
+const LAST_BACKUP_SECONDS = 300;
+const PROGRESS_MS = 60_000;
+
+/** A short run must meet a scheduled backup too. */
+const backupMinutesFor = (minutes: number): number => (minutes < 30 ? 5 : 10);
+
+export function playSoak(options: Options): Promise<Soak> {
+  const schedule = `*/${backupMinutesFor(options.minutes)} * * * *`;
+  const specOf = async (at: E2eTest) => ({ pooler: {}, backup: { store: await s3In(at), schedule } });
+  return withWorkload(options, specOf, (workload) => soak(workload, options));
+}
+
+async function soak(workload: Workload, options: Options): Promise<Soak> {
+  const { at, observer } = workload;
+  const { minutes, tell } = options;
+  tell('waiting until the Mysql is Protected');
+  await eventually('the Mysql is Protected', FIRST_BACKUP_SECONDS, async () => {
+    const [violation] = endsProtected(observer.status);
+    if (violation) throw new Error(violation);
+    return true;
+  });
+  const from = Date.now();
+  const loadEnds = new AbortController();
+  const [rounds, samples] = await Promise.all([
+    playParts(workload, ['steady'], options).finally(() => loadEnds.abort()),
+    record(workload, loadEnds.signal, tell),
+  ]);
+  const span = { from, until: Date.now() };
+  const backups = () => backupsDue(span, backupMinutesFor(minutes), observer.statuses);
+  const ofBackups = () => [...noMissedBackup(backups()), ...endsProtected(observer.status)];
+  tell('waiting for the last backup');
+  await eventually('all is backed up', LAST_BACKUP_SECONDS, async () => ofBackups().length === 0).catch(
+    // the violations say more than the timeout
+    () => undefined,
+  );
+  const memory = growthIn(samples);
+  const violations = [...noGrowth(memory), ...noRestart(samples), ...ofBackups()];
+  const result = { rounds, memory, backups: backups(), violations };
+  if (violations.length > 0) tell(`logs: ${await saveLogs('soak', at.namespace)}`);
+  return result;
+}
+
+async function record(
+  { at, observer }: Workload,
+  signal: AbortSignal,
+  tell: Options['tell'],
+): Promise<Sample[]> {
+  const samples: Sample[] = [];
+  let nextProgressAt = Date.now();
+  for await (const sample of samplesOf(at, signal, tell)) {
+    samples.push(sample);
+    appendFileSync(join(suite().dumps, 'memory.jsonl'), `${JSON.stringify(sample)}\n`);
+    if (sample.at < nextProgressAt) continue;
+    nextProgressAt += PROGRESS_MS;
+    const { status } = observer;
+    const last = status?.backup?.lastSuccessfulBackup?.time;
+    tell(`  ${sampleInWords(sample)}; last backup ${last}, ${conditionOf(status, 'Protected')?.reason}`);
+  }
+  return samples;
+}

@@ -1,0 +1,54 @@
+/** Samples the memory of the long-lived containers. It asks the kubelets, as a command in a container would add to that. */
+import { setTimeout as pause } from 'node:timers/promises';
+import type { Pod } from 'kubernetes-types/core/v1.d.ts';
+import { AGENT_CONTAINER, POOLER_CONTAINER, SERVER_CONTAINER } from '../../../src/api/names.ts';
+import { messageOf } from '../../../src/util/message-of.ts';
+import { type E2eTest, e2eTestIn } from '../../e2e/support/e2e.ts';
+import { NAMESPACE } from '../../e2e/support/names.ts';
+import type { Program, RunningContainer, Sample } from '../../workload/soak-oracles.ts';
+import { containerMemory, type MemoryLookup } from '../kubelet-stats.ts';
+
+/** Shorter than the life of a reconciler's pod after one event. */
+const INTERVAL_MS = 15_000;
+
+/** By the name of the container. */
+const PROGRAMS: Readonly<Record<string, Program>> = {
+  [SERVER_CONTAINER]: 'mysqld',
+  [AGENT_CONTAINER]: 'agent',
+  [POOLER_CONTAINER]: 'pooler',
+  function: 'reconciler',
+  archive: 'archiver',
+};
+
+function containersOf({ metadata, status }: Pod, memoryOf: MemoryLookup): RunningContainer[] {
+  if (metadata?.deletionTimestamp) return [];
+  const [namespace, pod] = [metadata?.namespace ?? '', metadata?.name ?? ''];
+  return (status?.containerStatuses ?? []).flatMap(({ name, state, containerID: id, restartCount }) => {
+    const program = PROGRAMS[name];
+    if (!program || !id || !state?.running) return [];
+    const bytes = memoryOf(namespace, pod, name)?.rssBytes;
+    return [{ program, pod, id, restarts: restartCount, anonymousMiB: bytes ? bytes / 2 ** 20 : undefined }];
+  });
+}
+
+async function sampleOf(at: E2eTest): Promise<Sample> {
+  const pods: Pod[] = [...(await at.list('pod')), ...(await e2eTestIn(NAMESPACE).list('pod'))];
+  const memoryOf = await containerMemory();
+  return { at: Date.now(), containers: pods.flatMap((pod) => containersOf(pod, memoryOf)) };
+}
+
+/** The last one is taken after `signal` has aborted. One that fails is left out, so that a slow API server does not cost the run. */
+export async function* samplesOf(
+  at: E2eTest,
+  signal: AbortSignal,
+  tell: (text: string) => void,
+): AsyncGenerator<Sample> {
+  for (let isLast = false; !isLast; ) {
+    isLast = signal.aborted;
+    const sample = await sampleOf(at).catch(
+      (error: unknown) => void tell(`  no sample: ${messageOf(error)}`),
+    );
+    if (sample) yield sample;
+    await pause(INTERVAL_MS, undefined, { signal }).catch(() => undefined);
+  }
+}

@@ -1,0 +1,79 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { MysqlStatus } from '../../src/api/mysql.ts';
+import { newName } from '../../src/backup/repository/names.ts';
+import {
+  backupsDue,
+  endsProtected,
+  growthIn,
+  noGrowth,
+  noMissedBackup,
+  noRestart,
+  type Program,
+  type RunningContainer,
+  type Sample,
+} from './soak-oracles.ts';
+
+const MINUTE_MS = 60_000;
+
+/** An hour of one container, which does not run while `change` is undefined. */
+const anHour = (
+  program: Program,
+  change: (minute: number) => Partial<RunningContainer> | undefined,
+): Sample[] =>
+  Array.from({ length: 60 }, (_, minute) => {
+    const changed = change(minute);
+    const usual = { program, pod: 'p', id: 'a', restarts: 0, anonymousMiB: 20 };
+    return { at: minute * MINUTE_MS, containers: changed ? [{ ...usual, ...changed }] : [] };
+  });
+const verdicts = (samples: readonly Sample[]) => growthIn(samples).map(({ verdict }) => verdict);
+const leak = (minute: number) => ({ anonymousMiB: 20 + minute / 5 });
+
+test('a leak fails, but warming up and peaks do not', () => {
+  assert.equal(
+    noGrowth(growthIn(anHour('agent', leak)))[0],
+    'the agent of p grew 1.25 times; the bound is 1.1',
+  );
+  const warming = (minute: number) => ({
+    anonymousMiB: minute % 5 === 4 ? 9 * minute : Math.min(minute, 15),
+  });
+  assert.deepEqual(verdicts(anHour('pooler', warming)), ['steady']);
+});
+
+test('mysqld is not judged, and each pod of a function by its own life', () => {
+  assert.deepEqual(verdicts(anHour('mysqld', leak)), ['not judged']);
+  const twoPods = anHour('reconciler', (minute) => ({ ...leak(minute), id: minute < 10 ? 'a' : 'b' }));
+  assert.deepEqual(verdicts(twoPods), ['too short', 'grows']);
+});
+
+test('a program without readings fails', () => {
+  const unread = growthIn(anHour('agent', () => ({ anonymousMiB: undefined })));
+  assert.ok(noGrowth(unread).includes('no agent was measured'));
+});
+
+test('a function may scale to zero, but nothing of ours may restart during the run', () => {
+  const ends = (minute: number) => (minute < 30 ? {} : undefined);
+  const crashes = (minute: number) => (minute < 30 ? {} : { id: 'b', restarts: 1 });
+  assert.deepEqual(noRestart(anHour('archiver', ends)), []);
+  assert.deepEqual(noRestart(anHour('agent', () => ({ restarts: 1 }))), []);
+  assert.deepEqual(noRestart(anHour('pooler', ends)), ['the pooler of p ended or restarted']);
+  assert.deepEqual(noRestart(anHour('agent', crashes)), ['the agent of p ended or restarted']);
+  assert.deepEqual(noRestart(anHour('archiver', crashes)), ['the archiver of p ended or restarted']);
+});
+
+test('each scheduled time needs a backup of its own', () => {
+  const statuses = [1, 10, 12, 31].map((minute) => {
+    const at = minute * MINUTE_MS;
+    const lastSuccessfulBackup = { name: newName(new Date(at)), time: '', bytes: 1, seconds: 1 };
+    return { at, status: { backup: { lastSuccessfulBackup } } as MysqlStatus };
+  });
+  const due = backupsDue({ from: 3 * MINUTE_MS, until: 35 * MINUTE_MS }, 10, statuses);
+  assert.equal(due.length, 3);
+  assert.deepEqual(noMissedBackup(due), ['the backup of 1970-01-01T00:20:00.000Z is missing']);
+});
+
+test('only True counts as Protected', () => {
+  const withStatus = (status: string) => ({ conditions: [{ type: 'Protected', status }] }) as MysqlStatus;
+  assert.deepEqual(endsProtected(withStatus('True')), []);
+  assert.equal(endsProtected(withStatus('Unknown')).length, 1);
+});

@@ -1,0 +1,127 @@
+/** What must hold after a soak, beside oracles.ts. Times are milliseconds since 1970. */
+import { conditionOf } from '../../src/api/mysql.ts';
+import { startedAt } from '../../src/controller/features/backup/desired-due.ts';
+import { spreadOf } from '../support/spread.ts';
+import type { Span, StatusChange } from './history.ts';
+
+export const MAX_GROWTH_RATIO = 1.1;
+/** A younger process still warms up in its second quarter. */
+export const MIN_JUDGED_MINUTES = 15;
+const MINUTE_MS = 60_000;
+
+const OURS = ['agent', 'pooler', 'reconciler', 'archiver'] as const;
+export type Program = (typeof OURS)[number] | 'mysqld';
+/** The functions may scale to zero. */
+const PERMANENT: readonly Program[] = ['agent', 'pooler'];
+
+export interface RunningContainer {
+  readonly program: Program;
+  readonly pod: string;
+  readonly id: string;
+  readonly restarts: number;
+  /** Undefined until the kubelet has measured it. */
+  readonly anonymousMiB: number | undefined;
+}
+
+export interface Sample {
+  readonly at: number;
+  readonly containers: readonly RunningContainer[];
+}
+
+/** The quarters are those of the container's own time in the run, each by its median. */
+export interface Growth {
+  readonly program: Program;
+  readonly pod: string;
+  readonly minutes: number;
+  readonly peakMiB: number;
+  /** NaN with too few samples, and so is the ratio. */
+  readonly secondQuarterMiB: number;
+  readonly lastQuarterMiB: number;
+  readonly ratio: number;
+  readonly verdict: 'steady' | 'grows' | 'too short' | 'not judged';
+}
+
+const nameOf = ({ program, pod }: Pick<Growth, 'program' | 'pod'>): string => `the ${program} of ${pod}`;
+
+function verdictOn(program: Program, minutes: number, ratio: number): Growth['verdict'] {
+  // it fills its caches
+  if (program === 'mysqld') return 'not judged';
+  if (minutes < MIN_JUDGED_MINUTES) return 'too short';
+  return ratio <= MAX_GROWTH_RATIO ? 'steady' : 'grows';
+}
+
+export function growthIn(samples: readonly Sample[]): Growth[] {
+  const readings = samples.flatMap(({ at, containers }) =>
+    containers.flatMap(({ anonymousMiB: mib, ...container }) => (mib ? [{ ...container, at, mib }] : [])),
+  );
+  return [...Map.groupBy(readings, ({ id }) => id).values()].flatMap((series): Growth[] => {
+    const [first, last] = [series[0], series.at(-1)];
+    if (!first || !last) return [];
+    const { program, pod } = first;
+    const sizes = series.map(({ mib }) => mib);
+    const end = (quarter: number) => Math.ceil((quarter * sizes.length) / 4);
+    const medianOf = (quarter: number) => spreadOf(sizes.slice(end(quarter - 1), end(quarter))).median;
+    const [secondQuarterMiB, lastQuarterMiB] = [medianOf(2), medianOf(4)];
+    const ratio = lastQuarterMiB / secondQuarterMiB;
+    const minutes = (last.at - first.at) / MINUTE_MS;
+    const verdict = verdictOn(program, minutes, ratio);
+    const peakMiB = spreadOf(sizes).most;
+    return [{ program, pod, minutes, peakMiB, secondQuarterMiB, lastQuarterMiB, ratio, verdict }];
+  });
+}
+
+/** A program that was never measured must not pass. */
+export const noGrowth = (all: readonly Growth[]): string[] => [
+  ...all
+    .filter(({ verdict }) => verdict === 'grows')
+    .map((one) => `${nameOf(one)} grew ${one.ratio.toFixed(2)} times; the bound is ${MAX_GROWTH_RATIO}`),
+  ...OURS.filter((ours) => !all.some(({ program }) => program === ours)).map(
+    (program) => `no ${program} was measured`,
+  ),
+];
+
+/** Also of a function within its pod: a leak that ends in a crash would leave only short lives. */
+export function noRestart(samples: readonly Sample[]): string[] {
+  const [first, last] = [samples[0]?.containers ?? [], samples.at(-1)?.containers ?? []];
+  const before = new Map(first.map((one) => [nameOf(one), one.restarts]));
+  const restarted = samples
+    .flatMap(({ containers }) => containers)
+    .filter((one) => one.program !== 'mysqld' && one.restarts > (before.get(nameOf(one)) ?? 0));
+  const gone = first.filter(
+    ({ program, id }) => PERMANENT.includes(program) && !last.some((one) => one.id === id),
+  );
+  return [...new Set([...restarted, ...gone].map((one) => `${nameOf(one)} ended or restarted`))];
+}
+
+export interface DueBackup {
+  readonly at: number;
+  /** One that began before the next was due has succeeded. */
+  readonly isMade: boolean;
+}
+
+/** `everyMinutes` must divide an hour, or cron would not keep the interval. */
+export function backupsDue(
+  { from, until }: Span,
+  everyMinutes: number,
+  statuses: readonly StatusChange[],
+): DueBackup[] {
+  const everyMs = everyMinutes * MINUTE_MS;
+  const starts = statuses.flatMap(({ status }) => {
+    const good = status?.backup?.lastSuccessfulBackup;
+    return (good && startedAt(good)) ?? [];
+  });
+  const due: DueBackup[] = [];
+  for (let at = Math.ceil(from / everyMs) * everyMs; at <= until; at += everyMs)
+    due.push({ at, isMade: starts.some((start) => start >= at && start < at + everyMs) });
+  return due;
+}
+
+export const noMissedBackup = (due: readonly DueBackup[]): string[] =>
+  due
+    .filter(({ isMade }) => !isMade)
+    .map(({ at }) => `the backup of ${new Date(at).toISOString()} is missing`);
+
+export function endsProtected(status: StatusChange['status']): string[] {
+  const found = conditionOf(status, 'Protected');
+  return found?.status === 'True' ? [] : [`not Protected (${found?.reason}): ${found?.message}`];
+}
