@@ -6,7 +6,6 @@ import { cp, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
-import type { JobSpec } from 'kubernetes-types/batch/v1.d.ts';
 import { microTimestamp } from '../../../src/api/timestamp.ts';
 import { readFrom } from '../../../src/backup/archiver/function.ts';
 import { serveStore } from '../../../src/dev/fakes/store/index.ts';
@@ -50,14 +49,9 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
   const moments: number[] = [];
 
   const at = (pod: Pod, file: string): string => join(pod.folder, 'volume', file);
-  /** What the pod of a Job does before adopt.sh. */
-  async function prepare(pod: Pod, job: JobSpec): Promise<void> {
-    const { initContainers = [] } = job.template.spec ?? {};
-    await runJob(pod, { template: { spec: { containers: initContainers } } }, bucket.fake.env);
-  }
   async function fetched(request: Requested): Promise<Pod> {
     const pod = await bucket.volume();
-    await prepare(pod, bucket.job(request));
+    await bucket.fetch(pod, bucket.job(request));
     return pod;
   }
   /** Starts a group. `timeline`: that of new data. */
@@ -229,7 +223,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
     const pod = await bucket.volume();
     // without spec.config of the source, and without recorded settings, as from an earlier release
     await pod.configure({});
-    await prepare(pod, bucket.job({}));
+    await bucket.fetch(pod, bucket.job({}));
     await rm(at(pod, 'job/settings'), { recursive: true });
     await assert.rejects(pod.finish('adopt.sh'), ({ message }: Error) => {
       assert.match(message, /the log cannot be replayed: .*no such grant/);
@@ -250,7 +244,7 @@ describe('a restore to a moment', { skip: noMysqld || without('clone', '8.0.17')
       () => !existsSync(at(pod, 'job/log/relay-restore.000001')),
       () => existsSync(pod.data),
     ]) {
-      await prepare(pod, job);
+      await bucket.fetch(pod, job);
       pod.log = '';
       pod.start('adopt.sh', { LOOK: '0.001' });
       await eventually('it is far enough', 120, async () => isFar());

@@ -112,8 +112,7 @@ describe('a replay', { skip: noMysqld || without('clone', '8.0.17') }, () => {
     const pod = await bucket.volume();
     await pod.configure(SETTINGS);
     pod.variables = { TZ: 'Europe/Berlin' };
-    const { initContainers = [] } = bucket.job({}).template.spec ?? {};
-    await runJob(pod, { template: { spec: { containers: initContainers } } }, bucket.fake.env);
+    await bucket.fetch(pod, bucket.job({}));
     await rm(join(pod.folder, 'volume/job/settings'), { recursive: true });
     await pod.finish('adopt.sh');
     pod.start();

@@ -14,7 +14,7 @@ import { LogCatalogue } from '../../../src/backup/repository/log-catalogue.ts';
 import { parseTerminationMessage } from '../../../src/backup/status/termination-message.ts';
 import { storeFrom } from '../../../src/backup/store/from-env.ts';
 import { backupJob } from '../../../src/controller/features/backup/desired.ts';
-import { restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
+import { ADOPT_CONTAINER, restoreJob } from '../../../src/controller/features/backup/desired-restore.ts';
 import type { FakeStore } from '../../../src/dev/fakes/store/index.ts';
 import { aCluster } from '../../support/cluster.ts';
 import { ACCESS, type Machine, membersOf } from './group.ts';
@@ -70,6 +70,16 @@ export class Bucket implements AsyncDisposable {
   job(request: Requested): JobSpec {
     const restore = { store: this.#store, ...request };
     return restoreJob(aCluster({ restore }).observed().mysql, restore, IMAGE).spec ?? assert.fail('no Job');
+  }
+
+  /** What the pod of that Job does before adopt.sh. */
+  async fetch(pod: Pod, { template }: JobSpec): Promise<void> {
+    const steps = template.spec?.initContainers ?? [];
+    const containers = steps.slice(
+      0,
+      steps.findIndex(({ name }) => name === ADOPT_CONTAINER),
+    );
+    await runJob(pod, { template: { spec: { containers } } }, this.fake.env);
   }
 
   /** Runs it. Resolves with its volume and with what it says of the data. */
