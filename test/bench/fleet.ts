@@ -37,6 +37,9 @@ const TIMEOUT = 900_000;
 /** Milliseconds without a request after which the reconciler counts as idle. */
 const QUIET = 2_000;
 
+/** The last Mysqls are named with their states, which tell a slow one from one that waits for an event. */
+const MOST_NAMED = 10;
+
 async function measure(mysqls: number, speed: number, programs: string): Promise<object> {
   await using cleanup = new AsyncDisposableStack();
   let [requests, lastRequest] = [0, 0];
@@ -56,8 +59,13 @@ async function measure(mysqls: number, speed: number, programs: string): Promise
     const began = performance.now();
     for (let left = refs, ticks = 1; left.length > 0; left = left.filter((ref) => !isDone(ref)), ticks += 1) {
       if (performance.now() - began > TIMEOUT) throw new Error(`${left.length} Mysqls are not ${what}`);
-      if (ticks % 100 === 0)
-        console.error(`… ${left.length} of ${mysqls} are not yet ${what}, ${server.rss()} MiB`);
+      if (ticks % 100 === 0) {
+        console.error(
+          `… ${left.length} of ${mysqls} are not yet ${what}, at most ${server.peak()} MiB so far`,
+        );
+        if (left.length <= MOST_NAMED)
+          for (const ref of left) console.error(`  ${refKey(ref)}: ${auditor.unrest(ref)}`);
+      }
       await Promise.race([server.gone, pause(100)]);
     }
     return performance.now();
