@@ -55,17 +55,16 @@ async function measure(mysqls: number, speed: number, programs: string): Promise
   const sink = `http://127.0.0.1:${server.port}/`;
   cleanup.defer(new EventSources(cluster, { source: 'https://kubernetes.default.svc', sink }).run());
 
+  const tellLeft = (what: string, left: readonly MysqlRef[]): void => {
+    console.error(`… ${left.length} of ${mysqls} are not yet ${what}, at most ${server.peak()} MiB so far`);
+    if (left.length > MOST_NAMED) return;
+    for (const ref of left) console.error(`  ${refKey(ref)}: ${auditor.unrest(ref)}`);
+  };
   const waitFor = async (what: string, isDone: (ref: MysqlRef) => boolean): Promise<number> => {
     const began = performance.now();
     for (let left = refs, ticks = 1; left.length > 0; left = left.filter((ref) => !isDone(ref)), ticks += 1) {
       if (performance.now() - began > TIMEOUT) throw new Error(`${left.length} Mysqls are not ${what}`);
-      if (ticks % 100 === 0) {
-        console.error(
-          `… ${left.length} of ${mysqls} are not yet ${what}, at most ${server.peak()} MiB so far`,
-        );
-        if (left.length <= MOST_NAMED)
-          for (const ref of left) console.error(`  ${refKey(ref)}: ${auditor.unrest(ref)}`);
-      }
+      if (ticks % 100 === 0) tellLeft(what, left);
       await Promise.race([server.gone, pause(100)]);
     }
     return performance.now();
