@@ -60,17 +60,21 @@ describe('npm start', () => {
     for (const count of ['seconds', 'events', 'passes', 'writes']) assert.ok(last[count] > 0, count);
   });
 
-  test('with --once says so and fails when the Mysql does not become Ready', async () => {
+  test('says why a Mysql does not become Ready, and with --once fails', async () => {
     const folder = mkdtempSync(join(tmpdir(), 'start-'));
     const file = join(folder, 'bad.yaml');
     writeFileSync(
       file,
       '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: a}, spec: {size: 1, image: "bad:1"}}',
     );
-    const run = start('--once', '--timeout', '5', '--file', file);
+    // on a busy machine, the timeout may come before the reason
+    const told = start('--once', '--file', file);
+    await told.until(/ImagePullBackOff/);
+    told.child.kill();
+    await told.ended;
+    const run = start('--once', '--timeout', '1', '--file', file);
     assert.equal(await run.ended, 1);
     assert.equal(JSON.parse(run.output().trim().split('\n').at(-1) ?? '').ready, false);
-    assert.match(run.output(), /ImagePullBackOff/);
     rmSync(folder, { recursive: true });
   });
 
