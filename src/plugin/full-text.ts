@@ -1,7 +1,12 @@
 /** `kubectl mysql rebuild-full-text`: builds the full-text indexes anew on the primary, and through replication on all members. */
 import { isFollower, type Mysql } from '../api/mysql.ts';
 import { FULL_TEXT_INDEXES } from '../mysql/full-text/listing.ts';
-import { needsRebuild, obstacleTo, REBUILD_SESSION, rebuildStatements } from '../mysql/full-text/rebuild.ts';
+import {
+  needsRebuild,
+  REBUILD_SESSION,
+  rebuildingTable,
+  takingStopwords,
+} from '../mysql/full-text/rebuild.ts';
 import {
   READ_STOPWORDS,
   SERVER_STOPWORDS,
@@ -11,6 +16,7 @@ import {
 import { fromHex } from '../mysql/protocol/hex.ts';
 import { quoteTable, shownTable, type TableName } from '../mysql/sql/catalog.ts';
 import { prepared } from '../mysql/sql/client-text.ts';
+import { storesBySettings } from '../mysql/sql/create-table.ts';
 import { QUERY_TIMEOUT, type Rows } from '../mysql/sql/queryable.ts';
 import { quoteBytes } from '../mysql/sql/quote.ts';
 import { messageOf } from '../util/message-of.ts';
@@ -23,8 +29,13 @@ import { primaryOf } from './client/sql-session.ts';
 const LOCK_WAIT_SECONDS = 10;
 const SESSION = `${REBUILD_SESSION}, lock_wait_timeout = ${LOCK_WAIT_SECONDS}`;
 const TABLES = `SELECT DISTINCT HEX(TABLE_SCHEMA), HEX(TABLE_NAME) FROM ${FULL_TEXT_INDEXES} ORDER BY 1, 2`;
-const OWN_STOPWORDS =
-  'has stopwords of its own, which a secondary or a restore would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE';
+const OBSTACLES = {
+  storedColumn:
+    'it has a stored column that may depend on the time zone or another setting: run OPTIMIZE TABLE with the settings of its writers',
+  unknownStopwords: 'its stopwords cannot be read: run OPTIMIZE TABLE, which takes those of the servers',
+  ownStopwords:
+    'it has stopwords of its own, which a secondary or a restore would lose: set them in spec.config, or take those of the servers with OPTIMIZE TABLE',
+} as const;
 
 /** Resolves with the rows of all. */
 async function run(db: ReopeningSession, ...statements: readonly string[]): Promise<Rows> {
@@ -44,13 +55,13 @@ async function rebuild(
 ): Promise<boolean> {
   const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
   if (!needsRebuild(definition)) return false;
+  if (storesBySettings(definition)) throw new CommandError(OBSTACLES.storedColumn);
   const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
-  const obstacle = obstacleTo(definition, stopwords);
-  if (obstacle || !stopwords) throw new CommandError(`it ${obstacle}`);
+  if (!stopwords) throw new CommandError(OBSTACLES.unknownStopwords);
   // the binary log does not carry those of a session
-  if (differs(stopwords, ofServer)) throw new CommandError(`it ${OWN_STOPWORDS}`);
-  await run(db, ...rebuildStatements(table, stopwords).flatMap(prepared));
+  if (differs(stopwords, ofServer)) throw new CommandError(OBSTACLES.ownStopwords);
+  await run(db, takingStopwords(stopwords), ...prepared(rebuildingTable(table)));
   return true;
 }
 

@@ -35,11 +35,11 @@ export const SHARED = {
   /** The log that adopt.sh replays. */
   log: 'job/log',
   /** adopt.sh lists the tables with full-text indexes, and gets the statements and the server's options for their rebuild. */
-  fullTextTables: 'job/full-text.tables',
-  fullTextRebuild: 'job/full-text.sql',
-  fullTextSettings: 'job/full-text.cnf',
+  fullTextTables: 'job/fts.tables',
+  fullTextRebuild: 'job/fts.sql',
+  fullTextSettings: 'job/fts.cnf',
   /** How many runs have begun that rebuild. */
-  fullTextAttempts: 'job/full-text.attempts',
+  fullTextAttempts: 'job/fts.attempts',
   /** adopt.sh leaves this file in the data directory that it has put in place. The second name is that of earlier releases. */
   restored: ['data/restore-done', 'data/restored'],
 } as const;

@@ -7,7 +7,7 @@ import { SHARED } from '../job/job.ts';
 import { layFullTextRebuild } from './full-text.ts';
 
 const listed = (name: string) =>
-  `${toHex('app')}.${toHex(name)}\n${name}\tCREATE TABLE \`${name}\` (\\n  \`a\` text,\\n  FULLTEXT KEY \`a\` (\`a\`)\\n) ENGINE=InnoDB\nstopwords 1 \n`;
+  `${toHex('app')}.${toHex(name)}\nreadable 1\n${name}\tCREATE TABLE \`${name}\` (\\n  \`a\` text,\\n  FULLTEXT KEY \`a\` (\`a\`)\\n) ENGINE=InnoDB\nstopwords 1 \n`;
 const lay = (bench: BackupBench) =>
   layFullTextRebuild({ volume: bench.path(''), config: bench.path('config') }, bench.job());
 const statementsIn = (bench: BackupBench) =>
@@ -28,7 +28,7 @@ test('a table whose definition cannot be read keeps no other from its rebuild', 
   bench.write(SHARED.fullTextTables, `7\n${listed('a')}${unreadable}${listed('c')}`);
   lay(bench);
   assert.deepEqual(
-    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) FORCE/.exec(one)?.[1] ?? []),
+    statementsIn(bench).flatMap((one) => /^ALTER TABLE (\S+) ADD/.exec(one)?.[1] ?? []),
     ['`app`.`a`', '`app`.`c`'],
   );
 });
@@ -50,7 +50,7 @@ test('a rebuild that has ended two runs does not end the third, and the status w
   bench.write(SHARED.fullTextTables, `7\n${listed('a')}`);
   lay(bench);
   lay(bench);
-  assert.match(statementsIn(bench).join(), /FORCE/);
+  assert.match(statementsIn(bench).join(), /ADD FULLTEXT/);
   bench.write('copy/full-text-recovery', '');
   lay(bench);
   assert.equal(existsSync(bench.path(SHARED.fullTextRebuild)), false);

@@ -4,9 +4,9 @@ import { join } from 'node:path';
 import { type ListedTable, listingIn } from '../../mysql/full-text/listing.ts';
 import {
   needsRebuild,
-  obstacleTo,
   REBUILD_SESSION,
-  rebuildStatements,
+  rebuildingIndexes,
+  takingStopwords,
 } from '../../mysql/full-text/rebuild.ts';
 import { RECOVERY_FILE, recovery } from '../../mysql/full-text/recovery.ts';
 import { shownTable } from '../../mysql/sql/catalog.ts';
@@ -20,7 +20,8 @@ export interface Places {
   readonly config: string;
 }
 
-const TOKEN_SIZES = /^(?:loose[_-])?(?:innodb_ft_m(?:in|ax)|ngram)_token_size\b.*/gm;
+const OF_WORDS =
+  /^(?:loose[_-])?(?:(?:innodb_ft_m(?:in|ax)|ngram)_token_size|innodb_ft_\w*stopword\w*)\b.*/gm;
 /** One may end by an eviction. After two, the rebuild is the likely cause, and must not prevent the restore. */
 const MOST_ATTEMPTS = 2;
 
@@ -45,7 +46,7 @@ export function layFullTextRebuild(
   writeFileSync(at(SHARED.fullTextAttempts), `${attempts + 1}`);
   // the later ones win: an index keeps the words that it had
   const settings = [join(config, 'my.cnf'), join(at(SHARED.settings), 'static.cnf')].flatMap(
-    (file) => textIn(file).match(TOKEN_SIZES) ?? [],
+    (file) => textIn(file).match(OF_WORDS) ?? [],
   );
   writeFileSync(at(SHARED.fullTextSettings), `${settings.join('\n')}\n`);
   writeFileSync(
@@ -54,18 +55,13 @@ export function layFullTextRebuild(
   );
 }
 
-const printing = (line: string): string => `SELECT ${quoteBytes(line)}`;
-
+/** A table whose stopwords cannot be read, as with a very long name, gets those of the server. Such tables come first, while it has them. */
 function scriptFor(tables: readonly ListedTable[]): string {
-  const statements = tables.flatMap((table, index) => {
-    const { definition, stopwords } = table;
-    const obstacle = obstacleTo(definition, stopwords);
-    if (obstacle || !stopwords) return printing(`${shownTable(table)} ${obstacle}`);
-    return [
-      printing(`rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`),
-      ...rebuildStatements(table, stopwords).flatMap(prepared),
-    ];
-  });
-  const server = 'SET GLOBAL super_read_only = OFF, GLOBAL innodb_ft_server_stopword_table = NULL';
-  return [server, REBUILD_SESSION, ...statements, ''].join(';\n');
+  const ordered = tables.toSorted((a, b) => Number(Boolean(a.stopwords)) - Number(Boolean(b.stopwords)));
+  const statements = ordered.flatMap(({ definition, stopwords, ...table }, index) => [
+    `SELECT ${quoteBytes(`rebuilding the full-text indexes of ${shownTable(table)} (${index + 1} of ${tables.length})`)}`,
+    ...(stopwords ? ['SET GLOBAL innodb_ft_server_stopword_table = NULL', takingStopwords(stopwords)] : []),
+    ...rebuildingIndexes(table, definition).flatMap(prepared),
+  ]);
+  return ['SET GLOBAL super_read_only = OFF', REBUILD_SESSION, ...statements, ''].join(';\n');
 }

@@ -10,15 +10,21 @@ export const FULL_TEXT_INDEXES = "information_schema.STATISTICS WHERE INDEX_TYPE
 
 const quoted = (column: string): string => `'\`', REPLACE(${column}, '\`', '\`\`'), '\`'`;
 
-/** Its rows are statements. They print the id of the newest tablespace, and then for each table its name, definition and stopwords. */
+const TABLE = `${quoted('TABLE_SCHEMA')}, '.', ${quoted('TABLE_NAME')}`;
+/** An expression for statements that run the one with these parts. */
+const running = (parts: string): string =>
+  `'SET @query = _utf8mb4 x''', HEX(CONCAT(${parts})), '''; PREPARE one FROM @query; EXECUTE one; '`;
+
+/** Its rows are statements. They print the id of the newest tablespace, and then for each table its name, whether it can be read, its definition and its stopwords. */
 export const LISTING_QUERY = `SELECT ${quoteText(`${LAST_SPACE};`)};
-SELECT CONCAT('SELECT ''', db, '.', name, '''; SET @table = _utf8mb3 x''', db, HEX('/'), name, ''', @query = _utf8mb4 x''', shown,
-  '''; PREPARE one FROM @query; EXECUTE one; ', ${quoteText(`${READ_STOPWORDS.join('; ')};`)})
-FROM (SELECT DISTINCT HEX(TABLE_SCHEMA) AS db, HEX(TABLE_NAME) AS name,
-  HEX(CONCAT('SHOW CREATE TABLE ', ${quoted('TABLE_SCHEMA')}, '.', ${quoted('TABLE_NAME')})) AS shown FROM ${FULL_TEXT_INDEXES}) AS indexed`;
+SELECT CONCAT('SELECT ''', HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), '''; ',
+  ${running(`'SELECT CONCAT(''readable '', COUNT(*)) FROM (SELECT 1 FROM ', ${TABLE}, ' LIMIT 1) AS one'`)},
+  ${running(`'SHOW CREATE TABLE ', ${TABLE}`)},
+  'SET @table = _utf8mb3 x''', HEX(TABLE_SCHEMA), HEX('/'), HEX(TABLE_NAME), '''; ', ${quoteText(`${READ_STOPWORDS.join('; ')};`)})
+FROM (SELECT DISTINCT CAST(TABLE_SCHEMA AS BINARY) AS TABLE_SCHEMA, CAST(TABLE_NAME AS BINARY) AS TABLE_NAME FROM ${FULL_TEXT_INDEXES}) AS indexed`;
 
 export interface ListedTable extends TableName {
-  /** Empty where the server has refused to print it. */
+  /** Empty for a table that cannot be read, as without its tablespace. */
   readonly definition: string;
   readonly stopwords: Stopwords | undefined;
 }
@@ -30,7 +36,7 @@ export interface Listing {
 
 function tableIn(output: string): ListedTable {
   const [schema = '', name = ''] = output.split(/[.\n]/, 2).map(fromHex);
-  const [, definition = ''] = /\t(CREATE TABLE [^\n]*)/.exec(output) ?? [];
+  const [, definition = ''] = /\nreadable \d\n[^\t]*\t(CREATE TABLE [^\n]*)/.exec(output) ?? [];
   return { schema, name, definition: unescapedField(definition), stopwords: stopwordsIn(output) };
 }
 

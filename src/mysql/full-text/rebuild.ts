@@ -1,30 +1,31 @@
 /**
- * How the full-text indexes of a table are built anew: with the whole table, in one statement. An index that is added beside the old one would
- * share its list of deleted rows, and hide the new rows that get their ids.
+ * How the full-text indexes of a table are built anew. Adding one beside the old one does not do: it would share the list of deleted rows, and hide
+ * the new rows that get their ids.
  */
 import { quoteTable, type TableName } from '../sql/catalog.ts';
-import { engineOf, storesLocalTimes } from '../sql/create-table.ts';
+import { engineOf, fullTextKeysOf } from '../sql/create-table.ts';
 import { quoteBytes } from '../sql/quote.ts';
 import type { Stopwords } from './stopwords.ts';
 
-/** The table may have rows that a strict session would refuse. */
+/** The table may be one that a strict session would refuse. */
 export const REBUILD_SESSION = "SET sql_mode = '', innodb_strict_mode = OFF, foreign_key_checks = OFF";
 
 /** `definition`: of SHOW CREATE TABLE. The indexes of other engines have no such faults. */
 export const needsRebuild = (definition: string): boolean => engineOf(definition) === 'InnoDB';
 
-/** Why a rebuild might change more than the indexes. It follows the table's name in a sentence. */
-export function obstacleTo(definition: string, stopwords: Stopwords | undefined): string | undefined {
-  if (storesLocalTimes(definition))
-    return 'has a stored column that may depend on the time zone: run OPTIMIZE TABLE in the zone of its writers';
-  return stopwords
-    ? undefined
-    : 'has stopwords that cannot be read: run OPTIMIZE TABLE, which takes those of its session';
-}
+/** A new index gets the stopwords of the session. */
+export const takingStopwords = ({ isOn, list }: Stopwords): string =>
+  `SET innodb_ft_enable_stopword = ${Number(isOn)}, innodb_ft_user_stopword_table = ${list ? `_utf8mb4 ${quoteBytes(list)}` : 'NULL'}`;
 
-/** The new indexes get the stopwords of the session. */
-export const rebuildStatements = (table: TableName, { isOn, list }: Stopwords): string[] => [
-  `SET innodb_ft_enable_stopword = ${Number(isOn)}, innodb_ft_user_stopword_table = NULL`,
-  ...(list ? [`SET innodb_ft_user_stopword_table = _utf8mb4 ${quoteBytes(list)}`] : []),
-  `ALTER TABLE ${quoteTable(table)} FORCE`,
-];
+/** For a server with clients: searches go on, and a failure changes nothing. Stored columns are computed again. */
+export const rebuildingTable = (table: TableName): string => `ALTER TABLE ${quoteTable(table)} FORCE`;
+
+/** For a server without clients: no row is touched, but the indexes are missing until the last statement. */
+export function rebuildingIndexes(table: TableName, definition: string): string[] {
+  const keys = fullTextKeysOf(definition);
+  const changes = [
+    keys.map(({ name }) => `DROP INDEX ${name}`).join(', '),
+    ...keys.map((key) => `ADD ${key.definition}`),
+  ];
+  return changes.map((change) => `ALTER TABLE ${quoteTable(table)} ${change}, ALGORITHM = INPLACE`);
+}

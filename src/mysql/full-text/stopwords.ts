@@ -19,7 +19,10 @@ const setting = (key: string): string =>
 /** For the table in `@table`, which is `database/table` in utf8mb3. One of them has a row, for `stopwordsIn`. */
 export const READ_STOPWORDS: readonly string[] = [
   `SET GLOBAL innodb_ft_aux_table = ${INNODB_NAME}`,
-  `SELECT CONCAT_WS(' ', 'stopwords', ${setting('use_stopword')}, HEX(IFNULL(${setting('stopword_table_name')}, '')))`,
+  `SET innodb_ft_user_stopword_table = NULL, @list = NULLIF(${setting('stopword_table_name')}, '')`,
+  // fails for a list that is gone, in whose place InnoDB takes the default one
+  'SET innodb_ft_user_stopword_table = @list',
+  `SELECT CONCAT_WS(' ', 'stopwords', ${setting('use_stopword')}, HEX(IFNULL(@@innodb_ft_user_stopword_table, '')))`,
   'SET GLOBAL innodb_ft_aux_table = NULL',
 ];
 

@@ -8,10 +8,13 @@ type Bytes = string;
 /** A name or a text may hold a line break. */
 const LINE = new RegExp(String.raw`(?:${NAME}|${QUOTED_TEXT}|[^\n])+`, 'gs');
 const KEY = new RegExp(`^(UNIQUE |SPATIAL )?KEY (${NAME})`);
+const FULL_TEXT_KEY = new RegExp(`^FULLTEXT KEY (${NAME})`);
 const FOREIGN_KEY = new RegExp(`^CONSTRAINT (${NAME}) FOREIGN KEY`);
 const FLOAT_WITH_DEFAULT = new RegExp(`^(${NAME}) float[\\w ]* DEFAULT '(?!0')`);
 const UNNAMED_DEFAULT = new RegExp(String.raw`^(${NAME}) (?:enum|set)\(.*\?.*\).* DEFAULT 0x`, 's');
 const TIMESTAMP_COLUMN = new RegExp(`^(${NAME}) timestamp\\b`);
+/** What depends on the time zone, div_precision_increment, default_week_format, block_encryption_mode or lc_time_names. */
+const BY_SETTINGS = /unix_?time|convert_tz| \/ |week\(|aes_..crypt|(?:day|month)name\(|date_format/;
 const ENGINE = / ENGINE=(\w+)/;
 const COUNTER = /^(\).*? ENGINE=\w+) AUTO_INCREMENT=(\d+)/s;
 const TABLESPACE = new RegExp(String.raw`^\) /\*!50100 TABLESPACE (?!.innodb_)(${NAME})`);
@@ -35,18 +38,17 @@ export const tablespaceOf = (statement: Bytes): Bytes | undefined =>
 
 export const engineOf = (statement: Bytes): string | undefined => ENGINE.exec(optionsOf(statement))?.[1];
 
-/** Whether the value of a stored generated column may depend on the session's time zone, also by way of a virtual one. */
-export function storesLocalTimes(statement: Bytes): boolean {
+/** Whether the value of a stored generated column may depend on a setting of its writer, also by way of a virtual one. */
+export function storesBySettings(statement: Bytes): boolean {
   const items = itemsOf(statement);
   const generated = items.filter((item) => item.includes(' GENERATED ALWAYS AS ('));
   const timestamps = items.flatMap((item) => TIMESTAMP_COLUMN.exec(item)?.[1] ?? []);
-  const isLocal = (item: Bytes) =>
-    /unix_?time|convert_tz/.test(item) || timestamps.some((name) => item.includes(name));
-  return generated.some((item) => item.includes(') STORED')) && generated.some(isLocal);
+  const isBySetting = (item: Bytes) =>
+    BY_SETTINGS.test(item) || timestamps.some((name) => item.includes(name));
+  return generated.some((item) => item.includes(') STORED')) && generated.some(isBySetting);
 }
 
-export const hasFullText = (statement: Bytes): boolean =>
-  itemsOf(statement).some((item) => item.startsWith('FULLTEXT '));
+export const hasFullText = (statement: Bytes): boolean => fullTextKeysOf(statement).length > 0;
 
 /** Their quoted names. */
 export const floatsWithDefault = (statement: Bytes): Bytes[] =>
@@ -67,6 +69,12 @@ export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean }
   itemsOf(statement).flatMap((definition) => {
     const [, kind, name] = KEY.exec(definition) ?? [];
     return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
+  });
+
+export const fullTextKeysOf = (statement: Bytes): Item[] =>
+  itemsOf(statement).flatMap((definition) => {
+    const [, name] = FULL_TEXT_KEY.exec(definition) ?? [];
+    return name ? [{ name, definition }] : [];
   });
 
 export const foreignKeysOf = (statement: Bytes): Item[] =>

@@ -31,6 +31,7 @@ const edges = (tag: string): readonly string[] => [
   `CREATE TABLESPACE ${tag} ADD DATAFILE 'relay-${tag}.ibd'`,
   ...table(`general ${tag}`, `TABLESPACE ${tag}`),
   ...table(`discarded ${tag}`),
+  `ALTER TABLE restored.${id(`discarded ${tag}`)} ADD words TEXT, ADD FULLTEXT (words)`,
   `ALTER TABLE restored.${id(`discarded ${tag}`)} DISCARD TABLESPACE`,
 ];
 

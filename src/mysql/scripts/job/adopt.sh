@@ -29,10 +29,10 @@ place() {
   say 'the data is in place'
 }
 if [ "$ADOPT" = finish ]; then
-  if [ -s "$JOB/full-text.sql" ]; then
-    EXTRA_CONFIG+=$'\n'$(<"$JOB/full-text.cnf")
+  if [ -s "$JOB/fts.sql" ]; then
+    EXTRA_CONFIG+=$'\n'$(<"$JOB/fts.cnf")
     start_private "$COPY"
-    sql --force --unbuffered <"$JOB/full-text.sql" || : # a table that fails keeps its old index
+    sql -n <"$JOB/fts.sql" || give_up 'a full-text rebuild has failed'
     stop_private
   fi
   place
@@ -76,8 +76,8 @@ if [ -n "${FOLLOW_SOURCE:-}" ]; then # the seed of an earlier release has left i
   [ "$answer" = 0 ] || give_up 'the copy has scheduled events that would run on the follower'
 fi
 if [ "$ADOPT" = prepare ]; then # the query makes the statements whose output `backup full-text` reads
-  own "$FULL_TEXT_QUERY"; own "$answer" --skip-raw --force
-  lines "$answer" >"$JOB/full-text.tables"
+  own "$FULL_TEXT_QUERY"; own "$answer" --skip-raw -fn # unbuffered, or an error would land within another line
+  lines "$answer" >"$JOB/fts.tables"
 fi
 stop_private
 
