@@ -56,6 +56,7 @@ async function rebuild(
   const definition = (await run(db, ...prepared(`SHOW CREATE TABLE ${quoteTable(table)}`)))[0]?.[1] ?? '';
   if (!needsRebuild(definition)) return false;
   if (storesBySettings(definition)) throw new CommandError(OBSTACLES.storedColumn);
+  await run(db, ...prepared(`SELECT 1 FROM ${quoteTable(table)} LIMIT 1`));
   const named = `SET @table = _utf8mb3 ${quoteBytes(`${table.schema}/${table.name}`)}`;
   const stopwords = stopwordsIn(`${await run(db, named, ...READ_STOPWORDS)}`);
   if (!stopwords) throw new CommandError(OBSTACLES.unknownStopwords);

@@ -17,10 +17,11 @@ const running = (parts: string): string =>
 
 /** Its rows are statements. They print the id of the newest tablespace, and then for each table its name, whether it can be read, its definition and its stopwords. */
 export const LISTING_QUERY = `SELECT ${quoteText(`${LAST_SPACE};`)};
-SELECT CONCAT('SELECT ''', HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), '''; ',
-  ${running(`'SELECT CONCAT(''readable '', COUNT(*)) FROM (SELECT 1 FROM ', ${TABLE}, ' LIMIT 1) AS one'`)},
-  ${running(`'SHOW CREATE TABLE ', ${TABLE}`)},
-  'SET @table = _utf8mb3 x''', HEX(TABLE_SCHEMA), HEX('/'), HEX(TABLE_NAME), '''; ', ${quoteText(`${READ_STOPWORDS.join('; ')};`)})
+SELECT CONCAT('SELECT ''', HEX(TABLE_SCHEMA), '.', HEX(TABLE_NAME), '''; SET @rows = NULL; ',
+  ${running(`'SELECT COUNT(*) INTO @rows FROM (SELECT 1 FROM ', ${TABLE}, ' LIMIT 1) AS one'`)},
+  'SELECT CONCAT(''readable '', @rows); ', ${running(`'SHOW CREATE TABLE ', ${TABLE}`)},
+  'SET @table = IF(@rows IS NULL, NULL, _utf8mb3 x''', HEX(TABLE_SCHEMA), HEX('/'), HEX(TABLE_NAME), '''); ',
+  ${quoteText(`${READ_STOPWORDS.join('; ')};`)})
 FROM (SELECT DISTINCT CAST(TABLE_SCHEMA AS BINARY) AS TABLE_SCHEMA, CAST(TABLE_NAME AS BINARY) AS TABLE_NAME FROM ${FULL_TEXT_INDEXES}) AS indexed`;
 
 export interface ListedTable extends TableName {

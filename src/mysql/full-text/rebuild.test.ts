@@ -27,7 +27,7 @@ test('all full-text indexes of InnoDB go before the first comes back, each with 
   const definition = table('InnoDB', "KEY `k` (`at`) COMMENT 'FULLTEXT KEY `k`'", ...keys);
   assert.deepEqual(
     rebuildingIndexes({ schema: 'app', name: 't' }, definition),
-    ['DROP INDEX `a) ``b`, DROP INDEX `c`', ...keys.map((key) => `ADD ${key}`)].map(
+    ['DROP INDEX `a) ``b`', 'DROP INDEX `c`', ...keys.map((key) => `ADD ${key}`)].map(
       (change) => `ALTER TABLE \`app\`.\`t\` ${change}, ALGORITHM = INPLACE`,
     ),
   );

@@ -24,7 +24,8 @@ export const rebuildingTable = (table: TableName): string => `ALTER TABLE ${quot
 export function rebuildingIndexes(table: TableName, definition: string): string[] {
   const keys = fullTextKeysOf(definition);
   const changes = [
-    keys.map(({ name }) => `DROP INDEX ${name}`).join(', '),
+    // one by one: MySQL leaves entries of dropped tablespaces behind otherwise
+    ...keys.map(({ name }) => `DROP INDEX ${name}`),
     ...keys.map((key) => `ADD ${key.definition}`),
   ];
   return changes.map((change) => `ALTER TABLE ${quoteTable(table)} ${change}, ALGORITHM = INPLACE`);

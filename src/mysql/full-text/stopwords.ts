@@ -16,7 +16,10 @@ const INNODB_NAME = `IFNULL((SELECT REPLACE(SUBSTRING_INDEX(PATH, '/', -2), '.ib
 const setting = (key: string): string =>
   `(SELECT VALUE FROM information_schema.INNODB_FT_CONFIG WHERE \`KEY\` = '${key}')`;
 
-/** For the table in `@table`, which is `database/table` in utf8mb3. One of them has a row, for `stopwordsIn`. */
+/**
+ * For the table in `@table`, which is `database/table` in utf8mb3. One of them has a row, for `stopwordsIn`. Read a row of the table first: the server
+ * crashes at one whose tablespace is discarded.
+ */
 export const READ_STOPWORDS: readonly string[] = [
   `SET GLOBAL innodb_ft_aux_table = ${INNODB_NAME}`,
   `SET innodb_ft_user_stopword_table = NULL, @list = NULLIF(${setting('stopword_table_name')}, '')`,

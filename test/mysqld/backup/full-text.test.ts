@@ -154,6 +154,11 @@ describe('a full-text search', { skip: noSite }, () => {
     await assertRepaired('db');
   });
 
+  test('has no repair without its tablespace, and the attempt does not crash the server', async () => {
+    await site.sql('db', ['ALTER TABLE own.t DISCARD TABLESPACE']);
+    await exits(1, site.plugin('rebuild-full-text', 'db', '--database', 'own'), /not rebuilt: ERROR 1814/);
+  });
+
   test('finds all rows after a restore, which computes no column again', async () => {
     const backup = (await site.mysql('db')).status?.backup?.lastSuccessfulBackup?.name ?? assert.fail();
     await site.apply('copy', { size: 1, config, restore: { name: 'db', store, backup } });
