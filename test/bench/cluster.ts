@@ -23,8 +23,8 @@ import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { POOLER_PARTS, playPooler } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
 import { costOfSleep, costOfWake } from './sleep.ts';
-import { soakTable } from './soak/report.ts';
-import { playSoak } from './soak/run.ts';
+import { soakTable } from './soak-report.ts';
+import { playSoak } from './soak-run.ts';
 import { costOfDatabases } from './tenant-databases.ts';
 import { type Options, playWorkload, WORKLOAD_PARTS, worstOf } from './workload.ts';
 

@@ -5,8 +5,8 @@ import {
   MAX_GROWTH_RATIO,
   MIN_JUDGED_MINUTES,
   type Sample,
-} from '../../workload/soak-oracles.ts';
-import { type Round, worstOf } from '../workload.ts';
+} from '../workload/soak-oracles.ts';
+import { type Round, worstOf } from './workload.ts';
 
 export interface Soak {
   readonly rounds: readonly Round[];

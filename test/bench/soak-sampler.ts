@@ -1,12 +1,12 @@
 /** Samples the memory of the long-lived containers. It asks the kubelets, as a command in a container would add to that. */
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pod } from 'kubernetes-types/core/v1.d.ts';
-import { AGENT_CONTAINER, POOLER_CONTAINER, SERVER_CONTAINER } from '../../../src/api/names.ts';
-import { messageOf } from '../../../src/util/message-of.ts';
-import { type E2eTest, e2eTestIn } from '../../e2e/support/e2e.ts';
-import { NAMESPACE } from '../../e2e/support/names.ts';
-import type { Program, RunningContainer, Sample } from '../../workload/soak-oracles.ts';
-import { containerMemory, type MemoryLookup } from '../kubelet-stats.ts';
+import { AGENT_CONTAINER, POOLER_CONTAINER, SERVER_CONTAINER } from '../../src/api/names.ts';
+import { messageOf } from '../../src/util/message-of.ts';
+import { type E2eTest, e2eTestIn } from '../e2e/support/e2e.ts';
+import { NAMESPACE } from '../e2e/support/names.ts';
+import type { Program, RunningContainer, Sample } from '../workload/soak-oracles.ts';
+import { containerMemory, type MemoryLookup } from './kubelet-stats.ts';
 
 /** Shorter than the life of a reconciler's pod after one event. */
 const INTERVAL_MS = 15_000;

@@ -1,11 +1,11 @@
 /** The steady workload through the pooler and with backups, for long enough to see whether a program's memory grows. */
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { conditionOf } from '../../../src/api/mysql.ts';
-import { type E2eTest, saveLogs } from '../../e2e/support/e2e.ts';
-import { suite } from '../../e2e/support/names.ts';
-import { s3In } from '../../e2e/support/s3.ts';
-import { eventually } from '../../support/eventually.ts';
+import { conditionOf } from '../../src/api/mysql.ts';
+import { type E2eTest, saveLogs } from '../e2e/support/e2e.ts';
+import { suite } from '../e2e/support/names.ts';
+import { s3In } from '../e2e/support/s3.ts';
+import { eventually } from '../support/eventually.ts';
 import {
   backupsDue,
   endsProtected,
@@ -14,11 +14,11 @@ import {
   noMissedBackup,
   noRestart,
   type Sample,
-} from '../../workload/soak-oracles.ts';
-import type { Workload } from '../../workload/workload.ts';
-import { type Options, playParts, withWorkload } from '../workload.ts';
-import { type Soak, sampleInWords } from './report.ts';
-import { samplesOf } from './sampler.ts';
+} from '../workload/soak-oracles.ts';
+import type { Workload } from '../workload/workload.ts';
+import { type Soak, sampleInWords } from './soak-report.ts';
+import { samplesOf } from './soak-sampler.ts';
+import { type Options, playParts, withWorkload } from './workload.ts';
 
 /** Long enough for the next scheduled backup, if the first one fails. */
 const FIRST_BACKUP_SECONDS = 900;
