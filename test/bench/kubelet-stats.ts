@@ -20,8 +20,10 @@ async function podsOn(node: string): Promise<PodStats[]> {
   return JSON.parse(await kubectl('get', '--raw', `/api/v1/nodes/${node}/proxy/stats/summary`)).pods;
 }
 
+/** Without those of a node that is down. */
 export async function containerMemory(): Promise<MemoryLookup> {
-  const pods = (await Promise.all((await nodeNames()).map(podsOn))).flat();
+  const answers = await Promise.allSettled((await nodeNames()).map(podsOn));
+  const pods = answers.flatMap((answer) => (answer.status === 'fulfilled' ? answer.value : []));
   return (namespace, pod, container) =>
     pods
       .find(({ podRef }) => podRef.namespace === namespace && podRef.name === pod)
