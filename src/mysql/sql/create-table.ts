@@ -71,14 +71,12 @@ export const keysOf = (statement: Bytes): (Item & { readonly isUnique: boolean }
     return name ? [{ name, definition, isUnique: kind === 'UNIQUE ' }] : [];
   });
 
-export const fullTextKeysOf = (statement: Bytes): Item[] =>
+const itemsLike = (pattern: RegExp, statement: Bytes): Item[] =>
   itemsOf(statement).flatMap((definition) => {
-    const [, name] = FULL_TEXT_KEY.exec(definition) ?? [];
+    const [, name] = pattern.exec(definition) ?? [];
     return name ? [{ name, definition }] : [];
   });
 
-export const foreignKeysOf = (statement: Bytes): Item[] =>
-  itemsOf(statement).flatMap((definition) => {
-    const [, name] = FOREIGN_KEY.exec(definition) ?? [];
-    return name ? [{ name, definition }] : [];
-  });
+export const fullTextKeysOf = (statement: Bytes): Item[] => itemsLike(FULL_TEXT_KEY, statement);
+
+export const foreignKeysOf = (statement: Bytes): Item[] => itemsLike(FOREIGN_KEY, statement);
