@@ -1,6 +1,6 @@
 /** The slow and the general log of a read-only member, through the whole operator. Each test goes on from the one before it. */
 import assert from 'node:assert/strict';
-import { stat, truncate } from 'node:fs/promises';
+import { readFile, stat, truncate } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
@@ -42,13 +42,21 @@ describe('the query logs', { skip: noSite || without('member actions', '8.0.26')
   test('are rotated without a transaction, and the plugin prints both files', async () => {
     const executed = await select('@@global.gtid_executed');
     const files = [await select('@@slow_query_log_file'), await select('@@general_log_file')];
-    await select("'earlier'");
+    // the server answers before it writes the slow log
+    const logged = async (value: string) => {
+      await select(value);
+      for (const file of files)
+        await eventually(`${file} has ${value}`, 60, async () =>
+          (await readFile(file, 'utf8')).includes(`SELECT ${value}`),
+        );
+    };
+    await logged("'earlier'");
     for (const file of files) await truncate(file, 11 * MIB);
     for (const file of files) {
       await eventually('it is rotated', 60, async () => (await stat(file)).size < MIB);
       await truncate(`${file}.1`, MIB / 2);
     }
-    await select("'later'");
+    await logged("'later'");
     for (const run of [site.plugin('slow-log', 'db'), site.plugin('general-log', 'db', 'db-0')])
       assert.match(String((await exits(0, run)).stdout), /SELECT 'earlier'.*SELECT 'later'/s);
     assert.equal(await select('@@global.gtid_executed'), executed);
