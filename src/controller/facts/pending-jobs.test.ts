@@ -72,6 +72,17 @@ test('a program reports for the server beside it, unless the kernel has killed t
   );
 });
 
+test('a restore keeps its report when the scripts of an earlier release end it before the last step', () => {
+  const done = { restored: { message: 'Restored shop.' } };
+  const ended = (name: string, message = '') => container(name, { terminated: { exitCode: 0, message } });
+  const status = {
+    phase: 'Succeeded',
+    initContainerStatuses: [ended('adopt', JSON.stringify(done)), ended('full-text')],
+    containerStatuses: [ended('finish')],
+  };
+  assert.deepEqual(runOf({ ...aRun({ job: 'restore', ended: 5 }), status })?.outcome, done);
+});
+
 test('a seed that runs is idle while its server lacks the image', async () => {
   const { mysql, at } = aCluster({ follow: { host: 'old', credentialsSecret: 'old' } }).observed();
   const { metadata } = aRun({ job: 'restore', ended: 60, owner: 'job' });

@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { aCluster, gtids } from '../../../test/support/cluster.ts';
+import type { MysqlSpec } from '../../api/mysql.ts';
+import { recoveredTables } from '../../mysql/protocol/full-text.ts';
+import { factsOf } from '../facts/facts.ts';
+import { fullTextWarnings } from './full-text-warnings.ts';
+
+const agent = {
+  recovered_full_text: recoveredTables.write({ count: 3, tables: [{ schema: 'blog', name: 'posts' }] }),
+};
+const warningOf = (spec: Partial<MysqlSpec>) =>
+  fullTextWarnings(factsOf(aCluster(spec).online().offline(2, gtids('1-10'), { agent }).observed())).join();
+
+test('the warning names the member, the tables and the command', () => {
+  assert.match(
+    warningOf({}),
+    /on db-2 may miss rows of .*posts.* and 2 more\. To rebuild the indexes: kubectl mysql rebuild-full-text db\.$/,
+  );
+});
+
+test('a follower, which takes no rebuild, points to its source', () => {
+  assert.match(
+    warningOf({ follow: { host: 'old', credentialsSecret: 'old' } }),
+    /on the source, or after the promotion with kubectl mysql rebuild-full-text db\.$/,
+  );
+});
