@@ -10,10 +10,7 @@ import { FUNCTION_PODS, NAMESPACE, TEST_LABEL } from '../e2e/support/names.ts';
 import { asleep, buildImage, functionPods, install, writeOverlay } from '../e2e/support/operator.ts';
 import { lightMysql } from '../e2e/support/samples.ts';
 import { onNode } from '../e2e/support/tools.ts';
-import { installReleased } from '../e2e/upgrade/takeover.ts';
-import { commitOf, RELEASED } from '../support/release.ts';
 import { type Spread, spreadOf } from '../support/spread.ts';
-import { comparison, figuresOfMembers } from './agent.ts';
 import { type BackupCost, costOfBackup, residentIn } from './backup.ts';
 import { costOfChanges } from './changes.ts';
 import { costOfKill } from './kill.ts';
@@ -22,7 +19,7 @@ import { drawPairs, NAMED, type Pair, parsePair, SYNTAX } from './pairs/pair.ts'
 import { assertFitForPairs, playPairs, summaryOf } from './pairs/run.ts';
 import { POOLER_PARTS, playPooler } from './pooler/parts.ts';
 import { costOfRest } from './rest.ts';
-import { costOfSleep, costOfWake } from './sleep.ts';
+import { costOfSleep } from './sleep.ts';
 import { soakTable } from './soak-report.ts';
 import { playSoak } from './soak-run.ts';
 import { costOfDatabases } from './tenant-databases.ts';
@@ -39,7 +36,6 @@ into the namespace ${NAMESPACE} and leaves it there.
   --only rest         only what members at rest cost the node, in percent of a core; needs CLUSTER_NODE
   --only backup       only what a backup costs: its containers, the writers beside it, and the restore; needs CLUSTER_NODE
   --only sleep        only how long a client waits for a sleeping Mysql, and what that costs at rest
-  --only wake         only that wait, for three members
   --only kill         only how long writes are away when the primary's mysqld is killed
   --only pooler-load  only these four through spec.pooler, on one Mysql; or name one. A missed goal fails the run:
     pooler-logins       500 clients that connect within 5 s
@@ -52,8 +48,9 @@ into the namespace ${NAMESPACE} and leaves it there.
   --pooler-image NAME unused: poolers run in the operator's image
   --only databases    only how long a MysqlDatabase takes to its first login, and what 500 cost a reconcile
   --only changes      only how soon an edited object is repaired, and a Secret among 500 MysqlDatabases is acted on
-  --only agent        only members at rest, switchover, failover and wake: with the release of --from, then with this one
-  --from REF          for that (${RELEASED})
+  --only wake, --only agent
+                      other names for sleep and rest
+  --from REF          unused
   --only workload     only these five under an application's workload, on one Mysql; or name some, with commas:
     steady              OOM kills and the staleness of reads during --minutes
     lagging             the staleness of reads while no secondary can apply
@@ -104,7 +101,6 @@ interface Numbers {
 /** The parts that time a client of real members. */
 const WAITS = new Map<string, (...args: Parameters<typeof costOfKill>) => Promise<object>>([
   ['sleep', costOfSleep],
-  ['wake', costOfWake],
   ['kill', costOfKill],
   ['databases', costOfDatabases],
   ['changes', costOfChanges],
@@ -114,12 +110,15 @@ const PARTS = [
   'backup',
   ...WAITS.keys(),
   ...POOLER_PARTS,
-  'agent',
   'pairs',
   'workload',
   ...WORKLOAD_PARTS,
   'soak',
 ];
+const ALIASES = new Map<string | undefined, string>([
+  ['wake', 'sleep'],
+  ['agent', 'rest'],
+]);
 const PARTS_WITH_S3 = new Set<string | undefined>(['backup', 'pairs', 'soak']);
 
 const OPTIONS = {
@@ -133,7 +132,7 @@ const OPTIONS = {
   pooled: { type: 'boolean', default: false },
   pair: { type: 'string', multiple: true },
   only: { type: 'string' },
-  from: { type: 'string', default: RELEASED },
+  from: { type: 'string' },
   gb: { type: 'string', default: '2' },
   'mysql-image': { type: 'string', default: 'mysql:8.4' },
   's3-image': { type: 'string' },
@@ -160,17 +159,7 @@ async function main(values: Values<typeof OPTIONS>): Promise<void> {
   const image = values.image ?? buildImage(work);
   // standard output is for the result only
   const tell = (text: string) => console.error(text);
-  const installThis = () => install(writeOverlay(join(work, 'overlay'), image));
-  if (values.only === 'agent') {
-    const from = commitOf(values.from);
-    process.env.CLUSTER_SUITE = JSON.stringify({ image, mysqlImage, from, dumps: join(work, 'dumps') });
-    await installReleased();
-    const before = await figuresOfMembers(rounds, tell);
-    await installThis();
-    const after = await figuresOfMembers(rounds, tell);
-    return console.log(values.json ? JSON.stringify({ before, after }) : comparison(before, after));
-  }
-  await installThis();
+  await install(writeOverlay(join(work, 'overlay'), image));
   if (parts || values.only === 'soak') {
     const dumps = join(work, 'workload', new Date().toISOString().replaceAll(':', '').slice(0, 17));
     process.env.CLUSTER_SUITE = JSON.stringify({
@@ -505,4 +494,8 @@ function table({ memory, coldRequestTo, ...times }: Numbers): string {
   ].join('\n');
 }
 
-await command({ help: HELP, options: OPTIONS, main });
+await command({
+  help: HELP,
+  options: OPTIONS,
+  main: (values) => main({ ...values, only: ALIASES.get(values.only) ?? values.only }),
+});

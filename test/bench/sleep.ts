@@ -9,7 +9,6 @@ import { spreadOf } from '../support/spread.ts';
 
 const SIZES = { one: 1, three: 3 };
 
-type Sizes = Readonly<Record<string, number>>;
 type Visit = Awaited<ReturnType<typeof sleepersOn>>;
 
 /** Seconds from the connect until: the first pod exists, all have an address, one is labelled primary, and the client has its row. */
@@ -19,26 +18,14 @@ export async function costOfSleep(at: E2eTest, rounds: number, tell: (text: stri
   await setWindow('6s');
   const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
   const awake = await workingSets(at);
-  const seconds = await wakesFromZero(at, visit, SIZES, rounds, tell);
-  await stopAll(at, SIZES);
+  const seconds = await wakesFromZero(at, visit, rounds, tell);
+  await stopAll(at);
   await asleep();
   await staysAsleep(30);
   return { seconds, workingSetMiB: { awake, asleep: await workingSets(at) } };
 }
 
-export async function costOfWake(at: E2eTest, rounds: number, tell: (text: string) => void) {
-  await setWindow('6s');
-  const sizes = { three: SIZES.three };
-  return wakesFromZero(at, await sleepersOn(at, sizes, { afterIdle: '24h' }), sizes, rounds, tell);
-}
-
-async function wakesFromZero(
-  at: E2eTest,
-  visit: Visit,
-  sizes: Sizes,
-  rounds: number,
-  tell: (text: string) => void,
-) {
+async function wakesFromZero(at: E2eTest, visit: Visit, rounds: number, tell: (text: string) => void) {
   const ways = new Map<string, Way[]>();
   const seen: { at: number; name: string; address: string; role: string }[] = [];
   const template = '{.metadata.name},{.status.podIP},{.metadata.labels.mysql\\.example\\.com/role}{"\\n"}';
@@ -51,8 +38,8 @@ async function wakesFromZero(
   );
   try {
     for (let round = 1; round <= rounds; round += 1) {
-      await stopAll(at, sizes);
-      for (const [name, size] of Object.entries(sizes)) {
+      await stopAll(at);
+      for (const [name, size] of Object.entries(SIZES)) {
         await atZero();
         seen.length = 0;
         const [{ began = 0, seconds: row = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
@@ -87,22 +74,6 @@ async function wakesFromZero(
   }
 }
 
-/** Seconds from the connect to the first row, by the number of members. The function is awake, as its cold start would only blur them. */
-export async function timesToWake(at: E2eTest, rounds: number, tell: (text: string) => void) {
-  const visit = await sleepersOn(at, SIZES, { afterIdle: '24h' });
-  const times: Record<string, number[]> = {};
-  for (let round = 1; round <= rounds; round += 1) {
-    await stopAll(at, SIZES);
-    for (const name of Object.keys(SIZES)) {
-      const [{ seconds = 0 } = {}] = await visit(name, [{ sql: 'SELECT 1' }]);
-      times[name] = [...(times[name] ?? []), seconds];
-      tell(`wake, ${name}: ${seconds} s`);
-      await untilState(at, name, 'Healthy');
-    }
-  }
-  return times;
-}
-
 /** The function is at zero sooner, and starts no sooner. The next installation undoes it. */
 async function setWindow(window: string): Promise<void> {
   const patch = {
@@ -122,9 +93,9 @@ async function setWindow(window: string): Promise<void> {
 }
 
 /** The operator's own last write of falling asleep. It spares each round the idle time. */
-async function stopAll(at: E2eTest, sizes: Sizes): Promise<void> {
+async function stopAll(at: E2eTest): Promise<void> {
   await Promise.all(
-    Object.entries(sizes).map(async ([name, members]) => {
+    Object.entries(SIZES).map(async ([name, members]) => {
       const note = { phase: 'Asleep', since: new Date().toISOString(), generation: 1, members };
       const patch = {
         metadata: { annotations: { [ANNOTATION.sleep]: JSON.stringify(note) } },
