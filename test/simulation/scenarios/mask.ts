@@ -171,6 +171,8 @@ function withoutElection(mysql: JsonObject, { primary }: Context): JsonObject {
       ...('primary' in status ? { primary: requested ? 'some member' : 'not the one of spec.primary' } : {}),
       ...('bootstrap' in status ? { bootstrap: 'recorded' } : {}),
       ...('backup' in status ? { backup: presence(status.backup) } : {}),
+      // its message names a member whatever its role, so it is compared as it is
+      ...('routing' in status ? { routing: JSON.stringify(status.routing) } : {}),
       members: members.map((member) => {
         if (!isObject(member)) return member;
         const { role, ...rest } = member;
