@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { NetworkPolicySpec } from 'kubernetes-types/networking/v1.d.ts';
+import { aCluster } from '../../../test/support/cluster.ts';
 import { aMysql, someSettings } from '../../../test/support/settings.ts';
 import { LABEL, selectorLabels } from '../../api/names.ts';
+import type { Cluster } from '../../kubernetes/cluster.ts';
+import type { Member, Members } from '../../mysql/members.ts';
 import { networkPolicy } from '../desired/network-policies.ts';
-import { admitAdminPort } from './admin-port.ts';
+import { admitAdminPort, isAdminPortOpen } from './admin-port.ts';
 
 type Spec = Partial<NetworkPolicySpec>;
 const isOpen = (...specs: Spec[]) =>
@@ -41,4 +44,18 @@ test('it is closed in either direction, for any role, and in doubt, even if the 
     },
   ];
   for (const spec of closed) assert.equal(isOpen(spec), false, JSON.stringify(spec));
+});
+
+test('one failed list of the policies does not close it, and a list that keeps failing does', async () => {
+  const isOpenAfter = (failures: number) => {
+    let calls = 0;
+    const list = async () => (calls++ < failures ? assert.fail('unavailable') : []);
+    const ports = {
+      cluster: { list } as unknown as Cluster,
+      members: { probeAdminPort: async () => true } as unknown as Members,
+    };
+    const observed = aCluster({ size: 1 }).offline(0).observed();
+    return isAdminPortOpen({ name: 'db-0' } as Member, observed, ports, new AbortController().signal);
+  };
+  assert.deepEqual([await isOpenAfter(1), await isOpenAfter(Number.POSITIVE_INFINITY)], [true, false]);
 });

@@ -51,8 +51,16 @@ export async function isAdminPortOpen(
 function policiesAdmit({ mysql, pods }: Observed, cluster: Cluster, signal: AbortSignal): Promise<boolean> {
   const { namespace } = mysql.metadata;
   const members = pods.map(({ metadata }) => metadata.labels ?? {});
-  return cluster
-    .list('NetworkPolicy', namespace, {}, AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]))
+  const list = () =>
+    cluster.list(
+      'NetworkPolicy',
+      namespace,
+      {},
+      AbortSignal.any([signal, AbortSignal.timeout(LIST_TIMEOUT_MS)]),
+    );
+  // the answer holds until the member restarts, so one failed request must not decide it
+  return list()
+    .catch(list)
     .then(
       (policies) => admitAdminPort(policies, namespace, members),
       () => false,
