@@ -18,6 +18,7 @@ export type Counts = Readonly<Record<string, number>>;
 export interface Baseline {
   readonly end: EndState;
   readonly counts: Counts;
+  readonly timelines: number;
 }
 
 export function countsOf({ past }: World): Counts {
@@ -33,9 +34,15 @@ export function countsOf({ past }: World): Counts {
   return counts;
 }
 
+/** How many the bootstraps have begun. */
+export const timelinesOf = ({ past }: World): number =>
+  new Set(past.changes.flatMap(({ stored }) => textAt(stored.object, 'status', 'bootstrap', 'history') ?? []))
+    .size;
+
 /** Everything that is wrong at the end of a run. */
 export function faultsOf(world: World, workload: Workload, baseline: Baseline): string[] {
   const { cluster } = world;
+  const furtherBackups = workload.acceptsLoss ? Math.max(0, timelinesOf(world) - baseline.timelines) : 0;
   return [
     ...world.violations,
     ...cluster.model.violations,
@@ -47,7 +54,7 @@ export function faultsOf(world: World, workload: Workload, baseline: Baseline): 
     }),
     ...world.past.changes.flatMap((change) => forbidden(change, workload)),
     ...unequal(baseline.end, endState(world)),
-    ...tooOften(baseline.counts, countsOf(world)),
+    ...tooOften(baseline.counts, countsOf(world), furtherBackups),
   ];
 }
 
@@ -82,7 +89,8 @@ function isSpareVolume(difference: string, expected: EndState): boolean {
 }
 
 /** Fewer than in the undisturbed run is right: the function may miss a step in between. */
-const tooOften = (expected: Counts, found: Counts): string[] =>
-  Object.entries(found).flatMap(([what, count]) =>
-    count > (expected[what] ?? 0) ? [`${what}: ${count} times, not ${expected[what] ?? 0}`] : [],
-  );
+const tooOften = (expected: Counts, found: Counts, furtherBackups: number): string[] =>
+  Object.entries(found).flatMap(([what, count]) => {
+    const most = (expected[what] ?? 0) + (what.endsWith('-backup-<cause>') ? furtherBackups : 0);
+    return count > most ? [`${what}: ${count} times, not ${most}`] : [];
+  });

@@ -3,7 +3,7 @@
 import { AgentSteps } from './agent-faults.ts';
 import type { Step } from './archivist.ts';
 import { endState } from './mask.ts';
-import { type Baseline, countsOf, faultsOf } from './oracles.ts';
+import { type Baseline, countsOf, faultsOf, timelinesOf } from './oracles.ts';
 import type { Rest } from './rest.ts';
 import { notRestorable } from './restorable.ts';
 import { type Workload, workloadOf } from './workloads.ts';
@@ -48,7 +48,7 @@ async function record(workload: Workload, requeues: boolean): Promise<Recorded> 
   const world = await play(workload, { requeues, perturbations: [agentSteps] });
   const restless = await rested(world);
   const baseline = requeues
-    ? { end: endState(world), counts: countsOf(world) }
+    ? { end: endState(world), counts: countsOf(world), timelines: timelinesOf(world) }
     : await baselineOf(workload, true);
   const faults = [
     ...restless,
@@ -60,6 +60,7 @@ async function record(workload: Workload, requeues: boolean): Promise<Recorded> 
   return {
     end: baseline.end,
     counts: baseline.counts,
+    timelines: baseline.timelines,
     moments: world.moments,
     events: world.events.length,
     steps: world.steps,

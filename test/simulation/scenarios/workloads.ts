@@ -30,6 +30,8 @@ export interface Workload {
   readonly steps: readonly Step[];
   /** The user asks to delete volumes, so they may be deleted. */
   readonly deletesVolumes?: boolean;
+  /** Until the lost member is rebuilt, each bootstrap begins a timeline, which takes a backup. */
+  readonly acceptsLoss?: boolean;
 }
 
 export const DB: MysqlRef = { namespace: 'shop', name: 'db' };
@@ -479,6 +481,7 @@ export const WORKLOADS: readonly Workload[] = [
   },
   {
     name: 'given-up',
+    acceptsLoss: true,
     about:
       'all servers die, one is declared lost, which begins a new timeline with its own backup; it returns and is rebuilt',
     before: backedUp,
