@@ -19,6 +19,12 @@ describe('an errant member', () => {
     assert.equal(decision.transitional, false);
   });
 
+  test('does not end the wait for another member that restarts', () => {
+    assert.equal(strayed().decide().decision.requeue.when, 'never');
+    const { decision } = strayed().inView('w', [0], { primary: 0 }).silent(1).decide();
+    assert.deepEqual([decision.state, decision.requeue.when], ['Errant', 'always']);
+  });
+
   test('is rebuilt from a secondary, and only when the annotation names it', () => {
     const rebuilding = (name: string) =>
       steps(

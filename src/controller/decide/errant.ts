@@ -29,7 +29,7 @@ export const errant: Rule = (facts) => {
   const obstacle = whyNoClone(first, donor);
   return {
     state: 'Errant',
-    message: `${errants.map(held).join('; ')}. ${names(errants)} stays out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first, obstacle)}.`,
+    message: `${errants.map(held).join('; ')}. ${names(errants)} ${errants.length > 1 ? 'stay' : 'stays'} out of service. Save what only ${first.name} has, as it may be the only copy; then, ${wayOut(facts.name, first, obstacle)}.`,
     transitional: false,
     ...(!obstacle && { rebuildCandidate: first.name }),
   };

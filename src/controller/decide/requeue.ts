@@ -30,7 +30,7 @@ export function requeueOf(facts: Facts, decided: Decided, sessions?: AfterSessio
 }
 
 const awaitsChange = (
-  { tables, pooler, observed, at }: Facts,
+  { tables, pooler, observed, staying, at }: Facts,
   { state, transitional, agentProgress }: Decided,
 ): boolean =>
   transitional ||
@@ -38,6 +38,8 @@ const awaitsChange = (
   tables.isUndecided ||
   pooler.isSettling ||
   awaitsJobs(observed) ||
+  // a member that restarts, as after its rebuild, must rejoin although another one waits for the user
+  (state === 'Errant' && staying.some(({ answer, stuck }) => !answer && !stuck)) ||
   // no event tells when a doorbell has stopped ringing
   (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
   isPremature(observed.dueBackup, at);
