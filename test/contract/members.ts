@@ -368,7 +368,10 @@ export function membersKeepTheContract(
     await three(group);
     const { uuid } = await answer(group, b);
     for (const _ of [1, 2]) await group.members.setPrimary(c, group.access, uuid, signal);
-    await group.until('it is the primary', 30, async () => (await answer(group, a)).role === 'SECONDARY');
+    await group.until('it is the primary', 30, async () => {
+      const [old, next] = [await answer(group, a), await answer(group, b)];
+      return old.role === 'SECONDARY' && old.superReadOnly && !next.superReadOnly;
+    });
     assert.deepEqual((await answers(group)).map(shape), [
       ['ONLINE', 'SECONDARY', 'read-only'],
       ['ONLINE', 'PRIMARY', 'writable'],

@@ -275,7 +275,11 @@ describe('the guards of accounts and databases', { skip: noTenants }, () => {
     } = await apply(objects);
     await pod.sql('SET GLOBAL max_connections = 20');
     for (let count = 0; count < 20; count += 1) await connect(greedy).catch(() => undefined);
-    await assert.rejects(run(modest), { errno: 1040 });
+    // a short session of the agent may have held the last place
+    await eventually('the server is full', 30, async () => {
+      await connect(greedy).catch(() => undefined);
+      await assert.rejects(run(modest), { errno: 1040 });
+    });
     await eventually('both are served', 30, async () => {
       const { reasons } = await apply(
         objects,

@@ -13,7 +13,7 @@ import { usageIn } from '../../../src/mysql/report/usage.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Archived } from '../support/archived.ts';
 import { contentOf } from '../support/content.ts';
-import { ACCESS, membersOf, stateOf } from '../support/group.ts';
+import { ACCESS, answers, membersOf, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
 import { MIB, noTmpfs, SmallVolume } from '../support/small-volume.ts';
@@ -249,6 +249,7 @@ describe('binary logs', {
     await eventually('it restarts with the clone', 180, async () =>
       /asked for a restart/.test(secondary.log),
     );
+    await answers(secondary, 120);
     await eventually('it joins', 120, () => archived.join(secondary, primary));
     assert.deepEqual(await contentOf(secondary), await contentOf(primary));
     await write(6);

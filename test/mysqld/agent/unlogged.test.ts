@@ -9,17 +9,13 @@ import { ACCESS, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
-import { answerOf, quickGroup, signPublished } from '../support/tables.ts';
+import { answerOf, quickGroup, signPublished, signsOf } from '../support/tables.ts';
 
 const skip = noMysqld || without('clone', '8.0.17');
 const DIGESTS = 'performance_schema.events_statements_summary_by_digest';
 
 const published = async (pod: Pod) => readValue((await answerOf(pod)).agent, 'unlogged');
 const scanned = async (pod: Pod) => (await published(pod)) ?? false;
-async function read(pod: Pod) {
-  const { unlogged } = await answerOf(pod);
-  return typeof unlogged === 'object' ? unlogged : assert.fail(`the signs are ${unlogged}`);
-}
 
 describe('unlogged writes in a group', { skip }, () => {
   let machine: Machine;
@@ -111,13 +107,15 @@ describe('the signs on a single member', { skip }, () => {
     // the digests would count the agent's scans too, and a report can prompt one
     await pod.sql("SET GLOBAL log_output = 'TABLE', GLOBAL general_log = ON");
     const scansAfter = async (options: { withoutSigns?: true }) => {
-      const [report] = await membersOf(pod).report(
-        [pod.member],
-        ACCESS,
-        AbortSignal.timeout(30_000),
-        options,
-      );
-      assert.ok(report?.answered);
+      await eventually('a report is in time', 60, async () => {
+        const [report] = await membersOf(pod).report(
+          [pod.member],
+          ACCESS,
+          AbortSignal.timeout(30_000),
+          options,
+        );
+        assert.ok(report?.answered && report.unlogged !== 'late');
+      });
       const found = await pod.sql(
         `SELECT 1 FROM mysql.general_log WHERE user_host LIKE '${OPERATOR_USER}[%' AND argument LIKE 'SELECT SCHEMA_NAME AS db%'`,
       );
@@ -139,12 +137,12 @@ describe('the signs on a single member', { skip }, () => {
       '/*!32316 SET @old = @@sql_log_bin, sql_log_bin = 0 */',
     ]) {
       await pod.sql(statement);
-      const marks = JSON.stringify((await read(pod)).marks);
+      const marks = JSON.stringify((await signsOf(pod)).marks);
       assert.ok(!seen.has(marks), statement);
       seen.add(marks);
     }
     await pod.sql('SET @old = @@SESSION.SQL_LOG_BIN', 'SET sql_log_bin = ON', 'SET @sql_log_bin = 0');
-    assert.ok(seen.has(JSON.stringify((await read(pod)).marks)));
+    assert.ok(seen.has(JSON.stringify((await signsOf(pod)).marks)));
   });
 
   test('it stays Healthy, and earlier backups no longer count', async () => {
@@ -161,7 +159,7 @@ describe('the signs on a single member', { skip }, () => {
     ]) {
       const session = await pod.connect();
       for (const statement of statements) await session.query(statement);
-      assert.equal((await read(pod)).open, 'client');
+      assert.equal((await signsOf(pod)).open, 'client');
       await eventually('the agent sees it', 60, async () => (await published(pod))?.open === 'client');
       await session.end();
       await eventually('it has ended', 60, async () => !(await published(pod))?.open);
@@ -173,15 +171,15 @@ describe('the signs on a single member', { skip }, () => {
     await eventually('the sign', 60, async () => (await published(pod))?.marks.uncounted !== undefined);
     const [{ size } = {}] = await pod.sql('SELECT @@performance_schema_digests_size AS size');
     await pod.sql(...Array.from({ length: Number(size) }, (_, at) => `SELECT 1 AS c${at}`));
-    assert.deepEqual(await read(pod), { marks: {}, isIncomplete: true });
+    assert.deepEqual(await signsOf(pod), { marks: {}, isIncomplete: true });
     await pod.sql('SET SQL_LOG_BIN=0');
     await pod.sql('USE shop', 'SET @@SESSION.SQL_LOG_BIN= 0');
-    assert.match((await read(pod)).marks.set ?? '', /\/2$/);
+    assert.match((await signsOf(pod)).marks.set ?? '', /\/2$/);
   });
 
   test('the mark of a write just before the pod ends is there in the next pod', async () => {
     await pod.sql('SET SQL_LOG_BIN=0');
-    const { set } = (await read(pod)).marks;
+    const { set } = (await signsOf(pod)).marks;
     await pod.run('stop.sh');
     await pod.replace();
     assert.equal((await eventually('a scan', 120, () => scanned(pod))).marks.set, set);

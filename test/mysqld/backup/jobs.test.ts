@@ -5,7 +5,7 @@ import { cp, mkdir, readdir, readFile, rename, rm, truncate, writeFile } from 'n
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { withoutMarkers } from '../../../src/mysql/group/timeline.ts';
-import { count } from '../../../src/mysql/gtid.ts';
+import { contains, count } from '../../../src/mysql/gtid.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Cgroup, noCgroup } from '../support/cgroup.ts';
 import { clientsOf } from '../support/clients.ts';
@@ -26,6 +26,11 @@ const leave = async (pod: Pod, name: string, text: string): Promise<void> => {
   await mkdir(at(pod, 'job'), { recursive: true });
   await writeFile(at(pod, 'job', name), `${text}\n`);
 };
+/** Healthy does not wait for a secondary's applier. */
+async function caughtUp(secondary: Pod, primary: Pod): Promise<void> {
+  const executed = withoutMarkers(await executedOn(primary));
+  await eventually('it is applied', 60, async () => contains(await executedOn(secondary), executed));
+}
 const factsOf = async (pod: Pod): Promise<Readonly<Record<string, string>>> => {
   const lines = (await readFile(at(pod, 'job', 'facts'), 'utf8')).trimEnd().split('\n');
   return Object.fromEntries(lines.map((line) => /^(\w+)=(.*)$/.exec(line)?.slice(1) ?? assert.fail(line)));
@@ -125,6 +130,7 @@ describe('a copy of a live group', { skip }, () => {
     assert.equal(operator.primary(), 'db-0');
     await pods[0].sql("INSERT INTO app.t (v) VALUES ('since')");
     await operator.until('Healthy');
+    await caughtUp(pods[1], pods[0]);
     assert.deepEqual(await contentOf(pods[1]), await contentOf(pods[0]));
   });
 });
@@ -174,7 +180,7 @@ describe('clone.sh', { skip }, () => {
     assert.match(job.log, /no copy from \S+: ERROR 3862 .* 3634 : Too many concurrent clone operations/);
     assert.match(
       job.log,
-      /no copy from \S+: ERROR 2003 .*\n.*copying the data of \S+\n.*starting a server on the copy/,
+      /no copy from \S+: ERROR 2003 .*\n.*copying the data of \S+\n(?:.* copied \d.*\n)*.*starting a server on the copy/,
     );
     await machine.remove([job, other]);
   });
@@ -329,6 +335,7 @@ describe('a copy of a server elsewhere', { skip }, () => {
       'SELECT CHANNEL_NAME AS name FROM performance_schema.replication_connection_configuration',
     );
     assert.ok(!channels.some(({ name }) => name === 'old'));
+    await caughtUp(pods[1], pods[0]);
     assert.deepEqual(await contentOf(pods[1]), await contentOf(pods[0]));
   });
 });

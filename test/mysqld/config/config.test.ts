@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import { configure, globals, outcomeOf } from '../support/config.ts';
+import { writable } from '../support/defaults.ts';
 import { ACCESS, answers, Machine, membersOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Pod } from '../support/pod.ts';
@@ -32,6 +33,7 @@ describe('spec.config', { skip: noMysqld || without('expel timeout', '8.0.14') }
     pod.start();
     await answers(pod, 180);
     await membersOf(pod).bootstrap(pod.member, ACCESS, { expected: '' }, AbortSignal.timeout(60_000));
+    await writable(pod);
   });
   after(() => machine?.[Symbol.asyncDispose]());
 

@@ -40,6 +40,7 @@ describe('a follower of three members', { skip: noFollower }, () => {
     );
     await site.until('db', 'Following', new RegExp(`^db-[^${next}] `));
     await site.patch('db', { podTemplate: { labels: { turn: '2' } } });
+    await site.until('db', 'Following', /./, 240);
     await follows();
     assert.equal(
       (await site.kubectl(['get', 'pods', '-l', 'turn=2', '-o', 'name'])).match(/db-/g)?.length,

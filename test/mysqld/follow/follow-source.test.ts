@@ -16,9 +16,23 @@ describe('a follower', { skip: noFollower }, () => {
       'CREATE TABLE app.wide (id INT PRIMARY KEY, body LONGTEXT)',
       'CREATE EVENT app.nightly ON SCHEDULE EVERY 1 DAY DO DO 0',
     ];
-    follower = await aFollower(1, tables, { storage: { size: '512Mi' } });
+    follower = await aFollower(1, tables, {
+      storage: { size: '512Mi' },
+      // the agent must leave a test's table lock alone
+      replication: { applierGracePeriodSeconds: 3_600 },
+    });
   });
   after(() => follower?.[Symbol.asyncDispose]());
+
+  /** PURGE only warns while a dump thread has the file open. */
+  async function purgeSource(): Promise<void> {
+    const { source } = follower;
+    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
+    await eventually('the source has purged it', 30, async () => {
+      const logs = await source.sql(`PURGE BINARY LOGS TO '${newest}'`, 'SHOW BINARY LOGS');
+      return logs.length === 1;
+    });
+  }
 
   test('keeps the threads of its channel when its agent is replaced', async () => {
     const threads = () =>
@@ -125,11 +139,7 @@ describe('a follower', { skip: noFollower }, () => {
     });
     await source.sql("INSERT INTO app.wide VALUES (200, REPEAT('x', 3 << 20))", 'FLUSH BINARY LOGS');
     await site.until('db', 'FollowBroken', /error 3100/);
-    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
-    await eventually('the source has purged it', 30, async () => {
-      const logs = await source.sql(`PURGE BINARY LOGS TO '${newest}'`, 'SHOW BINARY LOGS');
-      return logs.length === 1;
-    });
+    await purgeSource();
     await source.sql(
       ...Array.from(
         { length: 100 },
@@ -193,12 +203,8 @@ describe('a follower', { skip: noFollower }, () => {
     ))
       await source.sql(`KILL ${id}`).catch(() => undefined);
     await source.sql('INSERT INTO app.t VALUES ()', 'FLUSH BINARY LOGS');
-    const newest = (await source.sql('SHOW BINARY LOGS')).at(-1)?.Log_name;
-    await source.sql(
-      `PURGE BINARY LOGS TO '${newest}'`,
-      'ALTER USER mover ACCOUNT UNLOCK',
-      'SET GLOBAL super_read_only = ON',
-    );
+    await purgeSource();
+    await source.sql('ALTER USER mover ACCOUNT UNLOCK', 'SET GLOBAL super_read_only = ON');
     await site.patch('db', { follow: { promote: true } });
     await site.until('db', 'FollowBroken', /has purged binary logs.*The promotion waits/);
     assert.deepEqual(await follower.ids(), before);

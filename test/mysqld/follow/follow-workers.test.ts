@@ -14,7 +14,10 @@ const skip = noFollower || (!showsJoinDeadlock(INSTALLED?.version ?? '') && 'its
 describe('a follower with several workers', { skip }, () => {
   let follower: Follower;
   before(async () => {
-    follower = await aFollower(3, ['CREATE TABLE app.slow LIKE app.t']);
+    follower = await aFollower(3, ['CREATE TABLE app.slow LIKE app.t'], {
+      // the agent must leave a test's table lock alone
+      replication: { applierGracePeriodSeconds: 3_600 },
+    });
   });
   after(() => follower?.[Symbol.asyncDispose]());
 

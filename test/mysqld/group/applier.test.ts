@@ -159,7 +159,7 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
     const finish = await slowClone('y');
     await isApplied('ALTER TABLE app.other FORCE');
     assert.match(String(await finish()), /^Error/);
-    assert.match(first.log, /for a clone/);
+    await eventually('the agent tells', 30, async () => assert.match(first.log, /for a clone/));
   });
 
   test('waits for the next clone', async () => {
@@ -174,6 +174,8 @@ describe('a blocked applier', { skip: noMysqld || without('DDL during a clone', 
   });
 
   test('is named in the status, and passed over by an election; an elected one answers, and is freed at once', async () => {
+    // the lag of the last test must be over: sessions that begin late in a lag are spared
+    await operator.until('Healthy');
     await configure(3_600);
     const reader = await session(first, ...IDLE_READER);
     const pooled = await session(first);

@@ -8,7 +8,7 @@ import { Machine, stateOf } from '../support/group.ts';
 import { noMysqld, without } from '../support/installation.ts';
 import type { Operator } from '../support/operator.ts';
 import type { Pod } from '../support/pod.ts';
-import { answerOf, quickGroup, signPublished, UNLOGGED } from '../support/tables.ts';
+import { quickGroup, signPublished, signsOf, UNLOGGED } from '../support/tables.ts';
 
 const RAISE_LIMIT = 'SET max_heap_table_size = 64 * 1024 * 1024';
 const TO_MEMORY = 'ALTER TABLE shop.lookup ENGINE = MEMORY';
@@ -49,7 +49,7 @@ describe('a secondary that cannot apply', { skip: noMysqld || without('error log
       'ALTER TABLE shop.moved DISCARD TABLESPACE',
       "SET @logged = IF(@@sql_log_bin = 1, 'yes', 'no')",
     );
-    assert.deepEqual((await answerOf(primary)).unlogged, { marks: {} });
+    assert.deepEqual(await signsOf(primary), { marks: {} });
     await primary.sql(UNLOGGED);
     await signPublished(primary);
     await operator.until('Healthy');

@@ -258,7 +258,11 @@ describe('a planned change', { skip: noMysqld || without('timeout for a switchov
     const reader = await session(primary, 'BEGIN', 'SELECT 1 FROM app.t', 'DO 0');
     await session(primary, 'INSERT INTO app.t (text) VALUES (SLEEP(60))');
     await shows(primary, 'app transaction', 'app statement INSERT writes');
-    await members.setReadOnly(primary.member, ACCESS, 'untilRestart', signal);
+    // as each reconcile does: a fence gives up after 2 s
+    await eventually('it is fenced', 20, async () => {
+      await members.setReadOnly(primary.member, ACCESS, 'untilRestart', signal);
+      return (await primary.sql('SELECT @@super_read_only AS fenced'))[0]?.fenced === 1;
+    });
     await shows(primary, 'app transaction');
     await assert.rejects(primary.sql(WRITE), { errno: 1290 });
     assert.ok(await isOpen(reader));

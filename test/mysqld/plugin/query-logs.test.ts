@@ -51,10 +51,11 @@ describe('the query logs', { skip: noSite || without('member actions', '8.0.26')
         );
     };
     await logged("'earlier'");
+    const sizes = await Promise.all(files.map(async (file) => (await stat(file)).size));
     for (const file of files) await truncate(file, 11 * MIB);
-    for (const file of files) {
+    for (const [index, file] of files.entries()) {
       await eventually('it is rotated', 60, async () => (await stat(file)).size < MIB);
-      await truncate(`${file}.1`, MIB / 2);
+      await truncate(`${file}.1`, sizes[index]);
     }
     await logged("'later'");
     for (const run of [site.plugin('slow-log', 'db'), site.plugin('general-log', 'db', 'db-0')])

@@ -171,6 +171,7 @@ describe('logins through the pooler', { skip: noMysqld || without('probe', '8.0.
     await until('it alone has a session, in its group', async () => `${await groups()}` === 'slow');
     await last.end();
     await (await bench.connect(pooler)).query('BEGIN');
+    await until('the last session has left', async () => (await groups()).length === 1);
     assert.deepEqual(await groups(), ['USR_default']);
   });
 

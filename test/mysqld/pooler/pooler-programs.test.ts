@@ -119,7 +119,8 @@ describe('programs behind a pool of two', { skip: noMysqld }, () => {
     client.child.kill('SIGINT');
 
     await assert.rejects(client, /ERROR 1317 .* Query execution was interrupted/);
-    assert.deepEqual(await running(), []);
+    // the server sends the error before it clears the statement
+    await eventually('the statement has ended', 60, async () => assert.deepEqual(await running(), []));
   });
 
   for (const consistency of ['--single-transaction', '--lock-tables']) {

@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { MysqlMembers } from '../../../src/mysql/client/client.ts';
+import { MysqlMembers, type MysqlMembersOptions } from '../../../src/mysql/client/client.ts';
 import type { Access, Member } from '../../../src/mysql/members.ts';
 import { GROUP_NAME, type Group } from '../../contract/group.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -141,12 +141,15 @@ export async function stateOf(pod: Pod): Promise<unknown> {
 }
 
 /** The function's own calls. All servers share this machine, so they may need longer than in a cluster. */
-export const membersOf = (...pods: readonly Pod[]): MysqlMembers => {
+export const membersOf = (...pods: readonly Pod[]): MysqlMembers => membersWith({}, pods);
+
+const membersWith = (options: MysqlMembersOptions, pods: readonly Pod[]): MysqlMembers => {
   const podOf = ({ ordinal }: Member) => pods[ordinal] ?? assert.fail(`no pod ${ordinal}`);
   return new MysqlMembers({
     portOf: (member) => podOf(member).port,
     xcomPortOf: (member) => podOf(member).xcomPort,
     deadline: 5_000,
+    ...options,
   });
 };
 
@@ -188,7 +191,8 @@ export async function realGroup(machine: Machine): Promise<Group> {
   let written = 0;
   const transaction = () => `CREATE DATABASE written_${++written}`;
   return {
-    members: membersOf(...pods),
+    // the contract looks right after a command, so that must have ended
+    members: membersWith({ timeout: 20_000 }, pods),
     access: ACCESS,
     all: [pods[0].member, pods[1].member, pods[2].member],
     kill: (member) => podOf(member).signal('SIGKILL'),

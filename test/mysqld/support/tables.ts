@@ -65,3 +65,10 @@ export const signPublished = (pod: Pod): Promise<unknown> =>
     60,
     async () => readValue((await answerOf(pod)).agent, 'unlogged')?.marks.set !== undefined,
   );
+
+/** A report leaves the signs out when the server is slow. */
+export const signsOf = (pod: Pod) =>
+  eventually('the signs are read', 60, async () => {
+    const { unlogged } = await answerOf(pod);
+    return typeof unlogged === 'object' ? unlogged : assert.fail(`the signs are ${unlogged}`);
+  });
