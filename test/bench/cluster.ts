@@ -497,5 +497,8 @@ function table({ memory, coldRequestTo, ...times }: Numbers): string {
 await command({
   help: HELP,
   options: OPTIONS,
-  main: (values) => main({ ...values, only: ALIASES.get(values.only) ?? values.only }),
+  main: (values) => {
+    const only = ALIASES.get(values.only);
+    return main(only ? { ...values, only } : values);
+  },
 });
