@@ -27,6 +27,9 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     PATH: process.env.PATH ?? '',
     PORT: `${sink}`,
     LOG_LEVEL: 'error',
+    // each round needs the last one's objects, so its answer must wait for the reconcile, also on a busy machine
+    REPLY_BUDGET_MS: '60000',
+    PASS_DEADLINE_MS: '60000',
     K_SINK: `http://127.0.0.1:${sink}/`,
     NUDGE_URL: `http://127.0.0.1:${sink}/`,
     // without it a new Mysql gets no pods, and the driver is never loaded
