@@ -1,6 +1,6 @@
 /** One scenario under way: the user's manifest, the client, the clock, and the oracles at every step. */
 import { API_VERSION, KIND } from '../../../src/api/names.ts';
-import { type JsonObject, objectsAt } from '../../../src/dev/fakes/kubernetes/index.ts';
+import type { JsonObject } from '../../../src/dev/fakes/kubernetes/index.ts';
 import { annotateMysql } from '../../support/hands.ts';
 import { DB, KEYS } from '../scenarios/workloads.ts';
 import { World } from '../scenarios/world.ts';
@@ -38,7 +38,6 @@ export class Run {
   #actedAt: number;
   #callOffVisit = (): void => undefined;
   #status = { text: '', since: 0 };
-  #changesRead = 0;
 
   constructor({ size = 3, ...spec }: JsonObject, trace?: (line: string) => void) {
     this.world = new World({ perturbations: [this.outages], trace });
@@ -133,13 +132,7 @@ export class Run {
       conditionIn(world, 'Ready')?.reason ?? '',
       conditionIn(world, 'Protected')?.reason ?? '',
     ];
-    // a status may be replaced before the next step
-    const written = world.past.changes
-      .slice(this.#changesRead)
-      .flatMap(({ stored }) => objectsAt(stored.object, 'status', 'conditions'))
-      .flatMap(({ type, reason }) => (type === 'Ready' ? [String(reason)] : []));
-    this.#changesRead = world.past.changes.length;
-    for (const reason of [...reasons, ...written]) this.seen.add(reason);
+    for (const reason of reasons) this.seen.add(reason);
     const text = `${mysqlIn(world)?.metadata.uid} ${reasons}`;
     if (text !== this.#status.text) this.#status = { text, since: world.time.now };
     for (const react of this.reactions) react();

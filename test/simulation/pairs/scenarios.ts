@@ -1,4 +1,5 @@
 /** Every pair of features, in every order. An id says everything about a scenario: `pair/around/archive:archiver-away,hibernation`. */
+import { objectsAt } from '../../../src/dev/fakes/kubernetes/index.ts';
 import type { Feature, Workload } from './feature.ts';
 import { FEATURES } from './features.ts';
 import { restorableBy } from './rpo.ts';
@@ -90,12 +91,16 @@ export async function play(
   const run = new Run(Object.assign({}, ...variants.map(({ feature }) => feature.created)), trace);
   for (const { feature } of variants) feature.prepare?.(run);
   const workloads = variants.map(({ make }) => make());
+  let firstChange = 0;
   try {
     await run.world.workload(async () => {
       run.act('create');
       run.create();
       await run.settle();
-      if (turns.length > 0) run.seen.clear();
+      if (turns.length > 0) {
+        run.seen.clear();
+        firstChange = run.world.past.changes.length;
+      }
       for (const [index, [which, act, wait]] of turns.entries()) {
         run.act(`${variants[which]?.name} ${act}s`);
         await workloads[which]?.[act]?.(run);
@@ -104,7 +109,16 @@ export async function play(
       }
       await finish(run);
     });
-    const excused = new Set([...run.seen, ...variants.flatMap(({ feature }) => feature.hides ?? [])]);
+    // a status may be replaced before the run's next step
+    const written = run.world.past.changes
+      .slice(firstChange)
+      .flatMap(({ stored }) => objectsAt(stored.object, 'status', 'conditions'))
+      .flatMap(({ type, reason }) => (type === 'Ready' ? [String(reason)] : []));
+    const excused = new Set([
+      ...run.seen,
+      ...written,
+      ...variants.flatMap(({ feature }) => feature.hides ?? []),
+    ]);
     const unused = isUndisturbed ? variants.filter(({ feature }) => !excused.has(feature.shows)) : [];
     return unused.map(
       ({ name, feature }) => `${name} had no effect: the status never showed ${feature.shows}`,
