@@ -38,7 +38,7 @@ const awaitsChange = (
   tables.isUndecided ||
   pooler.isSettling ||
   awaitsJobs(observed) ||
-  // a member that restarts, as after its rebuild, must rejoin although another one waits for the user
+  // a restarting member must rejoin although another one waits for the user; `transitional` would hold back the Warning
   (state === 'Errant' && staying.some(({ answer, stuck }) => !answer && !stuck)) ||
   // no event tells when a doorbell has stopped ringing
   (TRAITS[state].maySleep && observed.doorbells.some(({ answer }) => answer?.ringing)) ||
