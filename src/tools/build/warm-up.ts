@@ -5,9 +5,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { EmbeddedCluster } from '../../dev/fakes/cluster.ts';
+import { freePorts } from '../../dev/fakes/processes/index.ts';
 import { NOTIFICATION } from '../../runtime/event/concern.ts';
 import { eventHeaders } from '../../runtime/event/headers.ts';
 import type { FunctionName } from './bundle.ts';
@@ -22,7 +22,7 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     '{apiVersion: example.com/v1alpha1, kind: Mysql, metadata: {name: warm}, spec: {size: 1, image: "mysql:8.4"}}',
   );
   const api = cleanup.use(await servePodApi(cluster.api));
-  const sink = await freePort();
+  const [sink = 0] = await freePorts(1);
   const env = {
     PATH: process.env.PATH ?? '',
     PORT: `${sink}`,
@@ -49,16 +49,6 @@ export async function warmUp(node: string, folder: string, name: FunctionName): 
     child.kill('SIGTERM');
   }
   await ended;
-}
-
-async function freePort(): Promise<number> {
-  const { createServer: plain } = await import('node:net');
-  const server = plain().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, 'close');
-  return port;
 }
 
 async function listening(port: number, child: ChildProcess): Promise<void> {
