@@ -19,8 +19,8 @@ const HELP = `npm run test:all -- [options]
 Runs every suite, which takes hours, and ends with what has and has not run. With CI set, a step that lacks a tool is a failure.
 
   --gate                      only the fixed set that CI runs after npm test
-  --only PART,...             only the suites on fakes, on servers or on a cluster; local is the first two.
-                              The name of a script, such as test:simulation, selects its steps
+  --only PART                 only the suites on fakes, on servers or on a cluster; local is the first two.
+                              Of the gate's fakes, timed are those with timeouts on the real clock, and untimed the others
   --shard I/N                 only the Ith of every N steps, to spread them over N machines
   --resume                    leave out the steps, files, plans and mutants that have passed since the last run without it
   --status                    print what has and has not run, and run nothing; fails unless all have passed
@@ -55,11 +55,14 @@ const OPTIONS = {
 type Options = Values<typeof OPTIONS>;
 
 /** What the steps of each value of --only need. */
-const PARTS = new Map<string, readonly Step['needs'][]>([
-  ['fakes', [undefined]],
+const PARTS = new Map<string | undefined, readonly Step['needs'][]>([
+  ['timed', ['cpu']],
+  ['untimed', [undefined]],
+  ['fakes', [undefined, 'cpu']],
   ['servers', ['server']],
-  ['local', [undefined, 'server']],
+  ['local', [undefined, 'cpu', 'server']],
   ['cluster', ['cluster']],
+  [undefined, [undefined, 'cpu', 'server', 'cluster']],
 ]);
 
 function serversIn(folders: readonly string[]): Server[] {
@@ -75,6 +78,8 @@ function serversIn(folders: readonly string[]): Server[] {
 
 function stepsOf(options: Options): readonly Step[] {
   const { gate: isGate, only, shard, mysqld, kubeconfig } = options;
+  const kinds = PARTS.get(only);
+  if (!kinds) throw new Misused(`--only is fakes, timed, untimed, servers, local or cluster, not ${only}`);
   const [index = 0, count = 0] = /^\d+\/\d+$/.test(shard) ? shard.split('/').map(Number) : [];
   if (index < 1 || index > count) throw new Misused(`--shard is one of several, such as 2/3, not ${shard}`);
   // 5.7 has only its own test, which finds it
@@ -86,16 +91,8 @@ function stepsOf(options: Options): readonly Step[] {
     images: options['mysql-images'].split(','),
     cluster: kubeconfig ? ofCluster.map(([name, value]) => `--${name}=${value}`) : undefined,
   });
-  return shardOf(only === undefined ? steps : within(only.split(','), steps), index, count);
-}
-
-function within(parts: readonly string[], steps: readonly Step[]): readonly Step[] {
-  const isIn = (part: string, { needs, script }: Step): boolean =>
-    PARTS.get(part)?.includes(needs) ?? part === script;
-  const unknown = parts.find((part) => !steps.some((step) => isIn(part, step)));
-  if (unknown !== undefined)
-    throw new Misused(`--only is fakes, servers, local, cluster or a script of --list, not ${unknown}`);
-  return steps.filter((step) => parts.some((part) => isIn(part, step)));
+  const wanted = steps.filter(({ needs }) => kinds.includes(needs));
+  return shardOf(wanted, index, count);
 }
 
 async function main(options: Options): Promise<number> {

@@ -1,6 +1,8 @@
 /** What every commit passes after `npm test`. Each test runs on one version; `everything` in steps.ts has the others. */
+import { basename } from 'node:path';
 import VERSIONS from './env/versions.json' with { type: 'json' };
 import { onImage, only, onServer, type Parts, type Step } from './steps.ts';
+import { filesOf } from './suites.ts';
 
 /** Files of test/mysqld. Several run at once in this order, so the long ones come first. */
 const ON_8_4 = `workload members moment mixed data applier follow-source mysql-57 follow-members restore-comparison accepted-loss
@@ -11,13 +13,17 @@ const ON_9_7 = `tenants-history pooler-switchover
   jobs rounds users binlog-purge replay writable unlogged healing events full-text lost-cluster backup sessions objects
   planned query-logs tenants tenants-guards tenants-full differential pooler-pool pooler-setup
   unsafe defaults config settings own-scripts accounts options-review`;
+/** Integration tests that only compute. */
+const UNTIMED = ['help', 'alerts', 'shellcheck', 'health'];
 
 const files = (names: string): string => only(...names.split(/\s+/));
 
 export function gate(parts: Parts): readonly Step[] {
+  const integration = new Set(filesOf('integration').map((file) => basename(file, '.test.ts')));
   return [
-    { script: 'mutants', args: ['--sample'] },
-    { script: 'test:integration' },
+    { script: 'mutants', needs: 'cpu', args: ['--sample'] },
+    { script: 'test:integration', needs: 'cpu', args: [only(...integration.difference(new Set(UNTIMED)))] },
+    { script: 'test:integration', args: [only(...UNTIMED)] },
     { script: 'test:simulation' },
     onSeries(parts, ['8.4'], 'test:tools', only('tools')),
     onSeries(parts, ['8.4', '8.0'], 'test:mysqld', files(ON_8_4)),

@@ -6,7 +6,8 @@ export interface Step {
   readonly script: keyof typeof project.scripts;
   /** The server's version or the image. */
   readonly on?: string;
-  readonly needs?: 'server' | 'cluster';
+  /** `cpu`: it has timeouts on the real clock, so other work must not starve it. */
+  readonly needs?: 'cpu' | 'server' | 'cluster';
   readonly args?: readonly string[];
   readonly env?: Readonly<Record<string, string | undefined>>;
   /** What this machine lacks to run it. */

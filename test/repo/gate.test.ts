@@ -55,6 +55,11 @@ test('each guarantee about data or access cites a test that the gate runs', () =
   assert.deepEqual(faultsOutside(STEPS), EXEMPT);
 });
 
+test('the gate runs each integration test once', () => {
+  const gated = STEPS.filter(({ script }) => script === 'test:integration').flatMap(filesIn);
+  assert.deepEqual(gated.sort(), filesOf('integration').toSorted());
+});
+
 test('a guarantee whose test leaves the gate is found', () => {
   assert.ok(
     faultsOutside(STEPS.filter(({ script }) => script !== 'test:mysqld')).includes('Concurrent writes'),
