@@ -28,9 +28,11 @@ e2eTest(
   async (at) => {
     await at.apply(lightMysql('wakes'));
     await at.until('wakes', 'WaitingForPods', 60);
-    const [pod] = JSON.parse(
-      await kubectl('get', 'pods', '-n', NAMESPACE, '-l', FUNCTION_PODS, '-o', 'json'),
-    ).items;
+    // the newest, as one of an earlier revision may be ending
+    const byAge = '--sort-by=.metadata.creationTimestamp';
+    const pod = JSON.parse(
+      await kubectl('get', 'pods', '-n', NAMESPACE, '-l', FUNCTION_PODS, byAge, '-o', 'json'),
+    ).items.at(-1);
     const inside = (...command: string[]) =>
       kubectl('exec', '-n', NAMESPACE, pod.metadata.name, '-c', 'function', '--', 'node', '-e', ...command);
     assert.equal((await inside('console.log(process.getuid())')).trim(), '65532');
