@@ -376,11 +376,13 @@ describe('probe.sh, the readiness probe', () => {
   };
   test('finds a member ready that was seen ONLINE with a reachable majority a moment ago', async () => {
     using pod = aPod();
-    assert.equal(await ready(pod, `${now()} ONLINE SECONDARY 0 3`), true);
-    assert.equal(await ready(pod, `${now()} ONLINE PRIMARY 1 3`), true);
-    assert.equal(await ready(pod, `${now()} ONLINE PRIMARY 2 3`), false);
-    assert.equal(await ready(pod, `${now()} RECOVERING SECONDARY 0 3`), false);
-    assert.equal(await ready(pod, `${now()} DOWN - 0 0`), false);
+    // so that a slow machine does not age it
+    const ahead = now() + 60;
+    assert.equal(await ready(pod, `${ahead} ONLINE SECONDARY 0 3`), true);
+    assert.equal(await ready(pod, `${ahead} ONLINE PRIMARY 1 3`), true);
+    assert.equal(await ready(pod, `${ahead} ONLINE PRIMARY 2 3`), false);
+    assert.equal(await ready(pod, `${ahead} RECOVERING SECONDARY 0 3`), false);
+    assert.equal(await ready(pod, `${ahead} DOWN - 0 0`), false);
     assert.equal(await ready(pod, `${now() - 60} ONLINE PRIMARY 0 3`), false);
   });
 });

@@ -19,7 +19,7 @@ const options: SoakOptions = {
 test('a soak of a few Mysqls for a few seconds ends with all of them at rest', {
   timeout: 180_000,
 }, async () => {
-  const report = await soak({ ...options, minutes: 0.3 });
+  const report = await soak({ ...options, minutes: 0.3, leastTurns: 6 });
   const { missed, violations, handles } = report;
   assert.deepEqual({ missed, violations }, { missed: [], violations: [] });
   assert.ok(report.turns > 5);

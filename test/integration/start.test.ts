@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, test } from 'node:test';
 import { promisify } from 'node:util';
+import { eventually } from '../support/eventually.ts';
 import { requiresKubectl } from '../support/requires.ts';
 
 const MAIN = new URL('../../src/dev/local/main.ts', import.meta.url).pathname;
@@ -246,7 +247,12 @@ describe('a person with kubectl', async () => {
       const primary = (
         await reported('get', 'mysql', 'mysql-sample', '-o', 'jsonpath={.status.primary}')
       ).trim();
-      await reported('delete', 'pod', primary);
+      const uid = () =>
+        reported('get', 'pod', primary, '--ignore-not-found', '-o', 'jsonpath={.metadata.uid}');
+      const deleted = await uid();
+      // kubectl would wait by name, and may see only the successor
+      await reported('delete', 'pod', primary, '--wait=false');
+      await eventually('the pod is gone', 60, async () => (await uid()) !== deleted);
       await reported('wait', '--for=condition=Ready', 'mysql/mysql-sample', '--timeout=50s');
       await reported('delete', 'mysql', 'mysql-sample');
       assert.match(await reported('get', 'sts,svc,cm,pdb'), /No resources found/);

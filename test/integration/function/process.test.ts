@@ -42,7 +42,7 @@ describe('the process of the function, at its start', () => {
   });
 
   test('is ready without an API server, which it needs only for events', async () => {
-    await using child = runFunction('reconcile', { env: { PORT: '0' } });
+    await using child = runFunction('reconcile', { env: { PORT: '0', REPLY_BUDGET_MS: '60000' } });
     const port = await portOf(child);
     const ready = await send(port, { method: 'GET', path: '/healthz' });
     assert.deepEqual([ready.status, ready.body], [200, '']);

@@ -39,7 +39,16 @@ export async function aWorld({ intercept }: Pick<ServerOptions, 'intercept'> = {
   const reconciles: World['reconciles'] = [];
   const watchers = new Set<() => void>();
   const server = await startFunction({
-    config: readConfig({ PORT: '0', LOOK_AGAIN_MS: '20', OPERATOR_IMAGE: 'mysql-operator' }, undefined),
+    config: readConfig(
+      {
+        PORT: '0',
+        LOOK_AGAIN_MS: '20',
+        OPERATOR_IMAGE: 'mysql-operator',
+        // the tests take an answer for the end of its reconcile
+        REPLY_BUDGET_MS: '60000',
+      },
+      undefined,
+    ),
     cluster: client,
     members: cluster.members,
     tenants: modelledTenants(),

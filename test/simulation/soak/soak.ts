@@ -24,6 +24,8 @@ import { chosen } from './turns.ts';
 
 export interface SoakOptions {
   readonly minutes: number;
+  /** The turns go on after `minutes` until so many have ended. */
+  readonly leastTurns?: number;
   readonly mysqls: number;
   readonly seed: number;
   /** Seconds that a Mysql may take to come to rest after the last act of a turn. */
@@ -161,14 +163,12 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   const started = performance.now();
   const elapsed = () => (performance.now() - started) / 60_000;
   const samples: { readonly hours: number; readonly measured: Measured }[] = [];
+  const noteMissed = ({ message }: Error): undefined => {
+    if (!missed.includes(message)) missed.push(message);
+  };
   const sampling = setInterval(() => {
     const hours = elapsed() / 60;
-    server.measure().then(
-      (measured) => samples.push({ hours, measured }),
-      (error: Error) => {
-        if (!missed.includes(error.message)) missed.push(error.message);
-      },
-    );
+    server.measure().then((measured) => samples.push({ hours, measured }), noteMissed);
   }, SAMPLE_EVERY);
   cleanup.defer(() => clearInterval(sampling));
 
@@ -197,7 +197,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
     if (seconds !== undefined) took.push(seconds);
   };
   let reported = 0;
-  while (elapsed() < options.minutes) {
+  while (elapsed() < options.minutes || took.length + missed.length < (options.leastTurns ?? 0)) {
     const ref = random.pick(refs);
     const key = refKey(ref);
     if (!busy.has(key) && busy.size < mysqls * BUSY)
@@ -226,7 +226,7 @@ export async function soak(options: SoakOptions): Promise<SoakReport> {
   const before = counts.writes;
   await pause(rest * 1_000);
   const restlessWrites = counts.writes - before;
-  const end = await server.measure().catch(() => undefined);
+  const end = await server.measure().catch(noteMissed);
   const sum = (handles: Measured['handles']) => Object.values(handles).reduce((all, one) => all + one, 0);
   const { violations } = auditor;
   return {

@@ -105,6 +105,8 @@ export async function serveStore(options: StoreOptions = {}): Promise<FakeStore>
     answer(request, response).catch(() => response.destroy());
   };
   const server = tls ? https.createServer(tls, listener) : http.createServer(listener);
+  // a client that was stalled must not find its idle connection reset
+  server.keepAliveTimeout = 0;
   await new Promise<void>((resolve, reject) => {
     server.once('error', reject);
     server.listen(options.port ?? 0, '127.0.0.1', resolve);
